@@ -3,7 +3,8 @@ import type { AddressOutcome } from './addresses/address-outcome.js';
 import type { XBackendNode } from './nodes/backend-node.js';
 import type { ClassNode } from './nodes/class-node.js';
 import type { GatewayNode } from './nodes/gateway-node.js';
-import type { HostRecord, HostUse } from './conflicts/host-record.js';
+import type { ServedUse } from './conflicts/host-ranks.js';
+import type { HostRecord } from './conflicts/host-record.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
 import type { ListenerNode } from './nodes/listener-node.js';
 import type { ListenerSetNode } from './nodes/listener-set-node.js';
@@ -33,7 +34,7 @@ export interface Graph {
   readonly filters: readonly TricksterFilterNode[];
   readonly policies: Policies;
   /** The record that ranked the claims to hostnames, and the uses that result. `served` visits every route. */
-  readonly hosts: { readonly record: HostRecord; readonly served: () => readonly HostUse[] };
+  readonly hosts: { readonly record: HostRecord; readonly served: () => readonly ServedUse[] };
   readonly nearMisses: readonly NearMiss[];
   readonly unappliedPolicies: readonly UnappliedPolicy[];
 }

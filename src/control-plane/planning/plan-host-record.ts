@@ -1,27 +1,34 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { isImplied } from '../apis/ingress/implied-names.js';
 import { blockedNamespaces } from '../apis/source-gaps.js';
 import { CLUSTER_SCOPE } from '../graph/addresses/address-requests.js';
 import { reservedAddresses } from '../graph/addresses/recorded-addresses.js';
+import { roleOfListener } from '../graph/conflicts/host-ownership.js';
+import { rankHostUses } from '../graph/conflicts/host-ranks.js';
+import { type HostUse, keyOfUse, printHostRecord } from '../graph/conflicts/host-record.js';
+import { createdAtOf } from '../graph/conflicts/precedence.js';
 import { ownedAddressOf } from '../graph/conflicts/resolve-listeners.js';
 import type { Graph } from '../graph/graph.js';
 
 type HostGraph = Pick<Graph, 'hosts' | 'gateways' | 'listenerSets' | 'routes'>;
 
+/** The creation time of the oldest object for each key. */
+type Ages = ReadonlyMap<string, number>;
+
 /** The text that the record of hostnames should have. It visits every route, so only the leader asks, and rarely. */
 export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): string {
   const blocked = blockedNamespaces(cluster);
-  let attached: ReadonlySet<string> | undefined;
-  let named: ReadonlySet<string> | undefined;
-  return graph.hosts.record.next(
-    graph.hosts.served(),
-    {
-      isSuspended: (namespace, hostname) =>
-        blocked.includes(namespace) ||
-        (attached ??= attachedHostnames(graph)).has(`${namespace} ${hostname}`),
-      isNamed: (namespace, hostname) => (named ??= namedHostnames(cluster)).has(`${namespace} ${hostname}`),
-    },
-    poolAddresses(graph, cluster),
-  );
+  let attached: Ages | undefined;
+  let named: Ages | undefined;
+  const uses = rankHostUses(graph.hosts.record, graph.hosts.served(), (use) => {
+    // Routes without hostnames reserve nothing.
+    if (use.hostname === '' && !blocked.includes(use.namespace)) return undefined;
+    const attachedAt = (attached ??= attachedUses(graph)).get(keyOfUse({ ...use, isGuest: false }));
+    const createdAt = attachedAt ?? (named ??= namedHostnames(cluster)).get(nameOf(use));
+    const isSuspended = attachedAt !== undefined || blocked.includes(use.namespace);
+    return isSuspended || createdAt !== undefined ? { isSuspended, createdAt } : undefined;
+  });
+  return printHostRecord(uses, poolAddresses(graph, cluster));
 }
 
 function poolAddresses(
@@ -48,45 +55,60 @@ function poolAddresses(
 }
 
 /**
- * As `namespace hostname`: those of the listeners on shared addresses, and of their routes. Only a fault, such as a
- * missing certificate, keeps them from being served.
+ * The uses of the listeners on shared addresses, and of their routes. Only a fault, such as a missing certificate, keeps
+ * them from being served.
  */
-function attachedHostnames({ gateways, listenerSets, routes }: HostGraph): ReadonlySet<string> {
-  const shared = new Set(
-    gateways.flatMap(({ node }) => (ownedAddressOf(node) === undefined ? [] : [node.id])),
-  );
-  const uses = [
-    ...[...gateways, ...listenerSets]
-      .flatMap(({ listeners }) => listeners)
-      .map(({ node }) => ({ namespace: node.owner.namespace, listener: node, hostnames: [node.hostname] })),
-    ...routes.flatMap(({ route: { namespace, parents } }) =>
-      parents.flatMap(({ attached }) => attached.map((one) => ({ ...one, namespace }))),
+function attachedUses({ gateways, listenerSets, routes }: HostGraph): Ages {
+  const addresses = new Map(gateways.map(({ node }) => [node.id, ownedAddressOf(node)]));
+  const ofListeners = [...gateways, ...listenerSets]
+    .flatMap(({ listeners }) => listeners)
+    .map(({ node }) => ({
+      owner: node.owner,
+      role: roleOfListener(node),
+      listener: node,
+      hostnames: [node.hostname],
+    }));
+  const ofRoutes = routes.flatMap(({ route }) =>
+    route.parents.flatMap(({ attached }) =>
+      attached.map((one) => ({ ...one, owner: route, role: 'route' as const })),
     ),
-  ];
-  return new Set(
-    uses
-      .filter(({ listener }) => shared.has(listener.gateway))
-      .flatMap(({ namespace, hostnames }) => hostnames.map((hostname) => `${namespace} ${hostname}`)),
+  );
+  return oldestOf(
+    [...ofListeners, ...ofRoutes].flatMap(({ owner: { namespace, createdAt }, role, listener, hostnames }) => {
+      const [address, port] = [addresses.get(listener.gateway), listener.port];
+      if (address === undefined) return [];
+      return hostnames.map((hostname) => [keyOfUse({ namespace, role, hostname, port, address }), createdAt] as const);
+    }),
   );
 }
 
-/** As `namespace hostname`, whether or not the object is served. */
-function namedHostnames(cluster: ClusterSnapshot): ReadonlySet<string> {
+/** By {@link nameOf}, whether or not the object is served. */
+function namedHostnames(cluster: ClusterSnapshot): Ages {
   const { Gateway, ListenerSet, HTTPRoute, GRPCRoute, TLSRoute, Ingress } = cluster;
   const objects = [
     ...[...Gateway.values(), ...ListenerSet.values()].map(
-      ({ metadata, spec }) => [metadata, spec.listeners.map(({ hostname }) => hostname)] as const,
+      (one) =>
+        [one, isImplied(one.metadata) ? 'route' : 'listener', one.spec.listeners.map(({ hostname }) => hostname)] as const,
     ),
     ...[...HTTPRoute.values(), ...GRPCRoute.values(), ...TLSRoute.values()].map(
-      ({ metadata, spec }) => [metadata, spec.hostnames] as const,
+      (one) => [one, 'route', one.spec.hostnames] as const,
     ),
-    ...[...Ingress.values()].map(
-      ({ metadata, spec }) => [metadata, spec.rules?.map(({ host }) => host)] as const,
-    ),
+    ...[...Ingress.values()].map((one) => [one, 'route', one.spec.rules?.map(({ host }) => host)] as const),
   ];
-  return new Set(
-    objects.flatMap(([{ namespace }, hostnames = []]) =>
-      hostnames.map((hostname = '') => `${namespace} ${hostname}`),
+  return oldestOf(
+    objects.flatMap(([object, role, hostnames = []]) =>
+      hostnames.map(
+        (hostname = '') =>
+          [nameOf({ namespace: object.metadata.namespace, role, hostname }), createdAtOf(object)] as const,
+      ),
     ),
   );
+}
+
+function nameOf({ namespace, role, hostname }: Pick<HostUse, 'namespace' | 'role' | 'hostname'>): string {
+  return `${namespace} ${role} ${hostname}`;
+}
+
+function oldestOf(times: readonly (readonly [key: string, createdAt: number])[]): Ages {
+  return new Map(times.toSorted(([, a], [, b]) => b - a));
 }

@@ -66,25 +66,8 @@ function readManifests(objects: readonly Fields[]): ClusterSnapshot {
   return cluster;
 }
 
-export class TranslatedManifests {
-  readonly translation: Translation;
-
-  constructor(objects: readonly Fields[] | ClusterSnapshot) {
-    const cluster = 'Gateway' in objects ? objects : readManifests(objects);
-    const { options } = loadOptions(undefined);
-    const published = cluster.Service.has('system/edge') && {
-      publishedService: { namespace: 'system', name: 'edge' },
-    };
-    const kubernetes = { ...options.kubernetes, ...published };
-    this.translation = translateSnapshot(
-      servingControllers({ ...options, kubernetes }, [NGINX_CONTROLLER]),
-      cluster,
-    );
-  }
-
-  /** `namespace/name` of the route or Ingress that serves a URL, `closed` if its rule fails closed, or else `none`. */
-  serverOf(url: string): string {
-    const { configuration } = this.translation;
+/** `namespace/name` of the route or Ingress that serves a URL, `closed` if its rule fails closed, or else `none`. */
+export function serverIn(configuration: Translation['configuration'], url: string): string {
     const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
     const { protocol, hostname, pathname } = new URL(url);
     const isSecure = protocol === 'https:';
@@ -104,6 +87,26 @@ export class TranslatedManifests {
     return reason.includes('cannot be enforced') || reason.includes(DELETED_ROUTE)
       ? 'closed'
       : `${route.namespace}/${ingressOfRoute(route.name)?.name ?? route.name}`;
+}
+
+export class TranslatedManifests {
+  readonly translation: Translation;
+
+  constructor(objects: readonly Fields[] | ClusterSnapshot) {
+    const cluster = 'Gateway' in objects ? objects : readManifests(objects);
+    const { options } = loadOptions(undefined);
+    const published = cluster.Service.has('system/edge') && {
+      publishedService: { namespace: 'system', name: 'edge' },
+    };
+    const kubernetes = { ...options.kubernetes, ...published };
+    this.translation = translateSnapshot(
+      servingControllers({ ...options, kubernetes }, [NGINX_CONTROLLER]),
+      cluster,
+    );
+  }
+
+  serverOf(url: string): string {
+    return serverIn(this.translation.configuration, url);
   }
 
   /** The status of `Kind namespace/name`, as JSON. */

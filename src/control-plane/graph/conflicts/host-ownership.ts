@@ -14,7 +14,8 @@ import {
 } from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';
 import type { HostClaim } from './host-owner.js';
-import { HostRecord, type HostUse } from './host-record.js';
+import type { ServedUse } from './host-ranks.js';
+import { HostRecord, type HostRole, type HostUse } from './host-record.js';
 
 /** The listeners of each Gateway and port. Only the most specific one serves a host. */
 class Isolation {
@@ -64,7 +65,7 @@ export interface SharedListener {
 export type SharedListeners = ReadonlyMap<string, SharedListener>;
 
 /** A claim of a listener, or of a route at a listener. */
-interface Claim extends HostClaim, Pick<HostUse, 'namespace'> {
+interface Claim extends HostClaim, Pick<HostUse, 'namespace' | 'role'> {
   readonly listener: string;
   /** Key of the route. */
   readonly route?: string;
@@ -183,7 +184,7 @@ export class HostOwnership {
 }
 
 /** The claims that were granted, given the listeners that kept their hostnames. */
-export function grantedClaims(listeners: SharedListeners, routes: List<ResolvedRoute>): readonly HostUse[] {
+export function grantedClaims(listeners: SharedListeners, routes: List<ResolvedRoute>): readonly ServedUse[] {
   if (listeners.size === 0) return [];
   const isolation = new Isolation();
   for (const { listener } of listeners.values()) isolation.add(listener);
@@ -233,11 +234,16 @@ function gatewayNamespaceOf({ owner }: ListenerNode): string {
   return isImplied(owner) ? GATEWAY_NAMESPACE : owner.namespace;
 }
 
+export function roleOfListener({ owner }: ListenerNode): HostRole {
+  return isImplied(owner) ? 'route' : 'listener';
+}
+
 function claimOfListener({ listener, address, crossNamespacePaths }: SharedListener): Claim {
   const { createdAt, namespace, name, kind } = listener.owner;
   const isOfIngresses = isImplied(listener.owner);
   return {
     namespace,
+    role: roleOfListener(listener),
     port: listener.port,
     address,
     hostname: listener.hostname,
@@ -265,6 +271,7 @@ function claimOfRoute(
     (route.namespace === listener.owner.namespace && servesChallenges(route));
   return {
     namespace: route.namespace,
+    role: 'route',
     port: listener.port,
     address,
     hostname,

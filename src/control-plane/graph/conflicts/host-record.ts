@@ -2,17 +2,26 @@
  * The order in which namespaces began to serve hostnames. The age of an object does not tell that, because an edit can
  * add a hostname to an old object. The leader stores this record in the cluster, so that all replicas agree.
  *
- * Each line is `RANK NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. Pool addresses are here too, as
- * `address GATEWAY ADDRESSES`, because a fault clears a Gateway's status and an Ingress class has none. Other lines are ignored.
+ * Each line is `RANK NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. A namespace's listeners and
+ * routes have separate ranks. If it has a listener, lines that begin with `listener` and `route` hold them, and the plain
+ * line repeats the lower one for release 0.5.0. That release drops those lines and `version 2` when it writes. Its plain
+ * lines apply to both roles.
+ *
+ * Pool addresses are here too, as `address GATEWAY ADDRESSES`, because a fault clears a Gateway's status and an Ingress
+ * class has none. Other lines are ignored.
  */
 
 import { compareText, groupBy } from '../../../shared/util/collections/collections.js';
-import { coversHostname, hostnameChain } from '../references/hostname.js';
+import { coversHostname, hostnameChain, printHostname } from '../references/hostname.js';
 import { isLeaving } from './precedence.js';
+
+/** A listener reserves a hostname for its Gateway, and routes serve it. All that an Ingress implies counts as a route. */
+export type HostRole = 'listener' | 'route';
 
 /** A namespace's use of a hostname. */
 export interface HostUse {
   readonly namespace: string;
+  readonly role: HostRole;
   readonly hostname: string;
   readonly port: number;
   /** `''` is the shared one. */
@@ -21,16 +30,8 @@ export interface HostUse {
   readonly isGuest?: boolean;
 }
 
-interface Entry extends Pick<HostUse, 'namespace' | 'hostname'> {
-  readonly place: string;
+export interface RankedUse extends HostUse {
   readonly rank: number;
-}
-
-/** What keeps the rank of a use that is not served. */
-export interface Retention {
-  /** Whether it also keeps it while another namespace serves the hostname, and so gets the hostname back. */
-  readonly isSuspended: (namespace: string, hostname: string) => boolean;
-  readonly isNamed: (namespace: string, hostname: string) => boolean;
 }
 
 /** After every recorded use. */
@@ -39,8 +40,10 @@ export const UNRECORDED = Number.MAX_SAFE_INTEGER;
 /** A ConfigMap holds 1 MiB. */
 export const MAX_RECORD_BYTES = 900_000;
 
-const EVERY_HOST = '*';
-const LINE = /^(\d{1,15}) (\S+) (\S+) (\S+)$/;
+const ROLES: readonly HostRole[] = ['listener', 'route'];
+const VERSION_LINE = 'version 2';
+const LINE = /^(?:(listener|route) )?(\d{1,15}) (\S+) (\S+) (\S+)$/;
+const PLACE = /^(\d+)(?:@([^+]+))?(\+guest)?$/;
 const ADDRESS_LINE = /^address (\S+) (\S+)$/;
 
 export class HostRecord {
@@ -50,36 +53,33 @@ export class HostRecord {
   /** The namespaces whose objects are unknown, so that only this record tells which hostnames they have. */
   readonly unread: readonly string[];
   readonly poolAddresses: ReadonlyMap<string, readonly string[]>;
-  readonly #entries = new Map<string, Entry>();
+  /** By {@link keyOfUse}. */
+  readonly uses: ReadonlyMap<string, RankedUse>;
 
   constructor(text: string, unread: readonly string[] = []) {
     this.text = text;
     this.unread = unread;
-    const poolAddresses = new Map<string, readonly string[]>();
-    this.poolAddresses = poolAddresses;
-    for (const line of text.split('\n')) {
-      const [, gateway, addresses = ''] = ADDRESS_LINE.exec(line) ?? [];
-      if (gateway !== undefined) poolAddresses.set(gateway, addresses.split(','));
-      const [, rank, namespace = '', hostname = '', places = ''] = LINE.exec(line) ?? [];
-      for (const place of rank === undefined ? [] : places.split(',')) {
-        const entry = { rank: Number(rank), namespace, hostname, place };
-        this.#entries.set(keyOf(entry), entry);
-      }
-    }
+    const lines = text.split('\n');
+    this.uses = parseUses(lines);
+    this.poolAddresses = new Map(
+      lines.flatMap((line) => {
+        const [, gateway, addresses = ''] = ADDRESS_LINE.exec(line) ?? [];
+        return gateway === undefined ? [] : [[gateway, addresses.split(',')] as const];
+      }),
+    );
   }
 
   /** A lower rank takes precedence. An object that is being deleted has none, so that it loses every conflict. */
   rankOf(use: HostUse & { readonly createdAt: number }): number {
-    if (this.#entries.size === 0 || isLeaving(use)) return UNRECORDED;
-    return this.#entries.get(keyOf(toEntry(use, 0)))?.rank ?? UNRECORDED;
+    if (this.uses.size === 0 || isLeaving(use)) return UNRECORDED;
+    return this.uses.get(keyOfUse(use))?.rank ?? UNRECORDED;
   }
 
   /** The unread namespace that has the hostname of an unrecorded use, or a wildcard above it. */
   unreadOwnerOf(use: HostUse & { readonly delegatedBelow: string }): string | undefined {
-    if (this.unread.length === 0 || use.isGuest === true) return undefined;
+    if (this.unread.length === 0 || use.isGuest === true || this.uses.has(keyOfUse(use))) return undefined;
     const has = (namespace: string, hostname: string): boolean =>
-      this.#entries.has(keyOf(toEntry({ ...use, namespace, hostname }, 0)));
-    if (has(use.namespace, use.hostname)) return undefined;
+      ROLES.some((role) => this.uses.has(keyOfUse({ ...use, namespace, hostname, role })));
     const reserving = hostnameChain(use.hostname).filter(
       (one) =>
         one === use.hostname ||
@@ -87,47 +87,72 @@ export class HostRecord {
     );
     return this.unread.find((namespace) => reserving.some((hostname) => has(namespace, hostname)));
   }
+}
 
-  /**
-   * The text of the next record. New uses rank after all recorded ones, and are left out if the record is full.
-   */
-  next(
-    served: readonly HostUse[],
-    { isSuspended, isNamed }: Retention,
-    poolAddresses: ReadonlyMap<string, readonly string[]> = new Map(),
-  ): string {
-    let last = 0;
-    for (const { rank } of this.#entries.values()) last = Math.max(last, rank);
-    const entries = new Map(
-      served.map((use) => toEntry(use, last + 1)).map((entry) => [keyOf(entry), entry]),
-    );
-    let taken: ReadonlySet<string> | undefined;
-    const isKept = ({ namespace, hostname, place }: Entry): boolean => {
-      taken ??= new Set([...entries.values()].map((one) => `${one.hostname} ${one.place}`));
-      return (
-        isSuspended(namespace, hostname) ||
-        (isNamed(namespace, hostname) && !taken.has(`${hostname} ${place}`))
-      );
-    };
-    for (const [key, entry] of this.#entries) if (entries.has(key) || isKept(entry)) entries.set(key, entry);
-    const sorted = [...entries].sort(([a, x], [b, y]) => x.rank - y.rank || compareText(a, b));
-    const lines = groupBy(
-      sorted.map(([, entry]) => entry),
-      ({ rank, namespace, hostname }) => `${rank} ${namespace} ${hostname}`,
-    );
-    const text = [
-      ...[...poolAddresses].map(([gateway, addresses]) => `address ${gateway} ${addresses.join()}\n`).sort(),
-      ...[...lines].map(([head, group]) => `${head} ${group.map(({ place }) => place).join()}\n`),
-    ].join('');
-    return text.slice(0, text.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
+export function keyOfUse(use: HostUse, role = use.role): string {
+  return `${use.namespace} ${use.hostname} ${placeOf(use)} ${role}`;
+}
+
+export function placeOf({ port, address, isGuest = false }: HostUse): string {
+  return `${port}${address === '' ? '' : `@${address}`}${isGuest ? '+guest' : ''}`;
+}
+
+/** The highest ranks are left out if the record is full. */
+export function printHostRecord(
+  uses: readonly RankedUse[],
+  poolAddresses: ReadonlyMap<string, readonly string[]>,
+): string {
+  const ranks = new Map(uses.map((use) => [keyOfUse(use), use.rank]));
+  const cells = uses.flatMap((use) => {
+    const { rank, role, namespace, hostname } = use;
+    const [listener, route = UNRECORDED] = ROLES.map((one) => ranks.get(keyOfUse(use, one)));
+    const plain = { rank, head: `${rank} ${namespace} ${printHostname(hostname)}`, place: placeOf(use) };
+    if (listener === undefined) return [{ ...plain, isPlain: true }];
+    const ofRole = { ...plain, head: `${role} ${plain.head}`, isPlain: false };
+    const isLower = role === (listener <= route ? 'listener' : 'route');
+    return isLower ? [ofRole, { ...plain, isPlain: true }] : [ofRole];
+  });
+  // A plain line follows the line of its role, so that a full record never ends between them with the wrong meaning.
+  cells.sort(
+    (a, b) =>
+      a.rank - b.rank ||
+      Number(a.isPlain) - Number(b.isPlain) ||
+      compareText(a.head, b.head) ||
+      compareText(a.place, b.place),
+  );
+  const text = [
+    ...(uses.length > 0 ? [`${VERSION_LINE}\n`] : []),
+    ...[...poolAddresses].map(([gateway, addresses]) => `address ${gateway} ${addresses.join()}\n`).sort(),
+    ...[...groupBy(cells, ({ head }) => head)].map(
+      ([head, group]) => `${head} ${group.map(({ place }) => place).join()}\n`,
+    ),
+  ].join('');
+  return text.slice(0, text.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
+}
+
+function parseUses(lines: readonly string[]): ReadonlyMap<string, RankedUse> {
+  const uses = new Map<string, RankedUse>();
+  const plain: RankedUse[] = [];
+  for (const line of lines) {
+    const [, role, rank, namespace = '', name = '', places = ''] = LINE.exec(line) ?? [];
+    for (const place of places.split(',')) {
+      const [, port, address = '', guest] = PLACE.exec(place) ?? [];
+      if (port === undefined) continue;
+      const use: RankedUse = {
+        rank: Number(rank),
+        role: role === 'listener' ? role : 'route',
+        namespace,
+        hostname: name === '*' ? '' : name,
+        port: Number(port),
+        address,
+        isGuest: guest !== undefined,
+      };
+      if (role === undefined) plain.push(use);
+      else uses.set(keyOfUse(use), use);
+    }
   }
-}
-
-function toEntry({ namespace, hostname, port, address, isGuest = false }: HostUse, rank: number): Entry {
-  const place = `${port}${address === '' ? '' : `@${address}`}${isGuest ? '+guest' : ''}`;
-  return { rank, namespace, hostname: hostname === '' ? EVERY_HOST : hostname, place };
-}
-
-function keyOf({ namespace, hostname, place }: Entry): string {
-  return `${namespace} ${hostname} ${place}`;
+  const implied: readonly HostRole[] = lines.includes(VERSION_LINE) ? ['route'] : ROLES;
+  for (const use of plain.filter((one) => !ROLES.some((role) => uses.has(keyOfUse(one, role)))))
+    for (const role of implied) uses.set(keyOfUse(use, role), { ...use, role });
+  return uses;
 }

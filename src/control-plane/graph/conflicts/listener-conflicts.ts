@@ -4,6 +4,7 @@ import { portKeyOf as servicePortOf } from '../addresses/socket.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { printHostname } from '../references/hostname.js';
 import type { ListenerNode, TerminationSpec } from '../nodes/listener-node.js';
+import { roleOfListener } from './host-ownership.js';
 import type { HostRecord } from './host-record.js';
 
 /** Why a listener is not served although it is valid on its own. */
@@ -89,8 +90,10 @@ export function findDisplaced(
   record: HostRecord,
 ): Map<string, Verdict> {
   const verdicts = new Map<string, Verdict>();
-  const rankOf = ({ listener: { owner, hostname, port }, address }: AddressedListener): number =>
-    record.rankOf({ ...owner, hostname, port, address });
+  const rankOf = ({ listener, address }: AddressedListener): number => {
+    const { owner, hostname, port } = listener;
+    return record.rankOf({ ...owner, role: roleOfListener(listener), hostname, port, address });
+  };
   const groups = groupBy(
     listeners,
     ({ listener, address }) => `${address} ${transportPortOf(listener)} ${listener.hostname}`,

@@ -8,7 +8,7 @@ import { type HostRefusal, type ResolvedRoute, resolveRoute, type RouteNode } fr
 import { ChallengeAccess } from './challenge-access.js';
 import { mayRespondToChallenges, servesChallenges } from './challenge-routes.js';
 import { grantedClaims, type SharedListener, type SharedListeners } from './host-ownership.js';
-import type { HostUse } from './host-record.js';
+import type { ServedUse } from './host-ranks.js';
 import { hostnameConflict, type Verdict } from './listener-conflicts.js';
 import { MixedRoutes } from './mixed-routes.js';
 import { OwnershipRounds } from './ownership-rounds.js';
@@ -176,7 +176,7 @@ function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDi
 export function servedHosts(
   resolution: ListenerResolution,
   { routes, verdicts }: RouteResolution,
-): readonly HostUse[] {
+): readonly ServedUse[] {
   return grantedClaims(sharedListeners({ ...resolution, verdicts }), routes);
 }
 

@@ -3,7 +3,8 @@ import { BehaviorSubject } from 'rxjs';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import type { SourceGap } from '../../../../src/control-plane/apis/source-gaps.js';
-import { HostRecord, MAX_RECORD_BYTES } from '../../../../src/control-plane/graph/conflicts/host-record.js';
+import { rankHostUses } from '../../../../src/control-plane/graph/conflicts/host-ranks.js';
+import { HostRecord, MAX_RECORD_BYTES, printHostRecord } from '../../../../src/control-plane/graph/conflicts/host-record.js';
 import { type JsonObject, textAt } from '../../../../src/control-plane/kube/client/json.js';
 import { refusal } from '../../../../src/control-plane/kube/client/kube-api-error.js';
 import {
@@ -124,7 +125,7 @@ describe('the record of hostnames', () => {
     const shop = route('shop/web', 'shop.example.test', NEW);
     await settle(EDGE, shop);
     expect(await settle(EDGE, shop, route('blog/web', '*.example.test', OLD))).to.deep.equal([]);
-    expect(recorded()).to.equal('1 shop shop.example.test 80\n2 blog *.example.test 80\n');
+    expect(recorded()).to.equal('version 2\n1 shop shop.example.test 80\n2 blog *.example.test 80\n');
   });
 
   it('keeps a hostname while its Gateway is missing, but not for a route that is being deleted', async () => {
@@ -161,7 +162,7 @@ describe('the record of hostnames', () => {
       gatewayManifest('shop/web', { listeners: [secure] }),
       gatewayManifest('blog/web', { listeners: [passthrough] }),
     );
-    expect(recorded()).to.match(/^1 shop shop.test 443\n/);
+    expect(recorded()).to.match(/^listener 1 shop shop.test 443$/m);
   });
 
   it('records the other namespaces while one cannot be read, and keeps its ranks', async () => {
@@ -169,7 +170,7 @@ describe('the record of hostnames', () => {
     await settle(EDGE, route('data/web', 'data.test', NEW));
     gaps = [UNREAD];
     await settle(EDGE, shop);
-    expect(recorded()).to.equal('1 data data.test 80\n2 shop shop.test 80\n');
+    expect(recorded()).to.equal('version 2\n1 data data.test 80\n2 shop shop.test 80\n');
     expect(await settle(EDGE, shop, route('blog/web', 'shop.test', OLD))).to.deep.equal(['blog']);
   });
 
@@ -184,10 +185,10 @@ describe('the record of hostnames', () => {
       await settle(EDGE, route('data/web', owned, OLD), blog);
       gaps = [UNREAD];
       await settle(EDGE, blog);
-      expect(recorded()).to.equal(`1 data ${owned} 80\n`);
+      expect(recorded()).to.equal(`version 2\n1 data ${owned} 80\n`);
       gaps = [];
       await settle(EDGE, blog);
-      expect(recorded()).to.equal('2 blog data.test 80\n');
+      expect(recorded()?.match(/^\d.*/gm)).to.deep.equal(['2 blog data.test 80']);
     });
 
   it('leaves the decision to age while it cannot be written, and is written later', async () => {
@@ -196,7 +197,7 @@ describe('the record of hostnames', () => {
     expect(await pass(objects)).to.deep.equal(['shop']);
     api.intercept = () => undefined;
     await clock.advance(60_000);
-    expect(recorded()).to.equal('1 blog shop.test 80\n');
+    expect(recorded()).to.equal('version 2\n1 blog shop.test 80\n');
   });
 
   it("is not overwritten by a leader that has not seen it, and keeps another installation's key", async () => {
@@ -207,18 +208,17 @@ describe('the record of hostnames', () => {
     expect(await settle(...objects)).to.deep.equal(['blog']);
     expect(api.objects.get(PATH)?.['data']).to.deep.equal({
       ...data,
-      [LOCATION.key]: '4 shop shop.test 80\n',
+      [LOCATION.key]: 'version 2\n4 shop shop.test 80\n',
     });
   });
 
   it('leaves out the newest hostnames when it is full', () => {
-    const use = (hostname: string) => ({ namespace: 'a', hostname, port: 80, address: '' });
+    const use = (hostname: string) =>
+      ({ namespace: 'a', role: 'route', hostname, port: 80, address: '', createdAt: 0, id: '' }) as const;
     const many = Array.from({ length: 5_000 }, (_, index) => use(`${'a'.repeat(200)}${index}`));
-    const text = new HostRecord('1 a z.test 80\n').next([...many, use('z.test')], {
-      isSuspended: () => false,
-      isNamed: () => false,
-    });
+    const uses = rankHostUses(new HostRecord('1 a z.test 80\n'), [...many, use('z.test')], () => undefined);
+    const text = printHostRecord(uses, new Map());
     expect(text.length).to.be.within(MAX_RECORD_BYTES - 300, MAX_RECORD_BYTES);
-    expect(text.startsWith('1 a z.test 80\n') && text.endsWith(' 80\n')).to.equal(true);
+    expect(text.startsWith('version 2\n1 a z.test 80\n') && text.endsWith(' 80\n')).to.equal(true);
   });
 });
