@@ -322,6 +322,43 @@ describe('a replica whose view of the cluster is incomplete', () => {
     );
 
   it(
+    'invariant 11: keeps the policies of a kind that the API server stops serving',
+    scenario(false, async ({ api, simulation, replica, gateway, guarded }) => {
+      api.uninstalled.add(POLICIES);
+      simulation.inject(simulation.slots, { effect: { status: 404 }, on: 'reads', plural: POLICIES });
+      await simulation.pass(100);
+      const added = await simulation.teams.addRoute(SHOP, gateway, 'guarded');
+      const access = () => [guarded, added].map((route) => accessOf(replica.served, route));
+      await simulation.pass(120_000);
+      expect(access()).to.deep.equal(['guarded', 'closed']);
+      expect(await sourcesCondition(api, gateway)).to.include({ status: 'False' });
+      api.uninstalled.clear();
+      simulation.endFaults();
+      await simulation.pass(60_000);
+      expect(access()).to.deep.equal(['guarded', 'guarded']);
+    }),
+  );
+
+  it(
+    'waits at its start for the kind of traffic policies, but not for ever',
+    scenario(false, async ({ api, simulation, open, guarded }) => {
+      api.uninstalled.add(POLICIES);
+      const early = simulation.start(simulation.slots[1]);
+      await simulation.pass(4_000);
+      expect(early.readiness.state).to.contain('TricksterTrafficPolicy');
+      api.uninstalled.clear();
+      await simulation.pass(3_000);
+      expect(accessOf(early.served, guarded)).to.equal('guarded');
+      await simulation.teams.deleteRoute(guarded);
+      await simulation.pass(1_000);
+      api.uninstalled.add(POLICIES);
+      const without = simulation.restart(simulation.slots[1], 'graceful');
+      await simulation.pass(20_000);
+      expect(accessOf(without.served, open)).to.equal('open');
+    }),
+  );
+
+  it(
     'does not call a Service missing that it cannot know',
     scenario(false, async ({ api, simulation, gateway }) => {
       await simulation.teams.delete('Service', { namespace: BLOG, name: 'origin' });

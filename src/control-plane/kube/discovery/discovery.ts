@@ -36,15 +36,18 @@ export interface DiscoveryOptions {
 }
 
 const INTERVAL_MS = 60_000;
-/** The probe interval while a required kind is missing, or a kind seems to have been removed. */
+/** A starting API server may not know its CRDs yet. After this long, a kind that is missing counts as absent. */
+export const ABSENT_MS = 15_000;
+/** The probe interval while a required kind is missing, or another is expected back. */
 const HURRIED_MS = 5_000;
+/** For this long, a kind that has gone missing is expected back. */
+const EXPECTED_MS = 300_000;
 /** Several watches that end together trigger only one discovery. */
 const SOON_MS = 500;
 
 /**
  * Periodically discovers the kinds that the API server serves. A group version that does not respond keeps
- * its last result. A kind counts as removed only after two consecutive probes miss it, because a starting API
- * server may not know its CRDs yet.
+ * its last result. A kind counts as removed only after the probes have missed it for {@link ABSENT_MS}.
  */
 export class Discovery {
   /** State: first emits when every group version has responded once, then only on changes. Never fails. */
@@ -55,7 +58,8 @@ export class Discovery {
   /** Plurals by `group/version`. */
   readonly #responses = new Map<string, ReadonlySet<string>>();
   #served: ServedKinds | undefined;
-  #suspects: ReadonlySet<Kind> = new Set();
+  /** When each kind that is expected back was first missed. */
+  readonly #missingSince = new Map<Kind, number>();
   #reported = '';
 
   constructor(options: DiscoveryOptions) {
@@ -90,7 +94,7 @@ export class Discovery {
   }
 
   #hurried(): boolean {
-    return this.#served === undefined || this.#suspects.size > 0 || this.#missingRequired().length > 0;
+    return this.#served === undefined || this.#missingSince.size > 0 || this.#missingRequired().length > 0;
   }
 
   async *#probe(): AsyncGenerator<ServedKinds> {
@@ -117,19 +121,19 @@ export class Discovery {
   }
 
   #resolve(): ServedKinds {
-    const served = new Map<Kind, ServedKind>();
-    const suspects = new Set<Kind>();
+    const { scheduler = asyncScheduler, intervalMs = INTERVAL_MS } = this.#options;
+    const [served, now] = [new Map<Kind, ServedKind>(), scheduler.now()];
     for (const description of this.#kinds) {
       const { kind } = description;
       const found = this.#find(description);
       const before = this.#served?.get(kind);
-      if (found !== undefined) served.set(kind, found);
-      else if (before !== undefined && !this.#suspects.has(kind)) {
-        suspects.add(kind);
-        served.set(kind, before);
-      }
+      const isExpected = this.#served ? before !== undefined : isAwaited(description);
+      if (isExpected && !this.#missingSince.has(kind)) this.#missingSince.set(kind, now);
+      const missingMs = now - (this.#missingSince.get(kind) ?? now);
+      if (found || missingMs >= EXPECTED_MS) this.#missingSince.delete(kind);
+      const current = found ?? (missingMs < Math.min(ABSENT_MS, intervalMs) ? before : undefined);
+      if (current) served.set(kind, current);
     }
-    this.#suspects = suspects;
     this.#report(served);
     return served;
   }
@@ -154,4 +158,9 @@ export class Discovery {
   #missingRequired(): readonly KindDescription[] {
     return this.#kinds.filter(({ kind, required }) => required && this.#served?.has(kind) !== true);
   }
+}
+
+/** Whether a new process waits for a missing kind. Routes would be open without the traffic policies that it missed. */
+export function isAwaited({ kind, required }: KindDescription): boolean {
+  return required || kind === 'TricksterTrafficPolicy';
 }

@@ -1,10 +1,14 @@
 import {
   asyncScheduler,
+  concat,
   distinctUntilChanged,
+  filter,
   map,
   NEVER,
   of,
   switchMap,
+  takeUntil,
+  tap,
   timer,
   type Observable,
   type SchedulerLike,
@@ -13,41 +17,45 @@ import {
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { KindDescription } from '../../apis/kinds.js';
 import type { KubernetesObject } from '../../apis/meta.js';
-import type { ServedKinds } from './discovery.js';
+import { ABSENT_MS, isAwaited, type ServedKinds } from './discovery.js';
 import type { ServedKind } from '../client/resource-path.js';
 import type { ResourceSnapshot } from '../watch/resource-source.js';
 import { sameValue } from '../watch/same-value.js';
 
-/**
- * A starting API server may not know its CRDs yet. After this long they count as absent, and only Ingresses
- * are served.
- */
-const ABSENT_MS = 15_000;
+export interface WatchDiscoveryOptions {
+  /** Subscribed to while a missing kind is waited for. */
+  readonly waiting$?: Observable<never>;
+  readonly scheduler?: SchedulerLike | undefined;
+}
 
 /**
- * The objects of a kind, for as long as the API server serves it. A missing optional kind gives an empty
- * snapshot, and a missing required kind is waited for. If a required kind is removed, the last snapshot
- * stays, because its objects were already reported as deleted.
+ * The objects of a kind. A kind that was never served gives an empty snapshot, after a wait if it is an awaited one.
+ *
+ * Deleting a CRD deletes its objects first. If a kind disappears while it has objects, they are therefore unknown and
+ * not deleted: its source stays open, keeps them, and reports its failures as a gap.
  */
 export function watchDiscovery<T extends KubernetesObject>(
-  { kind, group, required }: KindDescription,
+  description: KindDescription,
   served$: Observable<ServedKinds>,
   open: (served: ServedKind) => Observable<ResourceSnapshot<T>>,
-  scheduler: SchedulerLike = asyncScheduler,
+  { waiting$ = NEVER, scheduler = asyncScheduler }: WatchDiscoveryOptions = {},
 ): Observable<ResourceSnapshot<T>> {
+  const { kind, group, required } = description;
   const nothing: ResourceSnapshot<T> = new Map<string, T>();
-  let wasServed = false;
+  let last: ResourceSnapshot<T> | undefined;
   return served$.pipe(
     map((served) => served.get(kind)),
+    filter((served) => served !== undefined || !last || last.size === 0),
     distinctUntilChanged((a, b) => sameValue(a, b)),
     switchMap((served) => {
-      if (served !== undefined) {
-        wasServed = true;
-        return open(served);
-      }
-      if (!required) return of(nothing);
-      if (wasServed || group !== GATEWAY_GROUP) return NEVER;
-      return timer(ABSENT_MS, scheduler).pipe(map(() => nothing));
+      if (served !== undefined) return open(served);
+      if (last || !isAwaited(description)) return of(nothing);
+      // Without the CRDs of the Gateway API, Ingresses are still served.
+      if (required && group !== GATEWAY_GROUP) return waiting$;
+      return concat(waiting$.pipe(takeUntil(timer(ABSENT_MS, scheduler))), of(nothing));
+    }),
+    tap((snapshot) => {
+      last = snapshot;
     }),
   );
 }

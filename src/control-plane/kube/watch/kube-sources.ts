@@ -1,11 +1,14 @@
 import {
   BehaviorSubject,
   combineLatest,
+  concatWith,
   distinctUntilChanged,
   finalize,
   ignoreElements,
   map,
   merge,
+  NEVER,
+  of,
   shareReplay,
   startWith,
   tap,
@@ -95,6 +98,10 @@ const WITH_STATUS: ReadonlySet<Kind> = new Set<Kind>([
   'CachePurge',
 ]);
 
+const NOT_SERVED$ = of({ synced: false, isCurrent: false, lastError: 'the API server does not serve this kind' }).pipe(
+  concatWith(NEVER),
+);
+
 const NOTHING: ReadonlyMap<string, never> = new Map<string, never>();
 
 /** Makes the source of every kind from one API server: discovery, namespaces, Secrets by name, gaps and faults. */
@@ -158,7 +165,7 @@ export class KubeSources {
         if (scope.mode === 'all' || others.length === 0) return inScope$;
         return mergeSnapshots([inScope$, ...others.map((key) => this.#openOne(kind, served, key))]);
       },
-      this.#options.scheduler,
+      { waiting$: this.tracker.track({ kind, blocks: 'always' }, NOT_SERVED$), scheduler: this.#options.scheduler },
     );
   }
 

@@ -35,6 +35,7 @@ import { messageOf } from '../../../shared/util/errors.js';
 import type { BackoffLimits } from '../../../shared/util/async/backoff.js';
 import { isStatus, KubeApiError, WatchBrokenError } from '../client/kube-api-error.js';
 import type { KubeMetrics, RelistReason } from '../client/kube-metrics.js';
+import { ABSENT_MS } from '../discovery/discovery.js';
 import type { ListWatch } from './list-watch.js';
 import { type Decode, FEW_ITEMS, type ObjectFault, ObjectStore } from './object-store.js';
 import type { ResourceSnapshot } from './resource-source.js';
@@ -90,8 +91,6 @@ const SILENCE_MS = 90_000;
 const OPEN_MS = 1_000;
 /** A resumed watch first replays what it missed, or reports that it cannot. Nothing marks the end of that. */
 const REPLAY_MS = { renewed: 50, failed: 1_000 };
-/** A starting API server may not know its CRDs yet. After this long, a kind that it served counts as removed. */
-const REMOVED_MS = 15_000;
 /** One new role allows many kinds, which should lead to one more attempt. */
 const GRANTED_MS = 100;
 
@@ -271,7 +270,7 @@ class ReflectorRun<T extends KubernetesObject> {
     const { mayBeForbidden = false, mayBeMissing = false } = this.#options;
     if (isStatus(error, 403)) return mayBeForbidden && !this.#health$.value.synced;
     if (!mayBeMissing || this.#missingSince === undefined) return false;
-    return this.#scheduler.now() - this.#missingSince >= REMOVED_MS;
+    return this.#scheduler.now() - this.#missingSince >= ABSENT_MS;
   }
 
   /** Never emits. The source is current while its watch is open and has caught up. */

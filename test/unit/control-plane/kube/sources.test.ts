@@ -156,7 +156,7 @@ describe('kube/watch-discovery', () => {
   };
 
   it(
-    'picks an optional kind up and drops it while running; a new version takes over once it has a list',
+    'picks an optional kind up, changes to a new version once it has a list, and keeps objects that were not deleted',
     marbles(({ hot, cold, expectObservable, expectSubscriptions }) => {
       const probes = hot('   n--o--p--t-----n--', served);
       const first = cold('      -a', { a: things(a) });
@@ -164,13 +164,13 @@ describe('kube/watch-discovery', () => {
       const open = ({ version }: typeof v1): Observable<ResourceSnapshot<Thing>> =>
         version === 'v1' ? first : second;
       const source$ = watchDiscovery({ ...description, required: false }, probes, open).pipe(print);
-      expectObservable(source$, '^----------------!').toBe('e---a------b---e--', {
+      expectObservable(source$, '^----------------!').toBe('e---a------b------', {
         e: '',
         a: 'ns/a=red',
         b: 'ns/b=blue',
       });
       expectSubscriptions(first.subscriptions).toBe(' ---^-----!');
-      expectSubscriptions(second.subscriptions).toBe('---------^-----!');
+      expectSubscriptions(second.subscriptions).toBe('---------^-------!');
       expectSubscriptions(probes.subscriptions).toBe('^----------------!');
     }),
   );
@@ -191,7 +191,7 @@ describe('kube/watch-discovery', () => {
     marbles(({ hot, cold, scheduler, expectObservable }) => {
       const late = hot('n 19s o', served);
       const kind = { ...description, group: 'gateway.networking.k8s.io', required: true };
-      const source$ = watchDiscovery<Thing>(kind, late, () => cold('-a', { a: things(a) }), scheduler);
+      const source$ = watchDiscovery<Thing>(kind, late, () => cold('-a', { a: things(a) }), { scheduler });
       expectObservable(source$.pipe(print), '^ 30s !').toBe('15s e 4001ms a', { e: '', a: 'ns/a=red' });
     }),
   );

@@ -106,7 +106,7 @@ describe('kube/discovery', () => {
     ]);
   });
 
-  it('drops a kind only when two probes in a row do not see it', async () => {
+  it('drops a kind only after it was missing for 15 seconds, and then looks for it often', async () => {
     server.plurals.set('/apis/g/v1alpha2', ['tcproutes']);
     await pass(60_000);
     server.plurals.delete('/apis/g/v1alpha2');
@@ -117,8 +117,14 @@ describe('kube/discovery', () => {
     expect(seen).to.have.length(2);
     server.plurals.delete('/apis/g/v1alpha2');
     await pass(60_000);
-    await pass(5_000);
+    discovery.probeSoon();
+    await pass(14_000);
+    expect(seen).to.have.length(2);
+    await pass(2_000);
     expect(seen.at(-1)).to.equal('Gateway.v1 Service.v1');
+    server.plurals.set('/apis/g/v1alpha2', ['tcproutes']);
+    await pass(5_000);
+    expect(seen.at(-1)).to.contain('TCPRoute');
   });
 
   it('keeps the last response of a group version that does not respond', async () => {
@@ -150,7 +156,7 @@ describe('kube/discovery', () => {
   it('reports which required kinds it waits for, once, and looks every five seconds until they are there', async () => {
     server.plurals.delete('/apis/g/v1');
     await pass(60_000);
-    await pass(5_000);
+    await pass(15_000);
     const waiting = logs.filter(({ msg }) => msg.startsWith('waiting for required kinds'));
     expect(waiting.map(({ kinds }) => kinds)).to.deep.equal([['Gateway.g']]);
     const requests = server.requests;
