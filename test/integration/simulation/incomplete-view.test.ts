@@ -358,6 +358,29 @@ describe('a replica whose view of the cluster is incomplete', () => {
     }),
   );
 
+  for (const [status, plural] of [
+    [500, 'secrets'],
+    [429, 'httproutes'],
+    [0, 'configmaps'],
+  ] as const)
+    it(
+      `starts without a namespace whose ${plural} keep failing with status ${status}`,
+      scenario(true, async ({ simulation, open }) => {
+        const { teams, release } = simulation;
+        const route = await teams.addRoute(BLOG, await teams.addGateway(BLOG, release, true), 'open');
+        simulation.inject([simulation.slots[1]], { effect: { status }, on: 'reads', plural, namespace: BLOG });
+        const replica = simulation.start(simulation.slots[1]);
+        const access = () => [open, route].map((one) => accessOf(replica.served, one));
+        await simulation.pass(10_000);
+        expect(access()).to.deep.equal(['closed', 'closed']);
+        await simulation.pass(40_000);
+        expect(access()).to.deep.equal(['open', 'closed']);
+        simulation.endFaults();
+        await simulation.pass(40_000);
+        expect(access()).to.deep.equal(['open', 'open']);
+      }),
+    );
+
   it(
     'does not call a Service missing that it cannot know',
     scenario(false, async ({ api, simulation, gateway }) => {

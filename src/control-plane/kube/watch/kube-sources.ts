@@ -98,6 +98,9 @@ const WITH_STATUS: ReadonlySet<Kind> = new Set<Kind>([
   'CachePurge',
 ]);
 
+/** A namespace is left out after this long. A brief overload should not start a pod that lacks its routes. */
+const LEFT_OUT_MS = 15_000;
+
 const NOT_SERVED$ = of({ synced: false, isCurrent: false, lastError: 'the API server does not serve this kind' }).pipe(
   concatWith(NEVER),
 );
@@ -251,11 +254,7 @@ export class KubeSources {
       logger,
       recovered$: client.recovered$,
       granted$: this.tracker.granted$,
-      // One namespace or Secret does not delay the others. No address is known without the published Service.
-      proceedsAfter: (error) =>
-        isStatus(error, 403) &&
-        part.namespace !== undefined &&
-        (part.name === undefined || kind !== 'Service'),
+      proceedsAfter: (error, failingMs) => proceedsWithout({ kind, ...part }, error, failingMs),
       onMissing: () => {
         discovery.probeSoon();
       },
@@ -296,6 +295,18 @@ export class KubeSources {
       }),
     );
   }
+}
+
+/** Whether the other sources go ahead although the first list of this one has failed. */
+function proceedsWithout(
+  { kind, namespace, name }: Omit<TrackedSource, 'blocks'>,
+  error: unknown,
+  failingMs: number,
+): boolean {
+  if (namespace === undefined) return false;
+  if (name === undefined) return isStatus(error, 403) || failingMs >= LEFT_OUT_MS;
+  // No address is known without the published Service, and no owner without the record of hostnames.
+  return kind !== 'Service' && isStatus(error, 403);
 }
 
 function blocksOf(kind: Kind): TrackedSource['blocks'] {

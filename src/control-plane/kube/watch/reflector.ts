@@ -56,7 +56,7 @@ export interface ReflectorOptions<T extends KubernetesObject, K extends string =
   /** A kind that the API server has stopped serving is treated as empty. */
   readonly mayBeMissing?: boolean;
   /** Whether the first list may fail with this error without delaying others: an empty snapshot is emitted, which is not current. */
-  readonly proceedsAfter?: (error: unknown) => boolean;
+  readonly proceedsAfter?: (error: unknown, failingMs: number) => boolean;
   /** The API server says that the kind is not there (any more). */
   readonly onMissing?: () => void;
   /** The interval of the full relist that serves as a backstop. Default: 10 minutes, ±10 %. */
@@ -145,6 +145,7 @@ class ReflectorRun<T extends KubernetesObject> {
   #polls = false;
   #replayMs = REPLAY_MS.renewed;
   #missingSince: number | undefined;
+  readonly #startedAt: number;
 
   constructor(
     options: ReflectorOptions<T, string>,
@@ -156,6 +157,7 @@ class ReflectorRun<T extends KubernetesObject> {
     this.#health$ = health$;
     this.#store = new ObjectStore(options.decode, options.observer);
     this.#scheduler = options.scheduler ?? asyncScheduler;
+    this.#startedAt = this.#scheduler.now();
     this.#random = options.random ?? Math.random;
     this.#pauses = new RetryPauses({ ...options, scheduler: this.#scheduler, random: this.#random });
   }
@@ -259,7 +261,8 @@ class ReflectorRun<T extends KubernetesObject> {
     this.#missingSince = isStatus(error, 404) ? (this.#missingSince ?? this.#scheduler.now()) : undefined;
     const isEmpty = this.#countsAsEmpty(error);
     const changed = isEmpty && this.#store.replace([]);
-    const isFirst = !this.#listed && (isEmpty || this.#options.proceedsAfter?.(error) === true);
+    const failingMs = this.#scheduler.now() - this.#startedAt;
+    const isFirst = !this.#listed && (isEmpty || this.#options.proceedsAfter?.(error, failingMs) === true);
     if (!changed && !isFirst) return failure;
     this.#listed = true;
     return concat(this.#publish(), failure);
