@@ -8,9 +8,10 @@ import { isRecord } from '../../shared/util/is-record.js';
 import { someField } from '../../shared/util/some-field.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import { describeForeignPolicy, type ForeignPolicy } from '../apis/foreign-policy.js';
+import { dependsOn } from '../apis/gap-scope.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
-import { ACCESS_ROLES, belongsTo, dependsOn, isReported, type SourceGap } from '../apis/source-gaps.js';
+import { ACCESS_ROLES, belongsTo, isReported, type SourceGap } from '../apis/source-gaps.js';
 import { closeRoute, REQUIRED_POLICIES } from './closed-routes.js';
 
 type Objects = ReadonlyMap<string, KubernetesObject>;
@@ -19,14 +20,18 @@ type IsBlocked = (object: KubernetesObject) => boolean;
 export class ChangeGate {
   #admitted: ClusterSnapshot | undefined;
 
-  /** The snapshot to translate, with its gaps. Undefined while too little is known for a first configuration. */
-  admit(observed: ClusterSnapshot, gaps: readonly SourceGap[]): ClusterSnapshot | undefined {
+  /**
+   * The snapshot to translate, with its gaps. Undefined while too little is known for a first configuration.
+   *
+   * @param nginxConfigMap the `namespace/name` of the ConfigMap with the defaults of Ingresses
+   */
+  admit(observed: ClusterSnapshot, gaps: readonly SourceGap[], nginxConfigMap?: string): ClusterSnapshot | undefined {
     const blocking = gaps.filter(({ blocksChanges }) => blocksChanges);
     if (!this.#admitted && !canStart(observed, blocking)) return undefined;
     const admitted =
       blocking.length === 0
         ? observed
-        : withoutBlocked(this.#admitted ?? EMPTY_CLUSTER, observed, scopeOf(blocking, !this.#admitted));
+        : withoutBlocked(this.#admitted ?? EMPTY_CLUSTER, observed, scopeOf(blocking, this.#admitted && [this.#admitted, observed], nginxConfigMap));
     this.#admitted = admitted;
     // A brief interruption that holds nothing back is no different from the usual lag of a watch.
     const shown = gaps.filter((gap) => isReported(gap) || (gap.blocksChanges && admitted !== observed));
@@ -42,10 +47,18 @@ function canStart({ Namespace }: ClusterSnapshot, blocking: readonly SourceGap[]
 }
 
 /** At the start, blocked namespaces are left out, so a reference to one leads nowhere and the rest can be served. */
-function scopeOf(blocking: readonly SourceGap[], isFirst: boolean): IsBlocked {
+function scopeOf(
+  blocking: readonly SourceGap[],
+  views: readonly ClusterSnapshot[] | undefined,
+  nginxConfigMap: string | undefined,
+): IsBlocked {
   const namespaces = new Set(blocking.map(({ namespace }) => namespace));
   if (namespaces.has(undefined)) return () => true;
-  return (object) => (isFirst ? belongsTo : dependsOn)(namespaces, object);
+  // Without their defaults, Ingresses would be served without the restrictions in them.
+  const lacksDefaults = namespaces.has(nginxConfigMap?.split('/')[0]);
+  return (object) =>
+    (lacksDefaults && object.kind === 'Ingress') ||
+    (views ? dependsOn(namespaces, object, views) : belongsTo(namespaces, object));
 }
 
 /** Returns `observed` itself if no change has to wait. */

@@ -3,7 +3,6 @@
  * absent from a source with a gap is unknown: it is neither missing nor deleted.
  */
 import { groupBy } from '../../shared/util/collections/collections.js';
-import { someField } from '../../shared/util/some-field.js';
 import type { Kind } from './kinds.js';
 import type { KubernetesObject } from './meta.js';
 
@@ -108,15 +107,6 @@ export function blocksAll({ gaps = [] }: WithGaps): boolean {
 /** Whether an object is one of these namespaces, or is in one. */
 export function belongsTo(namespaces: ReadonlySet<unknown>, { kind, metadata }: KubernetesObject): boolean {
   return namespaces.has(kind === 'Namespace' ? metadata.name : metadata.namespace);
-}
-
-/** An object also depends on the namespaces that it refers to, such as that of its Gateway. */
-export function dependsOn(namespaces: ReadonlySet<unknown>, object: KubernetesObject): boolean {
-  return (
-    belongsTo(namespaces, object) ||
-    ('spec' in object &&
-      someField(object.spec, (field, value) => field === 'namespace' && namespaces.has(value)))
-  );
 }
 
 export function isReported({ problem }: SourceGap): boolean {

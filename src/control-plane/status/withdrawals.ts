@@ -1,8 +1,9 @@
 /** What becomes of the status of an object that this controller no longer manages. It would mislead readers forever. */
 
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { dependsOn } from '../apis/gap-scope.js';
 import type { ObjectRef } from '../apis/object-ref.js';
-import { blockedNamespaces, blocksAll, dependsOn, provesAbsence } from '../apis/source-gaps.js';
+import { blockedNamespaces, blocksAll, provesAbsence } from '../apis/source-gaps.js';
 import { condition } from '../graph/conditions/condition.js';
 import { parentOf } from '../graph/nodes/listener-set.js';
 import { listAt, textAt } from '../kube/client/json.js';
@@ -38,7 +39,7 @@ export function isUnwanted(
   if (!object || blocksAll(cluster)) return false;
   const { uid, generation = 0 } = object.metadata;
   const isCurrent = uid === observed.uid && generation === observed.generation;
-  return isCurrent && !dependsOn(new Set(blockedNamespaces(cluster)), object);
+  return isCurrent && !dependsOn(new Set(blockedNamespaces(cluster)), object, [cluster]);
 }
 
 /** The status of a route or policy without this controller's entries. */

@@ -123,3 +123,46 @@ describe('deletions while a source is not current', () => {
     expect([...admit(GAP).ReferenceGrant.keys()]).to.deep.equal(['shop/secret']);
   });
 });
+
+describe('new objects while a namespace is not current', () => {
+  const INFRA: SourceGap = { kind: 'ConfigMap', namespace: 'infra', state: 'stale', blocksChanges: true };
+  const parameters = { kind: 'ConfigMap', namespace: 'infra', name: 'class' };
+  const tuned = manifest('GatewayClass', 'tuned', {
+    controllerName: CONTROLLER_NAME,
+    parametersRef: { group: '', ...parameters },
+  });
+  const set = (namespace: string) =>
+    manifest('ListenerSet', 'shop/set', { parentRef: { namespace, name: 'edge' }, listeners: [HTTP_LISTENER] });
+  const viaSet = manifest('HTTPRoute', 'shop/new', { parentRefs: [{ kind: 'ListenerSet', name: 'set' }] });
+  const ofTuned = gatewayManifest('shop/edge', { gatewayClassName: 'tuned' });
+  const tls = { certificateRefs: [{ namespace: 'infra', name: 'tls' }] };
+  const secure = gatewayManifest('shop/edge', { listeners: [{ name: 'https', port: 443, protocol: 'HTTPS', tls }] });
+  const ingressClass = manifest('IngressClass networking.k8s.io/v1', 'web', { controller: CONTROLLER_NAME, parameters });
+
+  function waits(served: readonly JsonObject[], added: JsonObject, gap = INFRA, nginxConfigMap?: string): boolean {
+    const gate = new ChangeGate();
+    const before = [...BASE, ...served].map((one) => objectFrom(one, 'tolerant'));
+    const object = objectFrom(added, 'tolerant');
+    gate.admit(clusterFrom(before), []);
+    const admitted = gate.admit(clusterFrom([...before, object]), [gap], nginxConfigMap)!;
+    return ![...admitted[object.kind].values()].includes(object);
+  }
+
+  for (const [title, served, added, expected] of [
+    ['a route of a ListenerSet of its Gateway', [gatewayManifest('infra/edge'), set('infra')], viaSet, true],
+    ['a route of a ListenerSet of another Gateway', [EDGE, set('shop')], viaSet, false],
+    ['a Gateway whose class has its parameters there', [tuned], ofTuned, true],
+    ['a route of such a Gateway', [tuned, ofTuned], route('shop/new', '/'), true],
+    ['a route of a ListenerSet of such a Gateway', [tuned, ofTuned, set('shop')], viaSet, true],
+    ['a route of a Gateway that only has its certificate there', [secure], route('shop/new', '/'), false],
+    ['an Ingress whose class has its parameters there', [ingressClass], ingress('shop/new', '/'), true],
+    ['an Ingress of another class', [], ingress('shop/new', '/'), false],
+  ] as const)
+    it(`${expected ? 'hold back' : 'admit'} ${title}`, () => {
+      expect(waits(served, added)).to.equal(expected);
+    });
+
+  it('hold back an Ingress whose defaults are there', () => {
+    expect(waits([], ingress('shop/new', '/'), INFRA, 'infra/nginx')).to.equal(true);
+  });
+});
