@@ -11,7 +11,6 @@ import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
-import { provesAbsence } from '../apis/source-gaps.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import type { PlannedService, StatusPlan } from '../planning/status-plan.js';
 import { overlayApplyResult, overlayRejection } from '../status/overlay-apply-result.js';
@@ -84,10 +83,9 @@ export class ControlPass {
     const started = clock.now();
     const { cluster, translation } = await this.#translateWithSecrets(input);
     if (!translation) return undefined;
-    const { configuration, infrastructure } = translation;
+    const { configuration, infrastructure, obsoleteServices } = translation;
     const statuses = overlayGaps(translation.statuses, cluster);
     const events = withoutUnfounded(translation.events, cluster);
-    const obsoleteServices = provesAbsence(cluster) ? translation.obsoleteServices : [];
     try {
       const result = await this.#apply(configuration);
       const seconds = (clock.now() - started) / 1000;

@@ -84,7 +84,7 @@ export function gapOf({ gaps = [] }: WithGaps, { kind, namespace, name }: Subjec
 
 /**
  * Whether absence from the snapshot, or from a plan made of it, means that an object is gone or unwanted. A writer
- * checks this before it deletes an object or withdraws a status. Any blocked namespace counts, because objects refer to
+ * checks this before it withdraws a status. Any blocked namespace counts, because objects refer to
  * other namespaces.
  */
 export function provesAbsence(snapshot: WithGaps, subject?: Subject): boolean {

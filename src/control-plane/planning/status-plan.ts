@@ -128,7 +128,16 @@ export interface ObsoleteService {
   /** A Gateway or an IngressClass. */
   readonly owner: Omit<ObjectRef, 'uid'>;
   /** The version of the owner that gets its address elsewhere. Absent if the snapshot has no such Gateway. */
-  readonly unneededBy?: { readonly uid: string; readonly generation: number };
+  readonly unneededBy?: ObjectVersion;
+  /** The version of the GatewayClass that says so. */
+  readonly gatewayClass?: ObjectVersion & { readonly name: string };
+  /** The ConfigMap with the parameters of the class. */
+  readonly parameters?: Pick<ObjectRef, 'namespace' | 'name'> & { readonly data: Readonly<Record<string, string>> };
+}
+
+export interface ObjectVersion {
+  readonly uid: string;
+  readonly generation: number;
 }
 
 export type PlannedService = PlannedInfrastructure | PlannedSelection;

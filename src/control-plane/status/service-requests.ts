@@ -13,7 +13,7 @@ import { collectionPath, objectPath, type ServedKind } from '../kube/client/reso
 import type { LeadershipTerm } from '../kube/election/leadership.js';
 import { decodeObject } from '../kube/watch/decode-object.js';
 import { sameValue } from '../kube/watch/same-value.js';
-import type { ObsoleteService, PlannedService } from '../planning/status-plan.js';
+import type { ObjectVersion, ObsoleteService, PlannedService } from '../planning/status-plan.js';
 import { FIELD_MANAGER } from './api-writes.js';
 import { ownerOf, type ServiceManifest } from './infrastructure-service.js';
 
@@ -69,15 +69,13 @@ export class ServiceRequests {
   }
 
   /** Deletes the Service if the API server confirms that its owner is gone or no longer needs it. */
-  async release(
-    { service, owner, unneededBy }: ObsoleteService,
-    term: LeadershipTerm,
-  ): Promise<ServiceOutcome> {
+  async release(obsolete: ObsoleteService, term: LeadershipTerm): Promise<ServiceOutcome> {
+    const { service, owner, unneededBy } = obsolete;
     const { client, ingressClass } = this.#options;
-    const live = await this.#readOwner(owner, term);
+    const live = await this.#readObject(owner, term);
     if (unneededBy) {
-      const version = { uid: uidOf(live), generation: numberAt(live, 'metadata', 'generation') ?? 0 };
-      if (live !== undefined && !sameValue(version, unneededBy)) return WAITING;
+      if (live !== undefined && !(isVersion(live, unneededBy) && (await this.#hasSameClass(obsolete, term))))
+        return WAITING;
     } else if (owner.kind === 'IngressClass') {
       if (live !== undefined || owner.name === ingressClass)
         return {
@@ -95,6 +93,18 @@ export class ServiceRequests {
       if (!isStatus(error, 404)) throw error;
     }
     return { result: 'written' };
+  }
+
+  /** Whether the class and its parameters are still those that the plan was made from. */
+  async #hasSameClass({ gatewayClass, parameters }: ObsoleteService, term: LeadershipTerm): Promise<boolean> {
+    if (gatewayClass) {
+      const live = await this.#readObject({ kind: 'GatewayClass', namespace: '', name: gatewayClass.name }, term);
+      if (!isVersion(live, gatewayClass)) return false;
+    }
+    if (!parameters) return true;
+    const live = await this.#readObject({ kind: 'ConfigMap', ...parameters }, term);
+    const decoded = live === undefined ? undefined : decodeObject('ConfigMap', live);
+    return decoded !== undefined && 'object' in decoded && sameValue(decoded.object.data ?? {}, parameters.data);
   }
 
   async #applyAddress(
@@ -143,13 +153,13 @@ export class ServiceRequests {
   }
 
   async #isGone(owner: ObjectRef, term: LeadershipTerm): Promise<boolean> {
-    return !isImplied(owner) && uidOf(await this.#readOwner(owner, term)) !== owner.uid;
+    return !isImplied(owner) && uidOf(await this.#readObject(owner, term)) !== owner.uid;
   }
 
-  async #readOwner(owner: Omit<ObjectRef, 'uid'>, term: LeadershipTerm): Promise<unknown> {
-    const served = this.#options.findKind(owner.kind);
-    if (served) return this.#read(served, owner, term);
-    throw new KubeApiError(`the API server does not serve the kind ${owner.kind}`, {
+  async #readObject(ref: Omit<ObjectRef, 'uid'>, term: LeadershipTerm): Promise<unknown> {
+    const served = this.#options.findKind(ref.kind);
+    if (served) return this.#read(served, ref, term);
+    throw new KubeApiError(`the API server does not serve the kind ${ref.kind}`, {
       status: 404,
       reason: 'NotFound',
     });
@@ -173,6 +183,10 @@ export class ServiceRequests {
 function toService(raw: unknown): Service | undefined {
   const decoded = raw === undefined ? undefined : decodeObject('Service', raw);
   return decoded && 'object' in decoded ? decoded.object : undefined;
+}
+
+function isVersion(raw: unknown, { uid, generation }: ObjectVersion): boolean {
+  return uidOf(raw) === uid && (numberAt(raw, 'metadata', 'generation') ?? 0) === generation;
 }
 
 function uidOf(raw: unknown): string | undefined {

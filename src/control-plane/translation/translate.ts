@@ -225,6 +225,8 @@ class TranslatorState {
     });
     const certificates = this.#writeCertificates(graph, defaultServer?.certificate);
     this.#events.follow('plan', planned.events);
+    const obsolete = this.#obsoleteServices.find(graph, cluster, publishedPorts);
+    this.#events.set('retained services', obsolete.events);
     this.#events.set('https only', lostHosts);
     this.#events.set('listeners', listeners.events);
     this.#events.set('default certificate', this.#defaultServers.events(cluster.Secret, graph.classes));
@@ -244,7 +246,7 @@ class TranslatorState {
       },
       requests: withElements(routes.requests, listeners.requests),
       infrastructure: this.#infrastructure.plan(graph),
-      obsoleteServices: this.#obsoleteServices.find(graph, cluster, publishedPorts),
+      obsoleteServices: obsolete.services,
       planHostRecord: () => planHostRecord(graph, cluster),
     };
   }

@@ -381,6 +381,65 @@ describe('a replica whose view of the cluster is incomplete', () => {
       }),
     );
 
+  for (const lagging of ['configmaps', 'gatewayclasses'])
+    it(
+      `invariant 14: keeps the Service of a Gateway that changes its class while ${lagging} lag`,
+      scenario(false, async ({ api, simulation }) => {
+        const { teams, release } = simulation;
+        const parameters = (name: string, addressing: string) =>
+          teams.apply('ConfigMap', teams.system, name, { data: { addressing } });
+        const useParameters = (name: string) =>
+          teams.apply('GatewayClass', '', 'next', {
+            spec: {
+              controllerName: release.controllerName,
+              parametersRef: { group: '', kind: 'ConfigMap', namespace: teams.system, name },
+            },
+          });
+        await parameters('a', 'shared');
+        await parameters('b', 'service');
+        await useParameters('a');
+        const gateway = await teams.addGateway(BLOG, release, true);
+        await simulation.pass(5_000);
+        const path = pathOf('Service', teams.system, serviceNameOf(`${BLOG}/${gateway.name}`));
+        const uid = textAt(await api.get(path), 'metadata', 'uid');
+        simulation.inject(simulation.slots, { effect: { lagMs: 2_000 }, on: 'reads', plural: lagging });
+        await (lagging === 'configmaps' ? parameters('a', 'service') : useParameters('b'));
+        await teams.apply('Gateway', BLOG, gateway.name, { spec: { gatewayClassName: 'next' } });
+        await simulation.pass(10_000);
+        expect(textAt(await api.get(path), 'metadata', 'uid')).to.equal(uid);
+      }),
+    );
+
+  it(
+    'deletes the Service of a deleted Gateway while another namespace is unreadable',
+    scenario(true, async ({ api, simulation }) => {
+      const { teams, release } = simulation;
+      const gateway = await teams.addGateway(SHOP, release, true);
+      await simulation.pass(5_000);
+      const query = { fieldSelector: `metadata.name=${serviceNameOf(`${SHOP}/${gateway.name}`)}` };
+      const services = async () => (await api.list(pathOf('Service', teams.system), query)).items;
+      expect(await services()).to.have.length(1);
+      simulation.inject(simulation.slots, { ...FORBIDDEN, namespace: BLOG });
+      await simulation.pass(5_000);
+      await teams.deleteGateway(gateway);
+      await simulation.pass(5_000);
+      expect(await services()).to.have.length(0);
+    }),
+  );
+
+  it(
+    'reports a Service that stays because the class of its Gateway is missing',
+    scenario(false, async ({ api, simulation }) => {
+      const { teams, release } = simulation;
+      const gateway = await teams.addGateway(BLOG, release, true);
+      await simulation.pass(5_000);
+      await teams.apply('Gateway', BLOG, gateway.name, { spec: { gatewayClassName: 'internal' } });
+      await simulation.pass(30_000);
+      const { items } = await api.list(pathOf('Event', BLOG), {});
+      expect(JSON.stringify(items)).to.match(/ServiceRetained/).and.contain('GatewayClass internal does not exist');
+    }),
+  );
+
   it(
     'does not call a Service missing that it cannot know',
     scenario(false, async ({ api, simulation, gateway }) => {
