@@ -12,6 +12,7 @@ import { dependsOn } from '../apis/gap-scope.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
 import { ACCESS_ROLES, belongsTo, isReported, type SourceGap } from '../apis/source-gaps.js';
+import { isPodPort } from '../graph/addresses/pod-ports.js';
 import { closeRoute, REQUIRED_POLICIES } from './closed-routes.js';
 
 type Objects = ReadonlyMap<string, KubernetesObject>;
@@ -25,7 +26,8 @@ export class ChangeGate {
    *
    * @param nginxConfigMap the `namespace/name` of the ConfigMap with the defaults of Ingresses
    */
-  admit(observed: ClusterSnapshot, gaps: readonly SourceGap[], nginxConfigMap?: string): ClusterSnapshot | undefined {
+  admit(observed: ClusterSnapshot, sourceGaps: readonly SourceGap[], nginxConfigMap?: string): ClusterSnapshot | undefined {
+    const gaps = [...sourceGaps, ...podPortGaps(this.#admitted ?? EMPTY_CLUSTER, observed, sourceGaps)];
     const blocking = gaps.filter(({ blocksChanges }) => blocksChanges);
     if (!this.#admitted && !canStart(observed, blocking)) return undefined;
     const admitted =
@@ -37,6 +39,40 @@ export class ChangeGate {
     const shown = gaps.filter((gap) => isReported(gap) || (gap.blocksChanges && admitted !== observed));
     return shown.length === 0 ? admitted : { ...admitted, gaps: shown };
   }
+}
+
+/**
+ * While the Services of Gateways are unknown, so is whether one of them leads to a port in the range of pod ports. A
+ * namespace with a new listener on such a port waits.
+ */
+function podPortGaps(
+  served: ClusterSnapshot,
+  observed: ClusterSnapshot,
+  gaps: readonly SourceGap[],
+): readonly SourceGap[] {
+  const gap = gaps.find(({ holdsPodPorts, blocksChanges }) => holdsPodPorts === true && !blocksChanges);
+  if (!gap) return [];
+  const known = new Set(podPortListeners(served).map(({ id }) => id));
+  const added = podPortListeners(observed).filter(({ id }) => !known.has(id));
+  return [...new Set(added.map(({ namespace }) => namespace))].map((namespace) => ({
+    ...gap,
+    kind: 'Pod ports',
+    namespace,
+    blocksChanges: true,
+  }));
+}
+
+/** Another class or parent can move a listener to the shared address, so it counts as a new one. */
+function podPortListeners({
+  Gateway,
+  ListenerSet,
+}: ClusterSnapshot): readonly { readonly namespace: string; readonly id: string }[] {
+  return [...Gateway.values(), ...ListenerSet.values()].flatMap(({ metadata: { namespace, name }, spec }) => {
+    const parent = 'parentRef' in spec ? spec.parentRef : spec.gatewayClassName;
+    return spec.listeners
+      .filter(({ port }) => isPodPort(port))
+      .map(({ port, protocol }) => ({ namespace, id: JSON.stringify([namespace, name, parent, port, protocol]) }));
+  });
 }
 
 /** A namespace that remains unreadable is left out, unless no other is left. */

@@ -18,6 +18,8 @@ export interface SourceGap {
   readonly state: 'stale' | 'unreadable';
   /** Whether changes in its scope wait until the source is current. */
   readonly blocksChanges: boolean;
+  /** Set for the Services that record which pod ports belong to the addresses of Gateways. */
+  readonly holdsPodPorts?: boolean;
   /** The cause. Absent during a brief interruption, such as the renewal of a watch, which is not reported. */
   readonly problem?: string;
 }

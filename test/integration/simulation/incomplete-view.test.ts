@@ -441,6 +441,26 @@ describe('a replica whose view of the cluster is incomplete', () => {
   );
 
   it(
+    'invariant 12: opens no listener in the range of pod ports while Services are stale',
+    scenario(false, async ({ simulation, replica, gateway }) => {
+      const { teams, release } = simulation;
+      simulation.inject(simulation.slots, { effect: { status: 429 }, on: 'reads', plural: 'services' });
+      await simulation.pass(100);
+      const listeners = [{ name: 'http', port: 25_000, protocol: 'HTTP' }];
+      const high = await teams.addGateway(BLOG, release, false);
+      await teams.apply('Gateway', BLOG, high.name, { spec: { listeners } });
+      const other = await teams.addRoute(SHOP, gateway, 'open');
+      await simulation.pass(10_000);
+      const ports = () => replica.served.listeners.map(({ port }) => port);
+      expect(ports()).not.to.include(25_000);
+      expect(accessOf(replica.served, other)).to.equal('open');
+      simulation.endFaults();
+      await simulation.pass(10_000);
+      expect(ports()).to.include(25_000);
+    }),
+  );
+
+  it(
     'does not call a Service missing that it cannot know',
     scenario(false, async ({ api, simulation, gateway }) => {
       await simulation.teams.delete('Service', { namespace: BLOG, name: 'origin' });

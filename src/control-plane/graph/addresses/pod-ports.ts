@@ -11,9 +11,11 @@ const PREFERRED = { first: 20_000, count: 10_000 };
 
 /** The pod port of a Gateway's Service port. Undefined if it is not one that this controller assigns. */
 export function assignedPortOf({ targetPort }: ServicePort): number | undefined {
-  return typeof targetPort === 'number' && targetPort >= FIRST_PORT && targetPort <= LAST_PORT
-    ? targetPort
-    : undefined;
+  return typeof targetPort === 'number' && isPodPort(targetPort) ? targetPort : undefined;
+}
+
+export function isPodPort(port: number): boolean {
+  return port >= FIRST_PORT && port <= LAST_PORT;
 }
 
 /** A named target port is taken to have the number of its Service port, as in the manifests. */

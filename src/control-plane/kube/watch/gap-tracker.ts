@@ -22,7 +22,7 @@ import type { SourceGap } from '../../apis/source-gaps.js';
 import type { SourceHealth } from './reflector.js';
 import { sameValue } from './same-value.js';
 
-export interface TrackedSource extends Pick<SourceGap, 'kind' | 'namespace' | 'name'> {
+export interface TrackedSource extends Pick<SourceGap, 'kind' | 'namespace' | 'name' | 'holdsPodPorts'> {
   /** When its gap blocks changes. `until-read` is for a kind without which a namespace cannot be served. */
   readonly blocks: 'always' | 'until-read' | 'never';
 }

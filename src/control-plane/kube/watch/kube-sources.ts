@@ -265,9 +265,13 @@ export class KubeSources {
       ...(scheduler === undefined ? {} : { scheduler }),
       ...(random === undefined ? {} : { random }),
     });
+    const holdsPodPorts =
+      kind === 'Service' &&
+      rest.publishedServices?.some((key) => part.namespace === undefined || key.startsWith(`${part.namespace}/`));
     return this.#observed(reflector, {
       kind,
       ...part,
+      ...(holdsPodPorts && part.name === undefined && { holdsPodPorts }),
       blocks: part.name === undefined ? blocksOf(kind) : 'never',
     });
   }
