@@ -189,7 +189,7 @@ describe('kube/kube-sources', () => {
     server.put('/apis/gateway.networking.k8s.io/v1alpha2/namespaces/ns/tcproutes/r', route);
     server.served.set('gateway.networking.k8s.io/v1alpha2', ['tcproutes']);
     await untilTrue(() => seen.keys === 'ns/r', 'the route');
-    server.delete('/apis/gateway.networking.k8s.io/v1alpha2/namespaces/ns/tcproutes/r');
+    server.remove('/apis/gateway.networking.k8s.io/v1alpha2/namespaces/ns/tcproutes/r');
     await untilTrue(() => seen.keys === '', 'the empty snapshot again');
     server.served.delete('gateway.networking.k8s.io/v1alpha2');
     await untilTrue(() => server.watching === 0, 'the end of the watch');

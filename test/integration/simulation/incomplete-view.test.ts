@@ -428,19 +428,6 @@ describe('a replica whose view of the cluster is incomplete', () => {
   );
 
   it(
-    'reports a Service that stays because the class of its Gateway is missing',
-    scenario(false, async ({ api, simulation }) => {
-      const { teams, release } = simulation;
-      const gateway = await teams.addGateway(BLOG, release, true);
-      await simulation.pass(5_000);
-      await teams.apply('Gateway', BLOG, gateway.name, { spec: { gatewayClassName: 'internal' } });
-      await simulation.pass(30_000);
-      const { items } = await api.list(pathOf('Event', BLOG), {});
-      expect(JSON.stringify(items)).to.match(/ServiceRetained/).and.contain('GatewayClass internal does not exist');
-    }),
-  );
-
-  it(
     'invariant 12: opens no listener in the range of pod ports while Services are stale',
     scenario(false, async ({ simulation, replica, gateway }) => {
       const { teams, release } = simulation;

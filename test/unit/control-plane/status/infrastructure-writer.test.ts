@@ -254,3 +254,16 @@ describe('InfrastructureWriter', () => {
     });
   });
 });
+
+describe('a Gateway whose class is missing', () => {
+  it('keeps its Service and gets an Event, whatever the name of the class', async () => {
+    const gateway = dedicated('shop/web', { gatewayClassName: 'internal' });
+    const cluster = new ServiceCluster([...BASE, gateway, serviceOf('shop/web', 20_000)]);
+    const { events } = await cluster.settle();
+    cluster.writer.stop();
+    expect(cluster.writes).to.deep.equal([]);
+    const retained = [...events].filter(({ reason }) => reason === 'ServiceRetained');
+    expect(retained.map(({ object }) => `${object.kind} ${object.name}`)).to.deep.equal(['Gateway web']);
+    expect(retained[0]?.message).to.contain('GatewayClass internal does not exist');
+  });
+});
