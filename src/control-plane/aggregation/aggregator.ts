@@ -127,7 +127,11 @@ function passInputs(
     debounce(times, scheduler),
     map(([observed, gaps]) => {
       const [snapshots, installedKinds, settings, accessControls, foreignPolicies] = observed;
-      const cluster = gate.admit(withForeignPolicies(toCluster(snapshots), foreignPolicies), gaps, settings.ingress.nginxConfigMap);
+      const cluster = gate.admit(
+        withForeignPolicies(toCluster(snapshots), foreignPolicies),
+        gaps,
+        settings.ingress.nginxConfigMap,
+      );
       return cluster && { observed, input: { cluster, installedKinds, settings, accessControls } };
     }),
     filter((admitted) => admitted !== undefined),

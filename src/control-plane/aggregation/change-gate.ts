@@ -26,14 +26,22 @@ export class ChangeGate {
    *
    * @param nginxConfigMap the `namespace/name` of the ConfigMap with the defaults of Ingresses
    */
-  admit(observed: ClusterSnapshot, sourceGaps: readonly SourceGap[], nginxConfigMap?: string): ClusterSnapshot | undefined {
+  admit(
+    observed: ClusterSnapshot,
+    sourceGaps: readonly SourceGap[],
+    nginxConfigMap?: string,
+  ): ClusterSnapshot | undefined {
     const gaps = [...sourceGaps, ...podPortGaps(this.#admitted ?? EMPTY_CLUSTER, observed, sourceGaps)];
     const blocking = gaps.filter(({ blocksChanges }) => blocksChanges);
     if (!this.#admitted && !canStart(observed, blocking)) return undefined;
     const admitted =
       blocking.length === 0
         ? observed
-        : withoutBlocked(this.#admitted ?? EMPTY_CLUSTER, observed, scopeOf(blocking, this.#admitted && [this.#admitted, observed], nginxConfigMap));
+        : withoutBlocked(
+            this.#admitted ?? EMPTY_CLUSTER,
+            observed,
+            scopeOf(blocking, this.#admitted && [this.#admitted, observed], nginxConfigMap),
+          );
     this.#admitted = admitted;
     // A brief interruption that holds nothing back is no different from the usual lag of a watch.
     const shown = gaps.filter((gap) => isReported(gap) || (gap.blocksChanges && admitted !== observed));
@@ -71,7 +79,10 @@ function podPortListeners({
     const parent = 'parentRef' in spec ? spec.parentRef : spec.gatewayClassName;
     return spec.listeners
       .filter(({ port }) => isPodPort(port))
-      .map(({ port, protocol }) => ({ namespace, id: JSON.stringify([namespace, name, parent, port, protocol]) }));
+      .map(({ port, protocol }) => ({
+        namespace,
+        id: JSON.stringify([namespace, name, parent, port, protocol]),
+      }));
   });
 }
 

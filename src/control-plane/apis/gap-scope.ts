@@ -30,7 +30,8 @@ export function dependsOn(
 /** A certificate in another namespace does not affect the routes of a Gateway, unless an edit of the Gateway waits. */
 function passesOn(namespaces: Namespaces, [kind, key]: Parent, views: readonly ClusterSnapshot[]): boolean {
   const versions = new Set(views.map((view) => view[kind].get(key)));
-  const isAffected = kind === 'GatewayClass' || kind === 'IngressClass' || versions.size > 1 ? refersTo : belongsTo;
+  const isAffected =
+    kind === 'GatewayClass' || kind === 'IngressClass' || versions.size > 1 ? refersTo : belongsTo;
   return [...versions].some(
     (parent) =>
       parent !== undefined &&
@@ -43,7 +44,8 @@ function passesOn(namespaces: Namespaces, [kind, key]: Parent, views: readonly C
 function refersTo(namespaces: Namespaces, object: KubernetesObject): boolean {
   return (
     belongsTo(namespaces, object) ||
-    ('spec' in object && someField(object.spec, (field, value) => field === 'namespace' && namespaces.has(value)))
+    ('spec' in object &&
+      someField(object.spec, (field, value) => field === 'namespace' && namespaces.has(value)))
   );
 }
 

@@ -74,11 +74,15 @@ function attachedUses({ gateways, listenerSets, routes }: HostGraph): Ages {
     ),
   );
   return oldestOf(
-    [...ofListeners, ...ofRoutes].flatMap(({ owner: { namespace, createdAt }, role, listener, hostnames }) => {
-      const [address, port] = [addresses.get(listener.gateway), listener.port];
-      if (address === undefined) return [];
-      return hostnames.map((hostname) => [keyOfUse({ namespace, role, hostname, port, address }), createdAt] as const);
-    }),
+    [...ofListeners, ...ofRoutes].flatMap(
+      ({ owner: { namespace, createdAt }, role, listener, hostnames }) => {
+        const [address, port] = [addresses.get(listener.gateway), listener.port];
+        if (address === undefined) return [];
+        return hostnames.map(
+          (hostname) => [keyOfUse({ namespace, role, hostname, port, address }), createdAt] as const,
+        );
+      },
+    ),
   );
 }
 
@@ -88,7 +92,11 @@ function namedHostnames(cluster: ClusterSnapshot): Ages {
   const objects = [
     ...[...Gateway.values(), ...ListenerSet.values()].map(
       (one) =>
-        [one, isImplied(one.metadata) ? 'route' : 'listener', one.spec.listeners.map(({ hostname }) => hostname)] as const,
+        [
+          one,
+          isImplied(one.metadata) ? 'route' : 'listener',
+          one.spec.listeners.map(({ hostname }) => hostname),
+        ] as const,
     ),
     ...[...HTTPRoute.values(), ...GRPCRoute.values(), ...TLSRoute.values()].map(
       (one) => [one, 'route', one.spec.hostnames] as const,

@@ -132,7 +132,9 @@ export interface ObsoleteService {
   /** The version of the GatewayClass that says so. */
   readonly gatewayClass?: ObjectVersion & { readonly name: string };
   /** The ConfigMap with the parameters of the class. */
-  readonly parameters?: Pick<ObjectRef, 'namespace' | 'name'> & { readonly data: Readonly<Record<string, string>> };
+  readonly parameters?: Pick<ObjectRef, 'namespace' | 'name'> & {
+    readonly data: Readonly<Record<string, string>>;
+  };
 }
 
 export interface ObjectVersion {

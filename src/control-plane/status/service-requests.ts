@@ -98,13 +98,18 @@ export class ServiceRequests {
   /** Whether the class and its parameters are still those that the plan was made from. */
   async #hasSameClass({ gatewayClass, parameters }: ObsoleteService, term: LeadershipTerm): Promise<boolean> {
     if (gatewayClass) {
-      const live = await this.#readObject({ kind: 'GatewayClass', namespace: '', name: gatewayClass.name }, term);
+      const live = await this.#readObject(
+        { kind: 'GatewayClass', namespace: '', name: gatewayClass.name },
+        term,
+      );
       if (!isVersion(live, gatewayClass)) return false;
     }
     if (!parameters) return true;
     const live = await this.#readObject({ kind: 'ConfigMap', ...parameters }, term);
     const decoded = live === undefined ? undefined : decodeObject('ConfigMap', live);
-    return decoded !== undefined && 'object' in decoded && sameValue(decoded.object.data ?? {}, parameters.data);
+    return (
+      decoded !== undefined && 'object' in decoded && sameValue(decoded.object.data ?? {}, parameters.data)
+    );
   }
 
   async #applyAddress(

@@ -155,7 +155,13 @@ function isolatingListeners({ gateways, listenerSets }: Graph): readonly Listene
 function intrudes(use: Use, owners: readonly Use[], record: HostRecord): boolean {
   const { route, hostname } = use;
   const rankOf = (one: Use): number =>
-    record.rankOf({ ...one.route, role: 'route', hostname: one.hostname, port: one.listener.port, address: '' });
+    record.rankOf({
+      ...one.route,
+      role: 'route',
+      hostname: one.hostname,
+      port: one.listener.port,
+      address: '',
+    });
   // An older wildcard owns the hosts below it. A route without hostnames owns nothing.
   const isOwner =
     hostname !== '' &&

@@ -154,4 +154,5 @@ obsoleteServices:
       name: left
 events:
   - "Warning Gateway shop/begun AddressNotAssigned: The Gateway's Service infra/gateway-address-begun-0jn92vnxep has not been created yet"
+  - "Warning Gateway shop/waiting ServiceRetained: The Gateway is not served, and keeps Service infra/gateway-address-waiting-1wt2axo73i: GatewayClass soon does not exist"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

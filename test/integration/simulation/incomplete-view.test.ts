@@ -368,7 +368,12 @@ describe('a replica whose view of the cluster is incomplete', () => {
       scenario(true, async ({ simulation, open }) => {
         const { teams, release } = simulation;
         const route = await teams.addRoute(BLOG, await teams.addGateway(BLOG, release, true), 'open');
-        simulation.inject([simulation.slots[1]], { effect: { status }, on: 'reads', plural, namespace: BLOG });
+        simulation.inject([simulation.slots[1]], {
+          effect: { status },
+          on: 'reads',
+          plural,
+          namespace: BLOG,
+        });
         const replica = simulation.start(simulation.slots[1]);
         const access = () => [open, route].map((one) => accessOf(replica.served, one));
         await simulation.pass(10_000);

@@ -68,25 +68,25 @@ function readManifests(objects: readonly Fields[]): ClusterSnapshot {
 
 /** `namespace/name` of the route or Ingress that serves a URL, `closed` if its rule fails closed, or else `none`. */
 export function serverIn(configuration: Translation['configuration'], url: string): string {
-    const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
-    const { protocol, hostname, pathname } = new URL(url);
-    const isSecure = protocol === 'https:';
-    const listener = configuration.listeners.find(({ port }) => port === (isSecure ? 443 : 80));
-    if (!listener) return 'none';
-    const head = new PlainRequestHead({
-      method: 'GET',
-      scheme: isSecure ? 'https' : 'http',
-      authority: hostname,
-      path: pathname,
-      fields: new FieldList(),
-    });
-    const found = explainRoute(tables, { listener: listener.key, ...(isSecure && { sni: hostname }) }, head);
-    const route = configuration.routes.find(({ key }) => key === found.route);
-    if (!route) return 'none';
-    const reason = route.rules.find(({ index }) => index === found.ruleIndex)?.refusal?.reason ?? '';
-    return reason.includes('cannot be enforced') || reason.includes(DELETED_ROUTE)
-      ? 'closed'
-      : `${route.namespace}/${ingressOfRoute(route.name)?.name ?? route.name}`;
+  const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
+  const { protocol, hostname, pathname } = new URL(url);
+  const isSecure = protocol === 'https:';
+  const listener = configuration.listeners.find(({ port }) => port === (isSecure ? 443 : 80));
+  if (!listener) return 'none';
+  const head = new PlainRequestHead({
+    method: 'GET',
+    scheme: isSecure ? 'https' : 'http',
+    authority: hostname,
+    path: pathname,
+    fields: new FieldList(),
+  });
+  const found = explainRoute(tables, { listener: listener.key, ...(isSecure && { sni: hostname }) }, head);
+  const route = configuration.routes.find(({ key }) => key === found.route);
+  if (!route) return 'none';
+  const reason = route.rules.find(({ index }) => index === found.ruleIndex)?.refusal?.reason ?? '';
+  return reason.includes('cannot be enforced') || reason.includes(DELETED_ROUTE)
+    ? 'closed'
+    : `${route.namespace}/${ingressOfRoute(route.name)?.name ?? route.name}`;
 }
 
 export class TranslatedManifests {

@@ -57,7 +57,9 @@ function byPrevailingUse(served: readonly Candidate[]): ReadonlyMap<string, read
   for (const use of served) {
     const hostnames = hostnameChain(use.hostname).filter((one) => one !== '' || one === use.hostname);
     const ports = use.needsTrust === true ? [HTTP_PORT, HTTPS_PORT] : [use.port];
-    for (const key of ports.flatMap((port) => hostnames.map((hostname) => hostAt({ ...use, hostname, port })))) {
+    for (const key of ports.flatMap((port) =>
+      hostnames.map((hostname) => hostAt({ ...use, hostname, port })),
+    )) {
       const known = index.get(key);
       if (known) known.push(use);
       else index.set(key, [use]);

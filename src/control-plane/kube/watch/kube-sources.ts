@@ -101,9 +101,11 @@ const WITH_STATUS: ReadonlySet<Kind> = new Set<Kind>([
 /** A namespace is left out after this long. A brief overload should not start a pod that lacks its routes. */
 const LEFT_OUT_MS = 15_000;
 
-const NOT_SERVED$ = of({ synced: false, isCurrent: false, lastError: 'the API server does not serve this kind' }).pipe(
-  concatWith(NEVER),
-);
+const NOT_SERVED$ = of({
+  synced: false,
+  isCurrent: false,
+  lastError: 'the API server does not serve this kind',
+}).pipe(concatWith(NEVER));
 
 const NOTHING: ReadonlyMap<string, never> = new Map<string, never>();
 
@@ -168,7 +170,10 @@ export class KubeSources {
         if (scope.mode === 'all' || others.length === 0) return inScope$;
         return mergeSnapshots([inScope$, ...others.map((key) => this.#openOne(kind, served, key))]);
       },
-      { waiting$: this.tracker.track({ kind, blocks: 'always' }, NOT_SERVED$), scheduler: this.#options.scheduler },
+      {
+        waiting$: this.tracker.track({ kind, blocks: 'always' }, NOT_SERVED$),
+        scheduler: this.#options.scheduler,
+      },
     );
   }
 
@@ -267,7 +272,9 @@ export class KubeSources {
     });
     const holdsPodPorts =
       kind === 'Service' &&
-      rest.publishedServices?.some((key) => part.namespace === undefined || key.startsWith(`${part.namespace}/`));
+      rest.publishedServices?.some(
+        (key) => part.namespace === undefined || key.startsWith(`${part.namespace}/`),
+      );
     return this.#observed(reflector, {
       kind,
       ...part,

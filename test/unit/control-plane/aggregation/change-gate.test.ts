@@ -132,14 +132,27 @@ describe('new objects while a namespace is not current', () => {
     parametersRef: { group: '', ...parameters },
   });
   const set = (namespace: string) =>
-    manifest('ListenerSet', 'shop/set', { parentRef: { namespace, name: 'edge' }, listeners: [HTTP_LISTENER] });
+    manifest('ListenerSet', 'shop/set', {
+      parentRef: { namespace, name: 'edge' },
+      listeners: [HTTP_LISTENER],
+    });
   const viaSet = manifest('HTTPRoute', 'shop/new', { parentRefs: [{ kind: 'ListenerSet', name: 'set' }] });
   const ofTuned = gatewayManifest('shop/edge', { gatewayClassName: 'tuned' });
   const tls = { certificateRefs: [{ namespace: 'infra', name: 'tls' }] };
-  const secure = gatewayManifest('shop/edge', { listeners: [{ name: 'https', port: 443, protocol: 'HTTPS', tls }] });
-  const ingressClass = manifest('IngressClass networking.k8s.io/v1', 'web', { controller: CONTROLLER_NAME, parameters });
+  const secure = gatewayManifest('shop/edge', {
+    listeners: [{ name: 'https', port: 443, protocol: 'HTTPS', tls }],
+  });
+  const ingressClass = manifest('IngressClass networking.k8s.io/v1', 'web', {
+    controller: CONTROLLER_NAME,
+    parameters,
+  });
 
-  function waits(served: readonly JsonObject[], added: JsonObject, gap = INFRA, nginxConfigMap?: string): boolean {
+  function waits(
+    served: readonly JsonObject[],
+    added: JsonObject,
+    gap = INFRA,
+    nginxConfigMap?: string,
+  ): boolean {
     const gate = new ChangeGate();
     const before = [...BASE, ...served].map((one) => objectFrom(one, 'tolerant'));
     const object = objectFrom(added, 'tolerant');

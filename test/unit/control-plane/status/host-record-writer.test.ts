@@ -4,7 +4,11 @@ import { BehaviorSubject } from 'rxjs';
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import type { SourceGap } from '../../../../src/control-plane/apis/source-gaps.js';
 import { rankHostUses } from '../../../../src/control-plane/graph/conflicts/host-ranks.js';
-import { HostRecord, MAX_RECORD_BYTES, printHostRecord } from '../../../../src/control-plane/graph/conflicts/host-record.js';
+import {
+  HostRecord,
+  MAX_RECORD_BYTES,
+  printHostRecord,
+} from '../../../../src/control-plane/graph/conflicts/host-record.js';
 import { type JsonObject, textAt } from '../../../../src/control-plane/kube/client/json.js';
 import { refusal } from '../../../../src/control-plane/kube/client/kube-api-error.js';
 import {
