@@ -42,7 +42,7 @@ export const MAX_RECORD_BYTES = 900_000;
 
 const ROLES: readonly HostRole[] = ['listener', 'route'];
 const VERSION_LINE = 'version 2';
-const LINE = /^(?:(listener|route) )?(\d{1,15}) (\S+) (\S+) (\S+)$/;
+const LINE = /^(\d{1,15}) (\S+) (\S+) (\S+)$/;
 const PLACE = /^(\d+)(?:@([^+]+))?(\+guest)?$/;
 const ADDRESS_LINE = /^address (\S+) (\S+)$/;
 
@@ -134,25 +134,23 @@ function parseUses(lines: readonly string[]): ReadonlyMap<string, RankedUse> {
   const uses = new Map<string, RankedUse>();
   const plain: RankedUse[] = [];
   for (const line of lines) {
-    const [, role, rank, namespace = '', name = '', places = ''] = LINE.exec(line) ?? [];
-    for (const place of places.split(',')) {
-      const [, port, address = '', guest] = PLACE.exec(place) ?? [];
-      if (port === undefined) continue;
-      const use: RankedUse = {
-        rank: Number(rank),
-        role: role === 'listener' ? role : 'route',
-        namespace,
-        hostname: name === '*' ? '' : name,
-        port: Number(port),
-        address,
-        isGuest: guest !== undefined,
-      };
-      if (role === undefined) plain.push(use);
-      else uses.set(keyOfUse(use), use);
-    }
+    const role = ROLES.find((one) => line.startsWith(`${one} `));
+    if (role === undefined) for (const use of parseLine(line, 'route')) plain.push(use);
+    else for (const use of parseLine(line.slice(role.length + 1), role)) uses.set(keyOfUse(use), use);
   }
   const implied: readonly HostRole[] = lines.includes(VERSION_LINE) ? ['route'] : ROLES;
   for (const use of plain.filter((one) => !ROLES.some((role) => uses.has(keyOfUse(one, role)))))
     for (const role of implied) uses.set(keyOfUse(use, role), { ...use, role });
   return uses;
+}
+
+function parseLine(line: string, role: HostRole): readonly RankedUse[] {
+  const [, rank, namespace = '', name = '', places = ''] = LINE.exec(line) ?? [];
+  const hostname = name === '*' ? '' : name;
+  return places.split(',').flatMap((place) => {
+    const [, port, address = '', guest] = PLACE.exec(place) ?? [];
+    if (port === undefined) return [];
+    const isGuest = guest !== undefined;
+    return [{ rank: Number(rank), role, namespace, hostname, port: Number(port), address, isGuest }];
+  });
 }

@@ -121,21 +121,27 @@ export class Discovery {
   }
 
   #resolve(): ServedKinds {
-    const { scheduler = asyncScheduler, intervalMs = INTERVAL_MS } = this.#options;
-    const [served, now] = [new Map<Kind, ServedKind>(), scheduler.now()];
+    const served = new Map<Kind, ServedKind>();
     for (const description of this.#kinds) {
-      const { kind } = description;
       const found = this.#find(description);
-      const before = this.#served?.get(kind);
-      const isExpected = this.#served ? before !== undefined : isAwaited(description);
-      if (isExpected && !this.#missingSince.has(kind)) this.#missingSince.set(kind, now);
-      const missingMs = now - (this.#missingSince.get(kind) ?? now);
-      if (found || missingMs >= EXPECTED_MS) this.#missingSince.delete(kind);
-      const current = found ?? (missingMs < Math.min(ABSENT_MS, intervalMs) ? before : undefined);
-      if (current) served.set(kind, current);
+      if (found) this.#missingSince.delete(description.kind);
+      const current = found ?? this.#keepMissing(description);
+      if (current) served.set(description.kind, current);
     }
     this.#report(served);
     return served;
+  }
+
+  /** Notes that a probe missed a kind. Returns its last result until it counts as removed. */
+  #keepMissing(description: KindDescription): ServedKind | undefined {
+    const { scheduler = asyncScheduler, intervalMs = INTERVAL_MS } = this.#options;
+    const [{ kind }, now] = [description, scheduler.now()];
+    const before = this.#served?.get(kind);
+    const isExpected = this.#served ? before !== undefined : isAwaited(description);
+    const since = this.#missingSince.get(kind) ?? now;
+    if (isExpected) this.#missingSince.set(kind, since);
+    if (now - since >= EXPECTED_MS) this.#missingSince.delete(kind);
+    return now - since < Math.min(ABSENT_MS, intervalMs) ? before : undefined;
   }
 
   #find({ group, versions, plural, namespaced }: KindDescription): ServedKind | undefined {
