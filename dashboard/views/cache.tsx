@@ -2,7 +2,13 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { RouteHits, StoredAddress } from '../../src/shared/ir/cache-survey.js';
-import type { CacheReport, MissReason, TierReport } from '../../src/tools/management/api/cache.js';
+import {
+  type CacheReport,
+  type MissReason,
+  rangeQueriesOf,
+  type SeriesReport,
+  type TierReport,
+} from '../../src/tools/management/api/cache.js';
 import { ageText, sizeText } from '../../src/tools/management/api/format.js';
 import { Card, type Column, Failure, Meter, ObjectName, Table, TokenForm } from '../components/parts.js';
 import { numberText, orDash } from '../data/numbers.js';
@@ -64,6 +70,42 @@ const MISSES: readonly Column<MissReason>[] = [
   { title: 'Requests', style: 'number', cell: ({ requests }) => numberText(requests) },
 ];
 
+const SERIES: readonly Column<SeriesReport>[] = [
+  { title: 'Route', cell: ({ route }) => <ObjectName id={route} /> },
+  { title: 'Queries', style: 'number', cell: (counts) => numberText(rangeQueriesOf(counts)) },
+  {
+    title: 'Accelerated',
+    style: 'number',
+    cell: (counts) =>
+      rangeQueriesOf(counts) > 0 ? <Meter value={counts.accelerated / rangeQueriesOf(counts)} /> : '–',
+  },
+  {
+    title: 'Reasons for the rest',
+    style: 'wide',
+    cell: ({ passed, lastDifference }) => (
+      <>
+        {passed.map(({ reason, requests, remedy }) => (
+          <small class="block" key={reason}>
+            {numberText(requests)} × <code>{reason}</code> {remedy}
+          </small>
+        ))}
+        {lastDifference && (
+          <small class="block">
+            Last query that differed: <span class="mono">{lastDifference.query}</span>
+          </small>
+        )}
+      </>
+    ),
+  },
+  { title: 'Checked', style: 'number', cell: ({ checked }) => numberText(checked) },
+  { title: 'Differed', style: 'number', cell: ({ differed }) => numberText(differed) },
+  {
+    title: 'Lateness',
+    style: 'number',
+    cell: ({ latenessMs }) => (latenessMs > 0 ? ageText(latenessMs / 1000) : '–'),
+  },
+];
+
 const OBJECTS: readonly Column<StoredAddress>[] = [
   {
     title: 'URL',
@@ -109,6 +151,11 @@ export function CacheView(): VNode {
               <Table columns={MISSES} rows={data.misses} empty="No misses yet." />
             </Card>
           </div>
+          {data.series && data.series.length > 0 && (
+            <Card title="Time series" hint="since the start">
+              <Table columns={SERIES} rows={data.series} empty="No queries yet." />
+            </Card>
+          )}
           {data.restricted === undefined ? (
             <div class="columns">
               <Card title="Hottest objects" hint="in memory">

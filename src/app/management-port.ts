@@ -86,7 +86,12 @@ export async function openManagementPort(
       '/trickster/cache': cacheHandler({
         inspect: (url) => engine.inspect(url),
         report: async (request) =>
-          cacheReport(await engine.survey(request), await engine.misses(), engine.caches()),
+          cacheReport(
+            await engine.survey(request),
+            await engine.misses(),
+            engine.caches(),
+            await engine.queries(),
+          ),
       }),
       '/trickster/tail': tailHandler(new TailHub(engine.bus), name),
       '/trickster/waf': firewall.handler,

@@ -555,6 +555,27 @@ spec:
                     servePartial:
                       description: If the backend is down, returns the cached part of the window with a warning instead of an error.
                       type: boolean
+                    selfCheck:
+                      description: Fetches recent points again, learns how late data arrives, and compares a sample of responses
+                        with the backend. Defaults to true.
+                      type: boolean
+                    selfCheckPercent:
+                      description: The share of assembled responses that selfCheck compares with the backend. Defaults to 1.
+                      minimum: 0
+                      maximum: 100
+                      type: integer
+                    reauthorizeAfter:
+                      description: How long a client with credentials gets cached results after the backend has last accepted them.
+                        Defaults to 1m.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
+                    passThroughTTL:
+                      description: "How long the response to a read query that cannot be split is cached. Defaults to 0s: only
+                        concurrent requests share it."
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
                     maxQueryRange:
                       description: Range queries over a longer period get 400. Unlimited if 0s or omitted.
                       maxLength: 64

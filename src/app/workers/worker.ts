@@ -22,6 +22,7 @@ import {
   DRAIN,
   INSPECT,
   MISSES,
+  QUERIES,
   PREPARE,
   PURGE,
   STAGE,
@@ -123,6 +124,7 @@ const { administration } = dataPlane;
 channel.respond(PURGE, (request) => administration.purge(request));
 channel.respond(SURVEY, (request) => administration.survey(request));
 channel.respond(MISSES, () => administration.misses());
+channel.respond(QUERIES, () => administration.queries());
 channel.respond(INSPECT, (url) => administration.inspect(url));
 channel.respond(CONNECT_TIER, ({ cache, ...connection }) => {
   dataPlane.connectTier(cache, connection);

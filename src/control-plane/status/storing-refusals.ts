@@ -10,6 +10,10 @@ const FAMILIES: readonly (readonly [prefix: string, meaning: string])[] = [
     'header-',
     'equal queries differ in this request header; if it selects no tenant or user and never changes a result, list it in timeSeries.ignoreHeaders of the policy',
   ],
+  ['clause-', 'this clause applies to the whole response'],
+  ['fill-', 'this fill depends on neighboring buckets or on the column type'],
+  ['format-', 'responses in this format cannot be split'],
+  ['status-', 'the backend responded with this status'],
   ['parameter-', 'this parameter applies to the whole response'],
 ];
 

@@ -7,6 +7,7 @@ import type { BackendEntry, RuleEntry } from '../pipeline/exchange/exchange.js';
 import { type ResponseChanges, responseChangesOf } from '../pipeline/filters/policy-response-headers.js';
 import { CacheKeys, type EntryPointOf, keyPart, socketOf } from './keys/cache-keys.js';
 import { MissReasons } from './admin/miss-reasons.js';
+import { type QueryStatistics, RouteQueries } from './admin/query-statistics.js';
 import { Bypass, ReloadRules, RequestStripper } from './semantics/request-rules.js';
 import { DEFAULT_TAG_FIELDS } from './semantics/response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
@@ -21,6 +22,7 @@ export interface CacheStores {
   /** The response headers that carry tags, in lower case. Default: {@link DEFAULT_TAG_FIELDS}. */
   readonly tagFields?: readonly string[] | undefined;
   readonly misses?: MissReasons;
+  readonly queries?: QueryStatistics;
   readonly entryPointOf?: EntryPointOf;
   /** Receives updates on whether responses are being stored. */
   readonly onStoring?: (update: StoringUpdate) => void;
@@ -50,9 +52,11 @@ export interface CachePlan {
   readonly codings: readonly ContentCoding[] | undefined;
   readonly record: StoringRecord;
   readonly misses: MissReasons;
+  readonly queries: RouteQueries;
 }
 
 const ignore = (): void => undefined;
+const UNCOUNTED = new RouteQueries();
 const NO_TTLS: ReadonlyMap<number, number> = new Map();
 
 export class CachePlans {
@@ -98,6 +102,7 @@ export class CachePlans {
       tagFields: policy.tagHeaders ?? tagFields,
       codings: rule.compression?.codings,
       misses: this.#misses,
+      queries: (policy.provider && this.#settings.queries?.of(rule.route)) ?? UNCOUNTED,
       record: new StoringRecord(rule, backend, onStoring),
     };
   }

@@ -7,6 +7,7 @@
  */
 import type { CacheReason } from '../../shared/ir/cache-reasons.js';
 import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../shared/telemetry/engine-counters.js';
+import { SeriesFindings } from '../cache/admin/series-findings.js';
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
 import { type FlightTable, OWN_TABLE } from '../cache/flights/flight-table.js';
 import { permitQuery } from '../cache/sharing/gate.js';
@@ -31,7 +32,7 @@ import { PROVIDERS } from './providers.js';
 import { ObjectResponder } from './respond/object-responder.js';
 import { exceededLimit, hasLimits } from './query/query-limits.js';
 import { queryRequestOf } from './query/query-request.js';
-import { measureQuery } from './query/read-query.js';
+import { measureQuery, wholeQuery } from './query/read-query.js';
 import { RangeResponder } from './respond/range-responder.js';
 
 /** The maximum size of a form that is read. A longer query is passed to the backend uncached. */
@@ -46,6 +47,7 @@ export interface DeltaCacheOptions extends CacheStores, Pick<RecordingServices, 
   readonly counters?: Counters;
   /** Absent if there are no other threads. */
   readonly sharedTable?: FlightTable | undefined;
+  readonly findings?: SeriesFindings;
   /** Returns the time in ms since the Unix epoch. */
   readonly now?: () => number;
 }
@@ -80,7 +82,13 @@ export class DeltaCache {
       watchProgress,
     };
     const headerMisses = new HeaderMisses();
-    this.#ranges = new RangeResponder({ ...services, background, counters, headerMisses });
+    this.#ranges = new RangeResponder({
+      ...services,
+      background,
+      counters,
+      headerMisses,
+      findings: options.findings ?? new SeriesFindings(),
+    });
     this.#objects = new ObjectResponder({ ...services, background, headerMisses });
     this.#ahead = new PreliminaryResponses(background, services);
   }
@@ -105,7 +113,10 @@ export class DeltaCache {
 
   /** The limits of the policy also apply to a request that may not use the cache. */
   #bypass(client: LimitedQuery, reason: CacheReason): CacheVerdict {
-    const forward = (): CacheVerdict => (reason === 'authorization' ? pass : passUnchanged)(client, reason);
+    const forward = (): CacheVerdict => {
+      client.plan.queries.recordPassed(reason);
+      return (reason === 'authorization' ? pass : passUnchanged)(client, reason);
+    };
     if (!hasLimits(client.plan.policy)) return forward();
     return this.#withBody(client, (body) => this.#enforceLimits(client, undefined, body) ?? forward());
   }
@@ -117,7 +128,7 @@ export class DeltaCache {
       if (exchange.closed) return;
       const verdict = body
         ? next(body)
-        : (this.#enforceLimits(client, undefined, 'unread') ?? pass(client, 'form-size'));
+        : (this.#enforceLimits(client, undefined, 'unread') ?? passUnread(client));
       if (verdict !== TAKEN) exchange.forward();
     });
     return TAKEN;
@@ -148,9 +159,31 @@ export class DeltaCache {
     const refused = this.#enforceLimits(client, reading, body);
     if (refused !== undefined) return refused;
     if (reading.type === 'ahead') return this.#sendPreliminary(client, known, reading, body);
-    if (reading.type === 'object') return this.#objects.sendResponse(client, reading.seriesQuery, body);
-    if (reading.type === 'backend') return pass(client, reading.reason);
-    return this.#ranges.sendResponse(client, known, reading.seriesQuery);
+    if (reading.type === 'backend') return this.#passThrough(client, reading.reason, body);
+    if (reading.type === 'object') {
+      client.plan.queries.whole += 1;
+      return this.#objects.sendResponse(client, reading.seriesQuery, body);
+    }
+    const reason = this.#ranges.reasonToPass(client, known, reading.seriesQuery);
+    return reason === undefined
+      ? this.#ranges.sendResponse(client, known, reading.seriesQuery)
+      : this.#passThrough(client, reason, body);
+  }
+
+  /** Sends the client's own query. If it only reads, identical requests share its response. */
+  #passThrough(client: ProviderQuery, reason: string, body: Buffer | undefined): CacheVerdict {
+    const { exchange, plan, permit, provider } = client;
+    const { collapsedForwarding, passThroughTtlMs: ttlMs = 0 } = plan.policy;
+    plan.queries.recordPassed(reason);
+    const isShared = ttlMs > 0 || (collapsedForwarding !== 'off' && !permit.isReload);
+    const query = isShared ? wholeQuery(provider, queryRequestOf(exchange, body, this.#now())) : undefined;
+    if (!query) return pass(client, reason);
+    return this.#objects.sendResponse(
+      client,
+      { ...query, key: `whole:${query.key}`, ttlMs, settledAtMs: undefined },
+      body,
+      reason,
+    );
   }
 
   #sendPreliminary(
@@ -167,11 +200,16 @@ export class DeltaCache {
       if (exchange.closed) return;
       const verdict = responses
         ? this.#follow(client, { ...known, reading: then(responses) }, body)
-        : pass(client, 'nothing-known');
+        : this.#passThrough(client, 'nothing-known', body);
       if (verdict !== TAKEN) exchange.forward();
     });
     return TAKEN;
   }
+}
+
+function passUnread(client: LimitedQuery): CacheVerdict {
+  client.plan.queries.recordPassed('form-size');
+  return pass(client, 'form-size');
 }
 
 /** Rejects the query without contacting the backend. */

@@ -95,6 +95,11 @@ export interface RangeQuery {
    * the whole response.
    */
   write(frame: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] | undefined;
+  /**
+   * How many more steps a subquery must cover, at both ends, to be evaluated like the whole window by the backend that wrote a
+   * frame. Default: 0.
+   */
+  overlapSteps?(frame: SeriesFrame): number;
   /** The cache hints in the comments of the query. */
   readonly hints?: QueryHints;
   /** Combines the frames of adjacent responses. By default, the last frame is used. */

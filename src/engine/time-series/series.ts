@@ -22,5 +22,10 @@ export interface Series {
 /** The reason of a rewritten query that returns far more rows than the client's own would. */
 export const ROW_BUDGET = 'row-budget';
 
+/** The reason of a query that depends on the window if VictoriaMetrics evaluates it. */
+export const METRICSQL = 'metricsql';
+/** The reason of a query whose fetched steps do not continue its stored ones. */
+export const OVERLAP_DIFFERS = 'overlap-differs';
+
 /** A response that is sent only to its client and never stored: partial, with warnings, an error, or not understood. */
 export class UncacheableResponse extends Error {}

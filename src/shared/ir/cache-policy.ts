@@ -33,6 +33,14 @@ export interface CachePolicy {
   readonly maxQueryPoints?: number;
   /** With `maxQueryRangeMs`, queries whose range cannot be read are rejected too. */
   readonly rejectsUnknownRange?: boolean;
+  /** Whether cached points are compared with the backend and repaired. Default: true. */
+  readonly selfCheck?: boolean;
+  /** The share of assembled responses that is compared. */
+  readonly selfCheckPercent?: number;
+  /** How long a caller gets cached data after the backend has last accepted its credentials, in ms. */
+  readonly reauthorizeMs?: number;
+  /** How long the response to a read query that cannot be split is cached, in ms. Default: 0. */
+  readonly passThroughTtlMs?: number;
   /** Whether the start and end of a range query are aligned to the step. Default: `off`. */
   readonly stepAlignment?: StepAlignment;
   /** Name of a cache of the configuration file. */

@@ -63,6 +63,13 @@ const SERIES_REASONS = {
     'the window has far more rows than the LIMIT of the query; raise the limit or group by fewer columns',
   'fill-in-expression': 'InfluxDB fills each function before the arithmetic; use fill(null) or fill(none)',
   'changing-series': 'the cached parts of the window do not determine the whole response',
+  metricsql: 'VictoriaMetrics evaluates an operator or function of the query over the whole window',
+  'overlap-differs':
+    'VictoriaMetrics returns other points for a part of the window than for the whole, as it does for very sparse series; use a range selector such as last_over_time(x[1h])',
+  'keeps-differing':
+    "the self-check found several differences from the backend's own response, so the query is passed through for an hour",
+  'no-response': 'the backend sent no response',
+  statement: 'the statement is a write, a metadata query, or no plain SELECT',
   'no-buckets': 'the query does not group by a time bucket',
   'no-window': 'the query has no time range',
 } as const;

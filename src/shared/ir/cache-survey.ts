@@ -46,6 +46,24 @@ export interface MissCount {
   readonly example?: string;
 }
 
+/** How the time-series queries of a route were handled, and what the self-check has found. */
+export interface QueryCounts {
+  readonly route: string;
+  /** Range queries whose points are cached incrementally. */
+  readonly accelerated: number;
+  /** Instant and metadata queries, which are cached as whole responses. */
+  readonly whole: number;
+  /** The queries that were passed through, by reason. */
+  readonly passed: readonly MissCount[];
+  /** Comparisons of cached points with the backend's, and those that found a difference. */
+  readonly checked: number;
+  readonly differed: number;
+  /** How long new points were last found to change, in ms. 0 if the data is punctual. */
+  readonly latenessMs: number;
+  /** The last sampled query whose response differed. */
+  readonly lastDifference?: { readonly query: string; readonly atMs: number } | undefined;
+}
+
 export interface SurveyRequest {
   /** Only this host; with a port, only that one. */
   readonly host?: string;
@@ -84,4 +102,6 @@ export interface CacheInspector {
   inspect(url: string): Promise<AddressReport>;
   /** Each worker's counts; a reason may appear more than once. */
   misses(): Promise<readonly MissCount[]>;
+  /** Each worker's counts; a route may appear more than once. */
+  queries(): Promise<readonly QueryCounts[]>;
 }

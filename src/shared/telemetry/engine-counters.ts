@@ -16,4 +16,12 @@ export const STEPS_STORED = 6;
 export const STEPS_FETCHED = 7;
 /** Range queries over the limits of their policy. */
 export const QUERIES_REJECTED = 8;
-export const COUNTERS_LENGTH = 9;
+/** The self-checks of the time series cache, by kind and result. */
+export const SERIES_CHECKS = {
+  recentSame: 9,
+  recentDifferent: 10,
+  sampleSame: 11,
+  sampleDifferent: 12,
+  sampleFailed: 13,
+} as const;
+export const COUNTERS_LENGTH = 14;

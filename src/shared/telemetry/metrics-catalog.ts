@@ -213,6 +213,12 @@ export const METRICS = {
     [],
     'Range queries rejected for exceeding the limits of their policy',
   ),
+  seriesChecks: metric(
+    'counter',
+    'proxy_series_checks_total',
+    ['kind', 'result'],
+    'Comparisons of cached time series with the backend, by kind (recent, sample) and result (same, different, failed)',
+  ),
   cacheRequests: metric(
     'counter',
     'cache_requests_total',

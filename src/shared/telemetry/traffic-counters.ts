@@ -2,6 +2,7 @@ import { DURATION_BUCKETS } from './duration-buckets.js';
 import {
   COUNTERS_LENGTH,
   QUERIES_REJECTED,
+  SERIES_CHECKS,
   STEPS_FETCHED,
   STEPS_STORED,
   TUNNELS_ACTIVE,
@@ -72,6 +73,7 @@ const WORKER_LAYOUT = {
   stepsStored: STEPS_STORED,
   stepsFetched: STEPS_FETCHED,
   queriesRejected: QUERIES_REJECTED,
+  ...SERIES_CHECKS,
   mirrorsSent: WORKER_CELLS,
   mirrorsDropped: WORKER_CELLS + 1,
   /** Of the thread: what objects take, and what is reserved for them. */

@@ -48,6 +48,7 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
   perListener(METRICS.failedHandshakes, ({ handshakesFailed }) => handshakesFailed);
 
   registerWorkers(registry, source);
+  registerSeriesChecks(registry, source);
   registerAtScrape(registry, METRICS.cacheServedBytes, () =>
     CACHE_STATUSES.map((status) => ({
       labels: { cache_status: status },
@@ -231,4 +232,21 @@ function durationSeries(name: string, labels: Labels, counts: readonly ListenerC
 
 function total(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0);
+}
+
+const SERIES_CHECK_LABELS = [
+  ['recentSame', 'recent', 'same'],
+  ['recentDifferent', 'recent', 'different'],
+  ['sampleSame', 'sample', 'same'],
+  ['sampleDifferent', 'sample', 'different'],
+  ['sampleFailed', 'sample', 'failed'],
+] as const;
+
+function registerSeriesChecks(registry: Registry, source: TrafficSource): void {
+  registerAtScrape(registry, METRICS.seriesChecks, () =>
+    SERIES_CHECK_LABELS.map(([field, kind, result]) => ({
+      labels: { kind, result },
+      value: source.blocks().reduce((sum, block) => sum + block.read(field), 0),
+    })),
+  );
 }

@@ -1,5 +1,10 @@
 import type { AddressReport, StoredAddress, StoredVariant } from '../../shared/ir/cache-survey.js';
-import type { CacheReport, TierReport } from '../management/api/cache.js';
+import {
+  type CacheReport,
+  rangeQueriesOf,
+  type SeriesReport,
+  type TierReport,
+} from '../management/api/cache.js';
 import { ageText, countText, labelOf, sizeText } from '../management/api/format.js';
 import type { Explanation } from '../management/api/routes.js';
 import { describeRefusal } from '../../control-plane/status/storing-refusals.js';
@@ -53,6 +58,7 @@ export function describeSurvey(report: CacheReport, nowMs: number): string {
       ['requests', 'recent misses'],
       misses.map(({ requests, reason, remedy }) => [String(requests), `${reason}: ${remedy}`]),
     ),
+    ...seriesTables(report.series ?? [], nowMs),
     table(
       ['size', 'hits', 'objects', 'host'],
       hosts.map(({ host, objects, bytes, hits }) => [sizeText(bytes), String(hits), String(objects), host]),
@@ -63,6 +69,42 @@ export function describeSurvey(report: CacheReport, nowMs: number): string {
   ]
     .filter((section) => section !== '')
     .join('\n');
+}
+
+function seriesTables(series: readonly SeriesReport[], nowMs: number): readonly string[] {
+  return [
+    table(
+      ['accelerated', 'queries', 'checked', 'differed', 'lateness', 'time series route'],
+      series.map((counts) => {
+        const { accelerated, checked, differed, latenessMs, route } = counts;
+        const queries = rangeQueriesOf(counts);
+        return [
+          queries > 0 ? `${((100 * accelerated) / queries).toFixed(1)}%` : '-',
+          ...[queries, checked, differed].map(String),
+          latenessMs > 0 ? ageText(latenessMs / 1000) : '-',
+          labelOf(route),
+        ];
+      }),
+    ),
+    table(
+      ['queries', 'route', 'not accelerated'],
+      series.flatMap(({ route, passed }) =>
+        passed.map(({ requests, reason, remedy }) => [
+          String(requests),
+          labelOf(route),
+          `${reason}: ${remedy}`,
+        ]),
+      ),
+    ),
+    table(
+      ['age', 'route', 'last query that differed'],
+      series.flatMap(({ route, lastDifference: last }) =>
+        last
+          ? [[ageText((nowMs - last.atMs) / 1000), labelOf(route), last.query.replaceAll(/\s+/g, ' ')]]
+          : [],
+      ),
+    ),
+  ];
 }
 
 function tierRow({

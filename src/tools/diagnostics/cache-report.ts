@@ -1,10 +1,11 @@
 import type { TierState } from '../../engine/cache/tiers/tier-state.js';
-import type { CacheOverview, MissCount, StoredAddress } from '../../shared/ir/cache-survey.js';
+import type { CacheOverview, MissCount, QueryCounts, StoredAddress } from '../../shared/ir/cache-survey.js';
 import {
   type CacheReport,
   sumBy,
   sumMisses,
   sumRouteHits,
+  sumSeries,
   type TierReport,
 } from '../management/api/cache.js';
 import { missMeaning } from '../../control-plane/status/storing-refusals.js';
@@ -14,12 +15,20 @@ export function cacheReport(
   survey: CacheOverview,
   misses: readonly MissCount[],
   tiers: readonly TierState[],
+  queries: readonly QueryCounts[],
 ): CacheReport {
   return {
     ...survey,
     largest: joinSeries(survey.largest).sort((a, b) => b.bytes - a.bytes),
     hottest: joinSeries(survey.hottest),
     routes: sumRouteHits(survey.routes.map((hits) => ({ ...hits, route: routeId(hits.route) }))),
+    series: sumSeries(
+      queries.map((counts) => ({
+        ...counts,
+        route: routeId(counts.route),
+        passed: counts.passed.map((miss) => ({ ...miss, remedy: remedyFor(miss.reason, SERIES_REMEDY) })),
+      })),
+    ),
     tiers: tiers.map(tierReport),
     misses: sumMisses(misses).map((miss) => ({ ...miss, remedy: remedyFor(miss.reason) })),
   };
@@ -50,8 +59,13 @@ export function tierReport({ cache, provider, usage, operations, problem }: Tier
   };
 }
 
-function remedyFor(reason: string): string {
+const SERIES_REMEDY = 'See the supported queries in the reference of time-series providers.';
+
+function remedyFor(
+  reason: string,
+  otherwise = 'See the detail parameter of Cache-Status in the caching guide.',
+): string {
   const meaning = missMeaning(reason);
   if (meaning !== undefined) return `${meaning.charAt(0).toUpperCase()}${meaning.slice(1)}.`;
-  return 'See the detail parameter of Cache-Status in the caching guide.';
+  return otherwise;
 }

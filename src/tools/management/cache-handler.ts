@@ -45,7 +45,21 @@ async function inspect(view: CacheView, url: string): Promise<Reply> {
     : { status: 400, body: 'The parameter url must be an absolute URL.\n' };
 }
 
-function withoutRequestData({ total, routes, tiers, misses }: CacheReport, restricted: string): CacheReport {
+function withoutRequestData(
+  { total, routes, tiers, misses, series = [] }: CacheReport,
+  restricted: string,
+): CacheReport {
   const reasons = misses.map(({ reason, requests, remedy }) => ({ reason, requests, remedy }));
-  return { total, hosts: [], largest: [], hottest: [], routes, tiers, misses: reasons, restricted };
+  const counts = series.map((route) => ({ ...route, lastDifference: undefined }));
+  return {
+    series: counts,
+    total,
+    hosts: [],
+    largest: [],
+    hottest: [],
+    routes,
+    tiers,
+    misses: reasons,
+    restricted,
+  };
 }

@@ -36,6 +36,23 @@ export const cachePolicySettings = {
         servePartial: flag(
           'If the backend is down, returns the cached part of the window with a warning instead of an error.',
         ),
+        selfCheck: flag(
+          'Fetches recent points again, learns how late data arrives, and compares a sample of responses with the backend. Defaults to true.',
+        ),
+        selfCheckPercent: Type.Optional(
+          Type.Integer({
+            minimum: 0,
+            maximum: 100,
+            description:
+              'The share of assembled responses that selfCheck compares with the backend. Defaults to 1.',
+          }),
+        ),
+        reauthorizeAfter: tricksterDuration(
+          'How long a client with credentials gets cached results after the backend has last accepted them. Defaults to 1m.',
+        ),
+        passThroughTTL: tricksterDuration(
+          'How long the response to a read query that cannot be split is cached. Defaults to 0s: only concurrent requests share it.',
+        ),
         maxQueryRange: tricksterDuration(
           'Range queries over a longer period get 400. Unlimited if 0s or omitted.',
         ),

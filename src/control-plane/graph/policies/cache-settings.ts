@@ -16,6 +16,10 @@ export interface CacheSettings {
   readonly maxQueryRangeMs?: number;
   readonly maxQueryPoints?: number;
   readonly rejectsUnknownRange?: boolean;
+  readonly selfCheck?: boolean;
+  readonly selfCheckPercent?: number;
+  readonly reauthorizeMs?: number;
+  readonly passThroughTtlMs?: number;
   readonly stepAlignment?: NonNullable<Spec['stepAlignment']>;
   readonly timeoutMs?: number;
   /** Sorted by lower-case name, each once. */

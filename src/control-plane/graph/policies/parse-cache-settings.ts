@@ -51,6 +51,26 @@ const TIME_SERIES_FIELDS: readonly SettingField[] = [
     (maxQueryPoints) => ({ maxQueryPoints }),
   ),
   field(
+    'timeSeries.selfCheck',
+    ({ timeSeries }) => timeSeries?.selfCheck,
+    (selfCheck) => ({ selfCheck }),
+  ),
+  field(
+    'timeSeries.selfCheckPercent',
+    ({ timeSeries }) => timeSeries?.selfCheckPercent,
+    (selfCheckPercent) => ({ selfCheckPercent }),
+  ),
+  field(
+    'timeSeries.reauthorizeAfter',
+    ({ timeSeries }) => timeSeries?.reauthorizeAfter,
+    duration((reauthorizeMs) => ({ reauthorizeMs })),
+  ),
+  field(
+    'timeSeries.passThroughTTL',
+    ({ timeSeries }) => timeSeries?.passThroughTTL,
+    duration((passThroughTtlMs) => ({ passThroughTtlMs })),
+  ),
+  field(
     'stepAlignment',
     ({ stepAlignment }) => stepAlignment,
     (stepAlignment) => ({ stepAlignment }),

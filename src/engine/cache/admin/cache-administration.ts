@@ -3,12 +3,14 @@ import type {
   AddressReport,
   CacheSurvey,
   MissCount,
+  QueryCounts,
   StoredVariant,
   SurveyRequest,
 } from '../../../shared/ir/cache-survey.js';
 import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
 import { purgesOf, storedFormsOf } from './purges-of.js';
 import type { MissReasons } from './miss-reasons.js';
+import type { QueryStatistics } from './query-statistics.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 import type { CacheStore } from '../stores/cache-store.js';
 import { SurveyBuilder } from './survey-builder.js';
@@ -21,6 +23,7 @@ const PURGES_AT_ONCE = 16;
 interface AdministeredCaches {
   readonly stores: Iterable<CacheStore>;
   readonly misses: MissReasons;
+  readonly queries?: QueryStatistics;
   /** Returns the policies that currently apply. */
   readonly policies: () => Iterable<CachePolicy>;
 }
@@ -29,11 +32,13 @@ interface AdministeredCaches {
 export class CacheAdministration {
   readonly #stores: readonly CacheStore[];
   readonly #misses: MissReasons;
+  readonly #queries: QueryStatistics | undefined;
   readonly #policies: () => Iterable<CachePolicy>;
 
-  constructor({ stores, misses, policies }: AdministeredCaches) {
+  constructor({ stores, misses, queries, policies }: AdministeredCaches) {
     this.#stores = [...stores];
     this.#misses = misses;
+    this.#queries = queries;
     this.#policies = policies;
   }
 
@@ -71,6 +76,10 @@ export class CacheAdministration {
 
   misses(): readonly MissCount[] {
     return this.#misses.counts();
+  }
+
+  queries(): readonly QueryCounts[] {
+    return this.#queries?.counts() ?? [];
   }
 
   inspect(url: string): AddressReport {

@@ -3,6 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { CacheAdministration } from '../../cache/admin/cache-administration.js';
 import { MissReasons } from '../../cache/admin/miss-reasons.js';
+import { QueryStatistics } from '../../cache/admin/query-statistics.js';
+import { SeriesFindings } from '../../cache/admin/series-findings.js';
 import { STORING, type StoringUpdate } from '../../cache/admin/storing-record.js';
 import { ProgressWatch } from '../../cache/fetch/progress-watch.js';
 import { SharedFlightTable } from '../../cache/flights/shared-flight-table.js';
@@ -32,6 +34,7 @@ import { PurgeResponder } from '../../cache/admin/purge-responder.js';
  */
 export class ThreadCaches {
   readonly administration: CacheAdministration;
+  readonly #queries: QueryStatistics;
   readonly #init: DataPlaneInit;
   readonly #opened: OpenStores;
   readonly #negative: NegativeCaches = new Map();
@@ -42,10 +45,12 @@ export class ThreadCaches {
   /** @param policies returns the policies that are currently served. */
   constructor(init: DataPlaneInit, policies: () => Iterable<CachePolicy>) {
     this.#init = init;
+    this.#queries = new QueryStatistics(init.counters.cells);
     this.#opened = openStores(init.options.caches, init.share);
     this.administration = new CacheAdministration({
       stores: this.#opened.stores.values(),
       misses: this.#misses,
+      queries: this.#queries,
       policies,
     });
   }
@@ -58,6 +63,7 @@ export class ThreadCaches {
       negativeCaches: this.#negative,
       tagFields: this.#init.options.tagFields,
       misses: this.#misses,
+      queries: this.#queries,
       entryPointOf,
       background,
       onStoring: (update: StoringUpdate) => {
@@ -71,6 +77,7 @@ export class ThreadCaches {
         ...options,
         watchProgress: (handler, waitMs) => new ProgressWatch(timers, handler, waitMs),
         sharedTable,
+        findings: new SeriesFindings(bus),
         counters: counters.cells,
       }),
       new PurgeResponder({

@@ -7,6 +7,7 @@ import type {
   AddressReport,
   CacheSurvey,
   MissCount,
+  QueryCounts,
   SurveyRequest,
 } from '../../../shared/ir/cache-survey.js';
 import type { ListenerOutcome } from '../../../shared/ir/proxy-engine.js';
@@ -62,6 +63,7 @@ export const SURVEY = new ThreadMethod<SurveyRequest, CacheSurvey>('survey');
 export const INSPECT = new ThreadMethod<string, AddressReport>('inspect');
 /** Why this worker's recent requests missed the cache. */
 export const MISSES = new ThreadMethod<undefined, readonly MissCount[]>('misses');
+export const QUERIES = new ThreadMethod<undefined, readonly QueryCounts[]>('queries');
 /** Passes a connection to the second tier of a cache. */
 export const CONNECT_TIER = new ThreadMethod<TierConnection & { readonly cache: string }, undefined>(
   'connect tier',

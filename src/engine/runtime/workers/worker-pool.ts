@@ -3,6 +3,7 @@ import type {
   CacheInspector,
   CacheOverview,
   MissCount,
+  QueryCounts,
   SurveyRequest,
 } from '../../../shared/ir/cache-survey.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
@@ -31,6 +32,7 @@ import { EndpointWatch } from './endpoint-watch.js';
 import {
   INSPECT,
   MISSES,
+  QUERIES,
   type Outcomes,
   PURGE,
   SURVEY,
@@ -169,6 +171,11 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   /** Rejects if the call fails in any worker. */
   callAll<Value, Result>(method: ThreadMethod<Value, Result>, value: NoInfer<Value>): Promise<Result[]> {
     return Promise.all(this.#liveWorkers().map((worker) => worker.call(method, value)));
+  }
+
+  async queries(): Promise<readonly QueryCounts[]> {
+    const counts = this.#liveWorkers().map((worker) => worker.call(QUERIES, undefined));
+    return (await Promise.allSettled(counts)).flatMap(fulfilled).flat();
   }
 
   async inspect(url: string): Promise<AddressReport> {

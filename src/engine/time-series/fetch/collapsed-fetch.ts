@@ -32,6 +32,8 @@ interface FetchJob<T> {
   /** Convert an outcome to and from the form that is shared with other workers. */
   readonly toWorkers: (outcome: T) => FlightOutcome;
   readonly fromWorker: (outcome: FlightOutcome) => T;
+  /** The query may be slow and expensive, so it is repeated rarely, and never sent more often than it was requested. */
+  readonly isCostly?: boolean;
   /** Called before the waiting requests get the outcome. */
   readonly onEnd: () => void;
 }
@@ -114,6 +116,10 @@ export class CollapsedFetch<T> {
     };
   }
 
+  get hasFollowers(): boolean {
+    return this.#followers.some(({ exchange }) => !exchange.closed);
+  }
+
   /** Waits on behalf of the request that started the fetch. */
   await(done: (outcome: T) => void): void {
     this.#callbacks.push(done);
@@ -127,7 +133,9 @@ export class CollapsedFetch<T> {
 
   #schedule(): void {
     const { delays, now } = this.#services;
-    const dueMs = this.#lastStartMs + delays.delayMs(this.#job.queryKey, this.#fetches);
+    const dueMs =
+      this.#lastStartMs +
+      (this.#job.isCostly ? MAX_RETRY_MS : delays.delayMs(this.#job.queryKey, this.#fetches));
     this.#timer = setTimeout(
       () => {
         this.#fetchAgain();
@@ -139,7 +147,7 @@ export class CollapsedFetch<T> {
   #fetchAgain(): void {
     this.#timer = undefined;
     const follower = this.#followers.findLast(({ exchange }) => !exchange.closed)?.exchange;
-    if (!follower) return;
+    if (!follower || (this.#job.isCostly && this.#fetches > this.#followers.length)) return;
     const done = this.begin(false);
     this.#schedule();
     if (done) this.#job.start(follower, done);

@@ -50,6 +50,8 @@ export interface RecordingOptions {
   readonly services: Pick<RecordingServices, 'refusals' | 'watchProgress'>;
   /** Called once. The copies count towards the memory budget until it returns. */
   readonly done: (recorded: Recorded) => void;
+  /** Whether the fetch continues after its client has left. Default: it does. */
+  readonly isWanted?: (() => boolean) | undefined;
   /** Changes the head that the client gets, if the request is its own. The backend's own head is recorded. */
   readonly onHead?: ((head: ResponseHead, refusal: CacheReason | undefined) => void) | undefined;
 }
@@ -153,7 +155,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
   /** The client has disconnected. Other requests may wait for the response, and it is worth storing. */
   wantsRest(): boolean {
     this.#hasClient = false;
-    return !this.#isOver;
+    return !this.#isOver && this.#options.isWanted?.() !== false;
   }
 
   #grow(bytes: number): boolean {

@@ -3,11 +3,14 @@ import { resultTerms } from '../../cache/sharing/gate.js';
 import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
+import { firstDifference } from '../check/compare-parts.js';
+import type { SelfCheck } from '../check/self-check.js';
 import type { RangeQuery } from '../provider.js';
 import type { ClientQuery, SeriesIdentity } from '../query/client-query.js';
+import type { ConfirmedAccess } from '../query/confirmed-access.js';
 import { subRequestHead } from '../query/query-request.js';
 import { crossOriginFields } from '../respond/cross-origin-fields.js';
-import { type SeriesResponse, UncacheableResponse } from '../series.js';
+import { OVERLAP_DIFFERS, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { commonSteps, lengthOf, overlapOf, type StepRange, timeOf } from '../step-grid.js';
 import { cropPart, type SeriesPart } from '../store/series-part.js';
 import type { StoredSeries } from '../store/stored-series.js';
@@ -56,9 +59,26 @@ const CLAIM_ENDS = {
 interface FetcherOptions extends RecordingServices {
   readonly stored: StoredSeries;
   readonly background: BackgroundFetcher;
+  readonly selfCheck: SelfCheck;
+  readonly access: ConfirmedAccess;
 }
 
 type OutcomeCallback = (outcome: FlightOutcome) => void;
+
+/** The steps that one request to the backend is for. */
+interface Subrange {
+  readonly range: StepRange;
+  /** The steps that are requested, which include the overlap. */
+  readonly sent: StepRange;
+  /** The stored parts that the steps will be joined with. */
+  readonly neighbours: readonly SeriesPart[];
+}
+
+interface FetchTerms extends Pick<Subrange, 'neighbours'> {
+  /** Do not wait for other workers, because their fetches did not cover enough. */
+  readonly isAlone: boolean;
+  readonly done: FollowerCallback<FlightOutcome>;
+}
 
 /** Fetches steps from backends, for every request that waits for them, and stores those that are final. */
 export class SeriesFetcher {
@@ -69,13 +89,8 @@ export class SeriesFetcher {
     this.#options = options;
   }
 
-  /** @param isAlone do not wait for other workers, because their fetches did not cover enough. */
-  fetch(
-    requested: RequestedRangeQuery,
-    range: StepRange,
-    { isAlone, done }: { readonly isAlone: boolean; readonly done: FollowerCallback<FlightOutcome> },
-  ): void {
-    const start = this.#requestFor(requested, range);
+  fetch(requested: RequestedRangeQuery, range: StepRange, { isAlone, neighbours, done }: FetchTerms): void {
+    const start = this.#requestFor(requested, subrangeOf(requested.seriesQuery, range, neighbours));
     const { fetch } = this.#add(requested, range, start);
     const settle = fetch.begin(isAlone);
     if (!settle) {
@@ -90,27 +105,44 @@ export class SeriesFetcher {
    * Lets the client's own request fetch the whole window, so that the response streams while it is recorded. Returns the flight
    * instead if another worker is fetching the same window.
    */
-  relay(requested: RequestedRangeQuery, onHead: RecordingOptions['onHead']): SeriesFlight | undefined {
-    const { steps } = requested.seriesQuery;
-    const flight = this.#add(requested, steps, this.#requestFor(requested, steps));
+  relay(
+    requested: RequestedRangeQuery,
+    onHead: RecordingOptions['onHead'],
+    onEnd: OutcomeCallback,
+  ): SeriesFlight | undefined {
+    const whole = subrangeOf(requested.seriesQuery);
+    const flight = this.#add(requested, whole.range, this.#requestFor(requested, whole));
     const settle = flight.fetch.begin(false);
     if (!settle) return flight;
-    requested.exchange.tap = this.#tap(requested, steps, settle, onHead);
+    const done: OutcomeCallback = (outcome) => {
+      onEnd(outcome);
+      settle(outcome);
+    };
+    requested.exchange.tap = this.#tap(requested, whole, done, onHead);
     return undefined;
+  }
+
+  /** Fetches and stores the whole window without a flight, so that no request waits for it. */
+  fetchBehind(requested: RequestedRangeQuery, done: OutcomeCallback): void {
+    // The cookies of this response must not reach the client, whose own response may still be on its way.
+    this.#requestFor({ ...requested, cookies: [] }, subrangeOf(requested.seriesQuery))(
+      requested.exchange,
+      done,
+    );
   }
 
   /** The request is built at once, because it may be sent again after its client has left. */
   #requestFor(
     requested: RequestedRangeQuery,
-    range: StepRange,
+    subrange: Subrange,
   ): (like: Exchange, done: OutcomeCallback) => void {
-    const query = requested.seriesQuery.toSubQuery(range);
-    const head = subRequestHead(requested.exchange, query, lengthOf(range) > FEW_STEPS);
+    const query = requested.seriesQuery.toSubQuery(subrange.sent);
+    const head = subRequestHead(requested.exchange, query, lengthOf(subrange.sent) > FEW_STEPS);
     return (like, done) => {
       this.#options.background.fetch(
         like,
         PlainRequestHead.of(head),
-        this.#tap(requested, range, done),
+        this.#tap(requested, subrange, done),
         query.body,
       );
     };
@@ -143,7 +175,7 @@ export class SeriesFetcher {
 
   #tap(
     requested: RequestedRangeQuery,
-    range: StepRange,
+    subrange: Subrange,
     done: OutcomeCallback,
     onHead?: RecordingOptions['onHead'],
   ): RecordingTap {
@@ -156,23 +188,29 @@ export class SeriesFetcher {
       services: this.#options,
       onHead,
       done: (recorded) => {
-        done(this.#outcomeOf(recorded, { requested, range, since }));
+        done(this.#outcomeOf(recorded, { requested, subrange, since }));
       },
     });
   }
 
-  #outcomeOf(recorded: Recorded, { requested, range, since }: Fetched): FlightOutcome {
+  #outcomeOf(recorded: Recorded, { requested, subrange, since }: Fetched): FlightOutcome {
     if (recorded.type === 'too-large')
       return { type: 'uncacheable', reason: recorded.reason, response: undefined };
     if (recorded.type !== 'response') return recorded;
     const { response } = recorded;
     const { seriesQuery, identity, requestedAtMs, storable, plan } = requested;
+    const { stored, selfCheck, access } = this.#options;
     try {
-      const part = partOf(response, range, seriesQuery, requestedAtMs);
-      const final = commonSteps(part, storable);
-      if (final) {
-        this.#options.stored.keep(identity, seriesQuery, {
-          part: cropPart(part, final, seriesQuery),
+      const sent = partOf(response, subrange.sent, seriesQuery, requestedAtMs);
+      access.confirm(identity, requestedAtMs);
+      if (!continuesNeighbours(sent, subrange, seriesQuery))
+        return { type: 'uncacheable', reason: OVERLAP_DIFFERS, response: undefined };
+      const part = cropPart(sent, subrange.range, seriesQuery);
+      const steps = commonSteps(part, storable);
+      if (steps) {
+        selfCheck.compareRecent(requested, part, () => stored.findRecent(identity, seriesQuery, steps));
+        stored.keep(identity, seriesQuery, {
+          parts: selfCheck.withLifetimes(requested, cropPart(part, steps, seriesQuery)),
           since,
           terms: resultTerms(response, identity.ttlMs),
         });
@@ -183,15 +221,40 @@ export class SeriesFetcher {
       return {
         type: 'uncacheable',
         reason: error instanceof UncacheableResponse ? error.message : 'not-understood',
-        response,
+        // With an overlap, it is not the response for the steps that were needed.
+        response:
+          lengthOf(subrange.sent) === lengthOf(subrange.range) || response.status >= 400
+            ? response
+            : undefined,
       };
     }
   }
 }
 
+function subrangeOf(
+  query: RangeQuery,
+  range = query.steps,
+  neighbours: readonly SeriesPart[] = [],
+): Subrange {
+  const frame = neighbours.at(-1)?.frame;
+  const overlap = (frame && query.overlapSteps?.(frame)) ?? 0;
+  const sent = overlapOf({ from: range.from - overlap, to: range.to + overlap }, query.steps);
+  return { range, sent, neighbours: overlap > 0 ? neighbours : [] };
+}
+
+/** Whether a backend that needs an overlap got one, and confirmed the stored steps next to the range. */
+function continuesNeighbours(part: SeriesPart, { range, neighbours }: Subrange, query: RangeQuery): boolean {
+  if (lengthOf(range) === lengthOf(query.steps) || !query.overlapSteps?.(part.frame)) return true;
+  const isSameAt = (step: number): boolean =>
+    neighbours.every(
+      (stored) => firstDifference(stored, part, query, { from: step, to: step }) === undefined,
+    );
+  return neighbours.length > 0 && isSameAt(range.from - 1) && isSameAt(range.to + 1);
+}
+
 interface Fetched {
   readonly requested: RequestedRangeQuery;
-  readonly range: StepRange;
+  readonly subrange: Subrange;
   /** The value of `CacheStore.moment` when the request was sent. */
   readonly since: number;
 }

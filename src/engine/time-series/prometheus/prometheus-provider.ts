@@ -1,7 +1,7 @@
 import type { JoinedSeries, ObjectQuery, Provider, RangeQuery, Reading, SubQuery } from '../provider.js';
-import type { QueryRequest } from '../query/database-request.js';
+import { exactKey, type QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
-import type { SeriesFrame } from '../series.js';
+import { METRICSQL, type SeriesFrame, UncacheableResponse } from '../series.js';
 import { type StepGrid, type StepRange, timeOf } from '../step-grid.js';
 import { JsonReader } from '../syntax/json-reader.js';
 import { NotSplittable, TOO_COMPLEX } from '../syntax/statement-tokens.js';
@@ -13,6 +13,7 @@ import { PROMQL } from './promql-words.js';
 import { addWarning, joinFrames } from './query-annotations.js';
 import { type RangeRequest, readRangeRequest, sizeOfRange } from './range-request.js';
 import { readTime } from './times.js';
+import { isVictoriaMetrics, overlapSteps } from './victoria-metrics.js';
 import { windowDependence, type WindowDependence } from './window-dependence.js';
 
 /** Names and metadata change with what is scraped. */
@@ -105,6 +106,8 @@ export const PROMETHEUS: Provider = {
       return { type: 'backend', reason: 'content-type' };
     const parameters = parametersOf(request);
     const [, endpoint = ''] = ENDPOINT.exec(request.path) ?? [];
+    // VictoriaMetrics bypasses its own cache for this parameter.
+    if (isNoCache(parameters)) return { type: 'backend', reason: 'parameter-nocache' };
     return endpoint === 'query_range'
       ? readRange(request, parameters)
       : { type: 'object', seriesQuery: objectQuery(endpoint, parameters) };
@@ -116,10 +119,16 @@ export const PROMETHEUS: Provider = {
   asWhole: (request) => {
     const parameters = parametersOf(request);
     const isForm = !request.body || request.contentType.startsWith(FORM);
-    return isForm && !parameters.has('nocache') ? objectQuery('whole', parameters) : undefined;
+    return isForm && !isNoCache(parameters)
+      ? { key: exactKey(request), text: parameters.get('query') ?? '', isWhole }
+      : undefined;
   },
   describeProblem: (message) => ({ status: 'error', errorType: 'bad_data', error: message }),
 };
+
+function isNoCache(parameters: URLSearchParams): boolean {
+  return !/^(?:0|f|false|no|)$/i.test(parameters.get('nocache') ?? '');
+}
 
 function readRange(request: QueryRequest, parameters: URLSearchParams): Reading {
   const query = parameters.get('query') ?? '';
@@ -138,8 +147,11 @@ const dependences = new TextMemo<WindowDependence>(1024);
 function queryOf(
   request: QueryRequest,
   { grid, steps, query, others, isRealigned }: RangeRequest,
-  { lookaheadMs, pinnedMs }: Extract<WindowDependence, { splittable: true }>,
+  { lookaheadMs, pinnedMs, dependsInMetricsql }: Extract<WindowDependence, { splittable: true }>,
 ): RangeQuery {
+  // VictoriaMetrics evaluates a window of one step like an instant query.
+  const isOwnWindow = dependsInMetricsql === true || steps.from === steps.to;
+  const isUnusable = (frame: SeriesFrame): boolean => isOwnWindow && isVictoriaMetrics(frame);
   return {
     key: JSON.stringify([query, grid, others]),
     text: query,
@@ -150,9 +162,15 @@ function queryOf(
     isRewritten: isRealigned,
     points: PROMETHEUS_POINTS,
     toSubQuery: (missing) => subQueryFor(request, grid, missing),
-    parse: readMatrix,
+    parse: (body) => {
+      const response = readMatrix(body);
+      if (isUnusable(response.frame))
+        throw new UncacheableResponse(dependsInMetricsql ? METRICSQL : 'window');
+      return response;
+    },
     compare: compareLabels,
-    write: writeMatrix,
+    write: (frame, series) => (isUnusable(frame) ? undefined : writeMatrix(frame, series)),
+    overlapSteps: (frame) => overlapSteps(frame, grid),
     joinFrames,
     warn: addWarning,
   };

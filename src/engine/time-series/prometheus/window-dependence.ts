@@ -1,6 +1,7 @@
 import { NotSplittable } from '../syntax/statement-tokens.js';
 import { prometheusDuration } from './duration.js';
 import { promqlWords, type Word } from './promql-words.js';
+import { dependsInMetricsql } from './victoria-metrics.js';
 
 /** Whether the value of each step is independent of the requested window. */
 export type WindowDependence =
@@ -10,6 +11,8 @@ export type WindowDependence =
       readonly lookaheadMs: number;
       /** Times that every step reads (`@ 1700000000`), in ms since 1970; the latest of them. */
       readonly pinnedMs: number | undefined;
+      /** It does depend on the window if VictoriaMetrics evaluates it. */
+      readonly dependsInMetricsql?: true;
     }
   | { readonly splittable: false; readonly reason: string };
 
@@ -56,7 +59,12 @@ function dependenceOf(words: readonly Word[]): WindowDependence {
       lookaheadMs += ahead;
     }
   }
-  return { splittable: true, lookaheadMs, pinnedMs };
+  return {
+    splittable: true,
+    lookaheadMs,
+    pinnedMs,
+    ...(dependsInMetricsql(words) && { dependsInMetricsql: true }),
+  };
 }
 
 /** The modifier `smoothed` reads samples after the time of its step. */

@@ -1,4 +1,4 @@
-import type { Provider, RangeQuery, Reading } from '../provider.js';
+import type { Provider, RangeQuery, Reading, WholeQuery } from '../provider.js';
 import type { QueryRequest } from './database-request.js';
 import { type QuerySize, UNKNOWN_SIZE } from './query-size.js';
 import { timeOf } from '../step-grid.js';
@@ -18,6 +18,15 @@ export function measureQuery(provider: Provider, request: QueryRequest): QuerySi
     return provider.sizeOf(request);
   } catch {
     return UNKNOWN_SIZE;
+  }
+}
+
+/** Undefined unless the query certainly only reads. Never throws. */
+export function wholeQuery(provider: Provider, request: QueryRequest): WholeQuery | undefined {
+  try {
+    return provider.asWhole(request);
+  } catch {
+    return undefined;
   }
 }
 

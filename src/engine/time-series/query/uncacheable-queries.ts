@@ -1,10 +1,11 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import { ROW_BUDGET } from '../series.js';
+import { METRICSQL, ROW_BUDGET } from '../series.js';
 
 /** How long such a query is not split again. */
 const HOLDS_MS = 60_000;
-/** A query that has exceeded its budget will do so again, and each attempt is expensive. */
-const OVER_BUDGET_MS = 600_000;
+/** These reasons are not transient, so one occurrence suffices and counts for longer. */
+const CERTAIN = new Set([ROW_BUDGET, METRICSQL]);
+const CERTAIN_MS = 600_000;
 const MAX_QUERIES = 1000;
 
 interface Uncacheable {
@@ -28,9 +29,9 @@ export class UncacheableQueries {
   }
 
   add(key: string, reason: string, nowMs: number): void {
-    const isCertain = reason === ROW_BUDGET;
+    const isCertain = CERTAIN.has(reason);
     const isRepeated = isCertain || this.#queries.has(key);
-    this.#queries.set(key, { reason, endMs: nowMs + (isCertain ? OVER_BUDGET_MS : HOLDS_MS), isRepeated });
+    this.#queries.set(key, { reason, endMs: nowMs + (isCertain ? CERTAIN_MS : HOLDS_MS), isRepeated });
   }
 
   /** Called when the query returned a usable response. */

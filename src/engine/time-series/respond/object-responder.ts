@@ -1,4 +1,5 @@
 import type { ResultStatus } from '../../cache/cache-result.js';
+import { BypassTap } from '../../cache/fetch/bypass-tap.js';
 import { ALONE, FAILED, type FlightOutcome, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
 import { addResult } from '../../cache/semantics/received-fields.js';
 import { resultTerms } from '../../cache/sharing/gate.js';
@@ -13,6 +14,7 @@ import {
 } from '../../pipeline/exchange/contracts/response-cache.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
+import { recentLifetimeMs } from '../check/self-check.js';
 import { describeStored, storedFields } from '../describe-stored.js';
 import type { BackendResponse } from '../fetch/backend-response.js';
 import { CollapsedFetch, type Retry } from '../fetch/collapsed-fetch.js';
@@ -35,6 +37,7 @@ import {
   pass,
   type SeriesIdentity,
 } from '../query/client-query.js';
+import { accessLifetimeMs } from '../query/confirmed-access.js';
 import type { HeaderMisses } from '../query/header-misses.js';
 import { stripConditionalHeaders, subRequestHead } from '../query/query-request.js';
 import { blockKey } from '../store/block-store.js';
@@ -49,6 +52,8 @@ interface RequestedObject extends ClientQuery {
   readonly key: CacheKey;
   /** The body of the client's request. */
   readonly body: Buffer | undefined;
+  /** Why the query is not split, if it is one that would otherwise be passed through. */
+  readonly passedFor: string | undefined;
 }
 
 interface ObjectResponderOptions extends RecordingServices {
@@ -56,7 +61,10 @@ interface ObjectResponderOptions extends RecordingServices {
   readonly headerMisses: HeaderMisses;
 }
 
-/** Responds to queries whose responses are stored whole, for a short time. */
+/** The size limit for a response that is shared with waiting requests, but may be too large to store. */
+const MAX_COLLAPSED_BYTES = 8 * 1024 * 1024;
+
+/** Responds to queries whose responses are shared whole: with concurrent requests, and for a short time after them. */
 export class ObjectResponder {
   readonly #options: ObjectResponderOptions;
   readonly #fetches = new Map<string, CollapsedFetch<Recorded>>();
@@ -65,17 +73,24 @@ export class ObjectResponder {
     this.#options = options;
   }
 
-  sendResponse(client: ClientQuery, query: ObjectQuery, body: Buffer | undefined): CacheVerdict {
+  sendResponse(
+    client: ClientQuery,
+    query: ObjectQuery,
+    body: Buffer | undefined,
+    passedFor?: string,
+  ): CacheVerdict {
     const identity = identityOf(client, query.key);
     const refusal = this.#options.refusals.find(identity.key);
-    if (refusal !== undefined) return pass(client, refusal);
+    if (refusal !== undefined) return pass(client, passedFor ?? refusal);
     const requested = {
       ...client,
       seriesQuery: query,
       identity,
       key: blockKey(identity.key, 'object'),
       body,
+      passedFor,
     };
+    if (isCollapsedOnly(requested)) return this.#fetch(requested, true);
     if (client.permit.isReload) return this.#fetch(requested, false);
     if (this.#respondStored(requested)) return TAKEN;
     const { below } = client.store;
@@ -103,6 +118,7 @@ export class ObjectResponder {
   }
 
   #fresh(requested: RequestedObject): StoredObject | undefined {
+    if (isCollapsedOnly(requested)) return undefined;
     const [stored] = requested.store.lookup(requested.key);
     if (!stored) return undefined;
     const { arrivedAtMs } = stored.response;
@@ -127,6 +143,7 @@ export class ObjectResponder {
     store.release(stored, leased);
     const head = new FieldList(storedFields(stored.response));
     head.set('age', String(Math.max(0, Math.floor(ageMs / 1000))));
+    requested.plan.responseOperations?.apply(head);
     const detail = tier === undefined ? '' : `; detail=${tier}`;
     describe(requested, head, 'hit', `hit${detail}; ttl=${String(Math.floor(leftMs / 1000))}`);
     const [accepted] = acceptedCodings(requested.exchange.request.fields.get('accept-encoding'));
@@ -160,9 +177,15 @@ export class ObjectResponder {
 
   /** Prepares the client's own request for the backend. */
   #prepare(requested: RequestedObject, done: (outcome: Recorded) => void): CacheVerdict {
-    const { exchange, plan } = requested;
-    this.#options.headerMisses.record(requested, requested.seriesQuery.key, this.#options.now());
+    const { exchange, plan, passedFor } = requested;
     stripConditionalHeaders(exchange.request);
+    if (passedFor !== undefined) {
+      plan.record.recordRefusal(passedFor);
+      const bypass = new BypassTap(plan, `bypass; detail=${passedFor}`);
+      exchange.tap = this.#tap(requested, done, (head) => bypass.onHead(exchange, head));
+      return FETCH;
+    }
+    this.#options.headerMisses.record(requested, requested.seriesQuery.key, this.#options.now());
     exchange.tap = this.#tap(requested, done, ({ status, fields }, refusal) => {
       plan.responseOperations?.apply(fields);
       const result = status === 200 ? 'kmiss' : 'proxy-error';
@@ -186,6 +209,7 @@ export class ObjectResponder {
       toWorkers: (outcome) =>
         outcome.type === 'failed' ? failureForWorkers(outcome) : CLAIM_ENDS[outcome.type],
       fromWorker,
+      isCostly: requested.passedFor !== undefined,
       onEnd: () => this.#fetches.delete(identity.key),
     });
     this.#fetches.set(identity.key, fetch);
@@ -199,7 +223,7 @@ export class ObjectResponder {
     else if (outcome.type === 'failed')
       exchange.refuse(outcome.status, 'the backend did not respond to a collapsed request', outcome.fields);
     else if (outcome.type === 'too-large' || outcome.type === 'refused')
-      forwardUncached(requested, outcome.reason);
+      forwardUncached(requested, requested.passedFor ?? outcome.reason);
     else this.#resume(requested, true);
   }
 
@@ -208,17 +232,22 @@ export class ObjectResponder {
     done: (outcome: Recorded) => void,
     onHead?: RecordingOptions['onHead'],
   ): RecordingTap {
-    const { store, identity, seriesQuery } = requested;
+    const { store, identity, seriesQuery, passedFor, plan } = requested;
+    const isStored = !isCollapsedOnly(requested);
     const since = store.moment;
     return new RecordingTap({
-      maxBytes: store.maxObjectBytes,
+      maxBytes: Math.max(store.maxObjectBytes, passedFor === undefined ? 0 : MAX_COLLAPSED_BYTES),
       client: requested,
       key: identity.key,
       services: this.#options,
       onHead,
+      // A database cancels a query whose connection closes.
+      isWanted: () => passedFor === undefined || this.#fetches.get(identity.key)?.hasFollowers === true,
       done: (recorded) => {
         const response = recorded.type === 'response' ? recorded.response : undefined;
-        if (response?.status === 200 && seriesQuery.isWhole(response.body))
+        if (passedFor !== undefined && recorded.type === 'too-large')
+          this.#options.refusals.add(identity.key, 'size', plan.policy);
+        if (isStored && response?.status === 200 && seriesQuery.isWhole(response.body))
           this.#keep(requested, response, since);
         done(recorded);
       },
@@ -241,17 +270,31 @@ export class ObjectResponder {
         'content-type',
         fields.get('content-type') ?? 'application/json',
         ...crossOriginFields(fields),
+        ...DESCRIBING_FIELDS.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value])),
       ],
     });
     if (writer.commit(description)) plan.record.recordStored();
   }
 }
 
+/** Clients need these headers to decode a body. */
+const DESCRIBING_FIELDS = ['content-disposition', 'x-clickhouse-format', 'x-clickhouse-timezone'];
+
+function isCollapsedOnly({ passedFor, seriesQuery }: RequestedObject): boolean {
+  return passedFor !== undefined && seriesQuery.ttlMs === 0;
+}
+
 /** A response that was fetched after its data had become final lasts as long as stored points. */
-function lifetimeOf({ seriesQuery: query, identity, plan }: RequestedObject, arrivedAtMs: number): number {
+function lifetimeOf(requested: RequestedObject, arrivedAtMs: number): number {
+  const { seriesQuery: query, identity, plan, passedFor } = requested;
   const { volatileMs = DEFAULT_VOLATILE_MS, maxTtlMs = Infinity, defaultTtlMs } = plan.policy;
   const finalAtMs = (query.settledAtMs ?? Infinity) + volatileMs;
-  return Math.min(arrivedAtMs >= finalAtMs ? identity.ttlMs : (defaultTtlMs ?? query.ttlMs), maxTtlMs);
+  const ownMs = passedFor === undefined ? (defaultTtlMs ?? query.ttlMs) : query.ttlMs;
+  const finalMs = Math.min(
+    identity.ttlMs,
+    recentLifetimeMs(plan, arrivedAtMs - (query.settledAtMs ?? 0)) ?? Infinity,
+  );
+  return Math.min(arrivedAtMs >= finalAtMs ? finalMs : ownMs, maxTtlMs, accessLifetimeMs(requested));
 }
 
 const CLAIM_ENDS = {

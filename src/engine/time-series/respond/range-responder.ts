@@ -1,4 +1,5 @@
 import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../shared/telemetry/engine-counters.js';
+import type { SeriesFindings } from '../../cache/admin/series-findings.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
 import type { LowerTier } from '../../cache/tiers/lower-tier.js';
 import {
@@ -9,18 +10,21 @@ import {
 } from '../../pipeline/exchange/contracts/response-cache.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
+import { SelfCheck } from '../check/self-check.js';
+import type { FlightOutcome } from '../fetch/series-flights.js';
 import type { RecentRefusals } from '../fetch/recent-refusals.js';
 import type { RecordingServices } from '../fetch/recording-tap.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import { type RequestedRangeQuery, SeriesFetcher } from '../fetch/series-fetcher.js';
 import type { RangeQuery } from '../provider.js';
 import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
-import { addOwnCookies, type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
+import { addOwnCookies, type ClientQuery, forwardUncached, identityOf } from '../query/client-query.js';
+import { ConfirmedAccess } from '../query/confirmed-access.js';
 import type { HeaderMisses } from '../query/header-misses.js';
 import type { KnownQuery } from '../query/known-queries.js';
 import { stripConditionalHeaders } from '../query/query-request.js';
 import { UncacheableQueries } from '../query/uncacheable-queries.js';
-import type { SeriesFrame } from '../series.js';
+import { METRICSQL, type SeriesFrame } from '../series.js';
 import { commonSteps, lengthOf, missingRanges, type StepRange } from '../step-grid.js';
 import { BlockStore } from '../store/block-store.js';
 import { mergeSeries } from '../store/merge-series.js';
@@ -43,6 +47,8 @@ interface RequestedRange extends RequestedRangeQuery {
   /** The coding that the client accepts. */
   readonly accepted: Coding | undefined;
   readonly servePartial: boolean;
+  /** The response may be compared with the backend's own. */
+  readonly isDrawn: boolean;
   /** The second tier that some steps came from. */
   readonly tier?: string | undefined;
 }
@@ -56,6 +62,7 @@ interface RangeResponderOptions extends RecordingServices {
   readonly background: BackgroundFetcher;
   readonly counters: Counters;
   readonly headerMisses: HeaderMisses;
+  readonly findings: SeriesFindings;
 }
 
 type SeriesOutcome = Extract<RangeOutcome, { type: 'response' }>;
@@ -77,20 +84,35 @@ export class RangeResponder {
     this.#headerMisses = options.headerMisses;
     const stored = new StoredSeries(new BlockStore(now));
     this.#now = now;
-    this.#services = { stored, fetcher: new SeriesFetcher({ ...options, stored }) };
+    const shared = { stored, selfCheck: new SelfCheck(options.findings), access: new ConfirmedAccess() };
+    this.#services = { ...shared, fetcher: new SeriesFetcher({ ...options, ...shared }) };
+  }
+
+  /** Returns why a query is not split at present, or undefined if it is. */
+  reasonToPass(client: ClientQuery, known: KnownQuery, seriesQuery: RangeQuery): string | undefined {
+    const requestedAtMs = this.#now();
+    const { plan } = client;
+    if (isUnsettled(seriesQuery, settledBefore(seriesQuery, plan.policy, requestedAtMs)))
+      return 'at-modifier';
+    const identity = (known.identity ??= identityOf(client, seriesQuery.key));
+    if (this.#services.selfCheck.keepsDiffering({ plan, seriesQuery, identity, requestedAtMs }))
+      return 'keeps-differing';
+    return this.#uncacheable.find(identity.key, requestedAtMs) ?? this.#refusals.find(identity.key);
   }
 
   sendResponse(client: ClientQuery, known: KnownQuery, query: RangeQuery): CacheVerdict {
     const requestedAtMs = this.#now();
     const { policy } = client.plan;
     const settledMs = settledBefore(query, policy, requestedAtMs);
-    if (isUnsettled(query, settledMs)) return pass(client, 'at-modifier');
     const identity = (known.identity ??= identityOf(client, query.key));
-    const uncacheable =
-      this.#uncacheable.find(identity.key, requestedAtMs) ?? this.#refusals.find(identity.key);
-    if (uncacheable !== undefined) return pass(client, uncacheable);
+    const isDrawn = this.#services.selfCheck.draws({
+      plan: client.plan,
+      seriesQuery: query,
+      identity,
+      requestedAtMs,
+    });
     const [accepted] = acceptedCodings(client.exchange.request.fields.get('accept-encoding'));
-    const isAgain = known.times > 1 && !client.permit.isReload;
+    const isAgain = known.times > 1 && !client.permit.isReload && !isDrawn;
     if (isAgain && this.#repeat(client, { known, seriesQuery: query, identity, accepted, requestedAtMs }))
       return TAKEN;
     const requested = {
@@ -100,6 +122,7 @@ export class RangeResponder {
       identity,
       accepted,
       requestedAtMs,
+      isDrawn,
       storable: storableSteps(query, policy, { requestedAtMs, settledMs }),
       servePartial: policy.servePartial === true && query.warn !== undefined,
     };
@@ -159,15 +182,29 @@ export class RangeResponder {
       return TAKEN;
     }
     stripConditionalHeaders(requested.exchange.request);
-    const flight = this.#services.fetcher.relay(requested, (head, refusal) => {
-      describeRelayed(requested, head, refusal);
-    });
+    const flight = this.#services.fetcher.relay(
+      requested,
+      (head, refusal) => {
+        describeRelayed(requested, head, refusal);
+      },
+      (outcome) => {
+        this.#onRelayed(requested, outcome);
+      },
+    );
     if (!flight) {
       this.#count({ held: 0, fetched: [requested.seriesQuery.steps] });
       return FETCH;
     }
     response.await(flight);
     return TAKEN;
+  }
+
+  #onRelayed({ plan, identity, requestedAtMs }: RequestedRange, outcome: FlightOutcome): void {
+    if (outcome.type === 'part') plan.queries.accelerated += 1;
+    else if (outcome.type !== 'lost')
+      plan.queries.recordPassed('reason' in outcome ? outcome.reason : 'no-response');
+    if (outcome.type === 'uncacheable' && outcome.reason === METRICSQL)
+      this.#uncacheable.add(identity.key, outcome.reason, requestedAtMs);
   }
 
   #count({ held, fetched }: Pick<RangeReport, 'held' | 'fetched'>): void {
@@ -182,10 +219,11 @@ export class RangeResponder {
     { known, seriesQuery: query, identity, accepted, requestedAtMs }: RepeatedRange,
   ): boolean {
     const recent = this.#recent.find(known, identity, accepted, requestedAtMs);
-    if (!recent) return false;
+    if (!recent || !this.#services.access.isConfirmed(client, identity, requestedAtMs)) return false;
     const fields = fieldsOf(client, { seriesQuery: query, identity, backendFields: recent.fields }, HIT);
     if (!sendBody(client, { status: 200, fields }, recent.body)) return false;
     this.#count({ held: lengthOf(query.steps), fetched: [] });
+    client.plan.queries.accelerated += 1;
     return true;
   }
 
@@ -195,7 +233,12 @@ export class RangeResponder {
     const written = writeParts(query, parts, report.failed.length > 0);
     if (!written) return false;
     const backendFields = written.frame.fields ?? [];
-    const bestBeforeMs = Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs)) + identity.ttlMs;
+    const bestBeforeMs = Math.min(
+      ...parts.map(
+        ({ fetchedAtMs, lifetimeMs = Infinity }) => fetchedAtMs + Math.min(lifetimeMs, identity.ttlMs),
+      ),
+    );
+    if (requested.isDrawn && report.held > 0 && report.failed.length === 0) this.#sample(requested, parts);
     const onBody =
       stamp && statusOf(report) === 'hit'
         ? (body: SentBody): void => {
@@ -207,9 +250,18 @@ export class RangeResponder {
       { seriesQuery: query, identity, backendFields, storable },
       { ...report, tier },
     );
-    if (sendChunks(requested, fields, written.chunks, { accepted, onBody })) this.#count(report);
-    else forwardUncached(requested, 'memory-budget');
+    if (sendChunks(requested, fields, written.chunks, { accepted, onBody })) {
+      this.#count(report);
+      requested.plan.queries.accelerated += 1;
+    } else respondOtherwise(requested, { type: 'whole', reason: 'memory-budget', isLasting: false });
     return true;
+  }
+
+  #sample(requested: RequestedRange, parts: SeriesOutcome['parts']): void {
+    const { selfCheck, fetcher } = this.#services;
+    selfCheck.sample(requested, parts, (done) => {
+      fetcher.fetchBehind(requested, done);
+    });
   }
 }
 
@@ -257,16 +309,19 @@ function fieldsOf(
 }
 
 function respondOtherwise(requested: RequestedRange, outcome: Exclude<RangeOutcome, SeriesOutcome>): void {
-  const { exchange } = requested;
+  const { exchange, plan } = requested;
   if (outcome.type === 'failed') {
+    plan.queries.recordPassed('no-response');
     exchange.refuse(
       outcome.status,
       'the backend did not return the uncached part of the window',
       outcome.fields,
     );
   } else if (outcome.type === 'words') {
+    plan.queries.recordPassed(outcome.reason);
     relayResponse(requested, outcome.response);
   } else {
+    plan.queries.recordPassed(outcome.reason);
     forwardUncached(requested, outcome.reason);
   }
 }
@@ -313,10 +368,14 @@ function claimSteps(
 
 /** The storable steps that are neither in memory nor being fetched by this thread. */
 function missingSteps(
-  { stored, fetcher }: RangeServices,
-  { identity, seriesQuery: query, storable }: RequestedRangeQuery,
+  { stored, fetcher, selfCheck }: RangeServices,
+  requested: RequestedRangeQuery,
 ): ReturnType<typeof missingRanges> {
-  const steps = commonSteps(query.steps, storable);
+  const { identity, seriesQuery: query, storable } = requested;
+  const steps = commonSteps(query.steps, {
+    ...storable,
+    to: Math.min(storable.to, selfCheck.lastArrived(requested)),
+  });
   if (!steps) return [];
   const flights = fetcher.flights.find(identity);
   return missingRanges(steps, stored.held(identity, query, steps)).filter((range) => {

@@ -1,9 +1,12 @@
+import type { SelfCheck } from '../check/self-check.js';
+import type { ConfirmedAccess } from '../query/confirmed-access.js';
+import { OVERLAP_DIFFERS } from '../series.js';
 import type { BackendResponse } from '../fetch/backend-response.js';
 import type { FollowerCallback, Retry } from '../fetch/collapsed-fetch.js';
 import type { SeriesFetcher, RequestedRangeQuery } from '../fetch/series-fetcher.js';
 import { broughtBy, type FlightOutcome, isOutage, type SeriesFlight } from '../fetch/series-flights.js';
 import { pinBuffers } from '../store/pinned-buffers.js';
-import { cropPart, type SeriesPart } from '../store/series-part.js';
+import { cropPart, type SeriesPart, withoutSteps } from '../store/series-part.js';
 import { fewerRanges, lengthOf, missingRanges, commonSteps, type StepRange } from '../step-grid.js';
 import type { RangeQuery } from '../provider.js';
 import type { StoredSeries } from '../store/stored-series.js';
@@ -21,6 +24,8 @@ type CollapseScope = 'threads' | 'thread' | 'none';
 export interface RangeServices {
   readonly stored: StoredSeries;
   readonly fetcher: SeriesFetcher;
+  readonly selfCheck: SelfCheck;
+  readonly access: ConfirmedAccess;
 }
 
 /** How a response was made. */
@@ -46,7 +51,7 @@ export type RangeOutcome =
       readonly report: RangeReport;
     }
   /** The backend's own response, which contains more than its series. */
-  | { readonly type: 'words'; readonly response: BackendResponse }
+  | { readonly type: 'words'; readonly reason: string; readonly response: BackendResponse }
   /** The whole range must be fetched. `isLasting` means that trying a rewritten query first is pointless. */
   | { readonly type: 'whole'; readonly reason: string; readonly isLasting: boolean }
   | FailedFetch;
@@ -57,6 +62,8 @@ export class RangeResponse {
   readonly #requested: RequestedRangeQuery & { readonly servePartial: boolean };
   readonly #done: (outcome: RangeOutcome) => void;
   readonly #parts: SeriesPart[] = [];
+  /** The stored ones among the parts. */
+  readonly #neighbours: SeriesPart[] = [];
   readonly #fetched: StepRange[] = [];
   readonly #failed: StepRange[] = [];
   /** The outcome for the client if no better one is found. */
@@ -90,9 +97,15 @@ export class RangeResponse {
   }
 
   #findStored(range: StepRange): readonly SeriesPart[] {
-    const { seriesQuery: query, identity } = this.#requested;
+    const requested = this.#requested;
+    const { seriesQuery: query, identity, requestedAtMs } = requested;
+    const { stored, selfCheck, access } = this.#services;
     const steps = commonSteps(range, query.whole ?? range);
-    return steps ? this.#services.stored.find(identity, query, steps) : [];
+    const parts = selfCheck.usable(requested, steps ? stored.find(identity, query, steps) : []);
+    for (const { fetchedAtMs } of parts) access.confirm(identity, fetchedAtMs);
+    if (access.isConfirmed(requested, identity, requestedAtMs)) return parts;
+    // Fetching one step lets the backend refuse a caller whose access has been revoked.
+    return withoutSteps(parts, [{ from: query.steps.to, to: query.steps.to }], query);
   }
 
   /** Waits for the fetch of another request that covers the whole window. */
@@ -116,7 +129,9 @@ export class RangeResponse {
     for (const part of stored) {
       for (const range of missingRanges(part, missing)) {
         this.#held += lengthOf(range);
-        this.#parts.push(cropPart(part, range, query));
+        const cropped = cropPart(part, range, query);
+        this.#parts.push(cropped);
+        this.#neighbours.push(cropped);
       }
     }
     // Parts that complete synchronously must not finish the response before all parts are requested.
@@ -154,7 +169,11 @@ export class RangeResponse {
       this.#fetched.push(open);
       this.#open += 1;
       const done = this.#receiverOf(open, true);
-      fetcher.fetch(this.#requested, open, { isAlone: collapseScope !== 'threads', done });
+      fetcher.fetch(this.#requested, open, {
+        isAlone: collapseScope !== 'threads',
+        neighbours: [...this.#neighbours],
+        done,
+      });
     }
   }
 
@@ -227,6 +246,7 @@ export class RangeResponse {
     this.#done(outcome);
     // A fetch that is still running keeps this object alive.
     this.#parts.length = 0;
+    this.#neighbours.length = 0;
   }
 }
 
@@ -243,6 +263,6 @@ function endOf(
   const isWhole = lengthOf(range) === lengthOf(steps);
   // An error for one part applies to the whole window. Other content besides series may differ for the whole window.
   return response && (isWhole || response.status >= 400)
-    ? { type: 'words', response }
-    : { type: 'whole', reason, isLasting: false };
+    ? { type: 'words', reason, response }
+    : { type: 'whole', reason, isLasting: reason === OVERLAP_DIFFERS };
 }

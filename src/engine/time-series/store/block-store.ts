@@ -5,7 +5,7 @@ import type { SeriesIdentity } from '../query/client-query.js';
 import { describeStored, SERIES_VERSION } from '../describe-stored.js';
 import { loadFromTier } from './load-from-tier.js';
 import { decodeBlock, encodeBlock, type SeriesBlock } from './series-block.js';
-import type { JoinedPart } from './series-part.js';
+import type { JoinedPart, SeriesPart } from './series-part.js';
 
 /** The maximum size of the decoded blocks that a thread caches beside the store, whose memory is slow to read. */
 const NEAR_BYTES = 32 * 1024 * 1024;
@@ -46,14 +46,19 @@ export class BlockStore {
   }
 
   /** Returns the parts that have not expired. */
-  find({ store, key, ttlMs }: SeriesIdentity, name: string): SeriesBlock {
+  find(identity: SeriesIdentity, name: string): SeriesBlock {
+    const block = this.findAll(identity, name);
+    const nowMs = this.#now();
+    const isFresh = ({ fetchedAtMs, lifetimeMs = Infinity }: SeriesPart): boolean =>
+      nowMs - fetchedAtMs <= identity.ttlMs && Math.max(0, nowMs - fetchedAtMs) < lifetimeMs;
+    return block.every(isFresh) ? block : block.filter(isFresh);
+  }
+
+  /** Also returns the parts that have expired. */
+  findAll({ store, key }: SeriesIdentity, name: string): SeriesBlock {
     const [stored] = store.lookup(blockKey(key, name));
     if (!stored) return NOTHING;
-    const block = this.#nearby(stored) ?? this.#read({ store, key }, name, stored);
-    const oldestMs = this.#now() - ttlMs;
-    return block.every(({ fetchedAtMs }) => fetchedAtMs >= oldestMs)
-      ? block
-      : block.filter(({ fetchedAtMs }) => fetchedAtMs >= oldestMs);
+    return this.#nearby(stored) ?? this.#read({ store, key }, name, stored);
   }
 
   /** Brings a block from the second tier into memory, with all its chunks. Resolves with whether anything has changed. */

@@ -32,10 +32,11 @@ const LENGTH_BYTES = 4;
 export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Buffer {
   let length = 0;
   // Field by field: this is a stored format, see `SERIES_VERSION`.
-  const description: Description = parts.map(({ from, to, fetchedAtMs, frame, series }) => ({
+  const description: Description = parts.map(({ from, to, fetchedAtMs, lifetimeMs, frame, series }) => ({
     from,
     to,
     fetchedAtMs,
+    lifetimeMs,
     frame,
     series: series.map(({ metric, chunks }) => {
       let bytes = separator.length * (chunks.length - 1);

@@ -7,6 +7,8 @@ import { missingRanges, timeOf, type StepRange } from '../step-grid.js';
 export interface SeriesPart extends StepRange {
   /** When the oldest data was fetched, in ms since the Unix epoch. Adding later points does not update it. */
   readonly fetchedAtMs: number;
+  /** How long recent steps are used before they are fetched again, in ms. Absent for final steps. */
+  readonly lifetimeMs?: number | undefined;
   readonly frame: SeriesFrame;
   readonly series: readonly Series[];
 }
@@ -25,7 +27,7 @@ export function cropPart(
     const cropped = format.crop(points, fromMs, toMs);
     if (cropped.length > 0) series.push({ metric, points: cropped });
   }
-  return { ...range, fetchedAtMs: part.fetchedAtMs, frame: part.frame, series };
+  return { ...part, ...range, series };
 }
 
 /** A part whose points are still in chunks. */
@@ -65,7 +67,7 @@ export function frameOf(
   return query.joinFrames?.(frames) ?? frames.at(-1) ?? { head: '', tail: '' };
 }
 
-/** Merges adjacent parts. The parts must be sorted and must not overlap. */
+/** Merges adjacent parts with the same lifetime. The parts must be sorted and must not overlap. */
 export function joinNeighbours(
   parts: readonly SeriesPart[],
   query: Pick<RangeQuery, 'compare' | 'joinFrames'>,
@@ -73,7 +75,8 @@ export function joinNeighbours(
   const groups: SeriesPart[][] = [];
   for (const part of parts) {
     const group = groups.at(-1);
-    if (group?.at(-1)?.to === part.from - 1) group.push(part);
+    const last = group?.at(-1);
+    if (last?.to === part.from - 1 && last.lifetimeMs === part.lifetimeMs) group?.push(part);
     else groups.push([part]);
   }
   return groups.flatMap((group) => joinParts(group, query));
@@ -90,6 +93,7 @@ function joinParts(
       from: first.from,
       to: last.to,
       fetchedAtMs: Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs)),
+      lifetimeMs: first.lifetimeMs,
       frame: frameOf(parts, query),
       series: mergeSeries(
         parts.map(({ series }) => series),

@@ -28,8 +28,9 @@ interface Write {
   readonly terms: StoringTerms;
 }
 
-interface NewPart extends Write {
-  readonly part: SeriesPart;
+interface NewParts extends Write {
+  /** Adjacent, the earliest first. */
+  readonly parts: readonly SeriesPart[];
 }
 
 interface BlockChange extends Write {
@@ -41,7 +42,7 @@ interface BlockChange extends Write {
  * The points of queries in the store, by their steps.
  *
  * Workers and replicas overwrite each other's blocks without coordination. Each version of a block names the steps that it holds, and
- * those are final, so a lost write costs a fetch and never changes a response.
+ * how long they may be used, so a lost write costs at most a fetch or a repair.
  */
 export class StoredSeries {
   readonly #blocks: BlockStore;
@@ -54,14 +55,18 @@ export class StoredSeries {
 
   /** The known parts of a window, the earliest first. */
   find(identity: SeriesIdentity, query: RangeQuery, steps: StepRange): SeriesPart[] {
-    const found: SeriesPart[] = [];
-    for (const number of blocksOf(steps)) {
-      for (const part of this.#blockOf(identity, query, number)) {
-        const range = commonSteps(part, steps);
-        if (range) found.push(cropPart(part, range, query));
-      }
-    }
-    return found;
+    return blocksOf(steps).flatMap((number) => within(this.#blockOf(identity, query, number), steps, query));
+  }
+
+  /** The parts of a window that are not final, whether or not they have expired, the earliest first. */
+  findRecent(identity: SeriesIdentity, query: RangeQuery, steps: StepRange): SeriesPart[] {
+    return blocksOf(steps).flatMap((number) => {
+      const [written = [], added = []] = [String(number), addedTo(number)].map((name) =>
+        this.#blocks.findAll(identity, name).filter((part) => commonSteps(part, steps)),
+      );
+      const recent = overlay(written, added, query).filter(({ lifetimeMs }) => lifetimeMs !== undefined);
+      return within(recent, steps, query);
+    });
   }
 
   /** The steps of a window that memory holds, the earliest first. */
@@ -88,24 +93,23 @@ export class StoredSeries {
     return (await Promise.all(tierLoads)).includes(true);
   }
 
-  keep(identity: SeriesIdentity, query: RangeQuery, { part, ...write }: NewPart): void {
-    for (const number of blocksOf(part)) {
-      const range = commonSteps(part, stepsOf(number));
-      if (range) this.#keep(identity, query, { number, part: cropPart(part, range, query), ...write });
+  keep(identity: SeriesIdentity, query: RangeQuery, { parts, ...write }: NewParts): void {
+    for (const number of new Set(parts.flatMap(blocksOf))) {
+      this.#keep(identity, query, { number, parts: within(parts, stepsOf(number), query), ...write });
     }
   }
 
   #keep(
     identity: SeriesIdentity,
     query: RangeQuery,
-    { number, part, ...write }: NewPart & { readonly number: number },
+    { number, parts: fetched, ...write }: NewParts & { readonly number: number },
   ): void {
     const written = this.#blocks.find(identity, String(number));
     const added = isWhole(written) ? [] : this.#blocks.find(identity, addedTo(number));
-    const steps = added.reduce((sum, each) => sum + lengthOf(each), lengthOf(part));
+    const steps = [...added, ...fetched].reduce((sum, each) => sum + lengthOf(each), 0);
     const isFew = written.length > 0 && !isWhole(written) && steps <= MAX_ADDED_STEPS;
     const others = isFew ? added : overlay(written, added, query);
-    const parts = [...withoutSteps(others, [part], query), part].sort((a, b) => a.from - b.from);
+    const parts = [...withoutSteps(others, fetched, query), ...fetched].sort((a, b) => a.from - b.from);
     this.#write(identity, query, { name: isFew ? addedTo(number) : String(number), parts, ...write });
     if (!isFew && added.length > 0) this.#blocks.remove(identity, addedTo(number));
   }
@@ -155,6 +159,10 @@ export class StoredSeries {
     const written = this.#blocks.find(identity, String(number));
     return isWhole(written) ? written : overlay(written, this.#blocks.find(identity, addedTo(number)), query);
   }
+}
+
+function within(parts: readonly SeriesPart[], steps: StepRange, query: RangeQuery): SeriesPart[] {
+  return parts.filter((part) => commonSteps(part, steps)).map((part) => cropPart(part, steps, query));
 }
 
 function addedTo(number: number): string {

@@ -3,7 +3,7 @@ import { Readable, type Writable } from 'node:stream';
 import type { AddressReport, StoredAddress, StoredSum } from '../../../shared/ir/cache-survey.js';
 import type { WafEvent } from '../../../shared/ir/waf-finding.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { type CacheReport, sumBy, sumMisses, sumRouteHits } from '../../management/api/cache.js';
+import { type CacheReport, sumBy, sumMisses, sumRouteHits, sumSeries } from '../../management/api/cache.js';
 import { bySeverity, MAX_PROBLEMS, type Overview, type Problem } from '../../management/api/overview.js';
 import type { RouteDetail, RouteSummary } from '../../management/api/routes.js';
 import {
@@ -163,6 +163,7 @@ function mergeCacheReports(responses: Responses<CacheReport>, most: number): Cac
     hottest: top(objects, ({ hits }) => hits),
     routes: sumRouteHits(reports.flatMap(({ routes }) => routes)).slice(0, most),
     misses: sumMisses(reports.flatMap(({ misses }) => misses)),
+    series: sumSeries(reports.flatMap(({ series = [] }) => series)),
     tiers: responses.flatMap(({ name, value }) => value.tiers.map((tier) => ({ ...tier, replica: name }))),
   };
 }

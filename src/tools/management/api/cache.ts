@@ -1,16 +1,22 @@
-import type { CacheOverview, MissCount, RouteHits } from '../../../shared/ir/cache-survey.js';
+import type { CacheOverview, MissCount, QueryCounts, RouteHits } from '../../../shared/ir/cache-survey.js';
 
 /** The JSON of `/trickster/cache`. `total`, `hosts`, `largest` and `hottest` describe the memory tier. */
 export interface CacheReport extends CacheOverview {
   readonly tiers: readonly TierReport[];
   /** The most frequent first. */
   readonly misses: readonly MissReason[];
+  /** The routes with a time-series provider, the busiest first. Absent from replicas of earlier releases. */
+  readonly series?: readonly SeriesReport[];
   /** Why hosts and URLs were left out. */
   readonly restricted?: string;
 }
 
 export interface MissReason extends MissCount {
   readonly remedy: string;
+}
+
+export interface SeriesReport extends QueryCounts {
+  readonly passed: readonly MissReason[];
 }
 
 /** A figure is absent if the tier does not track it. */
@@ -45,6 +51,31 @@ export function sumMisses<T extends MissCount>(entries: readonly T[]): readonly 
     ({ reason }) => reason,
     (a, b) => ({ ...a, requests: a.requests + b.requests }),
   ).sort(byRequests);
+}
+
+/** Adds up the entries of each route. The busiest route comes first. */
+export function sumSeries(entries: readonly SeriesReport[]): readonly SeriesReport[] {
+  return sumBy(
+    entries,
+    ({ route }) => route,
+    (a, b) => ({
+      route: a.route,
+      accelerated: a.accelerated + b.accelerated,
+      whole: a.whole + b.whole,
+      passed: [...a.passed, ...b.passed],
+      checked: a.checked + b.checked,
+      differed: a.differed + b.differed,
+      latenessMs: Math.max(a.latenessMs, b.latenessMs),
+      lastDifference: ((a.lastDifference?.atMs ?? 0) > (b.lastDifference?.atMs ?? 0) ? a : b).lastDifference,
+    }),
+  )
+    .map((entry) => ({ ...entry, passed: sumMisses(entry.passed) }))
+    .sort((a, b) => rangeQueriesOf(b) - rangeQueriesOf(a));
+}
+
+/** The number of queries that the accelerated share refers to. */
+export function rangeQueriesOf({ accelerated, passed }: QueryCounts): number {
+  return passed.reduce((sum, { requests }) => sum + requests, accelerated);
 }
 
 export function sumBy<T>(entries: readonly T[], keyOf: (entry: T) => string, add: (a: T, b: T) => T): T[] {

@@ -6,12 +6,12 @@ import type { Visitor } from '../../../support/policy-fields/visitor.js';
 /** Midnight of a day long past: whatever is at rest there. */
 const START = 1_600_000_000;
 
-/** A series that has the value 1 at each step of a range query. */
-function prometheus({ url = '' }: IncomingMessage, response: ServerResponse): void {
+/** A series that has the same value at each step of a range query. */
+function prometheus({ url = '' }: IncomingMessage, response: ServerResponse, value = '1'): void {
   const query = new URL(url, 'http://a.test').searchParams;
   const [start = 0, end = 0, step = 1] = ['start', 'end', 'step'].map((name) => Number(query.get(name)));
   const values: [number, string][] = [];
-  for (let at = start; at <= end; at += step) values.push([at, '1']);
+  for (let at = start; at <= end; at += step) values.push([at, value]);
   response.setHeader('content-type', 'application/json');
   response.end(
     JSON.stringify({
@@ -91,6 +91,54 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     },
     sees: [200, true],
     otherwise: [503, false],
+  },
+  'timeSeries.selfCheck': {
+    policy: 'provider: prometheus, timeSeries: {selfCheck: false}',
+    instead: 'provider: prometheus',
+    backend: prometheus,
+    look: async (visitor) => {
+      const path = `/api/v1/query?query=up&step=1&time=${String(Math.floor(Date.now() / 1000) - 300)}`;
+      await visitor.sendRequest(path);
+      const { headers } = await visitor.sendRequest(path);
+      return Number(/ttl=(\d+)/.exec(String(headers['cache-status']))?.[1]) > 120;
+    },
+    sees: true,
+    otherwise: false,
+  },
+  'timeSeries.selfCheckPercent': {
+    policy: 'provider: prometheus, timeSeries: {selfCheckPercent: 100}',
+    instead: 'provider: prometheus, timeSeries: {selfCheckPercent: 0}',
+    backend: (request, response) => {
+      prometheus(request, response, String(Math.random()));
+    },
+    look: async (visitor) => {
+      const bodies = new Set<string>();
+      for (let left = 30; left > 0 && bodies.size < 2; left--)
+        bodies.add((await visitor.sendRequest(range(START, START + 600))).body);
+      return bodies.size;
+    },
+    sees: 2,
+    otherwise: 1,
+  },
+  'timeSeries.reauthorizeAfter': {
+    policy: 'provider: prometheus, timeSeries: {reauthorizeAfter: 0s}',
+    instead: 'provider: prometheus',
+    backend: prometheus,
+    look: (visitor) => {
+      const user = { authorization: 'Basic YTpi' };
+      return visitor.results([range(START, START + 600), user], [range(START, START + 600), user]);
+    },
+    sees: 'kmiss phit',
+    otherwise: 'kmiss hit',
+  },
+  'timeSeries.passThroughTTL': {
+    policy: 'provider: prometheus, timeSeries: {passThroughTTL: 1m}',
+    instead: 'provider: prometheus',
+    backend: prometheus,
+    look: (visitor) =>
+      visitor.results([`${range(START, START + 600)}&limit=1`], [`${range(START, START + 600)}&limit=1`]),
+    sees: 'proxy-only hit',
+    otherwise: 'proxy-only proxy-only',
   },
   'timeSeries.maxQueryRange': {
     policy: 'provider: prometheus, timeSeries: {maxQueryRange: 5m}',

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { describeAddress, describeSurvey } from '../../../../src/tools/cli/cache-command.js';
+import { sumSeries } from '../../../../src/tools/management/api/cache.js';
 import type { ExplainedResponse, Explanation } from '../../../../src/tools/management/api/routes.js';
 
 const explained = (answer: Partial<ExplainedResponse>): Explanation => ({
@@ -10,6 +11,31 @@ const explained = (answer: Partial<ExplainedResponse>): Explanation => ({
 const NOW = 1_000_000_000;
 
 describe('trickster-gateway cache', () => {
+  it('shows the accelerated share of each route, the reasons for the rest, and what the self-check found', () => {
+    const counts = {
+      route: 'HTTPRoute/a/b',
+      accelerated: 3,
+      whole: 9,
+      checked: 5,
+      differed: 1,
+      latenessMs: 180_000,
+    };
+    const passed = [{ reason: 'row-budget', requests: 1, remedy: 'Raise it.' }];
+    const series = sumSeries([
+      { ...counts, passed },
+      { ...counts, passed, latenessMs: 0, lastDifference: { query: 'sum(\n up)', atMs: NOW - 5000 } },
+    ]);
+    const total = { objects: 0, bytes: 0, hits: 0 };
+    const text = describeSurvey(
+      { total, routes: [], hosts: [], largest: [], hottest: [], tiers: [], misses: [], series },
+      NOW,
+    );
+    expect(text).to.match(/75\.0% +8 +10 +2 +3 ?m\S* +HTTPRoute a\/b/);
+    expect(text)
+      .to.match(/2 +HTTPRoute a\/b +row-budget: Raise it\./)
+      .and.include('sum( up)');
+  });
+
   it('shows hosts, the largest and the most used in columns', () => {
     const address = { address: 'https://a.test/logo.png', namespace: 'shop', storedAtMs: NOW - 3_720_000 };
     const survey = {

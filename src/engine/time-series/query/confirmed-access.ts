@@ -1,0 +1,29 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import type { ClientQuery, SeriesIdentity } from './client-query.js';
+
+const DEFAULT_REAUTHORIZE_MS = 60_000;
+const MAX_QUERIES = 4096;
+/** The parameters in which InfluxDB and ClickHouse take credentials. */
+const CREDENTIAL_PARAMETER = /[?&](?:u|p|user|password)=/;
+
+/** How long the caller may get cached data after the backend has last accepted it. An anonymous caller has no access to lose. */
+export function accessLifetimeMs({ exchange, plan, permit: { tenant } }: ClientQuery): number {
+  const isAnonymous =
+    tenant.callerKey === '' &&
+    tenant.headers.every(([name]) => name === 'accept' || name === 'host') &&
+    !CREDENTIAL_PARAMETER.test(exchange.request.path);
+  return isAnonymous ? Infinity : (plan.policy.reauthorizeMs ?? DEFAULT_REAUTHORIZE_MS);
+}
+
+/** When the backend last responded to each query of each caller. Access can be revoked for a single table. */
+export class ConfirmedAccess {
+  readonly #confirmedAtMs = new BoundedMap<number>(MAX_QUERIES);
+
+  confirm({ key }: SeriesIdentity, atMs: number): void {
+    if (atMs > (this.#confirmedAtMs.get(key) ?? 0)) this.#confirmedAtMs.set(key, atMs);
+  }
+
+  isConfirmed(client: ClientQuery, { key }: SeriesIdentity, nowMs: number): boolean {
+    return nowMs - (this.#confirmedAtMs.get(key) ?? 0) < accessLifetimeMs(client);
+  }
+}

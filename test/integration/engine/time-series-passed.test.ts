@@ -1,0 +1,124 @@
+import type { OutgoingHttpHeaders } from 'node:http';
+import { text } from 'node:stream/consumers';
+
+import { expect } from 'chai';
+
+import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
+import { until } from '../../support/until.js';
+
+const TOP = 'SELECT url, count() FROM m WHERE ts > now() - 60 GROUP BY url';
+
+function clickhouse(workers: number, policy: Partial<CachePolicy>) {
+  const state = {
+    received: [] as string[],
+    held: undefined as (() => void)[] | undefined,
+    headers: {},
+    body: 'a\t1\n',
+  };
+  const pool = new CachingPool({
+    workers,
+    policy: { provider: 'clickhouse', ...policy },
+    origin: (request, response) => {
+      void text(request).then((query) => {
+        state.received.push(query);
+        const respond = (): void => void response.writeHead(200, state.headers).end(state.body);
+        if (state.held) state.held.push(respond);
+        else respond();
+      });
+    },
+  });
+  const send = (body: string, headers: OutgoingHttpHeaders = {}) =>
+    pool.sendRequest(body === TOP ? `/?query_id=${Math.random()}` : '/', { method: 'POST', body, headers });
+  const seen = async (): Promise<number> =>
+    (await pool.pool.queries())
+      .flatMap(({ passed }) => passed)
+      .reduce((sum, { requests }) => sum + requests, 0);
+  before(() => pool.start());
+  after(() => pool.close());
+  beforeEach(() => Object.assign(state, { received: [], headers: {}, body: 'a\t1\n' }));
+  /** Sends six requests, which the backend holds until the gateway has seen them all. */
+  const sendTogether = async (
+    body: string,
+    headersOf: (index: number) => OutgoingHttpHeaders = () => ({}),
+  ) => {
+    const before = await seen();
+    const held: (() => void)[] = (state.held = []);
+    const responses = Array.from({ length: 6 }, (_, index) => send(body, headersOf(index)));
+    await until(async () => (await seen()) === before + 6);
+    state.held = undefined;
+    for (const respond of held) respond();
+    return Promise.all(responses);
+  };
+  return { state, send, sendTogether };
+}
+
+describe('queries that cannot be split', function () {
+  this.timeout(60_000);
+
+  describe('by default', () => {
+    const { state, send, sendTogether } = clickhouse(1, { maxQueryRangeMs: 86_400_000 });
+
+    it('share one response while they are concurrent, and are not cached', async () => {
+      const responses = await sendTogether(TOP);
+      expect(responses.map(({ body }) => body)).to.deep.equal(Array(6).fill(state.body));
+      expect(state.received).to.deep.equal([TOP]);
+      expect((await send(TOP)).headers['cache-status']).to.match(/fwd=bypass; detail=/);
+      expect(state.received).to.have.length(2);
+    });
+
+    it('are never collapsed if they write', async () => {
+      await sendTogether('INSERT INTO m SELECT 1');
+      expect(state.received).to.have.length(6);
+    });
+
+    it('are not shared between users', async () => {
+      await sendTogether(TOP, (index) => ({ 'x-clickhouse-user': `user${index % 2}` }));
+      expect(state.received).to.have.length(2);
+    });
+
+    it('do not share a private response', async () => {
+      state.headers = { 'cache-control': 'private' };
+      await sendTogether(`${TOP} LIMIT 1`);
+      expect(state.received).to.have.length(6);
+    });
+
+    it('are subject to maxQueryRange, also if the request bypasses the cache', async () => {
+      const year = 'SELECT * FROM m WHERE ts > now() - INTERVAL 365 DAY FORMAT Native';
+      for (const headers of [{}, { 'cache-control': 'no-store' }]) {
+        expect((await send(year, headers)).status).to.equal(400);
+        expect((await send(TOP, headers)).status).to.equal(200);
+      }
+      expect(state.received).to.deep.equal([TOP, TOP]);
+    });
+
+    it('include one whose LIMIT leaves out too many rows, after one bounded attempt', async () => {
+      const query =
+        'SELECT toStartOfMinute(ts) AS t, url FROM m WHERE ts >= 60 AND ts < 120 GROUP BY t, url ORDER BY t, url LIMIT 10';
+      state.body = 'a\t60\n'.repeat(1001);
+      await send(query);
+      expect((await send(query)).headers['cache-status']).to.include('detail=row-budget');
+      expect(state.received.map((sent) => /LIMIT (\d+)/.exec(sent)?.[1])).to.deep.equal(['1001', '10', '10']);
+    });
+  });
+
+  describe('with passThroughTTL', () => {
+    const { state, send, sendTogether } = clickhouse(2, { passThroughTtlMs: 600_000 });
+
+    it('are fetched once for all workers, and cached with the headers that describe them', async () => {
+      state.headers = { 'x-clickhouse-timezone': 'Asia/Tokyo' };
+      await sendTogether(TOP);
+      expect((await send(TOP)).headers).to.include(state.headers);
+      expect(state.received).to.deep.equal([TOP]);
+    });
+
+    it('are never cached if they write, or fail after their first rows', async () => {
+      for (const time of [1, 2])
+        expect((await send('INSERT INTO m SELECT 1')).status, String(time)).to.equal(200);
+      state.body = 'a\t1\nCode: 241. DB::Exception: Memory limit exceeded';
+      for (const time of [1, 2])
+        expect((await send(`${TOP} LIMIT 2`)).body, String(time)).to.equal(state.body);
+      expect(state.received).to.have.length(4);
+    });
+  });
+});
