@@ -34,6 +34,8 @@ export interface ProductExtras {
   readonly objects?: readonly object[];
   /** Further sections of the configuration file. */
   readonly configuration?: object;
+  /** Further environment variables. */
+  readonly environment?: NodeJS.ProcessEnv;
 }
 
 export interface Product {
@@ -82,6 +84,7 @@ export async function startProduct(
   const main = path.join(ROOT, 'dist/src/main.js');
   const child = spawn(process.execPath, [main, 'run', '--config', configFile, '--source', source], {
     cwd: directory,
+    env: { ...process.env, ...extras.environment },
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   try {

@@ -3,7 +3,7 @@ import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
 import { unpackPackages } from './packages.js';
-import { dataEnd, isReady, start, type Server } from './server.js';
+import { dataEnd, isReady, post, start, type Server } from './server.js';
 import type { Database, Window } from './database.js';
 
 const HOURS = 6;
@@ -14,6 +14,14 @@ export const CLICKHOUSE: Database = {
   sendRequest,
   // How long it took, and how much was read for it.
   settled: (body) => body.replace(/"statistics":\s*\{[^}]*\}/, ''),
+  write: async (port, name, seconds) => {
+    await post(port, '/', `CREATE TABLE IF NOT EXISTS ${name} (ts DateTime, v Int64) ENGINE = Memory`);
+    await post(
+      port,
+      '/',
+      `INSERT INTO ${name} VALUES ${seconds.map((time) => `(${String(time)}, ${String(time % 97)})`).join()}`,
+    );
+  },
 };
 
 async function startClickhouse(directory: string): Promise<Server> {

@@ -18,11 +18,15 @@ export interface Database {
   readonly provider: ProviderName;
   /** Absent: that of the provider. */
   readonly name?: string;
+  /** Its server is built from source, which takes minutes. `QUICK=1` leaves it out. */
+  readonly isCompiled?: boolean;
   start(directory: string): Promise<Server>;
   /** What one refresh of a dashboard requests. */
   sendRequest(window: Window): readonly DatabaseQuery[];
   /** A response without what differs from one time to the next. */
-  readonly settled?: (body: string) => string;
+  readonly settled?: (body: string, query: string) => string;
+  /** Adds samples at some times to a series, measurement or table. They are visible when it resolves. */
+  readonly write?: (port: number, name: string, seconds: readonly number[]) => Promise<void>;
 }
 
 /** The gateway knows the server by this name. */

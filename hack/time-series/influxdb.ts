@@ -3,12 +3,22 @@ import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
 import { unpackPackages } from './packages.js';
-import { dataEnd, isReady, start, type Server } from './server.js';
+import { dataEnd, isReady, post, start, type Server } from './server.js';
 import type { Database, Window } from './database.js';
 
 const HOURS = 6;
 
-export const INFLUXDB: Database = { provider: 'influxdb', start: startInfluxdb, sendRequest };
+export const INFLUXDB: Database = {
+  provider: 'influxdb',
+  start: startInfluxdb,
+  sendRequest,
+  write: (port, name, seconds) =>
+    post(
+      port,
+      '/write?db=lab&precision=s',
+      seconds.map((time) => `${name} v=${String(time % 97)} ${String(time)}`).join('\n'),
+    ),
+};
 
 async function startInfluxdb(directory: string): Promise<Server> {
   const programs = unpackPackages(path.resolve('build/time-series/packages/influxdb'), ['influxdb']);
@@ -49,7 +59,8 @@ function lines(end: number): string {
     const time = String(end - HOURS * 3600 + index * 15);
     if (index % 60 < 40)
       all.push(`cpu,host=a,region=eu load=${String((index % 7) + 0.5)},n=${String(index)}i ${time}`);
-    if (index < HOURS * 160) all.push(`cpu,host=b,region=us load=${String(index % 5)} ${time}`);
+    if (index < HOURS * 160)
+      all.push(`cpu,host=b,region=us load=${String(index % 5)},up=${String(index % 3 > 0)} ${time}`);
     if (index > HOURS * 140)
       all.push(`cpu,host=B\\ ä,region=us n=${String(index % 9)}i,state="s${String(index % 3)}" ${time}`);
     if (index % 3 === 0) all.push(`mem,host=a load=${String(index)} ${time}`);

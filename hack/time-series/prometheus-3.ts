@@ -1,11 +1,12 @@
-/** Native histograms need Prometheus 3, which Debian does not package. `PROMETHEUS_3` names its binary. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+/** Native histograms need Prometheus 3, which Debian does not package. */
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
 import type { Database } from './database.js';
-import { queryPanels } from './prometheus.js';
-import { dataEnd, isReady, type Server, start } from './server.js';
+import { goProgram } from './go-programs.js';
+import { openMetrics, preparePrometheus, queryPanels } from './prometheus.js';
+import { dataEnd, isReady, post, type Server, start } from './server.js';
 
 const STEP_SECONDS = 15;
 const STEPS = (5 * 3600) / STEP_SECONDS;
@@ -23,41 +24,48 @@ const PANELS = [
   'rate(lab_mixed[5m])',
 ];
 
-export function prometheus3(program: string): Database {
-  return {
-    provider: 'prometheus',
-    name: 'prometheus-3',
-    start: (directory) => startPrometheus(program, directory),
-    sendRequest: (window) => queryPanels(PANELS, window),
-  };
+export const PROMETHEUS_3: Database = {
+  provider: 'prometheus',
+  name: 'prometheus-3',
+  isCompiled: true,
+  start: startPrometheus,
+  sendRequest: (window) => queryPanels(PANELS, window),
+  write: (port, name, seconds) => {
+    const dataPoints = seconds.map((time) => ({
+      timeUnixNano: `${String(time)}000000000`,
+      asDouble: time % 97,
+    }));
+    return insert(port, [{ name, gauge: { dataPoints } }]);
+  },
+};
+
+function insert(port: number, metrics: readonly object[]): Promise<void> {
+  const body = JSON.stringify({ resourceMetrics: [{ scopeMetrics: [{ metrics }] }] });
+  return post(port, '/api/v1/otlp/v1/metrics', body, 'application/json');
 }
 
-async function startPrometheus(program: string, directory: string): Promise<Server> {
+async function startPrometheus(directory: string): Promise<Server> {
+  const program = await goProgram({
+    name: 'github.com/prometheus/prometheus/cmd/prometheus',
+    version: 'v0.316.0',
+    variable: 'PROMETHEUS_3',
+    tags: 'remove_all_sd',
+  });
   const [end, port] = [dataEnd(), await freePort()];
   const base = `http://127.0.0.1:${String(port)}`;
-  const config = path.join(directory, 'prometheus.yml');
-  rmSync(directory, { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true });
-  writeFileSync(config, '{}\n');
-  const parameters = [
-    `--config.file=${config}`,
-    `--storage.tsdb.path=${path.join(directory, 'data')}`,
-    `--web.listen-address=127.0.0.1:${String(port)}`,
-    '--web.enable-otlp-receiver',
-    '--log.level=error',
-  ];
-  const stop = start(program, parameters, {});
+  const [, ...parameters] = preparePrometheus(directory, port, openMetrics(end));
+  // The histograms are older than the end of the blocks.
+  writeFileSync(
+    path.join(directory, 'prometheus.yml'),
+    'storage: { tsdb: { out_of_order_time_window: 12h } }\n',
+  );
+  const stop = start(program, [...parameters, '--web.enable-otlp-receiver'], {});
   await isReady(`${base}/-/ready`);
   for (let first = 0; first < STEPS; first += STEPS_PER_REQUEST) {
     const metrics = Array.from({ length: STEPS_PER_REQUEST }, (_, index) =>
       metricsAt(first + index, end),
     ).flat();
-    const response = await fetch(`${base}/api/v1/otlp/v1/metrics`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ resourceMetrics: [{ scopeMetrics: [{ metrics }] }] }),
-    });
-    if (!response.ok) throw new Error(`Prometheus rejects the samples: ${await response.text()}`);
+    await insert(port, metrics);
   }
   return { port, end, stop };
 }

@@ -46,8 +46,8 @@ export function preparePrometheus(
   ];
 }
 
-/** Gauges with gaps, a counter that resets, pods that come and go. */
-function openMetrics(end: number): string {
+/** Gauges with gaps, a counter that resets, pods that come and go, and a sample every five minutes. */
+export function openMetrics(end: number): string {
   const start = end - HOURS * 3600;
   const lines = ['# TYPE lab_gauge gauge'];
   const times = Array.from(
@@ -72,6 +72,9 @@ function openMetrics(end: number): string {
       );
     }
   }
+  lines.push('# TYPE lab_sparse gauge');
+  for (let time = start + 7; time < end; time += 300)
+    lines.push(`lab_sparse ${String(time % 97)} ${String(time)}`);
   return `${lines.join('\n')}\n# EOF\n`;
 }
 

@@ -41,3 +41,13 @@ export async function isReady(url: string): Promise<void> {
 export function dataEnd(): number {
   return Math.floor(Date.now() / 3_600_000 - 1) * 3600;
 }
+
+export async function post(port: number, path: string, body: string, type = 'text/plain'): Promise<void> {
+  const response = await fetch(`http://127.0.0.1:${String(port)}${path}`, {
+    method: 'POST',
+    headers: { 'content-type': type },
+    body,
+  });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`POST ${path} failed with ${String(response.status)}: ${text}`);
+}

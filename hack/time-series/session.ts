@@ -1,8 +1,9 @@
 /** What somebody does with a dashboard, and whether the gateway's responses are the database's own. */
 import { Dice } from '../../test/support/seeded-random.js';
-import { type Response, sendRequest } from './send-request.js';
+import { type Response, sendRequest, type ThreadMethod } from './send-request.js';
 import { type Database, hostOf, nameOf, type Window } from './database.js';
 import { FetchedPoints } from './fetched-points.js';
+import { generatePanels } from './grammar.js';
 import { describeDifference, type Result } from './result.js';
 import type { Server } from './server.js';
 
@@ -36,19 +37,29 @@ export interface SessionOptions {
   /** Port of the gateway. */
   readonly gateway: number;
   readonly rounds: number;
+  /** How many panels the grammar adds, and its seed. */
+  readonly panels: number;
+  readonly seed: number;
 }
 
 export async function compareSession(
   database: Database,
-  { server, gateway, rounds }: SessionOptions,
+  { server, gateway, rounds, panels, seed }: SessionOptions,
 ): Promise<Result> {
   const statuses = new Map<string, number>();
   const result = { passed: 0, failed: 0 };
   const points = new FetchedPoints();
   const host = hostOf(database);
-  for (const query of [...windows(server.end * 1000, rounds)].flatMap((window) =>
-    database.sendRequest(window),
-  )) {
+  const generated = generatePanels(database.provider, panels, seed);
+  // Each round has its own share of the generated panels.
+  const queries = [...windows(server.end * 1000, rounds)].flatMap((window, index, { length }) => [
+    ...database.sendRequest(window),
+    ...generated
+      .filter((_, at) => at % rounds === Math.floor((index * rounds) / length))
+      .flatMap((panel) => panel(window)),
+  ]);
+  let accelerated = 0;
+  for (const query of queries) {
     const [own, ours] = await Promise.all([
       sendRequest(server.port, query),
       sendRequest(gateway, query, { host }),
@@ -56,16 +67,22 @@ export async function compareSession(
     const status = /status=([a-z-]+)/.exec(ours.result)?.[1] ?? 'none';
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
     points.count(query, ours);
-    const texts = { ours: textOf(database, ours), own: textOf(database, own) };
+    if (/DeltaProxyCache; status=(?:hit|phit|kmiss)/.test(ours.result)) accelerated += 1;
+    const texts = { ours: textOf(database, query, ours), own: textOf(database, query, own) };
     const isSame = texts.ours === texts.own;
     result[isSame ? 'passed' : 'failed'] += 1;
     if (!isSame) describeDifference(query, { ...texts, result: ours.result });
   }
   const counts = [...statuses].map(([status, count]) => `${String(count)} ${status}`).join(', ');
-  console.log(`${nameOf(database)}: ${counts}${points.toString()}`);
+  const share = ((100 * accelerated) / queries.length).toFixed(0);
+  console.log(`${nameOf(database)}: ${share} % accelerated; ${counts}${points.toString()}`);
   return result;
 }
 
-function textOf({ settled = (body) => body }: Database, { status, contentType, body }: Response): string {
-  return `${String(status)} ${contentType} ${settled(body)}`;
+export function textOf(
+  { settled = (body) => body }: Database,
+  query: ThreadMethod,
+  { status, contentType, body }: Response,
+): string {
+  return `${String(status)} ${contentType} ${settled(body, query.path + String(query.body))}`;
 }
