@@ -9,4 +9,7 @@ commands:
     timeout: 70
   - run: request "http://$(address)/" --host shop.$CASE.test --status 200
   - run: kubectl -n trickster-gateway rollout status deployment/trickster-gateway --timeout=5s
-  - run: kubectl create -f /tmp/e2e-crd.json && kubectl wait --for=condition=Established crd/grpcroutes.gateway.networking.k8s.io
+  - run: kubectl create -f /tmp/e2e-crd.json
+  # kubectl wait fails instead of waiting while a new CRD has no conditions yet.
+  - run: kubectl wait --for=condition=Established crd/grpcroutes.gateway.networking.k8s.io
+    retry: true
