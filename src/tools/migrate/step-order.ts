@@ -194,7 +194,7 @@ function requestEditsOf(step: Fields): readonly HeaderEdit[] {
 
 /** In lower case. */
 function headersReadBy(step: Fields): readonly string[] {
-  const { basic, jwt, oidc, service } = recordAt(step, 'authentication');
+  const { apiKey, basic, jwt, oidc, service } = recordAt(step, 'authentication');
   const headersIn = (keys: readonly string[]): readonly string[] =>
     keys.flatMap((key) => {
       if (key.startsWith('cookie:')) return 'cookie';
@@ -207,7 +207,7 @@ function headersReadBy(step: Fields): readonly string[] {
     ...recordsOf(step['rateLimits']).flatMap(({ keys }) => headersIn(textsOf(keys))),
     ...(basic === undefined ? [] : ['authorization']),
     ...(oidc === undefined ? [] : ['cookie']),
-    ...(isRecord(jwt) ? headersIn(textsOf(jwt['tokenFrom'])) : []),
+    ...recordsOf([jwt, apiKey]).flatMap(({ tokenFrom }) => headersIn(textsOf(tokenFrom))),
     ...(isRecord(service)
       ? ['host', ...(nonEmpty(textsOf(service['requestHeaders'])) ?? [EVERY_HEADER])]
       : []),
@@ -218,16 +218,18 @@ function headersReadBy(step: Fields): readonly string[] {
 function headersWrittenBy(step: Fields): readonly string[] {
   const external = recordAt(step, 'externalAuth');
   if ('grpc' in external) return [EVERY_HEADER];
+  const methods = recordAt(step, 'authentication');
+  const changesCredentials =
+    recordAt(methods, 'oidc')['forwardAccessToken'] === true ||
+    recordAt(methods, 'basic')['forwardCredentials'] === false;
   return [
     ...textsOf(recordAt(external, 'http')['allowedResponseHeaders']),
-    ...recordsOf(Object.values(recordAt(step, 'authentication'))).flatMap((method) => [
+    ...recordsOf(Object.values(methods)).flatMap((method) => [
       // The user header of a service is one of its response.
       ...textsOf('path' in method || 'url' in method ? method['responseHeaders'] : [method['userHeader']]),
       ...textsOf(Object.values(recordAt(method, 'claimHeaders'))),
-      ...(method['forwardAccessToken'] === true || method['forwardCredentials'] === false
-        ? ['authorization']
-        : []),
     ]),
+    ...(changesCredentials ? ['authorization'] : []),
   ].map((name) => name.toLowerCase());
 }
 
