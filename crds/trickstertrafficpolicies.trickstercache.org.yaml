@@ -1523,7 +1523,8 @@ spec:
                       maximum: 100000
                       type: integer
                     allowedMethods:
-                      description: The methods that the Core Rule Set accepts. Defaults to GET, HEAD, POST and OPTIONS.
+                      description: The methods that the Core Rule Set accepts. Defaults to GET, HEAD, POST, OPTIONS, PUT, PATCH and
+                        DELETE.
                       minItems: 1
                       maxItems: 64
                       x-kubernetes-list-type: atomic
@@ -1534,6 +1535,16 @@ spec:
                         type: string
                     allowedContentTypes:
                       description: The request content types that the Core Rule Set accepts. Replaces the rule set's list.
+                      minItems: 1
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        maxLength: 1024
+                        pattern: ^[a-z0-9.+-]{1,64}\/[a-z0-9.+-]{1,128}$
+                        type: string
+                    additionalContentTypes:
+                      description: Request content types that are accepted in addition to the allowed ones.
                       minItems: 1
                       maxItems: 64
                       x-kubernetes-list-type: atomic
@@ -1571,9 +1582,10 @@ spec:
                             pattern: ^[a-z0-9.-]{1,253}$
                             type: string
                           path:
-                            description: Limits the exclusion to this path and those below it.
+                            description: Limits the exclusion to this path and those below it. A segment that is * matches any one
+                              segment.
                             maxLength: 1024
-                            pattern: ^\/[A-Za-z0-9._~!$&()*+,;=:@%/-]{0,1000}$
+                            pattern: ^\/[A-Za-z0-9._~!$&'()*+,;=:@%/-]{0,1000}$
                             type: string
                           rules:
                             description: Rule IDs. Without rules and tags, the exclusion applies to the whole Core Rule Set.

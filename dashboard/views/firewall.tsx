@@ -6,6 +6,7 @@ import { countText, partsOf } from '../../src/tools/management/api/format.js';
 import { Card, type Column, Failure, Table, TokenForm } from '../components/parts.js';
 import { submitToQuery } from '../data/location.js';
 import { useJson } from '../data/use-polling.js';
+import { FirewallTuning } from './firewall-tuning.js';
 
 const CLOCK = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
@@ -93,6 +94,7 @@ export function FirewallView({ query }: { query: URLSearchParams }): VNode {
       ) : (
         <Failure error={error} />
       )}
+      {data && <FirewallTuning />}
       {data && (
         <Card title={countText(data.length, 'finding')} hint="newest first; values are never shown">
           <Table

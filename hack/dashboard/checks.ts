@@ -87,6 +87,36 @@ export async function checkFirewall({ page, gateway, check, open, screenshot }: 
     await shows(page, 'tbody tr', id, 'blocked', '942100', 'ARGS:q', 'rules: [942100], arguments: [q]');
     assert.ok(!(await page.locator('main').innerText()).includes('canary'));
     await screenshot('firewall');
+  });
+}
+
+/** Continues in the view that {@link checkFirewall} has opened. */
+export async function checkFirewallTuning({ page, gateway, check, screenshot }: Session): Promise<void> {
+  await check('the findings of detect mode become a policy that blocks', async () => {
+    const spec = { targetRefs: [{ kind: 'HTTPRoute', name: 'guarded' }], waf: { mode: 'detect' } };
+    const route = httpRoute('guarded', 'guarded.localhost', [rule('all', '/', ['web'])]);
+    const policy = object('trickstercache.org/v1alpha1', 'TricksterTrafficPolicy', 'firewall', { spec });
+    gateway.writeObjects('firewall.yaml', toYaml([route, policy]));
+    await page.getByLabel('Clients for a change').fill('1');
+    const path = "/pages/17?text=canary'+or+'1'='1";
+    const request = {
+      host: '127.0.0.1',
+      port: gateway.ports.http,
+      path,
+      headers: { host: 'guarded.localhost' },
+    };
+    await until(
+      async () => {
+        const [response] = (await once(get(request), 'response')) as [IncomingMessage];
+        response.resume();
+        await page.getByRole('button', { name: 'Propose a policy' }).click();
+        return (await page.locator('main').innerText()).includes('path: /pages/*');
+      },
+      500,
+      30_000,
+    );
+    await shows(page, 'pre', 'mode: block', '1 client. Gives up rule 942100', 'arguments: [text]');
+    await screenshot('firewall-tuning');
     gateway.writeObjects('firewall.yaml', '');
   });
 }

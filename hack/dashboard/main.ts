@@ -10,6 +10,7 @@ import { Checklist } from '../testing/checklist.js';
 import {
   checkEmptyViews,
   checkFirewall,
+  checkFirewallTuning,
   checkLargeConfiguration,
   checkMergedReplicas,
   checkRemoteAccess,
@@ -63,6 +64,7 @@ try {
   await checkRemoteAccess(sessionOf(busy), TOKEN);
   stopTraffic();
   await checkFirewall(sessionOf(busy));
+  await checkFirewallTuning(sessionOf(busy));
   await checkLargeConfiguration(sessionOf(busy));
   await list.check('no view throws, violates the CSP or loads from another host', () => {
     assert.deepEqual(faults, []);

@@ -26,6 +26,8 @@ import type { OptionsState } from '../options/options-file.js';
 import type { Options } from '../options/options.js';
 import { pipelineModule } from './modules/pipeline-module.js';
 import { publishKeys } from '../control-plane/secrets/publish-keys.js';
+import { FirewallCheck } from '../controls/waf/firewall-check.js';
+import { overlayFirewallProblems } from '../control-plane/status/overlay-firewall-problems.js';
 import { ListenerReport } from '../tools/diagnostics/listener-report.js';
 import { EndpointLog } from '../tools/diagnostics/report-endpoints.js';
 import { ReloadReport } from '../tools/diagnostics/reload-report.js';
@@ -91,6 +93,7 @@ export class GatewayProcess {
   readonly #reloads$: Observable<OptionsState>;
   readonly #reloadReport: ReloadReport;
   readonly #listenerReport: ListenerReport;
+  readonly #firewallCheck: FirewallCheck;
   readonly #classKeys: ClassSessionKeys;
   readonly #purges: CachePurges;
   readonly #rollouts = new RolloutEvents();
@@ -160,6 +163,11 @@ export class GatewayProcess {
     );
     this.#logger = container.get(TOKENS.Logger);
     this.#listenerReport = new ListenerReport(this.#logger);
+    this.#firewallCheck = new FirewallCheck(
+      options$.value.engine.waf,
+      this.#logger,
+      container.get(TOKENS.Metrics),
+    );
     this.#classKeys = new ClassSessionKeys(this.#logger);
     this.#purges = new CachePurges({
       purger: { purge: (request) => this.#diskCatchUp.purge(request) },
@@ -231,6 +239,7 @@ export class GatewayProcess {
     for (const report of [
       this.#container.get(TOKENS.StoringReport),
       this.#container.get(TOKENS.FilterFailures),
+      this.#firewallCheck,
     ])
       report.onChange = () => {
         if (this.#outcome) this.#publishStatuses(this.#outcome);
@@ -262,6 +271,7 @@ export class GatewayProcess {
     await engine.close();
     this.#subscriptions.unsubscribe();
     this.#options$.complete();
+    this.#firewallCheck.close();
     this.#purges.stop();
     await this.#environment.writers.stop();
     await this.#environment.close();
@@ -365,6 +375,7 @@ export class GatewayProcess {
       this.#purges.publish(outcome);
       this.#diskCatchUp.publish(outcome.configuration);
     }
+    this.#firewallCheck.update(outcome.configuration);
     this.#publishStatuses(outcome);
     this.#classKeys.update(outcome.cluster, kubernetes.controllerName);
 
@@ -377,6 +388,8 @@ export class GatewayProcess {
     if (opened.length > 0 && opened.every(({ state }) => state === 'failed'))
       return ['no listener port can be opened; see /trickster/status'];
     if (!this.#diskCatchUp.isDone) return ['the disk cache is catching up with purges'];
+    const ofFirewall = this.#firewallCheck.findMissing();
+    if (ofFirewall.length > 0) return ofFirewall;
     return this.#outcome ? this.#environment.findMissing(this.#outcome, this.#isLeading) : [];
   }
 
@@ -384,7 +397,10 @@ export class GatewayProcess {
   #publishStatuses(outcome: PassOutcome): void {
     const { states } = this.#container.get(TOKENS.StoringReport);
     const { failures } = this.#container.get(TOKENS.FilterFailures);
-    const statuses = overlayFilterFailures(overlayStoring(outcome.statuses, states), failures);
+    const statuses = overlayFirewallProblems(
+      overlayFilterFailures(overlayStoring(outcome.statuses, states), failures),
+      this.#firewallCheck.problems,
+    );
     this.#container.get(TOKENS.StatusStore).publish(statuses);
     const { impaired } = this.#container.get(TOKENS.Engine).endpoints;
     const { cluster, configuration } = outcome;

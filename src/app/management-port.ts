@@ -10,6 +10,7 @@ import { TailHub } from '../tools/diagnostics/tail-hub.js';
 import { TrafficHistory } from '../tools/diagnostics/traffic-history.js';
 import { trafficReport, trafficTotals } from '../tools/diagnostics/traffic-report.js';
 import { WafHistory } from '../tools/diagnostics/waf-history.js';
+import { WafObservations } from '../tools/diagnostics/waf-observations.js';
 import { TokenGate, type TokenReviewer } from '../tools/management/action-gate.js';
 import { labelOf } from '../tools/management/api/format.js';
 import type { Problem } from '../tools/management/api/overview.js';
@@ -54,6 +55,7 @@ export async function openManagementPort(
 ): Promise<Pick<ManagementServer, 'port' | 'close'>> {
   const [engine, clock] = [container.get(TOKENS.Engine), container.get(TOKENS.Clock)];
   const firewall = new WafHistory(engine.bus, container.get(TOKENS.Metrics));
+  const observations = new WafObservations(engine.bus, state.outcome);
   const diagnostics = createDiagnostics(container, state, firewall);
   const history = new TrafficHistory(() => trafficTotals(engine), clock);
   const name = process.env['POD_NAME'] ?? hostname();
@@ -95,6 +97,7 @@ export async function openManagementPort(
       }),
       '/trickster/tail': tailHandler(new TailHub(engine.bus), name),
       '/trickster/waf': firewall.handler,
+      '/trickster/waf-observations': observations.handler,
       ...adviceHandlers(createAdvisor(container, name)),
       ...dashboardFiles(),
     },

@@ -28,6 +28,7 @@ import { wafStep } from './waf/step.js';
 import { PasswordThread } from './authentication/basic/passwords/password-verifier.js';
 import { SharedRefreshes } from './authentication/oidc/shared-refreshes.js';
 import { Inspectors } from './waf/inspector/inspectors.js';
+import { InspectorClient } from './waf/inspector/inspector-client.js';
 import { WafReporter } from './waf/waf-reporter.js';
 import { DEFAULT_TAG_FIELDS } from '../engine/cache/semantics/response-tags.js';
 import { FILTER_FAILED } from '../engine/pipeline/sandbox/failure-report.js';
@@ -72,7 +73,10 @@ export const CONTROL_REGISTRY: ControlRegistry = {
 
 function startControls({ bus, logger, options, share }: DataPlaneInit): ControlRuntime {
   const passwords = new PasswordThread();
-  const inspectors = new Inspectors(options.waf);
+  const inspectors =
+    share && options.waf?.isShared === true
+      ? new InspectorClient(bus, share.thread)
+      : new Inspectors(options.waf);
   return {
     services: {
       passwords,

@@ -20,3 +20,13 @@ export function defaultCacheBytes({ memoryBytes }: ProcessLimits): number {
 export function defaultBudgetBytes({ memoryBytes }: ProcessLimits): number {
   return Math.min(MAX_BUDGET_BYTES, Math.floor(memoryBytes / 8));
 }
+
+/** One each for small requests, large requests, uploads and slow namespaces, and one that finishes a slow inspection. */
+export const MIN_INSPECTORS = 5;
+/** Inspectors share the last eighth of the memory with garbage, and each needs 30 to 50 MiB of its own. */
+const MEMORY_PER_INSPECTOR = 200 * MIB;
+
+/** As many as the memory allows, but no more than one for the small and one for the large requests of each worker. */
+export function defaultInspectors({ memoryBytes }: ProcessLimits, workers: number): number {
+  return Math.max(MIN_INSPECTORS, Math.min(2 * workers + 3, Math.floor(memoryBytes / MEMORY_PER_INSPECTOR)));
+}

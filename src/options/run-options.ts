@@ -2,7 +2,7 @@ import type { Observable } from 'rxjs';
 
 import type { DataPlaneOptions, LiveOptions } from '../engine/runtime/data-plane/data-plane-options.js';
 import { processLimits } from '../shared/util/process/process-limits.js';
-import { defaultWorkers } from './default-sizes.js';
+import { defaultInspectors, defaultWorkers } from './default-sizes.js';
 import type { OptionsState } from './options-file.js';
 import type { Options } from './options.js';
 
@@ -36,7 +36,17 @@ export function dataPlaneOptions(options: Options): DataPlaneOptions {
     reusePort: workersOf(options) > 1,
     caches: options.caches,
     tagFields: options.purge.tagFields,
-    waf: options.engine.waf,
+    waf: inspectorOptions(options),
+  };
+}
+
+export function inspectorOptions(options: Options): NonNullable<DataPlaneOptions['waf']> {
+  const { inspectors, ...same } = options.engine.waf;
+  const workers = workersOf(options);
+  return {
+    ...same,
+    processes: inspectors ?? defaultInspectors(processLimits(), workers),
+    isShared: workers > 1,
   };
 }
 

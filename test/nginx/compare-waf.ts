@@ -82,7 +82,7 @@ const REQUESTS: readonly (readonly [name: string, request: Request])[] = [
       ([name, carry]) => [`${JSON.stringify(value)} in ${name}`, carry(value)] as const,
     ),
   ),
-  ['a method (911)', { method: 'DELETE' }],
+  ['a method (911)', { method: 'PROPFIND' }],
   ['a scanner (913)', { headers: { 'user-agent': 'sqlmap/1.0' } }],
   ['an extension (920)', { path: '/site.bak' }],
   ['a content type (920)', post('text/csv', 'a,b')],
@@ -93,6 +93,9 @@ const REQUESTS: readonly (readonly [name: string, request: Request])[] = [
   ['malformed JSON', post('application/json', '{"a":')],
   ['an empty POST', { method: 'POST', body: '' }],
 ];
+
+/** Inspectors have a low priority, so the default deadline is too short for a loaded machine. */
+const PATIENT = { engine: { workers: 1, waf: { timeout: '50s' } } };
 
 const LEVELS = [1, 2];
 const BROWSER = { 'user-agent': 'Mozilla/5.0', accept: '*/*' };
@@ -205,7 +208,7 @@ async function observeGateway(protocol: ClientProtocol, isHttp2: boolean): Promi
     fixture.route(`level-${paranoiaLevel}`);
     fixture.traffic(`level-${paranoiaLevel}`, { waf: { paranoiaLevel } });
   }
-  await fixture.start();
+  await fixture.start(1, PATIENT);
   const findingOf = async (id: string): Promise<WafEvent | undefined> => {
     const response = await fetch(`http://127.0.0.1:${fixture.managementPort}/trickster/waf?id=${id}`);
     return ((await response.json()) as WafEvent[])[0];
@@ -216,7 +219,7 @@ async function observeGateway(protocol: ClientProtocol, isHttp2: boolean): Promi
     const statuses: number[] = [];
     for (const [index, { request }] of CASES.entries()) statuses.push(await send(request, `case-${index}`));
     // Findings arrive in order, so all others are there before this one.
-    await send({ host: 'level-1.test', method: 'DELETE' }, 'last');
+    await send({ host: 'level-1.test', method: 'PROPFIND' }, 'last');
     await until(async () => (await findingOf('last')) !== undefined, 50);
     const verdicts: Verdict[] = [];
     for (const [index, status] of statuses.entries()) {
@@ -251,7 +254,7 @@ async function checkSuggestions(): Promise<void> {
     const paranoiaLevel = Number(/\d/.exec(request.host)?.[0]);
     fixture.traffic(`case-${index}`, { waf: { paranoiaLevel, exclusions: [exclusion] } });
   }
-  await fixture.start();
+  await fixture.start(1, PATIENT);
   try {
     for (const [index, { name, request }] of refused) {
       const { status } = await fixture.send({ ...request, host: `case-${index}.test` });

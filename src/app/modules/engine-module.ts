@@ -13,10 +13,11 @@ import { TOKENS } from '../../control-plane/tokens.js';
 import type { Options } from '../../options/options.js';
 import { registerQueues } from '../../tools/diagnostics/report-queues.js';
 import { registerEndpoints } from '../../tools/diagnostics/report-endpoints.js';
-import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-options.js';
+import { dataPlaneOptions, inspectorOptions, liveOptions, workersOf } from '../../options/run-options.js';
 import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { registerMemoryBudget } from '../../shared/telemetry/memory-metrics.js';
 import { FailureReport } from '../../engine/pipeline/sandbox/failure-report.js';
+import { InspectorHost } from '../../controls/waf/inspector/inspector-host.js';
 import { WORKER_COMPOSITION } from '../workers/worker-composition.js';
 
 /** The data plane on its worker threads, with its counters among the metrics. */
@@ -41,7 +42,9 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
             logger: logger.child({ component: 'engine' }),
             metrics,
           });
+          const inspectors = new InspectorHost(pool.bus, inspectorOptions(options), logger);
           options$.pipe(skip(1)).subscribe({
+            complete: () => void inspectors.close(),
             next: (changed) => void pool.adjust(liveOptions(changed)),
             error: (error: unknown) => {
               logger.fatal(

@@ -20,6 +20,13 @@ export const servingConditions = {
       'Pending',
       `The data plane rejected the configuration and is serving the previous one: ${problem}`,
     ),
+  rulesNotLoaded: (): Condition =>
+    condition(
+      'Effective',
+      'False',
+      'RulesNotLoaded',
+      'The firewall cannot load its rules, so requests get 500, or pass uninspected with failOpen; see the Accepted condition',
+    ),
   nothingStored: (refusal: string): Condition =>
     condition(
       'Effective',

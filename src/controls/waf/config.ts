@@ -1,4 +1,4 @@
-import type { KeyedControl } from '../../shared/ir/access-control.js';
+import type { AccessControl, KeyedControl } from '../../shared/ir/access-control.js';
 import type { SecretBytes } from '../../shared/util/secret-bytes.js';
 
 declare module '../../shared/ir/access-control.js' {
@@ -19,6 +19,8 @@ export interface Waf extends KeyedControl {
   readonly threshold?: number | undefined;
   readonly allowedMethods?: readonly string[] | undefined;
   readonly allowedContentTypes?: readonly string[] | undefined;
+  /** Accepted in addition to `allowedContentTypes` or its default. */
+  readonly additionalContentTypes?: readonly string[] | undefined;
   readonly applications: readonly string[];
   readonly exclusions: readonly WafExclusion[];
   /** SecLang. That of a namespace has passed `restrictRules`. A rule may compare a header with a secret. */
@@ -51,7 +53,13 @@ export interface WafExclusion {
 /** The names that ModSecurity accepts in `ctl:ruleRemoveTargetById`. */
 export const FIELD_NAME = /^[A-Za-z0-9_.$/:*[\]-]{1,128}$/;
 export const HOST = /^[a-z0-9.-]{1,253}$/;
-export const PATH = /^\/[A-Za-z0-9._~!$&()*+,;=:@%/-]{0,1000}$/;
+export const PATH = /^\/[A-Za-z0-9._~!$&'()*+,;=:@%/-]{0,1000}$/;
+export const METHOD = /^[A-Z-]{1,32}$/;
+export const MEDIA_TYPE = /^[a-z0-9.+-]{1,64}\/[a-z0-9.+-]{1,128}$/;
+
+export function firewallsOf(controls: Iterable<AccessControl>): readonly Waf[] {
+  return [...controls].filter((control) => control.type === 'waf');
+}
 
 /** A rule can turn blocking on for some requests. */
 export function mayBlock(mode: Waf['mode'], rules = ''): boolean {

@@ -31,7 +31,16 @@ import {
   Unresolved,
 } from '../control-definition.js';
 import { flag, keyOf, text } from '../schema-parts.js';
-import { FIELD_NAME, HOST, mayBlock, PATH, type Waf, type WafExclusion } from './config.js';
+import {
+  FIELD_NAME,
+  HOST,
+  mayBlock,
+  MEDIA_TYPE,
+  METHOD,
+  PATH,
+  type Waf,
+  type WafExclusion,
+} from './config.js';
 
 const MODES = ['block', 'detect'] as const;
 const PARTIAL = ['none', 'uploads', 'all'] as const;
@@ -43,8 +52,8 @@ const FORMS = {
   path: [PATH, 'a path such as "/admin"'],
   tag: [/^[A-Za-z0-9_./-]{1,128}$/, 'a tag such as "attack-sqli"'],
   field: [FIELD_NAME, 'a name of letters, digits and _ . $ / : * [ ] -'],
-  method: [/^[A-Z-]{1,32}$/, 'a method such as "PUT"'],
-  type: [/^[a-z0-9.+-]{1,64}\/[a-z0-9.+-]{1,128}$/, 'a media type in lower case, such as "text/plain"'],
+  method: [METHOD, 'a method such as "PUT"'],
+  type: [MEDIA_TYPE, 'a media type in lower case, such as "text/plain"'],
 } as const;
 
 /** The descriptions that the policy and the configuration file share. */
@@ -56,11 +65,12 @@ const MEANINGS = {
   allowedMethods: 'The methods that the Core Rule Set accepts.',
   allowedContentTypes:
     "The request content types that the Core Rule Set accepts. Replaces the rule set's list.",
+  additionalContentTypes: 'Request content types that are accepted in addition to the allowed ones.',
   applications: "Turns on the Core Rule Set's exclusions for these applications.",
   exclusions:
     'Turns off rules, or hides fields from them. An entry with only a host or a path turns off inspection there.',
   host: 'Limits the exclusion to this host.',
-  path: 'Limits the exclusion to this path and those below it.',
+  path: 'Limits the exclusion to this path and those below it. A segment that is * matches any one segment.',
   ruleIds: 'Rule IDs. Without rules and tags, the exclusion applies to the whole Core Rule Set.',
   tags: 'Rule tags.',
   arguments: 'Query, form or JSON arguments to hide from the rules. A JSON member is named json.NAME.',
@@ -110,9 +120,10 @@ const policySchema = Type.Optional(
       ),
       allowedMethods: formedList(
         FORMS.method,
-        `${MEANINGS.allowedMethods} Defaults to GET, HEAD, POST and OPTIONS.`,
+        `${MEANINGS.allowedMethods} Defaults to GET, HEAD, POST, OPTIONS, PUT, PATCH and DELETE.`,
       ),
       allowedContentTypes: formedList(FORMS.type, MEANINGS.allowedContentTypes),
+      additionalContentTypes: formedList(FORMS.type, MEANINGS.additionalContentTypes),
       applications: Type.Optional(
         atomicList(oneOf(APPLICATIONS), { maxItems: 6, description: MEANINGS.applications }),
       ),
@@ -268,6 +279,7 @@ const wafSection = section(
     threshold: optional(integerWithin(1, 100_000), MEANINGS.threshold, '5'),
     allowed_methods: optionalList(readFormed(FORMS.method), MEANINGS.allowedMethods),
     allowed_content_types: optionalList(readFormed(FORMS.type), MEANINGS.allowedContentTypes),
+    additional_content_types: optionalList(readFormed(FORMS.type), MEANINGS.additionalContentTypes),
     applications: optionalList(readOneOf(APPLICATIONS), MEANINGS.applications),
     exclusions: Type.Optional(list(exclusionSection, { meaning: MEANINGS.exclusions })),
     rules_file: optional(
@@ -292,6 +304,7 @@ const wafSection = section(
     threshold: given.threshold,
     allowedMethods: given.allowed_methods,
     allowedContentTypes: given.allowed_content_types,
+    additionalContentTypes: given.additional_content_types,
     applications: given.applications,
     exclusions: given.exclusions,
     rulesFile: given.rules_file,
@@ -355,8 +368,8 @@ function protects({ mode, rules }: Waf): boolean {
 /** Undefined if the additional rules or the lists of accepted values differ, because their effect is not known. */
 function blocksLess(before: Waf, after: Waf): boolean | undefined {
   if (!protects(before)) return false;
-  const printed = ({ exclusions, applications }: Waf): readonly string[] =>
-    [...exclusions, ...applications].map((one) => JSON.stringify(one));
+  const printed = ({ exclusions, applications, additionalContentTypes = [] }: Waf): readonly string[] =>
+    [...exclusions, ...applications, ...additionalContentTypes].map((one) => JSON.stringify(one));
   const strictness = (one: Waf): readonly number[] =>
     [
       one.mode === 'block',

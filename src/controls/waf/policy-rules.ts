@@ -4,13 +4,21 @@ import { hash } from 'node:crypto';
 import type { PlainControl } from '../../engine/pipeline/access/compiled-control.js';
 import { MAX_RULE_ID } from '../../shared/formats/seclang/restrict-rules.js';
 import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
+import {
+  type GeneratedRule,
+  LARGE_FIELDS_RULES,
+  QUOTED_BOUNDARY_RULES,
+  REST_RULES,
+  textAndUploadRules,
+} from './adjustments.js';
 import type { Waf, WafExclusion } from './config.js';
+import type { RuleSource } from './inspector/protocol.js';
 
 /**
  * What the gateway knows about a request and the rules do not. These flags travel in `SERVER_ADDR`, which a client
  * cannot influence. A number is the index of an exclusion that applies.
  */
-export type RequestFlag = 'grpc' | 'partial' | number;
+export type RequestFlag = 'allowed-type' | 'partial' | number;
 
 export function flagsText(flags: readonly RequestFlag[]): string {
   return flags.map((flag) => `<${flag}>`).join('');
@@ -28,7 +36,7 @@ const BODY_RULES: ReadonlyMap<number, readonly [condition: string, actions: stri
   [
     200_001,
     [
-      'REQUEST_HEADERS:Content-Type "@rx ^application/(?:[\\w.-]+\\+)?json"',
+      'REQUEST_HEADERS:Content-Type "@rx ^(?:application|text)/(?:[\\w.-]+\\+)?json"',
       'phase:1,t:none,t:lowercase,pass,nolog,ctl:requestBodyProcessor=JSON',
     ],
   ],
@@ -52,11 +60,28 @@ const RENAMED = {
 };
 const LAST_RULE_ID = 2_100_000_000;
 
-/** The texts to load, in order. Without a namespace, the firewall is the operator's. */
-export function ruleTextsOf(control: PlainControl<Waf>, namespace: string | undefined): readonly string[] {
+/** Undefined for a firewall of the configuration file. */
+export function namespaceOf({ key, name }: Pick<Waf, 'key' | 'name'>): string | undefined {
+  return key === name ? undefined : name.slice(0, name.indexOf('/'));
+}
+
+export function ruleSourceOf(control: PlainControl<Waf>): RuleSource {
+  const { coreRuleSet, rules = '', isFromAnnotations = false } = control;
+  // After the policy's own rules, which may set the same variables. ingress-nginx keeps the rule set's lists.
+  const defaults = coreRuleSet && !isFromAnnotations ? numbered(REST_RULES, LAST_RULE_ID + 1) : [];
+  const own = rules.trim() === '' ? [] : [rules, afterOwnRules(control)];
+  const texts = [settingsOf(control), ...own, ...(defaults.length > 0 ? [`${defaults.join('\n')}\n`] : [])];
+  return { key: hash('sha256', JSON.stringify([coreRuleSet, texts])), coreRuleSet, texts };
+}
+
+function numbered(rules: readonly GeneratedRule[], firstId: number): readonly string[] {
+  return rules.map(([start, actions], index) => `${start} "id:${firstId + index},${actions}"`);
+}
+
+function afterOwnRules(control: PlainControl<Waf>): string {
   const { rules = '', name, coreRuleSet } = control;
-  if (rules.trim() === '') return [settingsOf(control)];
-  const after = [
+  const namespace = namespaceOf(control);
+  return [
     // Collections such as `IP` belong to the process, and the Core Rule Set writes to them as these rules direct.
     `SecWebAppId ${hash('sha256', namespace ?? name)}`,
     ...(coreRuleSet && namespace !== undefined ? [`SecRuleRemoveById ${DNS_LOOKUP_RULE}`] : []),
@@ -67,26 +92,33 @@ export function ruleTextsOf(control: PlainControl<Waf>, namespace: string | unde
         ([current, former], index) =>
           `SecRule TX:${current} "@ge 1" "id:${LAST_RULE_ID - index},phase:1,t:none,pass,nolog,setvar:tx.${former}=%{tx.${current}}"`,
       ),
-  ];
-  return [settingsOf(control), rules, `${after.join('\n')}\n`];
+    '',
+  ].join('\n');
 }
 
 function settingsOf(control: PlainControl<Waf>): string {
-  const { mode, maxBodyBytes, exclusions, rules = '' } = control;
+  const { mode, maxBodyBytes, exclusions, coreRuleSet, partialInspection, rules = '' } = control;
   const own = new Set(Array.from(rules.matchAll(/\bid:'?(2000\d\d)\b/g), ([, id]) => Number(id)));
   const when = (flag: RequestFlag): string => `SecRule SERVER_ADDR "@contains ${flagsText([flag])}"`;
-  const generated: (readonly [start: string, actions: readonly string[]])[] = [
+  const first: (readonly [start: string, actions: readonly string[]])[] = [
     ['SecAction', variablesOf(control).map((assignment) => `setvar:'tx.${assignment}'`)],
     // Version 3 of the rule set predates HTTP/3.
     [
       'SecRule &TX:allowed_http_versions "@eq 0"',
       ["setvar:'tx.allowed_http_versions=HTTP/1.0 HTTP/1.1 HTTP/2 HTTP/2.0 HTTP/3 HTTP/3.0'"],
     ],
-    // The rule set does not know gRPC's content type.
-    [when('grpc'), ['ctl:ruleRemoveById=920420']],
+    [when('allowed-type'), ['ctl:ruleRemoveById=920420']],
     // A body that was cut off cannot be well-formed.
     [when('partial'), [200_002, 200_003, 200_007].map((id) => `ctl:ruleRemoveById=${id}`)],
     ...exclusions.map((exclusion, index) => [when(index), removalsOf(exclusion)] as const),
+  ];
+  const generated = [
+    ...first
+      .filter(([, actions]) => actions.length > 0)
+      .map(([start, actions]): GeneratedRule => [start, `phase:1,t:none,pass,nolog,${actions.join(',')}`]),
+    ...(own.has(200_003) ? [] : QUOTED_BOUNDARY_RULES),
+    ...(coreRuleSet ? textAndUploadRules(rules) : []),
+    ...(mode === 'block' && partialInspection === 'all' ? LARGE_FIELDS_RULES : []),
   ];
   return [
     `SecRuleEngine ${mode === 'block' ? 'On' : 'DetectionOnly'}`,
@@ -95,11 +127,7 @@ function settingsOf(control: PlainControl<Waf>): string {
     'SecRequestBodyJsonDepthLimit 512',
     'SecArgumentsLimit 1000',
     'SecXmlExternalEntity Off',
-    ...generated.flatMap(([start, actions], index) =>
-      actions.length === 0
-        ? []
-        : [`${start} "id:${MAX_RULE_ID + 1 + index},phase:1,t:none,pass,nolog,${actions.join(',')}"`],
-    ),
+    ...numbered(generated, MAX_RULE_ID + 1),
     ...[...BODY_RULES].flatMap(([id, [condition, actions]]) =>
       own.has(id) ? [] : [`SecRule ${condition} "id:${id},${actions}"`],
     ),

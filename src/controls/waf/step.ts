@@ -1,5 +1,3 @@
-import { hash } from 'node:crypto';
-
 import type {
   CompiledControl,
   ControlServices,
@@ -22,15 +20,25 @@ import { messageOf } from '../../shared/util/errors.js';
 import { mayBlock, type Waf } from './config.js';
 import { appliesTo, type RequestTarget, suggestDirectives, suggestExclusion } from './exclusions.js';
 import { RulesUnusable } from './inspector/inspector-process.js';
-import type { Inspectors } from './inspector/inspectors.js';
-import type { RuleSource, Verdict } from './inspector/protocol.js';
-import { excludesAll, flagsText, type RequestFlag, ruleTextsOf } from './policy-rules.js';
-import { beginningOf, type BodyKind, bodyKindOf, transactionOf } from './transaction.js';
+import type { Inspection, Inspectors } from './inspector/inspectors.js';
+import type { Decompression, RuleSource, Verdict } from './inspector/protocol.js';
+import { observationOf } from './observation.js';
+import { excludesAll, flagsText, namespaceOf, type RequestFlag, ruleSourceOf } from './policy-rules.js';
+import {
+  beginningOf,
+  type BodyKind,
+  bodyKindOf,
+  isCompressedJson,
+  mediaTypeOf,
+  transactionOf,
+} from './transaction.js';
 
 declare module '../../engine/pipeline/access/compiled-control.js' {
   interface ControlServices {
-    readonly inspectors: Pick<Inspectors, 'prepare' | 'inspect'>;
-    readonly wafReporter: Pick<WafReporter, 'allowed' | 'report' | 'setProblem'>;
+    readonly inspectors: Pick<Inspectors, 'prepare'> & {
+      readonly inspect: (inspection: Inspection) => Promise<Verdict>;
+    };
+    readonly wafReporter: Pick<WafReporter, 'allowed' | 'report' | 'observe' | 'setProblem'>;
   }
 }
 
@@ -47,6 +55,9 @@ interface Outcome extends Pick<WafFinding, 'result' | 'problem'>, Partial<Omit<V
   readonly status?: number;
 }
 
+const settingOf = (kind: BodyKind): 'maxBodySize' | 'maxUploadSize' =>
+  kind === 'fields' ? 'maxBodySize' : 'maxUploadSize';
+
 class Firewall implements CompiledControl, BackendCheck {
   readonly precedesCache: boolean;
   readonly #control: PlainControl<Waf>;
@@ -59,11 +70,9 @@ class Firewall implements CompiledControl, BackendCheck {
     this.#control = control;
     this.#services = services;
     this.precedesCache = control.inspectCacheHits;
-    const { coreRuleSet, rules = '', name } = control;
-    this.#onlyReports = control.failOpen && !mayBlock(control.mode, rules);
-    const namespace = control.key === name ? undefined : name.slice(0, name.indexOf('/'));
-    const texts = ruleTextsOf(control, namespace);
-    this.#source = { key: hash('sha256', JSON.stringify([coreRuleSet, texts])), coreRuleSet, texts };
+    this.#onlyReports = control.failOpen && !mayBlock(control.mode, control.rules);
+    this.#source = ruleSourceOf(control);
+    const namespace = namespaceOf(control);
     // An entry of the configuration file may be unused, so it starts no process before its first request.
     if (namespace === undefined) return;
     const requester = { namespace, isWaiting: () => !this.#isClosed };
@@ -73,8 +82,22 @@ class Firewall implements CompiledControl, BackendCheck {
   }
 
   admit(exchange: LimitExchange): StepOutcome {
-    exchange.addCheck(this);
+    if (this.#control.mode === 'block') exchange.addCheck(this);
+    else if (exchange.isFirstPass(this.#control.key)) exchange.addCheck(this.#observing(exchange));
     return CONTINUE;
+  }
+
+  /** Only what the backend accepts may become an exclusion, so an observation waits for the status of the response. */
+  #observing(exchange: LimitExchange): BackendCheck {
+    const status = Promise.withResolvers<number>();
+    exchange.atEnd(() => {
+      status.resolve(exchange.status);
+    });
+    return {
+      precedesCache: this.precedesCache,
+      bodyLimit: (subject) => this.bodyLimit(subject),
+      run: (checked) => this.run(checked, status.promise),
+    };
   }
 
   close(): void {
@@ -90,10 +113,10 @@ class Firewall implements CompiledControl, BackendCheck {
     return this.#allowsPartial(kind) ? this.#control.maxBodyBytes : 0;
   }
 
-  async run(checked: CheckedRequest): Promise<CheckResult> {
+  async run(checked: CheckedRequest, responseStatus?: Promise<number>): Promise<CheckResult> {
     if (!checked.isWaiting()) return CLIENT_LEFT;
     if (this.#isExempt(checked)) return ALLOWED;
-    const result = this.#check(checked);
+    const result = this.#check(checked, responseStatus);
     if (!this.#onlyReports) return result;
     const late = Promise.withResolvers<CheckResult>();
     const timer = setTimeout(late.resolve, DETECTION_WAIT_MS, ALLOWED);
@@ -102,11 +125,11 @@ class Firewall implements CompiledControl, BackendCheck {
     });
   }
 
-  async #check(checked: CheckedRequest): Promise<CheckResult> {
+  async #check(checked: CheckedRequest, responseStatus?: Promise<number>): Promise<CheckResult> {
     const id = newRequestId();
     let outcome: Outcome | undefined;
     try {
-      outcome = await this.#inspect(checked, id);
+      outcome = await this.#inspect(checked, id, responseStatus);
     } catch (error) {
       const { failOpen } = this.#control;
       if (!failOpen && !checked.isWaiting()) return CLIENT_LEFT;
@@ -122,26 +145,70 @@ class Firewall implements CompiledControl, BackendCheck {
   }
 
   /** Undefined if no rule matched. Rejects if the request could not be inspected. */
-  async #inspect(checked: CheckedRequest, id: string): Promise<Outcome | undefined> {
+  async #inspect(
+    checked: CheckedRequest,
+    id: string,
+    responseStatus?: Promise<number>,
+  ): Promise<Outcome | undefined> {
     const kind = bodyKindOf(checked);
     const isPartial = this.#exceedsLimit(checked, kind);
-    if (isPartial && !this.#allowsPartial(kind)) {
-      const setting = kind === 'fields' ? 'maxBodySize' : 'maxUploadSize';
-      const problem = `the request body exceeds the firewall's ${setting} (${this.#limitOf(kind)} bytes)`;
-      return { result: 'oversized', status: 413, problem };
-    }
+    if (isPartial && !this.#allowsPartial(kind)) return this.#oversized(kind);
     const { rule, isWaiting } = checked;
     const flags = flagsText(this.#flagsOf(checked, kind, isPartial));
-    const { status, location, matches } = await this.#services.inspectors.inspect({
+    const decompression = this.#decompressionOf(checked, kind);
+    const verdict = await this.#services.inspectors.inspect({
       source: this.#source,
       namespace: rule?.namespace ?? '',
       isWaiting,
-      transaction: transactionOf(checked, { id, flags, ...this.#addressOf(checked) }),
+      transaction: transactionOf(checked, { id, flags, decompression, ...this.#addressOf(checked) }),
       body: this.#bodyOf(checked, kind, isPartial),
     });
     this.#services.wafReporter.setProblem(this.#control.name, undefined);
-    if (status === 0) return matches.length > 0 ? { result: 'detected', matches } : undefined;
-    return { result: 'blocked', status: status >= 300 && status <= 599 ? status : 403, location, matches };
+    const { matches, isOversized = false } = verdict;
+    if (isOversized && !this.#allowsPartial(kind)) return this.#oversized(kind);
+    if (responseStatus) this.#observe(checked, matches, isPartial || isOversized, responseStatus);
+    return outcomeOf(verdict);
+  }
+
+  #decompressionOf(checked: CheckedRequest, kind: BodyKind): Decompression | undefined {
+    if (kind !== 'fields' || !isCompressedJson(checked)) return undefined;
+    const partialFlags = this.#allowsPartial(kind)
+      ? flagsText(this.#flagsOf(checked, kind, true))
+      : undefined;
+    return { maxBytes: this.#limitOf(kind), partialFlags };
+  }
+
+  #observe(
+    checked: CheckedRequest,
+    matches: Verdict['matches'],
+    isPartial: boolean,
+    status: Promise<number>,
+  ): void {
+    if (matches.length === 0 && !isPartial) return;
+    const { name: policy, maxBodyBytes } = this.#control;
+    const kind = bodyKindOf(checked);
+    const exceeded = isPartial ? ([settingOf(kind), this.#limitOf(kind)] as const) : undefined;
+    const observation = observationOf({
+      checked,
+      target: this.#targetOf(checked),
+      matches,
+      exceeded,
+      maxBodyBytes,
+    });
+    if (!observation) return;
+    void status.then((code) => {
+      this.#services.wafReporter.observe({
+        ...observation,
+        policy,
+        atMs: Date.now(),
+        hasFailed: code === 0 || code >= 400,
+      });
+    });
+  }
+
+  #oversized(kind: BodyKind): Outcome {
+    const problem = `the request body exceeds the firewall's ${settingOf(kind)} (${this.#limitOf(kind)} bytes)`;
+    return { result: 'oversized', status: 413, problem };
   }
 
   #flagsOf(checked: CheckedRequest, kind: BodyKind, isPartial: boolean): readonly RequestFlag[] {
@@ -149,7 +216,9 @@ class Firewall implements CompiledControl, BackendCheck {
     const flags: RequestFlag[] = this.#control.exclusions.flatMap((one, index) =>
       appliesTo(one, target) ? [index] : [],
     );
-    if (kind === 'grpc') flags.push('grpc');
+    // The rule set does not know gRPC's content type.
+    if (kind === 'grpc' || this.#control.additionalContentTypes?.includes(mediaTypeOf(checked)) === true)
+      flags.push('allowed-type');
     if (isPartial) flags.push('partial');
     return flags;
   }
@@ -219,6 +288,11 @@ class Firewall implements CompiledControl, BackendCheck {
     const fields = [ID_HEADER, id, ...(location === undefined ? [] : ['location', printable(location)])];
     return { finding, refusal: { status, detail: `${reasonOf(finding)}, ID ${id}`, fields } };
   }
+}
+
+function outcomeOf({ status, location, matches }: Verdict): Outcome | undefined {
+  if (status === 0) return matches.length > 0 ? { result: 'detected', matches } : undefined;
+  return { result: 'blocked', status: status >= 300 && status <= 599 ? status : 403, location, matches };
 }
 
 /** The client learns neither the rule nor the cause of a failure. */

@@ -33,6 +33,22 @@ export function bodyKindOf(subject: CheckSubject): BodyKind {
   return FIELDS_TYPE.test(type) ? 'fields' : 'upload';
 }
 
+/**
+ * Only JSON counts, and only with codings that have a header of their own. A backend may ignore `Content-Encoding`,
+ * and other compressed bodies can be made to parse as something that the rules have not seen.
+ */
+export function isCompressedJson({ request: { fields } }: CheckSubject): boolean {
+  return (
+    /^(?:(?:x-)?gzip|deflate)$/i.test(fields.get('content-encoding') ?? '') &&
+    /^(?:application|text)\/(?:[\w.-]+\+)?json\s*(?:;|$)/i.test(fields.get('content-type') ?? '')
+  );
+}
+
+/** In lower case, without parameters. */
+export function mediaTypeOf({ request }: CheckSubject): string {
+  return (request.fields.get('content-type') ?? '').split(';', 1).join().trim().toLowerCase();
+}
+
 /** The beginning of a body. ModSecurity reads no field of a multipart body without its final boundary. */
 export function beginningOf({ request, body }: CheckedRequest, bytes: number): Buffer {
   const type = request.fields.get('content-type') ?? '';
@@ -42,13 +58,13 @@ export function beginningOf({ request, body }: CheckedRequest, bytes: number): B
   return Buffer.concat([beginning, Buffer.from(`\r\n--${boundary}--\r\n`, 'latin1')]);
 }
 
-export interface TransactionParts extends Pick<Transaction, 'id' | 'flags' | 'uri'> {
+export interface TransactionParts extends Pick<Transaction, 'id' | 'flags' | 'uri' | 'decompression'> {
   readonly authority: string;
 }
 
 export function transactionOf(
   checked: CheckedRequest,
-  { id, flags, uri, authority }: TransactionParts,
+  { id, flags, uri, authority, decompression }: TransactionParts,
 ): Transaction {
   const { request, client } = checked;
   const headers = ['Host', authority, ...framingOf(checked)];
@@ -65,6 +81,7 @@ export function transactionOf(
     uri: uri.replaceAll('#', '%23'),
     version: request.protocol,
     headers,
+    decompression,
   };
 }
 

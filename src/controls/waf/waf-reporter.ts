@@ -1,4 +1,4 @@
-import type { WafEvent, WafFinding } from '../../shared/ir/waf-finding.js';
+import type { WafEvent, WafFinding, WafObservation } from '../../shared/ir/waf-finding.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { TokenBucket } from '../../shared/util/async/token-bucket.js';
 import { cutText } from '../../shared/util/text/cut-text.js';
@@ -7,6 +7,7 @@ import { WAF_BATCHES } from '../../engine/runtime/data-plane/waf-batch.js';
 import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
 
 const BATCH_MS = 250;
+const MAX_OBSERVATIONS_IN_BATCH = 1_000;
 const MAX_TEXT_BYTES = 512;
 
 const MESSAGES: Readonly<Record<WafFinding['result'], string>> = {
@@ -31,6 +32,7 @@ export class WafReporter {
   readonly #matches = new Map<string, number>();
   readonly #problems = new Map<string, string>();
   readonly #events: WafEvent[] = [];
+  readonly #observations: WafObservation[] = [];
   #isScheduled = false;
 
   constructor(bus: MessageBus, logger: Logger, thread: number) {
@@ -63,6 +65,11 @@ export class WafReporter {
     };
     this.#logger.warn(event, MESSAGES[result]);
     this.#events.push({ ...event, atMs: Date.now() });
+  }
+
+  observe(observation: WafObservation): void {
+    if (this.#observations.length < MAX_OBSERVATIONS_IN_BATCH) this.#observations.push(observation);
+    this.#schedule();
   }
 
   /** Undefined means that the policy works or is gone. */
@@ -107,6 +114,7 @@ export class WafReporter {
         return [policy, rule, field, count] as const;
       }),
       events: this.#events.splice(0),
+      observations: this.#observations.splice(0),
       problems: this.#problems,
     });
     this.#requests.clear();

@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
 import { processLimits } from '../../shared/util/process/process-limits.js';
-import { defaultBudgetBytes } from '../default-sizes.js';
+import { defaultBudgetBytes, MIN_INSPECTORS } from '../default-sizes.js';
 import { section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
@@ -20,7 +20,12 @@ export interface EngineOptions {
   readonly memoryBudgetBytes: number;
   /** 0: no warm-up. */
   readonly warmUpMs: number;
-  readonly waf: { readonly library: string; readonly ruleSet?: string; readonly timeoutMs: number };
+  readonly waf: {
+    readonly library: string;
+    readonly ruleSet?: string;
+    readonly timeoutMs: number;
+    readonly inspectors?: number;
+  };
 }
 
 export const MAX_WORKERS = 256;
@@ -42,11 +47,18 @@ const wafSection = section(
       }),
     ),
     timeout: value(readTimeLimit, { default: '5s', meaning: 'The deadline for inspecting one request.' }),
+    inspectors: Type.Optional(
+      value(integerWithin(MIN_INSPECTORS, 1024), {
+        otherwise: "one for each 200 MiB of the container's memory, from 5 to 3 plus twice the workers",
+        meaning: 'The most inspector processes, for all workers together.',
+      }),
+    ),
   },
-  ({ library, rule_set: ruleSet, timeout }): EngineOptions['waf'] => ({
+  ({ library, rule_set: ruleSet, timeout, inspectors }): EngineOptions['waf'] => ({
     library,
     ...(ruleSet !== undefined && { ruleSet }),
     timeoutMs: timeout,
+    ...(inspectors !== undefined && { inspectors }),
   }),
 );
 

@@ -38,3 +38,34 @@ export interface WafEvent extends WafFinding {
   /** `X-Request-ID`, if the request has one. */
   readonly requestId?: string;
 }
+
+/** The methods that a firewall with the Core Rule Set accepts by default. */
+export const DEFAULT_METHODS = ['GET', 'HEAD', 'POST', 'OPTIONS', 'PUT', 'PATCH', 'DELETE'] as const;
+
+export type WafFieldKind = 'arguments' | 'cookies' | 'headers';
+
+/** A rule that matched, in the terms of an exclusion. */
+export interface WafCause {
+  readonly rule: number;
+  readonly message: string;
+  /** Absent if an exclusion cannot name the field. */
+  readonly field?: readonly [kind: WafFieldKind, name: string] | undefined;
+}
+
+/** A request that a firewall in detect mode forwarded, and would have refused in block mode. It holds no values. */
+export interface WafObservation {
+  readonly policy: string;
+  /** An IPv4 address or an IPv6 /64 network. */
+  readonly client: string;
+  readonly atMs: number;
+  /** The response had a status of 400 or more, or there was none. */
+  readonly hasFailed: boolean;
+  /** With `*` for the segments that are IDs. Absent if no exclusion can cover just this host and path. */
+  readonly target?: { readonly host: string; readonly path: string } | undefined;
+  /** These two are absent if a policy cannot list them. */
+  readonly method?: string | undefined;
+  readonly mediaType?: string | undefined;
+  readonly causes: readonly WafCause[];
+  /** The setting that the body exceeds, and the power of two that is enough for it. */
+  readonly oversize?: readonly [setting: 'maxBodySize' | 'maxUploadSize', bytes: number] | undefined;
+}

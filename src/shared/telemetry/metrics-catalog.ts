@@ -320,6 +320,12 @@ export const METRICS = {
     [],
     '1 while the Gateway API CRDs are installed',
   ),
+  wafInfo: metric(
+    'gauge',
+    'waf_info',
+    ['modsecurity', 'core_rule_set'],
+    '1 for the versions of the library and the rule set, once a firewall is configured',
+  ),
   wafRequests: metric(
     'counter',
     'waf_requests_total',

@@ -39,6 +39,7 @@ export function toPort(text: string): number {
 /** The arguments of a typical use, by command. */
 const EXAMPLES: Readonly<Record<string, string>> = {
   advise: 'shop/web --for 5m',
+  'tune-waf': 'shop/firewall --since 24h',
   cache: 'https://shop.example.com/products',
   'demo-origin': '--port 3000',
   diff: 'old/ new/ --fail-on unprotected,unreachable',

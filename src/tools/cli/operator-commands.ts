@@ -9,12 +9,17 @@ import { explainCommand, type ExplainOptions } from './explain-command.js';
 import type { ManagementAccess } from './query-management.js';
 import { countBad, statusCommand, type StatusOptions } from './status-command.js';
 import { tailCommand, type TailOptions } from './tail-command.js';
+import { tuneWafCommand, type TuneWafOptions, withTuneWafFlags } from './tune-waf-command.js';
 
 export interface GatewayLocator<Flags> {
   /** The flags that say where the gateway is. */
   readonly options: (needsRequestData: boolean) => readonly Option[];
   readonly connect: (flags: Flags, use: (access: ManagementAccess) => Promise<void>) => Promise<void>;
 }
+
+/** The first format is the default. */
+const formats = (description: string, ...choices: readonly string[]): Option =>
+  new Option('-o, --output <format>', description).choices(choices).default(choices[0]);
 
 export function addQueryCommands<Flags>(program: Command, { options, connect }: GatewayLocator<Flags>): void {
   const command = (name: string, description: string, needsRequestData = false): Command =>
@@ -57,19 +62,20 @@ export function addQueryCommands<Flags>(program: Command, { options, connect }: 
   command('advise', 'observe live traffic, and report what a cache policy would save', true)
     .argument('[route]', 'only this route or Ingress: [KIND/]NAMESPACE/NAME')
     .option('--for <duration>', 'how long to observe', '10m')
-    .addOption(
-      new Option('-o, --output <format>', 'yaml prints only the policies')
-        .choices(['text', 'json', 'yaml'])
-        .default('text'),
-    )
+    .addOption(formats('yaml prints only the policies', 'text', 'json', 'yaml'))
     .action((route: string | undefined, flags: Flags & AdviseOptions) =>
       print(flags, (access) => adviseCommand(route, { ...flags, ...access }, terminal().warn)),
     );
+  withTuneWafFlags(
+    command('tune-waf', 'turn the findings of detect mode into a firewall policy', true),
+  ).action((policy: string | undefined, flags: Flags & TuneWafOptions) =>
+    print(flags, (access) => tuneWafCommand(policy, { ...flags, ...access })),
+  );
   command('tail', 'stream requests as they finish, with rule, endpoint, cache result and duration', true)
     .option('--host <host>', 'only requests for this host')
     .option('--route <route>', 'only requests of this route or Ingress: [KIND/]NAMESPACE/NAME')
     .option('--status <status>', 'only this status code or class, such as 404 or 5xx')
-    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))
+    .addOption(formats('output format', 'text', 'json'))
     .action((flags: Flags & TailOptions) =>
       connect(flags, (access) => tailCommand({ ...flags, ...access }, terminal())),
     );

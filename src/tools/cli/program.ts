@@ -20,6 +20,7 @@ import { nearest } from '../../shared/util/text/nearest.js';
 import { productVersion } from '../../shared/util/version.js';
 import { fromEnvironment, runCommandLine, toPort, withExamples } from './command-line.js';
 import { EXIT } from './exit-codes.js';
+import { firewallFilesOf, firewallVersions } from '../../app/translation/firewall-rules.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
 import { readToken } from './query-management.js';
 import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
@@ -323,9 +324,11 @@ function addOperatorCommands(program: Command): void {
     });
   program
     .command('version')
-    .description('print the version')
-    .action(() => {
+    .description('print the versions of the gateway, ModSecurity and the Core Rule Set')
+    .addOption(config())
+    .action(({ config: file }: { readonly config?: string }) => {
       process.stdout.write(`${versionText()}\n`);
+      process.stdout.write(`${firewallVersions(firewallFilesOf(file))}\n`);
     });
 }
 

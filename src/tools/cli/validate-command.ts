@@ -29,6 +29,7 @@ import {
 } from '../../shared/formats/credentials/claim-checks.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
 import { EXIT } from './exit-codes.js';
+import { firewallProblems } from '../../app/translation/firewall-rules.js';
 import { servingControllers } from './ingress-faults.js';
 import { ingressClassProblems, ingressEventProblems } from './ingress-problems.js';
 import { count, leftAlone } from './left-alone.js';
@@ -80,6 +81,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...inertPolicies(state),
     ...ineffectivePolicies(events, state),
     ...ineffectiveControls(loaded, options.config),
+    ...firewallProblems(state, configuration, loaded.engine.waf, options.config),
     ...likelyMistakes(state),
     ...unsafeCaching(state, configuration),
     ...reorderedRules(state, configuration),

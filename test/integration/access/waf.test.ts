@@ -25,6 +25,8 @@ const SQL_QUERY = `q=${encodeURIComponent(SQL)}`;
 const FORM = { 'content-type': 'application/x-www-form-urlencoded' };
 const MULTIPART = { 'content-type': 'multipart/form-data; boundary=b' };
 const SCANNER = { 'user-agent': 'sqlmap/1.0' };
+/** Inspectors have a low priority, so the default deadline is too short for a loaded machine. */
+const PATIENT = { timeout: '50s' };
 const APP = { name: 'app', port: 80 };
 
 const upload = (field: string, fileBytes: number): string =>
@@ -122,7 +124,7 @@ describeWithModSecurity('the web application firewall', () => {
         const waf = { ...denying('REQUEST_FILENAME "@streq /internal"'), beforeRewrite };
         fixture.traffic(`rewrite-${beforeRewrite}`, { waf });
       }
-      await fixture.start(protocol === 'TCP' ? 2 : 1);
+      await fixture.start(1, { engine: { workers: protocol === 'TCP' ? 2 : 1, waf: PATIENT } });
     });
 
     after(() => fixture.stop());
@@ -353,7 +355,11 @@ describeWithModSecurity('the web application firewall', () => {
       });
       fixture.route('growing');
       fixture.traffic('growing', { waf: { coreRuleSet: false, rules } });
-      await fixture.start(1, { wafs: { all: {} }, defaults: { waf_name: 'all' } });
+      await fixture.start(1, {
+        wafs: { all: {} },
+        defaults: { waf_name: 'all' },
+        engine: { workers: 1, waf: PATIENT },
+      });
     });
 
     after(async () => {

@@ -274,6 +274,7 @@ spec:
 
   it('publishes every metric of the catalog but those of things that have not happened', async () => {
     const NOT_HERE: readonly (keyof typeof METRICS)[] = [
+      'wafInfo',
       'wafRequests',
       'wafRuleMatches',
       // There is no API server,

@@ -38,7 +38,12 @@ export function controlServices(rest: Partial<ControlServices> = {}): ControlSer
       prepare: () => Promise.resolve(),
       inspect: () => Promise.resolve({ status: 0, matches: [] }),
     },
-    wafReporter: { allowed: () => undefined, report: () => undefined, setProblem: () => undefined },
+    wafReporter: {
+      allowed: () => undefined,
+      report: () => undefined,
+      observe: () => undefined,
+      setProblem: () => undefined,
+    },
     mirror: { send: () => undefined },
     filters: {
       pool: new SandboxPool(),

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 
@@ -6,12 +6,14 @@ import {
   CHANNEL_FD,
   FRAME_HEAD_BYTES,
   frameOf,
+  FROM_STDIN,
   type InspectorFiles,
   type InspectorReply,
   type InspectorRequest,
   type RuleSource,
   type Transaction,
   type Verdict,
+  type Versions,
 } from './protocol.js';
 
 const IS_SOURCE = import.meta.url.endsWith('.ts');
@@ -33,10 +35,54 @@ const NO_BODY = Buffer.alloc(0);
 /** The library or the rules cannot be loaded, so trying again soon is useless. */
 export class RulesUnusable extends Error {}
 
+/** Rules can read the environment, and the gateway's may hold credentials. */
+const environment = (): NodeJS.ProcessEnv => ({ LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] });
+
+export interface LoadResult {
+  readonly problem?: string | undefined;
+  /** Undefined if the library cannot be loaded. */
+  readonly versions?: Versions | undefined;
+}
+
+/** Loads each source in a process that then ends. It blocks, so only commands use it. */
+export function tryLoading(files: InspectorFiles, sources: readonly RuleSource[]): readonly LoadResult[] {
+  const results: LoadResult[] = [];
+  while (results.length < sources.length) {
+    const rest = sources.slice(results.length, results.length + MAX_RULE_SETS);
+    const { output, signal } = spawnSync(process.execPath, [...NODE_FLAGS, ENTRY, FROM_STDIN], {
+      env: environment(),
+      stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
+      input: Buffer.concat(rest.map((source) => frameOf({ type: 'load', ...source, ...files }))),
+      timeout: LOAD_MS * rest.length,
+      killSignal: 'SIGKILL',
+    });
+    const replies = [...framesIn((output as (Buffer | null)[] | null)?.[CHANNEL_FD] ?? NO_BODY)];
+    results.push(...replies);
+    if (replies.length < rest.length)
+      results.push({
+        problem: `the inspector process crashed (${signal ?? 'at its start'})`,
+        versions: results[0]?.versions,
+      });
+  }
+  return results;
+}
+
+/** The complete frames. Only the inspector writes them. */
+function* framesIn(bytes: Buffer): Generator<InspectorReply> {
+  for (let at = 0; at + FRAME_HEAD_BYTES <= bytes.length;) {
+    const end = at + FRAME_HEAD_BYTES + bytes.readUInt32BE(at);
+    if (end > bytes.length) return;
+    yield JSON.parse(bytes.toString('utf8', at + FRAME_HEAD_BYTES, end)) as InspectorReply;
+    at = end;
+  }
+}
+
 /** One child process. The caller makes one call at a time, and replaces the object once the process has ended. */
 export class InspectorProcess {
   hasEnded = false;
   isFull = false;
+  /** Known once the library has been loaded. */
+  versions: Versions | undefined;
   readonly #files: InspectorFiles;
   readonly #child: ChildProcess;
   readonly #socket: Socket | undefined;
@@ -47,10 +93,8 @@ export class InspectorProcess {
 
   constructor(files: InspectorFiles) {
     this.#files = files;
-    const { LD_LIBRARY_PATH } = process.env;
-    // Rules can read the environment, and the gateway's may hold credentials.
     this.#child = spawn(process.execPath, [...NODE_FLAGS, ENTRY], {
-      env: { LD_LIBRARY_PATH },
+      env: environment(),
       stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
     });
     this.#child.on('error', (error) => {
@@ -80,6 +124,7 @@ export class InspectorProcess {
       const [evict] = loaded.size < MAX_RULE_SETS ? [] : loaded;
       loaded.delete(evict ?? '');
       const reply = await this.#send({ type: 'load', ...source, ...this.#files, evict }, NO_BODY, LOAD_MS);
+      this.versions = reply.versions;
       if ('problem' in reply) throw new RulesUnusable(reply.problem);
     }
     loaded.add(source.key);
@@ -124,10 +169,8 @@ export class InspectorProcess {
 
   #receive(bytes: Buffer): void {
     const frame = this.#received.length === 0 ? bytes : Buffer.concat([this.#received, bytes]);
-    const isWhole =
-      frame.length >= FRAME_HEAD_BYTES && frame.length >= FRAME_HEAD_BYTES + frame.readUInt32BE(0);
-    this.#received = isWhole ? NO_BODY : frame;
-    // Only the inspector writes to the socket.
-    if (isWhole) this.#call?.resolve(JSON.parse(frame.toString('utf8', FRAME_HEAD_BYTES)) as InspectorReply);
+    const [reply] = framesIn(frame);
+    this.#received = reply ? NO_BODY : frame;
+    if (reply) this.#call?.resolve(reply);
   }
 }

@@ -1,19 +1,29 @@
 /**
- * The inspector processes of one worker, and the queues in front of them.
+ * The inspector processes of the gateway, and the queues in front of them.
  *
  * An inspection cannot be interrupted, so requests of different cost have separate processes: small requests, which need
- * about a millisecond, large requests, and those of namespaces that recently had a slow inspection or a crash. Each
- * process starts on demand.
+ * about a millisecond, large requests, uploads, and those of namespaces that recently had a slow inspection or a crash.
+ * Each process starts on demand.
  */
 import { FairQueue, type Requester } from '../../../shared/util/async/fair-queue.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { InspectorProcess, RulesUnusable } from './inspector-process.js';
-import type { InspectorFiles, RuleSource, Transaction, Verdict } from './protocol.js';
+import {
+  type InspectorFiles,
+  type RuleSource,
+  type Transaction,
+  type Verdict,
+  withoutPolicy,
+} from './protocol.js';
 
 export interface InspectorOptions extends InspectorFiles {
   /** The deadline of one inspection. */
   readonly timeoutMs: number;
+  /** The most processes that exist at the same time. At least 5. */
+  readonly processes: number;
+  /** Several workers use the processes, through a thread of their own. */
+  readonly isShared?: boolean;
 }
 
 declare module '../../../engine/runtime/data-plane/data-plane-options.js' {
@@ -25,12 +35,19 @@ declare module '../../../engine/runtime/data-plane/data-plane-options.js' {
 export const DEFAULT_INSPECTOR_OPTIONS: InspectorOptions = {
   library: 'libmodsecurity.so.3',
   timeoutMs: 5_000,
+  processes: 5,
 };
 
-export interface Inspection extends Requester {
+/** A body that stays in another thread until a process is free for it. */
+export interface DeferredBody {
+  readonly length: number;
+  readonly fetch: () => Promise<Buffer>;
+}
+
+export interface Inspection<Body = Buffer> extends Requester {
   readonly source: RuleSource;
   readonly transaction: Transaction;
-  readonly body: Buffer;
+  readonly body: Body;
 }
 
 const QUEUE_CAPACITY = 1_000;
@@ -38,7 +55,10 @@ const QUEUE_CAPACITY = 1_000;
 const WAIT_BEYOND_TIMEOUT_MS = 5_000;
 const MAX_WAIT_MS = 60_000;
 /** The cost of a request grows with the number of its arguments and cookies, and so with its size. */
-const LARGE_BYTES = 6 * 1024;
+export const LARGE_BYTES = 6 * 1024;
+/** The library holds many copies of a body, so few processes get those above this size. */
+const UPLOAD_BYTES = 1024 * 1024;
+const PROCESSES_PER_UPLOAD = 8;
 /** Parsing an upload takes time with any rules, so the deadline is extended once for each such part of a body. */
 const BYTES_PER_DEADLINE = 8 * 1024 * 1024;
 const SLOW_FOR_MS = 60_000;
@@ -51,15 +71,23 @@ interface Lane {
   readonly queue: FairQueue;
   /** A job that takes longer counts as slow. */
   readonly slowMs: number;
+  /** One for each job that the queue runs at a time. */
+  readonly slots: readonly Slot[];
+}
+
+interface Slot {
+  isBusy: boolean;
   process?: InspectorProcess | undefined;
   idle?: NodeJS.Timeout;
 }
+
+type Size = 'small' | 'large' | 'upload';
 
 /** The loading of a rule set, and what follows it. */
 interface Job<T> {
   readonly requester: Requester;
   readonly source: RuleSource;
-  readonly size: 'small' | 'large';
+  readonly size: Size;
   readonly work: (process: InspectorProcess) => Promise<T>;
 }
 
@@ -68,8 +96,11 @@ interface Started<T> {
   readonly result: Promise<T>;
 }
 
-function isLarge({ transaction: { uri, headers }, body }: Inspection): boolean {
-  return headers.reduce((bytes, text) => bytes + text.length, uri.length + body.length) > LARGE_BYTES;
+function sizeOf({ uri, headers }: Transaction, bodyBytes: number): Size {
+  if (bodyBytes > UPLOAD_BYTES) return 'upload';
+  return headers.reduce((bytes, text) => bytes + text.length, uri.length + bodyBytes) > LARGE_BYTES
+    ? 'large'
+    : 'small';
 }
 
 /** By namespace, because it can have any number of rule sets. A slow upload must not delay its small requests. */
@@ -77,7 +108,7 @@ const slownessKey = ({ size, requester }: Job<unknown>): string => `${size}/${re
 
 export class Inspectors {
   readonly #options: InspectorOptions;
-  readonly #lanes: Readonly<Record<'small' | 'large' | 'slow', Lane>>;
+  readonly #lanes: Readonly<Record<Size | 'slow', Lane>>;
   readonly #slowNamespaces = new ExpiringMap<true>(MAX_REMEMBERED);
   readonly #unusable = new ExpiringMap<RulesUnusable>(MAX_REMEMBERED);
   /** The process that has left its lane to finish a slow job. There is at most one. */
@@ -85,13 +116,22 @@ export class Inspectors {
 
   constructor(options = DEFAULT_INSPECTOR_OPTIONS) {
     this.#options = options;
-    const { timeoutMs } = options;
+    const { timeoutMs, processes } = options;
     const maxWaitMs = Math.min(timeoutMs + WAIT_BEYOND_TIMEOUT_MS, MAX_WAIT_MS);
-    const lane = (slowMs: number): Lane => ({
-      queue: new FairQueue({ capacity: QUEUE_CAPACITY, maxWaitMs }),
+    const lane = (concurrency: number, slowMs: number): Lane => ({
+      queue: new FairQueue({ capacity: QUEUE_CAPACITY * concurrency, maxWaitMs, concurrency }),
       slowMs,
+      slots: Array.from({ length: concurrency }, () => ({ isBusy: false })),
     });
-    this.#lanes = { small: lane(timeoutMs / 10), large: lane(timeoutMs / 2), slow: lane(timeoutMs / 2) };
+    const uploads = Math.max(1, Math.floor(processes / PROCESSES_PER_UPLOAD));
+    // One process is that of the slow lane, and one may be detached.
+    const others = processes - uploads - 2;
+    this.#lanes = {
+      small: lane(Math.ceil(others / 2), timeoutMs / 10),
+      large: lane(Math.floor(others / 2), timeoutMs / 2),
+      upload: lane(uploads, timeoutMs / 2),
+      slow: lane(1, timeoutMs / 2),
+    };
   }
 
   /** Loads a rule set before its first request, which also shows early whether it is usable. */
@@ -100,14 +140,16 @@ export class Inspectors {
   }
 
   /** Rejects if the queue is full, the deadline passes, the process crashes or the rules are unusable. */
-  inspect(inspection: Inspection): Promise<Verdict> {
+  inspect(inspection: Inspection<Buffer | DeferredBody>): Promise<Verdict> {
     const { source, transaction, body } = inspection;
-    const timeoutMs = this.#options.timeoutMs * (1 + Math.floor(body.length / BYTES_PER_DEADLINE));
+    const bytes = Math.max(body.length, transaction.decompression?.maxBytes ?? 0);
+    const timeoutMs = this.#options.timeoutMs * (1 + Math.floor(bytes / BYTES_PER_DEADLINE));
     return this.#schedule({
       requester: inspection,
       source,
-      size: isLarge(inspection) ? 'large' : 'small',
-      work: (process) => process.inspect(source.key, transaction, body, timeoutMs),
+      size: sizeOf(transaction, bytes),
+      work: async (process) =>
+        process.inspect(source.key, transaction, 'fetch' in body ? await body.fetch() : body, timeoutMs),
     });
   }
 
@@ -116,8 +158,10 @@ export class Inspectors {
     this.#detached?.stop(reason);
     for (const lane of Object.values(this.#lanes)) {
       lane.queue.clear();
-      clearTimeout(lane.idle);
-      lane.process?.stop(reason);
+      for (const { idle, process } of lane.slots) {
+        clearTimeout(idle);
+        process?.stop(reason);
+      }
     }
   }
 
@@ -149,16 +193,23 @@ export class Inspectors {
 
   /** Resolves when the lane can take the next job. */
   async #run<T>(lane: Lane, job: Job<T>): Promise<Started<T>> {
+    // Always the first that is free, so that the others become idle when the load falls.
+    const slot = lane.slots.find(({ isBusy }) => !isBusy);
+    if (!slot) throw new Error('no inspector is free');
+    slot.isBusy = true;
+    try {
+      return await this.#runIn(slot, lane, job);
+    } finally {
+      slot.isBusy = false;
+    }
+  }
+
+  async #runIn<T>(slot: Slot, lane: Lane, job: Job<T>): Promise<Started<T>> {
     const { source, work } = job;
     this.#assertUsable(source);
-    const process = this.#processOf(lane);
+    const process = this.#processOf(slot);
     // Starting the process and parsing the Core Rule Set take time, but that is not the fault of the namespace.
-    if (!process.has(source))
-      await this.#load(process, source, {
-        key: String(source.coreRuleSet),
-        coreRuleSet: source.coreRuleSet,
-        texts: [],
-      });
+    if (!process.has(source)) await this.#load(process, source, withoutPolicy(source.coreRuleSet));
     const result = this.#load(process, source).then(() => work(process));
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
@@ -166,7 +217,7 @@ export class Inspectors {
         if (this.#detached || lane === this.#lanes.slow) return;
         // The jobs behind this one get a new process, so they do not wait for the deadline.
         this.#detached = process;
-        lane.process = undefined;
+        slot.process = undefined;
         resolve({ result });
       }, lane.slowMs);
       const finish = (): void => {
@@ -180,14 +231,14 @@ export class Inspectors {
     });
   }
 
-  #processOf(lane: Lane): InspectorProcess {
-    if (!lane.process || lane.process.hasEnded) lane.process = new InspectorProcess(this.#options);
-    lane.idle =
-      lane.idle?.refresh() ??
+  #processOf(slot: Slot): InspectorProcess {
+    if (!slot.process || slot.process.hasEnded) slot.process = new InspectorProcess(this.#options);
+    slot.idle =
+      slot.idle?.refresh() ??
       setTimeout(() => {
-        lane.process?.stop('the inspector process was idle');
+        slot.process?.stop('the inspector process was idle');
       }, IDLE_MS).unref();
-    return lane.process;
+    return slot.process;
   }
 
   /** Loads `part`, without which `source` is unusable. */

@@ -1,17 +1,19 @@
 /**
- * The entry point of an inspector process. It inspects one request at a time with blocking I/O, and exits when its
- * worker closes the socket. A crash, a slow rule or a rule that fills the memory ends only this process.
+ * The entry point of an inspector process. It inspects one request at a time with blocking I/O, and exits when the
+ * gateway closes the socket. A crash, a slow rule or a rule that fills the memory ends only this process.
  */
 import { readFileSync, readSync, writeFileSync, writeSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 
 import { loadKoffi } from '../../../engine/transport/load-koffi.js';
 import { messageOf } from '../../../shared/util/errors.js';
+import { decompress } from './decompress.js';
 import { ModSecurity, type RuleSet } from './modsecurity.js';
 import {
   CHANNEL_FD,
   FRAME_HEAD_BYTES,
   frameOf,
+  FROM_STDIN,
   type InspectorReply,
   type InspectorRequest,
   type LoadRequest,
@@ -20,7 +22,7 @@ import {
 const MIB = 1024 * 1024;
 /** How much the process may grow between two measurements. A large body adds to it. */
 const CALL_BYTES = 128 * MIB;
-/** Once it has grown by so much, its worker replaces it. */
+/** Once it has grown by so much, the gateway replaces it. */
 const FULL_BYTES = 256 * MIB;
 /** ModSecurity holds about so many copies of a body. */
 const BODY_COPIES = 12;
@@ -61,15 +63,17 @@ function confine(): void {
   };
   // A core dump would hold the bodies of requests.
   setLimit(RLIMIT_CORE, [0, 0]);
-  // A process that is busy with a slow rule would not notice that its worker has died.
+  // A process that is busy with a slow rule would not notice that the gateway has died.
   libc.func('int prctl(int, unsigned long)')(PR_SET_PDEATHSIG, constants.signals.SIGKILL);
   writeFileSync('/proc/self/oom_score_adj', '1000');
 }
 
+const INPUT_FD = process.argv.includes(FROM_STDIN) ? 0 : CHANNEL_FD;
+
 function readExactly(length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
   for (let at = 0; at < length;) {
-    const count = readSync(CHANNEL_FD, bytes, at, length - at, null);
+    const count = readSync(INPUT_FD, bytes, at, length - at, null);
     if (count === 0) process.exit(0);
     at += count;
   }
@@ -90,7 +94,9 @@ function load(request: LoadRequest): InspectorReply {
   // Only now, so that a busy machine does not delay the start.
   if (!isLowered)
     attempt(() => {
-      setPriority(Math.min(getPriority() + NICE_STEP, constants.priority.PRIORITY_LOW));
+      setPriority(
+        Math.min((request.workerPriority ?? getPriority()) + NICE_STEP, constants.priority.PRIORITY_LOW),
+      );
     });
   isLowered = true;
   return { status: 0, matches: [] };
@@ -101,7 +107,9 @@ function reply(request: InspectorRequest, body: Buffer): InspectorReply {
     if (request.type === 'load') return load(request);
     const rules = ruleSets.get(request.key);
     if (!library || rules === undefined) return { problem: 'the rules are not loaded' };
-    return library.inspect(rules, request, body);
+    const plain = decompress(request, body);
+    const verdict = plain && library.inspect(rules, plain.transaction, plain.body);
+    return { status: 0, matches: [], ...verdict, ...(plain?.isOversized !== false && { isOversized: true }) };
   } catch (error) {
     return { problem: messageOf(error) };
   }
@@ -120,8 +128,14 @@ for (let calls = 1; ; calls++) {
   const content = readExactly(length + bodyBytes);
   // Only `InspectorProcess` writes to the socket.
   const request = JSON.parse(content.toString('utf8', 0, length)) as InspectorRequest;
-  const result = reply(request, content.subarray(length));
-  if (request.type === 'load' || bodyBytes > MIB || calls % CALLS_PER_MEASUREMENT === 0) limitMemory(0);
+  const plainBytes = (request.type === 'inspect' ? request.decompression?.maxBytes : 0) ?? 0;
+  if (plainBytes > MIB) limitMemory(plainBytes);
+  const result = {
+    ...reply(request, content.subarray(length)),
+    ...(request.type === 'load' && { versions: library?.versions }),
+  };
+  if (request.type === 'load' || Math.max(bodyBytes, plainBytes) > MIB || calls % CALLS_PER_MEASUREMENT === 0)
+    limitMemory(0);
   const frame = frameOf(memory.isFull ? { ...result, isFull: true } : result);
   for (let at = 0; at < frame.length;) at += writeSync(CHANNEL_FD, frame, at);
 }

@@ -1,11 +1,20 @@
 /** libmodsecurity 3 through its C API. Only the inspector process loads it. */
-import { existsSync, globSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { loadKoffi } from '../../../engine/transport/load-koffi.js';
 import type { WafMatch } from '../../../shared/ir/waf-finding.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import type { InspectorFiles, RuleSource, Transaction, Verdict } from './protocol.js';
+import { MAX_RULE_ID } from '../../../shared/formats/seclang/restrict-rules.js';
+import {
+  IMAGE_RULE_SET,
+  type InspectorFiles,
+  type RuleSource,
+  type Transaction,
+  type Verdict,
+  type Versions,
+} from './protocol.js';
+import { findInvalidPattern, nameRuleAt } from './rule-errors.js';
 import { readMatch } from './read-match.js';
 
 /** An address in C. */
@@ -14,6 +23,10 @@ export type RuleSet = bigint;
 const MAX_MATCHES = 20;
 const DEBIAN_SETUP = '/etc/modsecurity/crs/crs-setup.conf';
 const DEBIAN_RULES = '/usr/share/modsecurity-crs';
+
+/** A pattern that reaches PCRE's match limit counts as not matching. From version 3.0.10 on, the library notes that. */
+const MATCH_LIMIT_RULE = 2_140_000_000;
+const LAST_RULE = `SecRule TX:MSC_PCRE_LIMITS_EXCEEDED "@eq 1" "id:${MATCH_LIMIT_RULE},phase:2,t:none,pass,log"\n`;
 
 interface Intervention {
   status: number;
@@ -25,8 +38,16 @@ interface Intervention {
 
 type Failure = [message: string | null];
 
+interface Step {
+  /** Negative after an error. */
+  readonly run: () => number;
+  /** The rules that it adds. */
+  readonly text?: string;
+}
+
 interface Library {
   init(): bigint;
+  describe(engine: bigint): string;
   setLogCallback(engine: bigint, callback: unknown): void;
   createRules(): RuleSet;
   addRules(rules: RuleSet, text: string, failure: Failure): number;
@@ -46,6 +67,7 @@ interface Library {
 
 const SIGNATURES: Readonly<Record<keyof Library, string>> = {
   init: 'void *msc_init()',
+  describe: 'const char *msc_who_am_i(void *)',
   setLogCallback: 'void msc_set_log_cb(void *, void *)',
   createRules: 'void *msc_create_rules_set()',
   addRules: 'int msc_rules_add(void *, str, _Out_ str *)',
@@ -86,14 +108,17 @@ const bytesOf = (text: string): Buffer => Buffer.from(`${text}\0`, 'latin1');
 export class ModSecurity {
   readonly #c: Library;
   readonly #engine: bigint;
+  readonly #file: string;
   readonly #directory: string | undefined;
+  #ruleSetVersion: string | undefined;
   /** Parsed once. Merging shares the compiled rules, so a further policy costs kilobytes. */
   #core: { readonly setup: RuleSet; readonly rules: RuleSet } | undefined;
   #onLog: (line: string) => void = () => undefined;
 
   constructor({ library, ruleSet }: InspectorFiles) {
     this.#c = loadLibrary(library);
-    this.#directory = ruleSet;
+    this.#file = library;
+    this.#directory = ruleSet ?? (existsSync(`${IMAGE_RULE_SET}/rules`) ? IMAGE_RULE_SET : undefined);
     this.#engine = this.#c.init();
     const koffi = loadKoffi();
     const log = (_data: unknown, line: string): void => {
@@ -105,27 +130,39 @@ export class ModSecurity {
     );
   }
 
+  get versions(): Versions {
+    const [, library = 'unknown'] = /v(\d+\.\d+\.\d+)/.exec(this.#c.describe(this.#engine)) ?? [];
+    return { library, ruleSet: this.#ruleSetVersion };
+  }
+
   /** Throws if the rules are invalid or the Core Rule Set is missing. */
   load({ coreRuleSet, texts }: RuleSource): RuleSet {
     const core = coreRuleSet ? (this.#core ??= this.#loadCore()) : undefined;
-    return this.#build((rules, failure) => [
-      ...(core ? [() => this.#c.merge(rules, core.setup, failure)] : []),
-      ...texts.map((text) => () => this.#c.addRules(rules, text, failure)),
-      ...(core ? [() => this.#c.merge(rules, core.rules, failure)] : []),
-    ]);
+    const invalid = findInvalidPattern(texts.join('\n'), this.#file);
+    if (invalid !== undefined) throw new Error(`ModSecurity rejects the rules: ${invalid}`);
+    return this.#build((rules, failure) => {
+      const add = (text: string): Step => ({ text, run: () => this.#c.addRules(rules, text, failure) });
+      const merge = (set?: RuleSet): Step[] =>
+        set === undefined ? [] : [{ run: () => this.#c.merge(rules, set, failure) }];
+      return [...merge(core?.setup), ...texts.map(add), ...merge(core?.rules), add(LAST_RULE)];
+    });
   }
 
   free(rules: RuleSet): void {
     this.#c.freeRules(rules);
   }
 
+  /** Throws if a pattern has reached the match limit, unless a rule refuses the request anyway. */
   inspect(rules: RuleSet, request: Transaction, body: Buffer): Verdict {
     const { id, flags, client, port, method, uri, version, headers } = request;
     const [c, server] = [this.#c, id + flags];
     const matches = new Map<string, WafMatch>();
+    const generated = new Set<number>();
     this.#onLog = (line) => {
       const match = readMatch(line, server);
-      if (match && (matches.size < MAX_MATCHES || line.includes('ModSecurity: Access denied')))
+      // With `multiMatch`, the library ignores `nolog`.
+      if (match && match.rule > MAX_RULE_ID && match.message === '') generated.add(match.rule);
+      else if (match && (matches.size < MAX_MATCHES || line.includes('ModSecurity: Access denied')))
         matches.set(`${match.rule} ${match.field ?? ''}`, match);
     };
     const transaction = c.begin(this.#engine, rules, id, null);
@@ -143,6 +180,8 @@ export class ModSecurity {
     c.end(transaction);
     if (result.log !== null) this.#onLog(result.log);
     const status = result.disruptive === 0 ? 0 : result.status;
+    if (status === 0 && generated.has(MATCH_LIMIT_RULE))
+      throw new Error("a regular expression reached PCRE's match limit");
     return { status, location: result.url ?? undefined, matches: [...matches.values()] };
   }
 
@@ -159,24 +198,36 @@ export class ModSecurity {
         `${directory} has no Core Rule Set: install the Debian package modsecurity-crs, or set engine.waf.rule_set to a directory with crs-setup.conf and rules/*.conf`,
       );
     const fromFiles = (files: readonly string[]): RuleSet =>
-      this.#build((set, failure) => files.map((file) => () => this.#c.addFile(set, file, failure)));
+      this.#build((set, failure) =>
+        files.map((file) => ({ run: () => this.#c.addFile(set, file, failure) })),
+      );
+    this.#ruleSetVersion = versionOf(rules);
     return {
       setup: fromFiles([setup, ...within('plugins/*-config.conf')]),
       rules: fromFiles([...within('plugins/*-before.conf'), ...rules, ...within('plugins/*-after.conf')]),
     };
   }
 
-  #build(stepsOf: (rules: RuleSet, failure: Failure) => readonly (() => number)[]): RuleSet {
+  #build(stepsOf: (rules: RuleSet, failure: Failure) => readonly Step[]): RuleSet {
     const rules = this.#c.createRules();
     const failure: Failure = [null];
-    if (stepsOf(rules, failure).every((step) => step() >= 0)) return rules;
-    throw new Error(`ModSecurity rejects the rules: ${withoutRuleText(failure[0] ?? '')}`);
+    const failed = stepsOf(rules, failure).find(({ run }) => run() < 0);
+    if (!failed) return rules;
+    throw new Error(`ModSecurity rejects the rules: ${withoutRuleText(failure[0] ?? '', failed.text)}`);
   }
 }
 
+function versionOf(files: readonly string[]): string {
+  const first = files.find((file) => file.includes('901-INITIALIZATION'));
+  const text = first === undefined ? '' : readFileSync(first, 'latin1');
+  return /^SecComponentSignature "OWASP_CRS\/([\w.-]{1,32})"/m.exec(text)?.[1] ?? 'unknown';
+}
+
 /** After the position, a syntax error quotes the rest of the line, which may hold a secret. */
-function withoutRuleText(message: string): string {
+function withoutRuleText(message: string, text?: string): string {
   const [position = '', reason = ''] = message.split(/(?<=Column: \d{1,9}\. )/);
   const where = position.replace('File: <<reference missing or not informed>>. ', '');
-  return (where + (reason.split(/[:"']/, 1)[0] ?? '')).trim().slice(0, 300);
+  const line = where.includes('File: ') ? undefined : /Line: (\d+)/.exec(where)?.[1];
+  const rule = text === undefined || line === undefined ? '' : nameRuleAt(text, Number(line));
+  return (rule + where + (reason.split(/[:"']/, 1)[0] ?? '')).trim().slice(0, 300);
 }

@@ -1,17 +1,30 @@
 /**
- * The messages between a worker and its inspector process. The worker sends one request and waits for the reply. A
+ * The messages between the gateway and an inspector process. The gateway sends one request and waits for the reply. A
  * frame is two 32-bit lengths, JSON, and the bytes of a body.
  */
 import type { WafMatch } from '../../../shared/ir/waf-finding.js';
 
 /** The inspector's end of the socket. Its standard streams are closed, because libraries print request data there. */
 export const CHANNEL_FD = 3;
+/** With this argument, requests come from standard input, which is all that a synchronous caller can write to. */
+export const FROM_STDIN = 'stdin';
 export const FRAME_HEAD_BYTES = 8;
 
 /** Where the library and the Core Rule Set are. */
 export interface InspectorFiles {
   readonly library: string;
-  /** A directory with `crs-setup.conf` and `rules`. Default: Debian's package. */
+  /** A directory with `crs-setup.conf` and `rules`. Default: that of the image, or Debian's package. */
+  readonly ruleSet?: string | undefined;
+  /** The nice value of the workers. Default: that of the thread which starts the process. */
+  readonly workerPriority?: number | undefined;
+}
+
+/** Where an image has the rule set that it was built with. */
+export const IMAGE_RULE_SET = '/usr/local/share/coreruleset';
+
+export interface Versions {
+  readonly library: string;
+  /** Undefined until the rule set has been loaded. */
   readonly ruleSet?: string | undefined;
 }
 
@@ -22,6 +35,13 @@ export interface RuleSource {
   /** Loaded in order. Each counts its own lines in error messages. */
   readonly texts: readonly string[];
 }
+
+/** Only the library, and optionally the Core Rule Set. */
+export const withoutPolicy = (coreRuleSet: boolean): RuleSource => ({
+  key: String(coreRuleSet),
+  coreRuleSet,
+  texts: [],
+});
 
 export interface LoadRequest extends RuleSource, InspectorFiles {
   readonly type: 'load';
@@ -41,6 +61,14 @@ export interface Transaction {
   readonly version: string;
   /** Name, value, … */
   readonly headers: readonly string[];
+  /** Set if the body is compressed. */
+  readonly decompression?: Decompression | undefined;
+}
+
+export interface Decompression {
+  readonly maxBytes: number;
+  /** The flags for inspecting the beginning of a body that is larger. Without them, such a body is not inspected. */
+  readonly partialFlags: string | undefined;
 }
 
 export interface InspectRequest extends Transaction {
@@ -53,12 +81,16 @@ export interface Verdict {
   readonly status: number;
   readonly location?: string | undefined;
   readonly matches: readonly WafMatch[];
+  /** The decompressed body exceeds its limit. */
+  readonly isOversized?: boolean;
 }
 
 export type InspectorRequest = LoadRequest | InspectRequest;
 export type InspectorReply = (Verdict | { readonly problem: string }) & {
   /** The process has grown so much that it should be replaced. */
   readonly isFull?: true;
+  /** In the reply to a {@link LoadRequest}. */
+  readonly versions?: Versions | undefined;
 };
 
 /** The frame without its body, which follows as it is. */

@@ -72,6 +72,8 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
 export interface LimitExchange extends StepExchange {
   /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
   rateLimit: string;
+  /** The status sent to the client, or 0. */
+  readonly status: number;
   /**
    * Lowers the body limit, and never raises it. Returns false if the body is too large and the request was
    * rejected. The body may still exceed the limit later. The error names `setting`.

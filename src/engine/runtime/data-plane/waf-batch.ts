@@ -1,4 +1,4 @@
-import type { WafEvent } from '../../../shared/ir/waf-finding.js';
+import type { WafEvent, WafObservation } from '../../../shared/ir/waf-finding.js';
 import { Topic } from '../threads/message-bus.js';
 
 /** What the firewalls of one worker have done since its last batch. */
@@ -8,6 +8,7 @@ export interface WafBatch {
   /** `field` is the collection without a name, because clients choose the names. */
   readonly matches: readonly (readonly [policy: string, rule: string, field: string, count: number])[];
   readonly events: readonly WafEvent[];
+  readonly observations: readonly WafObservation[];
   /** All policies whose rules cannot be loaded now. */
   readonly problems: ReadonlyMap<string, string>;
 }

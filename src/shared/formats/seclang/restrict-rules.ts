@@ -65,7 +65,8 @@ export function clashWithCoreRuleSet(ids: ReadonlySet<number>): string | undefin
   return id === undefined ? undefined : `the rule ID ${id} is reserved for the Core Rule Set`;
 }
 
-function* logicalLines(source: string): Generator<{ readonly line: number; readonly text: string }> {
+/** The directives, each with the number of its first line. */
+export function* logicalLines(source: string): Generator<{ readonly line: number; readonly text: string }> {
   let [start, text] = [0, ''];
   for (const [index, raw] of [...source.split('\n'), ''].entries()) {
     const part = raw.trim();

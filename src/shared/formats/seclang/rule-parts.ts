@@ -141,7 +141,7 @@ function canonicalPattern(pattern: string): string {
     .join('');
 }
 
-/** ModSecurity accepts a pattern that does not compile, and its rule then never matches. This finds the usual typo. */
+/** Finds the usual typo without the library. An inspector compiles the pattern when it loads the rules. */
 function isBalanced(pattern: string): boolean {
   if (/\\Q|\(\?[#x]/.test(pattern)) return true;
   let [depth, isInClass] = [0, false];

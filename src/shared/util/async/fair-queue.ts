@@ -12,6 +12,8 @@ export interface FairQueueLimits {
   readonly capacity: number;
   /** Longest wait before a job starts. */
   readonly maxWaitMs: number;
+  /** How many jobs run at the same time. Default: 1. */
+  readonly concurrency?: number;
 }
 
 interface Job {
@@ -25,10 +27,11 @@ interface Lane {
   readonly jobs: Set<Job>;
   /** Run time that the namespace has had, counted from the queue's virtual time when it joined. */
   usedMs: number;
+  running: number;
 }
 
 /**
- * Runs jobs one at a time and divides the run time equally between namespaces (start-time fair queueing). A namespace
+ * Runs a limited number of jobs at a time and divides the run time equally between namespaces (start-time fair queueing). A namespace
  * with expensive jobs therefore gets fewer turns, and a newcomer waits only for the job in progress.
  */
 export class FairQueue {
@@ -37,7 +40,7 @@ export class FairQueue {
   readonly #lanes = new Map<string, Lane>();
   #size = 0;
   #virtualMs = 0;
-  #isRunning = false;
+  #runners = 0;
 
   constructor(limits: FairQueueLimits, now: () => number = () => performance.now()) {
     this.#limits = limits;
@@ -46,7 +49,11 @@ export class FairQueue {
 
   /** Rejects if the namespace has too many jobs, if the job waits for too long, or if its clients leave first. */
   run<T>(requester: Requester, work: () => Promise<T>): Promise<T> {
-    const lane = this.#lanes.get(requester.namespace) ?? { jobs: new Set(), usedMs: this.#virtualMs };
+    const lane = this.#lanes.get(requester.namespace) ?? {
+      jobs: new Set(),
+      usedMs: this.#virtualMs,
+      running: 0,
+    };
     if (!this.#hasRoom(lane)) this.#dropAbandoned();
     if (!this.#hasRoom(lane)) return Promise.reject(new Error('the queue is full'));
     this.#lanes.set(requester.namespace, lane);
@@ -57,7 +64,7 @@ export class FairQueue {
       const job: Job = { requester, reject, timer, run: () => work().then(resolve) };
       lane.jobs.add(job);
       this.#size++;
-      if (!this.#isRunning) void this.#runAll();
+      if (this.#runners < (this.#limits.concurrency ?? 1)) void this.#runAll();
     });
   }
 
@@ -72,22 +79,23 @@ export class FairQueue {
   }
 
   async #runAll(): Promise<void> {
-    this.#isRunning = true;
+    this.#runners++;
     for (let lane = this.#nextLane(); lane; lane = this.#nextLane()) {
       const [job] = lane.jobs;
       if (!job) continue;
       this.#remove(lane, job);
       this.#virtualMs = lane.usedMs;
+      lane.running++;
       const startedAt = this.#now();
       try {
         await job.run();
       } catch (error) {
         job.reject(error instanceof Error ? error : new Error(String(error)));
       }
+      lane.running--;
       lane.usedMs += this.#now() - startedAt;
     }
-    this.#lanes.clear();
-    this.#isRunning = false;
+    if (--this.#runners === 0) this.#lanes.clear();
   }
 
   /** An empty lane is kept while it is ahead: otherwise a namespace could reset its account by sending one job at a time. */
@@ -96,7 +104,7 @@ export class FairQueue {
     let next: Lane | undefined;
     for (const [namespace, lane] of this.#lanes) {
       if (lane.jobs.size === 0) {
-        if (lane.usedMs <= this.#virtualMs) this.#lanes.delete(namespace);
+        if (lane.running === 0 && lane.usedMs <= this.#virtualMs) this.#lanes.delete(namespace);
       } else if (!next || lane.usedMs < next.usedMs) next = lane;
     }
     return next;

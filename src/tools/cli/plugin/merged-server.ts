@@ -14,6 +14,7 @@ import {
   type TrafficReport,
   type TrafficSample,
 } from '../../management/api/traffic.js';
+import { mergeTuningData, type TuningData } from '../../management/api/waf/tuning-data.js';
 import { dashboardFiles } from '../../management/dashboard-files.js';
 import {
   compactJson,
@@ -66,6 +67,9 @@ export function serveMerged(
       (url.searchParams.has('url') ? merged<AddressReport>(mergeAddressReports) : cache)(url, caller),
     '/trickster/waf': merged<readonly WafEvent[]>((responses) =>
       responses.flatMap(({ value }) => value).sort((a, b) => b.atMs - a.atMs),
+    ),
+    '/trickster/waf-observations': merged<TuningData>((responses) =>
+      mergeTuningData(responses.map(({ value }) => value)),
     ),
     '/trickster/tail': (url) => mergedTail(replicas, url),
     '/trickster/advise': (url) => fromFirstReplica(replicas, url),

@@ -161,7 +161,11 @@ describeWithModSecurity('Inspectors', () => {
       fc.asyncProperty(fc.constantFrom(...templates), text, async (template, inserted) => {
         const read = restrictRules(template.replace('$', () => inserted));
         fc.pre('text' in read && !read.text.includes(',deny"'));
-        expect((await inspectors.inspect(inspection(read.text + last))).status, read.text).to.equal(418);
+        const result = await inspectors
+          .inspect(inspection(read.text + last))
+          .then(({ status }) => status, messageOf);
+        fc.pre(!String(result).includes('invalid regular expression'));
+        expect(result, read.text).to.equal(418);
         expect(restrictRules(read.text)).to.have.property('text', read.text);
       }),
       { numRuns: 1_500 },

@@ -31,6 +31,22 @@ describe('FairQueue', () => {
     expect(order).to.equal('abbbbabba');
   });
 
+  it('runs as many jobs at a time as its concurrency, and still divides the time', async () => {
+    const queue = new FairQueue({ capacity: 100, maxWaitMs: 60_000, concurrency: 3 }, () => now);
+    let [running, most] = [0, 0];
+    const jobs = ['a', 'a', 'a', 'a', 'a', 'a', 'a', 'b'].map((namespace) =>
+      queue.run({ namespace, isWaiting: () => true }, async () => {
+        order += namespace;
+        most = Math.max(most, ++running);
+        await Promise.resolve();
+        now += 10;
+        running--;
+      }),
+    );
+    await Promise.all(jobs);
+    expect([most, order]).to.deep.equal([3, 'aaabaaaa']);
+  });
+
   it('keeps room for another namespace beside one that floods it', async () => {
     const queue = queueOf();
     const flood = Array.from({ length: 250 }, () => add(queue, 'a', 100));

@@ -1,0 +1,73 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+
+import { countText } from '../../src/tools/management/api/format.js';
+import { proposalYaml } from '../../src/tools/management/api/waf/proposal-yaml.js';
+import { DEFAULT_MIN_CLIENTS, proposePolicies } from '../../src/tools/management/api/waf/propose-policy.js';
+import type { TuningData } from '../../src/tools/management/api/waf/tuning-data.js';
+import { Card, Failure } from '../components/parts.js';
+import { useJson } from '../data/use-polling.js';
+
+interface Choice {
+  readonly since: string;
+  readonly minClients: number;
+  /** Differs for each click, so that the observations are loaded again. */
+  readonly atMs: number;
+}
+
+function Proposals({ since, minClients, atMs }: Choice): VNode {
+  const { data, error } = useJson<TuningData>(
+    `waf-observations?since=${encodeURIComponent(since)}`,
+    undefined,
+    String(atMs),
+  );
+  if (error || !data) return <Failure error={error} />;
+  const proposals = proposePolicies(data, minClients);
+  if (proposals.length === 0) return <p class="muted">No firewall is in detect mode.</p>;
+  return (
+    <>
+      {proposals.map((proposal) => (
+        <Card
+          key={proposal.firewall.policy}
+          title={`Policy for ${proposal.firewall.policy}`}
+          hint={countText(proposal.changes.length, 'change')}
+        >
+          <pre class="mono">{proposalYaml(proposal)}</pre>
+        </Card>
+      ))}
+    </>
+  );
+}
+
+/** What `tune-waf` prints. The observations can be large, so they are loaded only on request. */
+export function FirewallTuning(): VNode {
+  const [choice, setChoice] = useState<Choice>();
+  return (
+    <>
+      <form
+        class="fields"
+        onSubmit={(event) => {
+          event.preventDefault();
+          const form = new FormData(event.currentTarget);
+          const since = form.get('since');
+          setChoice({
+            since: typeof since === 'string' ? since.trim() : '',
+            minClients: Number(form.get('clients')),
+            atMs: Date.now(),
+          });
+        }}
+      >
+        <label class="grow">
+          Period in detect mode
+          <input name="since" placeholder="Since the start, or a duration such as 24h" />
+        </label>
+        <label>
+          Clients for a change
+          <input name="clients" type="number" min={1} required defaultValue={String(DEFAULT_MIN_CLIENTS)} />
+        </label>
+        <button>Propose a policy</button>
+      </form>
+      {choice && <Proposals {...choice} />}
+    </>
+  );
+}

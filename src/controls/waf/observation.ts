@@ -1,0 +1,69 @@
+/** Describes a request in detect mode for `tune-waf`, in terms that a policy can use. */
+import type { CheckedRequest } from '../../engine/pipeline/exchange/backend-checks.js';
+import { formatIp, parseIp } from '../../shared/formats/network/ip-range.js';
+import type { WafMatch, WafObservation } from '../../shared/ir/waf-finding.js';
+import { HOST, MEDIA_TYPE, METHOD } from './config.js';
+import { nameOf, pathPatternOf, type RequestTarget } from './exclusions.js';
+import { mediaTypeOf } from './transaction.js';
+
+/** The rule with which the Core Rule Set refuses a request. */
+const SCORE_EXCEEDED = 949_110;
+const MALFORMED_BODY = 200_002;
+/** A position in a list or a formset, as in `json.array_3.text` and `body-3-value`. It differs between requests. */
+const NUMBERED = /(?:^|[.[-]|array_)\d+(?:$|[.\]-])/;
+
+const isBodyRule = (rule: number): boolean => Math.floor(rule / 100) === 2_000;
+
+export interface Observed {
+  readonly checked: CheckedRequest;
+  readonly target: RequestTarget;
+  readonly matches: readonly WafMatch[];
+  /** The limit that the body exceeds, with its value. */
+  readonly exceeded: WafObservation['oversize'];
+  readonly maxBodyBytes: number;
+}
+
+/** Undefined if block mode would forward the request too. */
+export function observationOf(
+  observed: Observed,
+): Omit<WafObservation, 'policy' | 'atMs' | 'hasFailed'> | undefined {
+  const { checked, target, matches, maxBodyBytes } = observed;
+  const { request, client, body } = checked;
+  const mediaType = mediaTypeOf(checked);
+  const bytes = Math.max(request.contentLength, body.length);
+  // The library reports large fields of a multipart body as it does a malformed one.
+  const hasLargeFields =
+    mediaType.startsWith('multipart/') &&
+    bytes > maxBodyBytes &&
+    matches.some(({ rule }) => rule === MALFORMED_BODY);
+  const exceeded =
+    observed.exceeded ?? (hasLargeFields ? (['maxBodySize', maxBodyBytes] as const) : undefined);
+  const isOverThreshold = matches.some(({ rule }) => rule === SCORE_EXCEEDED);
+  const causes = matches
+    .filter(({ rule, field }) => field !== undefined && (isOverThreshold || isBodyRule(rule)))
+    .filter(({ rule }) => !(hasLargeFields && rule === MALFORMED_BODY))
+    .map((match) => {
+      const field = nameOf(match);
+      return {
+        rule: match.rule,
+        message: match.message,
+        field: field && NUMBERED.test(field[1]) ? undefined : field,
+      };
+    });
+  if (causes.length === 0 && !exceeded) return undefined;
+  const path = pathPatternOf(target.path);
+  return {
+    client: networkOf(client.address),
+    target: path !== undefined && HOST.test(target.host) ? { host: target.host, path } : undefined,
+    method: METHOD.test(request.method) ? request.method : undefined,
+    mediaType: MEDIA_TYPE.test(mediaType) ? mediaType : undefined,
+    causes,
+    oversize: exceeded && [exceeded[0], 2 ** Math.ceil(Math.log2(Math.max(bytes, exceeded[1] + 1)))],
+  };
+}
+
+/** One client can use every address of an IPv6 network. */
+function networkOf(address: string): string {
+  const ip = parseIp(address);
+  return ip?.version === 6 ? `${formatIp({ version: 6, value: (ip.value >> 64n) << 64n })}/64` : address;
+}

@@ -1,0 +1,195 @@
+import { globSync, readFileSync, readlinkSync } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
+
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import { FirewallCheck } from '../../../src/controls/waf/firewall-check.js';
+import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
+import { firewallVersions } from '../../../src/app/translation/firewall-rules.js';
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
+import { AccessFixture } from '../../support/access/access-fixture.js';
+import { describeWithModSecurity } from '../../support/modsecurity.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+const denying = (condition: string): string => `SecRule ${condition} "id:1000,phase:1,deny,status:403"`;
+
+/** Each is accepted by the allow list. */
+const MISTAKES = {
+  range: [
+    denying(String.raw`ARGS "@rx [\w-.]*canary"`),
+    'rule 1000: invalid regular expression: invalid range',
+  ],
+  repeat: [denying('ARGS "*canary"'), 'rule 1000: invalid regular expression: quantifier'],
+  key: [denying('ARGS:/+canary/ "@rx a"'), 'rule 1000: invalid regular expression: quantifier'],
+  address: [denying('REMOTE_ADDR "@ipMatch 192.0.2.1, 192.0.2.2"'), 'rule 1000: Rules error'],
+} as const;
+
+const read = async (port: number, path: string): Promise<string> =>
+  (await fetch(`http://127.0.0.1:${port}${path}`)).text();
+
+describeWithModSecurity('mistakes in the rules of the firewall', () => {
+  const directory = new TemporaryDirectory();
+  after(() => {
+    directory.remove();
+  });
+
+  function validate(rules: readonly string[], configuration: object = {}) {
+    const objects = rules.flatMap((text, index) => {
+      const metadata = { name: `app-${index}`, namespace: 'shop' };
+      const route = { parentRefs: [{ name: 'edge' }], hostnames: [`${metadata.name}.test`], rules: [{}] };
+      const spec = { targetRefs: [{ kind: 'HTTPRoute', name: metadata.name }], waf: { rules: text } };
+      return [
+        { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', metadata, spec: route },
+        { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterTrafficPolicy', metadata, spec },
+      ];
+    });
+    const file = directory.write('objects.yaml', objects.map((one) => stringify(one)).join('---\n'));
+    return validateCommand([file], { config: directory.write('config.yaml', stringify(configuration)) });
+  }
+
+  it('are reported by validate, with the rule but without its text', () => {
+    const mistakes = Object.values(MISTAKES);
+    const { text, exitCode } = validate([
+      ...mistakes.map(([rules]) => rules),
+      denying(String.raw`ARGS "@rx ^[\w.-]+\x22"`),
+    ]);
+    for (const [index, [, message]] of mistakes.entries())
+      expect(text).to.contain(
+        `shop/app-${index}: spec.waf cannot be applied: ModSecurity rejects the rules: ${message}`,
+      );
+    expect(text).to.contain('4 problems').and.not.contain('canary');
+    expect(exitCode).to.equal(1);
+  });
+
+  it('are reported by validate for the rules file of a class', () => {
+    const file = directory.write(
+      'rules.conf',
+      `# a comment\nSecRule ARGS \\\n  "@rx (?<=a+)b" \\\n  "id:5,deny"\n`,
+    );
+    const { text } = validate([denying('ARGS a')], {
+      wafs: { all: { rules_file: file } },
+      kubernetes: { defaults: { waf_name: 'all' } },
+    });
+    expect(text).to.contain(
+      'wafs.all cannot be applied: ModSecurity rejects the rules: rule 5: invalid regular expression',
+    );
+  });
+
+  it('are said to be unchecked without the library', () => {
+    const { text, exitCode } = validate([MISTAKES.range[0]], {
+      engine: { waf: { library: '/no/such/library.so' } },
+    });
+    expect(text).to.contain('has rules that were not checked: ModSecurity cannot be loaded');
+    expect(exitCode).to.equal(0);
+  });
+
+  it('fail closed, and appear in the conditions of their policies', async () => {
+    const fixture = new AccessFixture();
+    fixture.service('app', (_request, response) => response.end());
+    for (const [name, [rules]] of Object.entries({ ...MISTAKES, valid: [denying('ARGS canary')] })) {
+      fixture.route(name);
+      fixture.traffic(name, { waf: { rules, coreRuleSet: false } });
+    }
+    await fixture.start(2);
+    try {
+      const status = () => read(fixture.managementPort, '/trickster/status');
+      await until(async () => (await status()).includes('RulesNotLoaded'), 50);
+      for (const [name, [, message]] of Object.entries(MISTAKES)) {
+        expect(await status()).to.contain(`spec.waf: ModSecurity rejects the rules: ${message}`);
+        expect((await fixture.send({ host: `${name}.test` })).status).to.equal(500);
+      }
+      expect((await fixture.send({ host: 'valid.test' })).status).to.equal(200);
+    } finally {
+      await fixture.stop();
+    }
+  });
+});
+
+describeWithModSecurity('a mounted rule set', () => {
+  async function missingWith(rules: string): Promise<readonly string[]> {
+    const directory = new TemporaryDirectory();
+    directory.write('crs-setup.conf', '# defaults\n');
+    directory.write('rules/a.conf', rules);
+    const files = { library: 'libmodsecurity.so.3', ruleSet: directory.path };
+    const check = new FirewallCheck(files, createLogger('silent'), new PrometheusMetrics());
+    check.update(EMPTY_CONFIGURATION);
+    try {
+      expect(check.findMissing()).to.deep.equal(["the firewall's rule set is loading"]);
+      await until(() => !check.findMissing().join().includes('is loading'), 50);
+      return check.findMissing();
+    } finally {
+      check.close();
+      directory.remove();
+    }
+  }
+
+  it('keeps the gateway unready, with the reason, only if the library cannot load it', async () => {
+    expect(await missingWith(`${denying('ARGS a')}\n`)).to.deep.equal([]);
+    expect((await missingWith('SecAction "id:1,ctl:unknown=1"\n')).join()).to.match(
+      /cannot be loaded: .*a\.conf\. Line: 1/,
+    );
+  });
+});
+
+describeWithModSecurity('the versions of the firewall', () => {
+  it('are printed, or said to be missing', () => {
+    expect(firewallVersions({ library: 'libmodsecurity.so.3' })).to.match(
+      /^ModSecurity 3\.\d+\.\d+, OWASP Core Rule Set 3\.3\.\d+$/,
+    );
+    expect(firewallVersions({ library: '/no/such/library.so' })).to.equal('ModSecurity is not installed');
+  });
+});
+
+describeWithModSecurity('the inspectors of several workers', () => {
+  const fixture = new AccessFixture();
+
+  before(async () => {
+    fixture.service(
+      'app',
+      (request, response) => void buffer(request).then(({ length }) => response.end(String(length))),
+    );
+    fixture.route('plain');
+    fixture.traffic('plain', { waf: {} });
+    await fixture.start(4, { engine: { workers: 4, waf: { inspectors: 5, timeout: '50s' } } });
+  });
+
+  after(() => fixture.stop());
+
+  /** The children of this process that are inspectors. */
+  const inspectors = (): number =>
+    globSync('/proc/[0-9]*').filter((entry) => {
+      try {
+        const parent = /^PPid:\s+(\d+)/m.exec(readFileSync(`${entry}/status`, 'utf8'))?.[1];
+        return (
+          parent === readlinkSync('/proc/self') &&
+          readFileSync(`${entry}/cmdline`, 'utf8').includes('inspector')
+        );
+      } catch {
+        return false;
+      }
+    }).length;
+
+  it('show their versions in a metric', async () => {
+    const wanted = /waf_info\{modsecurity="3\.\d+\.\d+",core_rule_set="3\.3\.\d+"\} 1/;
+    await until(async () => wanted.test(await read(fixture.metricsPort, '/metrics')), 50);
+  });
+
+  it('are shared, so that each size of request needs one process', async () => {
+    const headers = { 'content-type': 'multipart/form-data; boundary=b' };
+    const upload = async (bytes: number, name: string): Promise<number> => {
+      const body = `--b\r\nContent-Disposition: form-data; name="f"; filename="${name}"\r\n\r\n${'x'.repeat(bytes)}\r\n--b--\r\n`;
+      const response = await fixture.send({ host: 'plain.test', method: 'POST', headers, body });
+      if (response.status === 200) expect(response.body).to.equal(String(body.length));
+      return response.status;
+    };
+    const sent = [10, 20_000, 1_100_000].flatMap((bytes) =>
+      Array.from({ length: 8 }, (_, index) => upload(bytes, index % 2 === 0 ? 'a.txt' : 'a.php')),
+    );
+    expect(await Promise.all(sent)).to.deep.equal(sent.map((_, index) => (index % 2 === 0 ? 200 : 403)));
+    expect(inspectors()).to.equal(3);
+  });
+});
