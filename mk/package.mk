@@ -5,7 +5,7 @@ check-package: install ## install the package from a file and from git, and get 
 	@npx --no-install tsx hack/check-package.ts
 
 .PHONY: image
-image: ## build the container image; IMAGE=name:tag PUSH=1
+image: ## build the container image; IMAGE=name:tag PUSH=1 CORE_RULE_SET=4.28.0
 	@hack/image/build-image.sh
 
 .PHONY: check-image

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Builds the container image with whichever of docker, podman and buildah is there. IMAGE=name:tag names it, PUSH=1 pushes it.
+# CORE_RULE_SET=4.28.0 includes that release of the firewall's rule set.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -16,7 +17,7 @@ if [ -z "$tool" ]; then
   exit 3
 fi
 
-"$tool" build --file Dockerfile --tag "$image" .
+"$tool" build --file Dockerfile --build-arg "CORE_RULE_SET=${CORE_RULE_SET:-}" --tag "$image" .
 if [ "${PUSH:-}" = 1 ]; then "$tool" push "$image"; fi
 
 cat <<TEXT

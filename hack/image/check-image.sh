@@ -26,11 +26,11 @@ clean_up() {
 trap clean_up EXIT
 
 make_base() {
-  local files=${XDG_CACHE_HOME:-$HOME/.cache}/trickster-gateway/base-bookworm-2.tar base root
+  local files=${XDG_CACHE_HOME:-$HOME/.cache}/trickster-gateway/base-trixie-1.tar base root
   if [ ! -f "$files" ]; then
     mkdir -p "$(dirname "$files")"
-    mmdebstrap --quiet --variant=apt --include=libstdc++6,ca-certificates \
-      bookworm "$work/base.tar" /etc/apt/sources.list.d/debian.sources
+    sed 's/bookworm/trixie/g' /etc/apt/sources.list.d/debian.sources >"$work/trixie.sources"
+    mmdebstrap --quiet --variant=apt --include=libstdc++6,ca-certificates trixie "$work/base.tar" "$work/trixie.sources"
     mv "$work/base.tar" "$files"
   fi
   base=$(buildah from scratch)
@@ -50,10 +50,11 @@ make_base() {
 }
 
 if [ "${PULL:-}" = 1 ]; then
-  buildah build --tag trickster-gateway:check .
+  buildah build --build-arg "CORE_RULE_SET=${CORE_RULE_SET:-}" --tag trickster-gateway:check .
 else
   make_base
-  buildah build --pull-never --volume "$(npm config get cache):/root/.npm" --tag trickster-gateway:check .
+  buildah build --pull-never --volume "$(npm config get cache):/root/.npm" \
+    --build-arg "CORE_RULE_SET=${CORE_RULE_SET:-}" --tag trickster-gateway:check .
 fi
 
 container=$(buildah from --pull-never --security-opt seccomp=/usr/share/containers/seccomp.json localhost/trickster-gateway:check)
@@ -109,7 +110,15 @@ dashboard() { get http://127.0.0.1:8484/trickster/dashboard/ | grep main.js && g
 firewall() {
   get -H 'Host: firewall.localhost' http://127.0.0.1:8480/ &&
     { get -H 'Host: firewall.localhost' 'http://127.0.0.1:8480/?q=%3Cscript%3E' 2>&1 || true; } | grep 403 &&
-    ls "$root"/usr/share/doc/{libmodsecurity3,modsecurity-crs}/copyright
+    ls "$root"/usr/share/doc/{libmodsecurity3t64,modsecurity-crs}/copyright
+}
+# What depends on the version of the library: the form of its log, its match limit, and the adjustments to the rule set.
+firewall_library() {
+  status() { inside curl --silent --noproxy '*' --max-time 60 -o /dev/null -w '%{http_code}' -H 'Host: firewall.localhost' "$@"; }
+  gateway version | grep -E '^ModSecurity 3\.0\.(1[4-9]|[2-9][0-9]), OWASP Core Rule Set [0-9]' &&
+    [ "$(status --data-urlencode 'q=Где мой заказ?' -X PUT http://127.0.0.1:8480/)" = 200 ] &&
+    [ "$(status "http://127.0.0.1:8480/?slow=$(printf 'a%.0s' {1..40})b")" = 503 ] &&
+    grep '"rule":941100,[^}]*"field":"ARGS:q"' "$work/log"
 }
 # The API server is absent, but the pruned client has to load before it can notice.
 kubernetes_client() { { gateway migrate --kubeconfig /examples/kubeconfig 2>&1 || true; } | tee /dev/stderr | grep ECONNREFUSED; }
@@ -126,7 +135,7 @@ shutdown() { kill -TERM "$(gateway_pid)" && wait "$started"; }
 megabytes=$(du -sm "$root/app" | cut -f1)
 echo "/app takes $megabytes MB"
 passed=0 failed=0
-for name in ready unprivileged cache_hit tls http3 dashboard firewall shutdown kubernetes_client filters dependencies size; do
+for name in ready unprivileged cache_hit tls http3 dashboard firewall firewall_library shutdown kubernetes_client filters dependencies size; do
   if "$name" >"$work/output" 2>&1; then
     passed=$((passed + 1)); echo "ok   $name"
   else

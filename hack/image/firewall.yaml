@@ -12,4 +12,5 @@ kind: TricksterTrafficPolicy
 metadata: { name: firewall, namespace: default }
 spec:
   targetRefs: [{ kind: HTTPRoute, name: firewall }]
-  waf: {}
+  waf:
+    rules: SecRule ARGS:slow "@rx ^(a|a)+$" "id:1,phase:1,deny" # reaches PCRE's match limit
