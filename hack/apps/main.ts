@@ -14,6 +14,8 @@ import { nextjs } from './nextjs.js';
 import { registry } from './registry.js';
 import { wordpress } from './wordpress.js';
 import { webdav } from './webdav.js';
+import { tus } from './tus.js';
+import { wagtail } from './wagtail.js';
 
 /** To add an application, write one file beside this one and list it here. */
 const APPLICATIONS: readonly Application[] = [
@@ -30,6 +32,8 @@ const APPLICATIONS: readonly Application[] = [
   s3,
   webdav,
   grpc,
+  tus,
+  wagtail,
 ];
 
 function select(names: readonly string[]): readonly Application[] {
