@@ -230,6 +230,7 @@ function headersWrittenBy(step: Fields): readonly string[] {
       ...textsOf(Object.values(recordAt(method, 'claimHeaders'))),
     ]),
     ...(changesCredentials ? ['authorization'] : []),
+    ...(recordAt(methods, 'apiKey')['forwardCredentials'] === false ? headersReadBy(step) : []),
   ].map((name) => name.toLowerCase());
 }
 

@@ -176,7 +176,20 @@ describe('the converted objects of Envoy Gateway', () => {
           ...secured('guarded-page', { extAuth }, [{ filters: [filterRef('page')] }]),
           ...secured('guarded-rewrite', { extAuth }, [{ ...TO_ECHO, filters: [filterRef('regex')] }]),
           ...secured('guarded-literal', { extAuth }, [{ ...TO_ECHO, filters: [filterRef('literal')] }]),
-          ...secured('api-key', { ...OFFICE, apiKeyAuth: { credentialRefs: [{ name: 'keys' }] } }),
+          ...secured('csrf', { ...OFFICE, csrf: { additionalOrigins: ['a.test'] } }),
+          {
+            apiVersion: 'v1',
+            kind: 'Secret',
+            metadata: { name: 'keys', namespace: 'shop' },
+            stringData: { ann: 'k1' },
+          },
+          ...secured('api-key', {
+            apiKeyAuth: {
+              credentialRefs: [{ group: '', kind: 'Secret', name: 'keys' }],
+              extractFrom: [{ headers: ['x-key'] }, { params: ['key'] }],
+              sanitize: true,
+            },
+          }),
           ...secured('by-method', {
             authorization: {
               rules: [{ ...byAddress('Allow', '10.0.0.0/8'), operation: { methods: ['GET'] } }],
@@ -309,6 +322,13 @@ describe('the converted objects of Envoy Gateway', () => {
       );
     });
 
+    it('require an API key in one of its locations', async () => {
+      expect(await site.status('api-key', { 'x-key': 'k1' })).to.equal(200);
+      expect(await site.status('api-key/?key=k1')).to.equal(200);
+      expect(await site.status('api-key', { 'x-key': 'k2' })).to.equal(401);
+      expect(await site.status('api-key', { 'x-api-key': 'k1' })).to.equal(401);
+    });
+
     it('apply to routes by label and to rules by name', async () => {
       const targets = ['labeled', 'sections', 'sections/admin'];
       expect(await Promise.all(targets.map((target) => site.status(target)))).to.deep.equal([401, 200, 401]);
@@ -316,7 +336,7 @@ describe('the converted objects of Envoy Gateway', () => {
     });
 
     for (const [route, finding] of [
-      ['api-key', 'SecurityPolicy shop/api-key: spec.apiKeyAuth is not converted'],
+      ['csrf', 'SecurityPolicy shop/csrf: spec.csrf is not converted'],
       ['by-method', 'SecurityPolicy shop/by-method: spec.authorization.rules[0].operation is not converted'],
       ['future', 'SecurityPolicy shop/future: spec.basicAuth.secondFactor is not converted'],
       ['mistyped', 'SecurityPolicy shop/mistyped: spec.authorization.rules must be a list of objects'],

@@ -25,6 +25,7 @@ export function convertSecurityPolicy(spec: SpecReader): void {
 
 function convertAuthentication(spec: SpecReader, required: TokenRequirement | undefined): void {
   const [basicAuth, jwt, oidc] = ['basicAuth', 'jwt', 'oidc'].map((key) => spec.child(key));
+  convertApiKeys(spec.child('apiKeyAuth'));
   const providers = jwt?.children('providers') ?? [];
   const [only] = providers.length === 1 ? providers : [];
   if (required && (!only || only.text('name') !== required.provider))
@@ -118,6 +119,26 @@ function convertCors(cors: SpecReader): void {
       maxAge: seconds > 0 ? seconds : undefined,
     },
   });
+}
+
+/** Both gateways name a caller by its entry in a Secret, and check the first location that has a key. */
+function convertApiKeys(auth: SpecReader | undefined): void {
+  if (!auth) return;
+  const tokenFrom = auth
+    .children('extractFrom')
+    .flatMap((source) => [
+      ...source.texts('headers').map((name) => `header:${name}`),
+      ...source.texts('params').map((name) => `query:${name}`),
+      ...source.texts('cookies').map((name) => `cookie:${name}`),
+    ]);
+  const apiKey = {
+    keysFrom: auth.children('credentialRefs').map((ref) => ({ name: secretOf(ref) })),
+    tokenFrom,
+    userHeader: auth.text('forwardClientIDHeader'),
+    forwardCredentials: !auth.flag('sanitize'),
+  };
+  if (tokenFrom.length === 0) auth.reject('extractFrom', 'names no header, parameter or cookie');
+  else auth.addPolicy({ authentication: { apiKey } });
 }
 
 function basicOf(basic: SpecReader): Fields {
