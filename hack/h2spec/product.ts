@@ -41,6 +41,7 @@ export interface ProductExtras {
 export interface Product {
   readonly http: number;
   readonly https: number;
+  readonly management: number;
   /** PEM file of the CA that issued the listener's certificate. */
   readonly caFile: string;
   stop(): Promise<void>;
@@ -53,7 +54,7 @@ export async function startProduct(
   extras: ProductExtras = {},
 ): Promise<Product> {
   const [http, https, management, metrics] = await freePorts(4);
-  if (http === undefined || https === undefined) throw new Error('no free ports');
+  if (http === undefined || https === undefined || management === undefined) throw new Error('no free ports');
   const source = path.join(directory, 'source');
   const caFile = path.join(directory, 'ca.pem');
   const configFile = path.join(directory, 'config.yaml');
@@ -93,7 +94,7 @@ export async function startProduct(
     child.kill('SIGKILL');
     throw error;
   }
-  return { http, https, caFile, stop: () => stop(child) };
+  return { http, https, management, caFile, stop: () => stop(child) };
 }
 
 async function stop(child: ChildProcess): Promise<void> {

@@ -23,6 +23,8 @@ export interface Database {
   start(directory: string): Promise<Server>;
   /** What one refresh of a dashboard requests. */
   sendRequest(window: Window): readonly DatabaseQuery[];
+  /** The generated queries that are known to differ, as the manual says. They are not sent. */
+  readonly knownToDiffer?: RegExp;
   /** A response without what differs from one time to the next. */
   readonly settled?: (body: string, query: string) => string;
   /** Adds samples at some times to a series, measurement or table. They are visible when it resolves. */

@@ -1,3 +1,4 @@
+import { type CacheReport, rangeQueriesOf } from '../../src/tools/management/api/cache.js';
 import { type Product, startProduct } from '../h2spec/product.js';
 
 interface Route {
@@ -18,6 +19,17 @@ export function startGateway(
     routes.map(({ name, port }) => ({ name, hostnames: [`${name}.test`], port, kind: 'HTTPRoute' })),
     { objects: routes.map(policyFor), environment },
   );
+}
+
+/** The gateway's own counts. A response's headers are sent before it is known whether its body can be cached. */
+export async function printShares({ management }: Product): Promise<void> {
+  const response = await fetch(`http://127.0.0.1:${String(management)}/trickster/cache`);
+  const { series = [] } = (await response.json()) as CacheReport;
+  for (const counts of series) {
+    const share = ((100 * counts.accelerated) / rangeQueriesOf(counts)).toFixed(0);
+    const reasons = counts.passed.map(({ reason, requests }) => `${String(requests)} ${reason}`);
+    console.log(`${counts.route}: ${share} % accelerated; passed through: ${reasons.join(', ')}`);
+  }
 }
 
 function policyFor({ name, provider }: Route): object {

@@ -35,9 +35,11 @@ function promql(dice: Dice): Panel {
       'count_over_time',
       'last_over_time',
     );
-    return dice.chance(30)
-      ? selector + offset
-      : `${rollup}(${selector}[${dice.pick('1m', '5m', '20m')}]${offset})`;
+    // In VictoriaMetrics, a range without a sample has a result only if the window has a later sample.
+    const range = selector === 'lab_sparse' ? '20m' : dice.pick('1m', '5m', '20m');
+    // VictoriaMetrics corrects the resets of a negative counter differently in each window.
+    const isMisused = selector.startsWith('lab_gauge') && /rate|increase/.test(rollup);
+    return dice.chance(30) || isMisused ? selector + offset : `${rollup}(${selector}[${range}]${offset})`;
   };
   const wrap = (inner: string): string =>
     dice.pick(

@@ -9,7 +9,7 @@ import { CLICKHOUSE } from './clickhouse.js';
 import { compareFaults } from './compare-faults.js';
 import { nameOf } from './database.js';
 import { FaultyRelay } from './faulty-relay.js';
-import { startGateway } from './gateway.js';
+import { printShares, startGateway } from './gateway.js';
 import { GRAPHITE } from './graphite.js';
 import { INFLUXDB } from './influxdb.js';
 import { compareLateData } from './late-data.js';
@@ -52,6 +52,7 @@ const results: Result[] = await Promise.all([
   ),
   ...(relay ? [compareFaults({ relay, gateway, server: prometheus })] : []),
 ]);
+await printShares(product);
 results.push(await compareLateData(path.join(directory, 'late'), servers));
 await Promise.all([product.stop(), relay?.stop(), ...servers.map(({ server }) => server.stop())]);
 const { passed, failed } = sumOf(results);

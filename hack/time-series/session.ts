@@ -56,9 +56,9 @@ export async function compareSession(
     ...database.sendRequest(window),
     ...generated
       .filter((_, at) => at % rounds === Math.floor((index * rounds) / length))
-      .flatMap((panel) => panel(window)),
+      .flatMap((panel) => panel(window))
+      .filter(({ path, body }) => !database.knownToDiffer?.test(path + String(body))),
   ]);
-  let accelerated = 0;
   for (const query of queries) {
     const [own, ours] = await Promise.all([
       sendRequest(server.port, query),
@@ -67,15 +67,13 @@ export async function compareSession(
     const status = /status=([a-z-]+)/.exec(ours.result)?.[1] ?? 'none';
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
     points.count(query, ours);
-    if (/DeltaProxyCache; status=(?:hit|phit|kmiss)/.test(ours.result)) accelerated += 1;
     const texts = { ours: textOf(database, query, ours), own: textOf(database, query, own) };
     const isSame = texts.ours === texts.own;
     result[isSame ? 'passed' : 'failed'] += 1;
     if (!isSame) describeDifference(query, { ...texts, result: ours.result });
   }
   const counts = [...statuses].map(([status, count]) => `${String(count)} ${status}`).join(', ');
-  const share = ((100 * accelerated) / queries.length).toFixed(0);
-  console.log(`${nameOf(database)}: ${share} % accelerated; ${counts}${points.toString()}`);
+  console.log(`${nameOf(database)}: ${counts}${points.toString()}`);
   return result;
 }
 

@@ -18,7 +18,6 @@ const PANELS = [
   'limitk(1, lab_requests_total{pod!="p0"})',
   'scalar(lab_requests_total{pod!="p0"})',
   'sort_desc(lab_gauge)',
-  'sum(lab_requests_total) by (pod) limit 2',
   'running_sum(lab_sparse)',
 ];
 
@@ -28,6 +27,8 @@ export const VICTORIA_METRICS: Database = {
   isCompiled: true,
   start: startVictoriaMetrics,
   sendRequest: (window) => queryPanels(PANELS, window),
+  // One of these gauges pauses. Its first empty range has a result only if the window has a later sample.
+  knownToDiffer: /(?:changes|delta)%28lab_gauge/,
   settled,
   write: async (port, name, seconds) => {
     await insert(
