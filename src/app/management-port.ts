@@ -85,16 +85,7 @@ export async function openManagementPort(
         route: (id) => diagnostics.route(id),
         objects: () => diagnostics.objects(),
       }),
-      '/trickster/cache': cacheHandler({
-        inspect: (url) => engine.inspect(url),
-        report: async (request) =>
-          cacheReport(
-            await engine.survey(request),
-            await engine.misses(),
-            engine.caches(),
-            await engine.queries(),
-          ),
-      }),
+      '/trickster/cache': cacheHandlerOf(container),
       '/trickster/tail': tailHandler(new TailHub(engine.bus), name),
       '/trickster/waf': firewall.handler,
       '/trickster/waf-observations': observations.handler,
@@ -109,6 +100,20 @@ export async function openManagementPort(
     }),
   });
   return withHistory(server, history);
+}
+
+function cacheHandlerOf(container: Container): ReturnType<typeof cacheHandler> {
+  const engine = container.get(TOKENS.Engine);
+  return cacheHandler({
+    inspect: (url) => engine.inspect(url),
+    report: async (request) =>
+      cacheReport(
+        await engine.survey(request),
+        await engine.misses(),
+        engine.caches(),
+        await engine.queries(),
+      ),
+  });
 }
 
 /** Samples the traffic for as long as the port is open. */
