@@ -22,6 +22,11 @@ const REPLACEMENTS: readonly (readonly [section: string, keys: string, advice: s
   ['listeners.*', 'ip_acl_name', 'use kubernetes.defaults.ip_acl_name'],
   ['listeners.*', 'truncate_request_body_too_large', `${REMOVE} a body that is too large always gets 413`],
   ['listeners', 'metrics mgmt', 'use listen_address and listen_port in the top-level section of that name'],
+  [
+    'listeners',
+    'web websecure',
+    'name the section by its port, and set the ports with a Gateway or kubernetes.ingress',
+  ],
   ['caches.*', 'bbolt badger', 'use provider: filesystem'],
   [
     'caches.*.index',

@@ -18,7 +18,10 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
   );
   const custom = fixture.ingress('custom', '{custom-headers: shop/headers, proxy-buffer-size: 8k}');
   const lost = fixture.ingress('lost', 'custom-headers: other/headers');
-  const tenant = fixture.ingress('tenant', '{upstream-vhost: $arg_t.$host, app-root: /$arg_t/start}');
+  const tenant = fixture.ingress('tenant', '{upstream-vhost: $arg_t.$host, app-root: /$arg_t/start}', {
+    paths: { '/page': 'Prefix' },
+  });
+  const literal = fixture.ingress('literal', 'app-root: /odata/$metadata');
   const mesh = fixture.ingress('mesh', 'upstream-vhost: $service_name.$namespace.svc.cluster.local');
 
   before(() => fixture.start());
@@ -64,6 +67,7 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
   });
 
   it('evaluate the variables of a request in upstream-vhost and app-root', async () => {
+    expect((await literal.sendRequest()).headers.location).to.match(/\/odata\/\$metadata$/);
     await tenant.sendRequest('/page?t=blue');
     expect(tenant.service.requests.at(-1)?.headers.host).to.equal('blue.tenant.test');
     expect((await tenant.sendRequest('/?t=blue')).headers.location).to.equal('http://tenant.test/blue/start');

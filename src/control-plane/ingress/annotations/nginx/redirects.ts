@@ -28,9 +28,13 @@ function readAppRoot(annotations: AnnotationReader): IngressFeatures {
     annotations.refuse('app-root', `must be a path, not "${appRoot}"`);
     return {};
   }
-  if (!appRoot.includes('$')) return { appRoot };
+  if (!/\$[{\w]/.test(appRoot)) return { appRoot };
   const directives = [toDirective('rewrite', '^/$', `$scheme://$http_host${appRoot}?`, 'redirect')];
-  return { snippets: [{ context: 'location', origin: annotations.originOf('app-root'), directives }] };
+  // The rule for `appRoot` leads `/` to the snippet, and redirects to the literal text if a variable is unknown.
+  return {
+    appRoot,
+    snippets: [{ context: 'location', origin: annotations.originOf('app-root'), directives }],
+  };
 }
 
 /** `relative-redirects` and `preserve-trailing-slash`. The slash is kept by default, because it is part of the path. */
