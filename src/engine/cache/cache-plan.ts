@@ -33,6 +33,7 @@ export interface CachePlan {
   /** Unique among the plans of all rules and backends. */
   readonly owner: string;
   readonly policy: CachePolicy;
+  readonly constantHeaders: BackendEntry['constantHeaders'];
   readonly upstream: BackendEntry['upstream'];
   /** The other upstreams of the rule on which a 404 is tried during rollouts. */
   readonly siblings: readonly UpstreamTarget[];
@@ -86,6 +87,7 @@ export class CachePlans {
     return {
       owner,
       policy,
+      constantHeaders: backend.constantHeaders,
       upstream: backend.upstream,
       siblings: policy.followsRollouts
         ? siblingsOf(rule, backend).flatMap(({ upstream }) => upstream ?? [])

@@ -36,7 +36,7 @@ import { Variants } from './keys/variants.js';
 import { RetiredAssets } from './retired-assets.js';
 import { NO_TERMS, requestTermsOf } from './semantics/request-terms.js';
 import { bypassOf, candidateOf, permitHit, type ServePermit } from './sharing/gate.js';
-import { privateKeyOf, requesterOf } from './sharing/requester.js';
+import { fetchingRequesterOf, privateKeyOf, requesterOf } from './sharing/requester.js';
 import { SliceServer } from './slices/slice-server.js';
 import { isSliced, wholeOnly } from './slices/sliced-response.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
@@ -73,8 +73,8 @@ export class ObjectCache implements ResponseCache {
     const hits = new HitServer({ encoded, background, readmit: this.#readmit });
     const flights = new Flights({ now, timers, sharedTable });
     const fallback = new StaleFallback(now, serve);
-    const startOver: FetchServices['startOver'] = (request, conditions, confirmed) => {
-      this.#fetches.startOver(request, conditions, confirmed);
+    const startOver: FetchServices['startOver'] = (request, conditions) => {
+      this.#fetches.startOver(request, conditions);
     };
     const common = { now, timers, flights, fallback, serve, startOver, background };
     this.#plans = new CachePlans(options);
@@ -152,7 +152,8 @@ export class ObjectCache implements ResponseCache {
       exchange.refuse(504, 'the request has only-if-cached, and no usable response is cached');
       return TAKEN;
     }
-    return this.#fetch(request, stored, isSigned);
+    const requester = fetchingRequesterOf(request.requester, exchange);
+    return this.#fetch({ ...request, requester }, stored, isSigned);
   }
 
   #serveHit(request: CacheRequest, permit: ServePermit, nowMs: number): boolean {

@@ -150,6 +150,18 @@ for (const transport of TRANSPORTS) {
         expect(performance.now() - releasedAt).to.be.above(2_900);
       });
 
+    if (transport === TRANSPORTS[0])
+      it('sends the waiting requests to the backend when the request that they wait for times out', async () => {
+        const { origin, requested } = await silent();
+        cached(origin.port, 2_000);
+        const clients = [await client(), await client(), await client()];
+        const responses = clients.map((each) => each.get('/'));
+        await until(() => requested.length === 3);
+        for (const connection of requested.slice(1)) connection.send(ok('own', 'Cache-Control: private\r\n'));
+        const statuses = (await Promise.all(responses)).map(({ status }) => status);
+        expect(statuses.sort()).to.deep.equal([200, 200, 504]);
+      });
+
     it('serves the second request from the store', async () => {
       const origin = await responding(() => ok('hello', `${FRESH}ETag: "a"\r\nX-O: 1\r\n`));
       const one = await client();

@@ -116,6 +116,10 @@ export class FakeExchange implements Exchange {
     this.onSettled();
   }
 
+  extendTimeout(): void {
+    // It has no timeout.
+  }
+
   restartTimeout(): void {
     this.timeoutRestarts++;
   }

@@ -12,8 +12,7 @@ import { awaitReplicas } from '../flights/replica-flight.js';
 import { isSliced, wholeOnly } from '../slices/sliced-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { FetchTap } from './fetch-tap.js';
-import { type Confirmed, Fetch, type FetchServices } from './fetch.js';
-import { RepeatTap } from './repeat-tap.js';
+import { Fetch, type FetchServices } from './fetch.js';
 
 /** Why the request goes to the backend, and the response to validate. */
 export interface FetchCause {
@@ -67,27 +66,21 @@ export class BackendFetches {
   }
 
   /** Sends the request as the client made it. The response may still be stored. */
-  beginUnchanged(request: CacheRequest, reason: string, confirmed?: Confirmed): typeof FETCH {
+  beginUnchanged(request: CacheRequest, reason: string): typeof FETCH {
     const terms = { conditions: undefined, flight: undefined, reason, isBackground: false };
-    const fetch = new Fetch(request, terms, this.#services.now());
-    request.exchange.tap = confirmed
-      ? new RepeatTap(fetch, this.#services, confirmed)
-      : new FetchTap(fetch, this.#services);
+    request.exchange.tap = new FetchTap(new Fetch(request, terms, this.#services.now()), this.#services);
     return FETCH;
   }
 
   /** Gives up the current fetch of a request, and forwards the request as the client made it. */
-  startOver(request: CacheRequest, conditions: Fields | undefined, confirmed?: Confirmed): void {
+  startOver(request: CacheRequest, conditions: Fields | undefined): void {
     const { exchange } = request;
     // The backend's connection may be delivering a chunk right now.
     queueMicrotask(() => {
-      if (exchange.closed) {
-        confirmed?.release();
-        return;
-      }
+      if (exchange.closed) return;
       exchange.abandonFetch();
       if (conditions) restoreConditions(exchange.request.fields, conditions);
-      this.beginUnchanged(request, 'miss', confirmed);
+      this.beginUnchanged(request, 'miss');
       exchange.restartTimeout();
       exchange.forward();
     });

@@ -23,7 +23,7 @@ import type { StoredObject } from '../stores/cache-store.js';
 import { BodyFill } from './body-fill.js';
 import { type Arrival, describeResponse, ownFieldsOf, renewResponse } from './describe-response.js';
 import { isStream } from './endless-responses.js';
-import type { Confirmed, Fetch, FetchServices } from './fetch.js';
+import type { Fetch, FetchServices } from './fetch.js';
 import { headWaitOf, type ProgressHandler, ProgressWatch } from './progress-watch.js';
 
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
@@ -242,7 +242,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     if (unconfirmedHeaders(stale.response, arrival.fields).length > 0)
       this.services.flights.stopRevalidating(request);
     if (needsWholeResponse(stale.response, arrival.fields)) {
-      if (!isBackground) this.services.startOver(request, conditions, this.#setAside(held, arrival));
+      if (!isBackground) this.services.startOver(request, conditions);
       return SWALLOW;
     }
     const next = this.confirm(stale, stale.response, arrival, (response) =>
@@ -259,22 +259,6 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     }
     this.fetch.endFlight(STORED);
     return SWALLOW;
-  }
-
-  /** Keeps what the 304 has confirmed, for the case that the repeated request fails. A redirect is useless without its headers. */
-  #setAside(held: Lease, arrival: Arrival): Confirmed | undefined {
-    const { request, conditions = arrival.sent } = this.fetch;
-    if (held.object.response.status !== 200) return undefined;
-    const { response } = renewResponse(request, held.object.response, arrival);
-    const outcome = { ...REVALIDATED, ownFields: ownFieldsOf(arrival.fields, response) };
-    const occasion = { conditions, nowMs: arrival.receivedAtMs, held };
-    this.#held = undefined;
-    return {
-      serve: () => this.services.serve(request, permitConfirmed({ response }), outcome, occasion),
-      release: () => {
-        request.store.release(held.object, held.body);
-      },
-    };
   }
 
   /** Applies a 304 to the store through `replace`, if the result may be stored. Returns what the client of this fetch gets. */

@@ -14,13 +14,7 @@ export interface FetchServices {
   readonly fallback: StaleFallback;
   readonly serve: ServeStored;
   /** See `BackendFetches.startOver`. */
-  readonly startOver: (request: CacheRequest, conditions: Fields | undefined, confirmed?: Confirmed) => void;
-}
-
-/** A stored body that the backend has confirmed for a request. Its holder calls one of the methods, once. */
-export interface Confirmed {
-  serve(): boolean;
-  release(): void;
+  readonly startOver: (request: CacheRequest, conditions: Fields | undefined) => void;
 }
 
 interface FetchTerms {

@@ -100,6 +100,7 @@ export class CollapsedForwarding {
     }
     // The request's own timeout may expire while it waits.
     request.exchange.tap = new FallbackTap(request, this.#services.fallback, 'miss');
+    request.exchange.extendTimeout();
     flight.join(this.#waiting(request, work, { flight, sinceMs }));
     return TAKEN;
   }
@@ -136,16 +137,15 @@ export class CollapsedForwarding {
       exchange,
       waitMs,
       giveUp: () => {
-        if (exchange.closed) return;
-        if (!isFailure) fetchAlone();
-        // Only the endpoint or the connection of the shared fetch may be at fault, so a request of its own can succeed.
-        else if (!fallback.serveWithoutBackend(request)) work.fetchAlone();
+        // Only the request, the endpoint or the connection of the shared fetch may be at fault, so its own can succeed.
+        if (!exchange.closed && !(isFailure && fallback.serveWithoutBackend(request))) fetchAlone();
       },
       suits: (response) => suits(request, response),
       follow: (arriving) => this.#follow(request, sinceMs, arriving),
       serve: (isStale) => (isStale ? fallback.serve(request) : work.serve()),
       fetchAlone,
       lead: () => {
+        exchange.restartTimeout();
         work.prepare(flight);
         exchange.forward();
       },
@@ -196,11 +196,13 @@ const LOOP_WAIT_MS = 2_000;
  * of the longer wait counts as a failure of the backend.
  */
 function waitOf({ exchange, plan }: CacheRequest): { waitMs: number; isFailure: boolean } {
-  const headWaitMs = headWaitOf(exchange);
+  const ownWaitMs = Math.min(
+    headWaitOf(exchange) || Infinity,
+    (exchange.route?.rule.requestMs ?? 0) || Infinity,
+  );
   const loopWaitMs = hasPassedGateway(exchange.cdnLoop) ? LOOP_WAIT_MS : Infinity;
   const collapseWaitMs = Math.min(plan.policy.collapseWaitMs ?? Infinity, loopWaitMs);
   // 0 would mean no limit.
-  if (collapseWaitMs < (headWaitMs || Infinity))
-    return { waitMs: Math.max(1, collapseWaitMs), isFailure: false };
-  return { waitMs: headWaitMs, isFailure: true };
+  if (collapseWaitMs < ownWaitMs) return { waitMs: Math.max(1, collapseWaitMs), isFailure: false };
+  return { waitMs: ownWaitMs === Infinity ? 0 : ownWaitMs, isFailure: true };
 }

@@ -44,7 +44,7 @@ export function takesDefaultLifetime(status: number): boolean {
 }
 
 /** `s-maxage`, then `max-age`, then Expires. */
-function givenLifetime(
+export function givenLifetime(
   { fields, receivedAtMs }: ArrivedResponse,
   { directives, isTargeted }: CacheControl,
 ): number | undefined {
@@ -85,6 +85,14 @@ export function initialAge(fields: Fields, requestedAtMs: number, receivedAtMs: 
   return Math.max(apparent, declaredAgeMs(fields) + (receivedAtMs - requestedAtMs));
 }
 
-export function declaredAgeMs(fields: Fields): number {
+/** `Date` is rounded down to seconds. */
+const DATE_PRECISION_MS = 1000;
+
+/** How old a response certainly was when it was requested, in ms. Unlike its initial age, this excludes a slow backend's time. */
+export function priorAge({ fields, receivedAtMs }: ArrivedResponse, requestedAtMs: number): number {
+  return Math.max(declaredAgeMs(fields), requestedAtMs - dateOf(fields, receivedAtMs) - DATE_PRECISION_MS);
+}
+
+function declaredAgeMs(fields: Fields): number {
   return parseSeconds(fields.get('age')?.split(',', 1)[0]?.trim() ?? '') ?? 0;
 }

@@ -5,15 +5,15 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
-import type { Exchange } from '../../pipeline/exchange/exchange.js';
-import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
+import type { BackendEntry, Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import type { CacheKeys } from '../keys/cache-keys.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected, varyNamesOf } from '../keys/vary.js';
 import { cacheControlOf } from '../semantics/cache-control.js';
-import { type Directives, secondsOf } from '../semantics/directives.js';
-import { type ArrivedResponse, declaredAgeMs, takesDefaultLifetime } from '../semantics/lifetime.js';
+import type { Directives } from '../semantics/directives.js';
+import { type ArrivedResponse, priorAge, takesDefaultLifetime } from '../semantics/lifetime.js';
 import type { Bypass, ReloadRules, RequestStripper } from '../semantics/request-rules.js';
 import { NO_TERMS, type RequestTerms, requestTermsOf } from '../semantics/request-terms.js';
 import type { Description } from '../stored-response.js';
@@ -21,7 +21,16 @@ import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { mayHaveCredentials } from './credentials.js';
 import {
+  declarationOf,
+  directivesOf,
+  isPublic,
+  isZeroExtended,
+  type Lifetime,
+  storedDeclarationOf,
+} from './declaration.js';
+import {
   assess,
+  type AssessedTerms,
   assessResult,
   isPreconditionError,
   isShared,
@@ -72,6 +81,11 @@ export interface StoringRequest {
   };
 }
 
+interface OfferedResponse extends ArrivedResponse {
+  readonly version?: string | undefined;
+  readonly requestedAtMs?: number;
+}
+
 /** These reasons come from the request, so they say nothing about the responses that other requests get. */
 const REQUEST_REASONS: ReadonlySet<CacheReason> = new Set([
   'authorization',
@@ -92,25 +106,22 @@ export function isAboutRequest(reason: CacheReason): boolean {
  */
 export function permitStoring(
   request: StoringRequest,
-  response: ArrivedResponse & { readonly version?: string | undefined },
+  response: OfferedResponse,
   sent: Fields,
 ): StoringTerms | CacheReason {
   const { requester } = request;
   const rules = rulesFor(request, response);
   if (typeof rules === 'string') return rules;
-  const terms = assess(response, requester.authorized, rules);
-  if (typeof terms === 'string') return terms;
+  const assessed = assess(response, requester.authorized, rules);
+  if (typeof assessed === 'string') return assessed;
   if (displacesAsset(request, response.status)) return 'temporary-status';
-  const { fields, version } = response;
-  const refusal = consentRefusal(request, fields, terms);
+  const refusal = consentRefusal(request, response, assessed);
   if (refusal !== undefined) return refusal;
+  const { version } = response;
+  const isExpired = hasExpired(response, assessed) && !isAnonymousRequest(request, sent);
+  const terms = isExpired ? withoutLifetime(assessed) : assessed;
   const isAnonymous = isNeverFresh(terms) && isAnonymousRequest(request, sent);
-  const known = {
-    ...terms,
-    ...graceOf(request, { fields, terms }, sent),
-    isAnonymous,
-    isCookieless: !requester.hasCookies,
-  };
+  const known = { ...terms, isAnonymous, isCookieless: !requester.hasCookies };
   return (
     (isNeverFresh(terms) ? neverFreshRefusal(known, response) : undefined) ??
     ((version ? { ...known, version } : known) as StoringTerms)
@@ -124,48 +135,41 @@ function displacesAsset({ store, uriKey, plan }: StoringRequest, status: number)
 }
 
 type Sender = Pick<ServingRequest, 'requester' | 'plan'>;
-type Lifetime = Pick<ResponseTerms, 'lifetimeMs' | 'alwaysValidate'>;
 
 export function isAnonymousRequest({ requester, plan }: Sender, sent: Fields): boolean {
-  return !requester.isPersonal && !mayHaveCredentials(sent, plan.policy);
+  return !requester.isPersonal && !mayHaveCredentials(sent, plan.policy, plan.constantHeaders);
 }
 
-type Grace = Pick<ResponseTerms, 'staleWhileRevalidateMs' | 'staleIfErrorMs'>;
+function hasExpired(response: OfferedResponse, terms: Lifetime): boolean {
+  const { requestedAtMs = response.receivedAtMs } = response;
+  return !isNeverFresh(terms) && priorAge(response, requestedAtMs) >= terms.lifetimeMs;
+}
 
-/** A user's response that has expired in a cache behind the gateway gets no stale use from the policy either. */
-function graceOf(
-  request: Sender,
-  { fields, terms }: { readonly fields: Fields; readonly terms: Lifetime & Grace },
-  sent: Fields,
-): Grace | undefined {
-  if (isNeverFresh(terms) || declaredAgeMs(fields) < terms.lifetimeMs || isAnonymousRequest(request, sent))
-    return undefined;
-  const { staleWhileRevalidateMs = 0, staleIfErrorMs = 0 } = terms;
-  return { staleWhileRevalidateMs, staleIfErrorMs };
+/**
+ * A user's response that has expired in a cache behind the gateway is never fresh here, so it is stored as one without a
+ * lifetime. Its own stale periods end when they would have.
+ */
+function withoutLifetime(terms: AssessedTerms): AssessedTerms {
+  const { lifetimeMs, staleWhileRevalidateMs, staleIfErrorMs } = terms;
+  const fromCreation = (ms: number | undefined): number | undefined => (ms ? ms + lifetimeMs : ms);
+  return {
+    ...terms,
+    lifetimeMs: 0,
+    staleWhileRevalidateMs: fromCreation(staleWhileRevalidateMs),
+    staleIfErrorMs: fromCreation(staleIfErrorMs),
+  };
 }
 
 /** Refuses the response to a user if it needs the backend's consent to be shared, and lacks it. */
 function consentRefusal(
   { requester, plan }: Sender,
-  fields: Fields,
+  response: ArrivedResponse,
   terms: Lifetime,
 ): CacheReason | undefined {
-  if (requiresPublic(requester, plan.policy) && !isPublic(cacheControlOf(fields).directives, terms))
-    return 'cookie';
-  return requester.authorized !== false && isZeroExtended(cacheControlOf(fields).directives, terms)
+  if (requiresPublic(requester, plan.policy) && !isPublic(declarationOf(response), terms)) return 'cookie';
+  return requester.authorized !== false && isZeroExtended(declarationOf(response), terms)
     ? 'authorization'
     : undefined;
-}
-
-function isPublic(directives: Directives, terms: Lifetime): boolean {
-  return directives.has('public') && !isZeroExtended(directives, terms);
-}
-
-/** Express sends every file with `public, max-age=0`. That is no consent to serve it for a lifetime from the policy. */
-function isZeroExtended(directives: Directives, terms: Lifetime): boolean {
-  return (
-    !isNeverFresh(terms) && (secondsOf(directives, 's-maxage') ?? secondsOf(directives, 'max-age')) === 0
-  );
 }
 
 function neverFreshRefusal(
@@ -237,6 +241,7 @@ export interface ServingRequest {
   readonly terms: RequestTerms;
   readonly plan: {
     readonly policy: CachePolicy;
+    readonly constantHeaders?: BackendEntry['constantHeaders'];
     readonly upstream?: Pick<UpstreamTarget, 'versions'> | undefined;
     readonly siblings?: readonly Pick<UpstreamTarget, 'key' | 'versions'>[];
   };
@@ -314,10 +319,10 @@ export function mayRefresh({ requester, plan }: ServingRequest, response: Descri
   const { terms } = response;
   if (
     requester.authorized !== false &&
-    (!isMarkedShared(response) || isZeroExtended(directivesOf(response), terms))
+    (!isMarkedShared(response) || isZeroExtended(storedDeclarationOf(response), terms))
   )
     return false;
-  return !requiresPublic(requester, plan.policy) || isPublic(directivesOf(response), terms);
+  return !requiresPublic(requester, plan.policy) || isPublic(storedDeclarationOf(response), terms);
 }
 
 /**
@@ -399,24 +404,13 @@ function isFor(request: ServingRequest, { key, response }: StoredObject): boolea
 function admits(response: Description, { requester, plan }: ServingRequest): boolean {
   // It may have been stored before the policy required `public`, or by a release that did not record the cookies.
   const mayBePersonal = plan.policy.cookiesRequirePublic === true && !response.terms.isCookieless;
-  if (mayBePersonal && !isPublic(directivesOf(response), response.terms)) return false;
+  if (mayBePersonal && !isPublic(storedDeclarationOf(response), response.terms)) return false;
   // A page that was stored for anonymous clients is not what the backend sends to a user, unless it is marked as shared.
   return requester.authorized !== 'identified' || isMarkedShared(response);
 }
 
 function isMarkedShared(response: Description): boolean {
   return isShared(directivesOf(response));
-}
-
-const storedDirectives = new WeakMap<Description, Directives>();
-
-function directivesOf(response: Description): Directives {
-  let directives = storedDirectives.get(response);
-  if (!directives) {
-    directives = cacheControlOf(new FieldList([...response.fields])).directives;
-    storedDirectives.set(response, directives);
-  }
-  return directives;
 }
 
 function permit(stored: StoredObject, grounds: Grounds): ServePermit {

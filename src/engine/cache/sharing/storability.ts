@@ -13,6 +13,8 @@ import type { Authorization, ResponseTerms } from './verdicts.js';
 
 export type SentResponse = Pick<ArrivedResponse, 'status' | 'fields'>;
 
+export type AssessedTerms = Omit<ResponseTerms, 'isAnonymous' | 'isCookieless'>;
+
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms. It applies whether or not the response specifies a lifetime itself. */
   readonly negativeTtls: ReadonlyMap<number, number>;
@@ -34,7 +36,7 @@ export function assess(
   response: ArrivedResponse,
   authorized: Authorization,
   rules: StoringRules,
-): Omit<ResponseTerms, 'isAnonymous' | 'isCookieless'> | CacheReason {
+): AssessedTerms | CacheReason {
   const { status, fields } = response;
   const control = cacheControlOf(fields);
   const { directives } = control;

@@ -66,7 +66,10 @@ export type Authorization = boolean | 'identified';
 export interface Requester {
   readonly authorized: Authorization;
   readonly hasCookies: boolean;
-  /** The request has cookies or `Authorization`, or the gateway has authenticated it. */
+  /**
+   * The request certainly is a user's: it has cookies or known credentials, or the gateway has authenticated it. A request
+   * with an unknown header is neither personal nor anonymous, so it gets the safer treatment of the two.
+   */
   readonly isPersonal: boolean;
 }
 

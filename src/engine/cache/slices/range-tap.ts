@@ -88,11 +88,13 @@ export class RangeTap extends FetchTap {
   #receivePart(exchange: Exchange, head: ResponseHead, arrival: Arrival): TapVerdict {
     const { asked } = this.#terms;
     const part = contentRangeOf(head);
-    if (part?.first !== asked.first || part.last !== Math.min(asked.last, part.length - 1))
+    if (part?.first !== asked.first || part.last >= part.length)
       return this.#isUnchanged()
         ? this.#passPart(exchange, head, 'status')
         : this.#giveUp(exchange, head, 'status');
-    const description = this.#describe(arrival, part);
+    // A backend may limit the length of its parts.
+    const isAsked = part.last === Math.min(asked.last, part.length - 1);
+    const description = isAsked ? this.#describe(arrival, part) : 'status';
     if (typeof description !== 'string')
       return this.#store(exchange, { ...description, length: part.length }, part, arrival);
     if (this.#isUnchanged()) return this.#passPart(exchange, head, description);

@@ -10,6 +10,7 @@
  */
 import type { Compression, ContentCoding, RetryPolicy } from '../../../shared/ir/http.js';
 import type { Refusal } from '../../../shared/ir/upstream.js';
+import type { HeaderValue } from '../../../shared/ir/http-filter.js';
 import type { CpuAccount } from '../../../shared/util/cpu-meter.js';
 import type { FileSpan, WriteOutcome } from '../../transport/transport.js';
 import type { BackendCheck } from './backend-checks.js';
@@ -169,7 +170,9 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
 
   /** Sends the request to the backend although the cache returned `TAKEN`. */
   forward(): void;
-  /** Starts the route's request timeout again, at most once, because the cache has spent the time in vain. */
+  /** Doubles the route's request timeout, because the request waits for the fetch of another one. */
+  extendTimeout(): void;
+  /** Starts the route's request timeout again, because the cache has spent the time in vain. The total is at most doubled. */
   restartTimeout(): void;
 
   /** Set if the backend's queue turned the request away: the `fields` for every client that waited for its response. */
@@ -299,6 +302,8 @@ export interface BackendEntry extends BackendInfo {
   readonly responseSteps: readonly ResponseStep[];
   /** Replaces `responseSteps` for responses that the gateway generates, which do not pass the cache. */
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
+  /** The headers that filters of the rule and the backend give every request. Only set with a cache policy. */
+  readonly constantHeaders?: readonly HeaderValue[] | undefined;
   /** The backend has no steps but those of its cache policy. */
   readonly isUnfiltered?: boolean;
   /** Overrides the rule's value if the backend has its own policy. */

@@ -197,12 +197,21 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.services.deadlines.arm(deadlines, this.startedAt);
   }
 
+  extendTimeout(): void {
+    this.#restartTimeoutAt(Infinity);
+  }
+
   restartTimeout(): void {
+    this.#restartTimeoutAt(performance.now());
+  }
+
+  #restartTimeoutAt(at: number): void {
     const deadlines = this.#deadlines;
-    if (!deadlines || deadlines.request === 0 || this.#restartedAt > 0 || this.#mayBeQuiet) return;
-    this.#restartedAt = performance.now();
-    deadlines.request += this.#restartedAt - this.startedAt;
-    this.services.deadlines.arm(deadlines, this.#restartedAt);
+    const requestMs = this.rule?.requestMs ?? 0;
+    if (!deadlines || deadlines.request === 0 || requestMs === 0 || this.#mayBeQuiet) return;
+    this.#restartedAt = Math.min(at, this.startedAt + requestMs);
+    deadlines.request = this.#restartedAt + requestMs;
+    this.services.deadlines.arm(deadlines, performance.now());
   }
 
   protected awaitRetry(now: number, ms: number): void {

@@ -74,11 +74,14 @@ export class RuleCompiler {
     };
   }
 
-  #backends({ backends, timeouts, balancingKey }: HttpRule, policy: CachePolicy | undefined): BackendChoice {
+  #backends(
+    { backends, timeouts, filters, balancingKey }: HttpRule,
+    policy: CachePolicy | undefined,
+  ): BackendChoice {
     const [only, ...others] = backends;
     const upstream = only && others.length === 0 && !policy ? this.#plainUpstream(only) : undefined;
     if (!upstream) {
-      const common = { policy, timeouts };
+      const common = { policy, timeouts, filters };
       const entries = backends.map((backend) => compileBackend(backend, common, this.#services));
       return balancingKey && others.length > 0
         ? new KeyedBackends(entries, balancingKey)
@@ -191,7 +194,7 @@ function awaitHeadMsOf(
 
 function compileBackend(
   backend: WeightedBackend,
-  rule: { readonly policy: CachePolicy | undefined; readonly timeouts: HttpTimeouts },
+  rule: Pick<HttpRule, 'timeouts' | 'filters'> & { readonly policy: CachePolicy | undefined },
   services: RuleServices,
 ): BackendEntry {
   const own = backend.policy === undefined ? undefined : services.policy(backend.policy);
@@ -208,6 +211,11 @@ function compileBackend(
     policy,
     retryBudget: backend.retryBudget && new RetryBudget(backend.retryBudget, countsOf(backend.retryBudget)),
     isUnfiltered: backend.filters.length === 0,
+    constantHeaders:
+      policy &&
+      [...rule.filters, ...backend.filters].flatMap((filter) =>
+        filter.type === 'request-headers' ? [...filter.set, ...filter.add] : [],
+      ),
   };
 }
 

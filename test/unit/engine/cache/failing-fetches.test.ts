@@ -238,23 +238,42 @@ describe('a body that breaks off', () => {
 });
 
 describe('a request that is repeated because its 304 lacks a header', () => {
-  for (const refusal of [{ status: 401, body: 'replayed' }, { breaks: 'before' }] as const)
-    it(`gets the confirmed body if the repeat fails: ${JSON.stringify(refusal)}`, async () => {
+  for (const [refusal, status] of [
+    [{ status: 401 }, 401],
+    [{ status: 403 }, 403],
+    [{ status: 404 }, 404],
+    [{ breaks: 'before' }, 502],
+  ] as const)
+    it(`never gets the stored body if the repeat fails with ${status}`, async () => {
       const harness = new CacheHarness();
       const headers = { etag: '"1"' };
       harness.sendRequest(
-        { headers: { 'x-nonce': '1' } },
-        { headers: { ...headers, 'x-user': 'ann' }, body: 'ok' },
+        { headers: { cookie: 'sid=ann' } },
+        { headers: { ...headers, 'x-version': '7' }, body: 'of ann' },
       );
-      const exchange = harness.sendRequest({ headers: { 'x-nonce': '2' } }, { status: 304, headers });
+      const bob = harness.sendRequest({ headers: { cookie: 'sid=bob' } }, { status: 304, headers });
       await until(() => harness.pending.length > 0);
       harness.reply(refusal);
-      expect([exchange.status, exchange.body, exchange.sent['x-user']]).to.deep.equal([200, 'ok', undefined]);
+      expect(bob.status).to.equal(status);
+      expect(bob.body).not.to.include('ann');
     });
 });
 
+describe('a 401 for a stale response', () => {
+  it('removes it, unless the request has cookies or known credentials', () => {
+    const isKept = ['cookie', 'x-api-key', 'x-unknown', 'user-agent'].map((name) => {
+      const harness = new CacheHarness();
+      harness.sendRequest({}, MAY_BE_STALE);
+      harness.pass(2_000);
+      harness.sendRequest({ headers: { [name]: 'a=bad' } }, { status: 401 });
+      return harness.sendRequest({}, { status: 503 }).body === 'old';
+    });
+    expect(isKept).to.deep.equal([true, true, false, false]);
+  });
+});
+
 describe('the timeout of a waiting request', () => {
-  it('starts again if the response cannot be shared, but not if the backend fails', () => {
+  it('starts again if the response cannot be shared, or if it takes over a failed fetch', () => {
     const restarts = [{ headers: { 'cache-control': 'private' } }, { status: 503 }].map((response) => {
       const harness = new CacheHarness();
       harness.send();
@@ -262,6 +281,6 @@ describe('the timeout of a waiting request', () => {
       harness.reply(response);
       return waiting.timeoutRestarts;
     });
-    expect(restarts).to.deep.equal([1, 0]);
+    expect(restarts).to.deep.equal([1, 1]);
   });
 });

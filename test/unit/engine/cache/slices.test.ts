@@ -21,6 +21,7 @@ class Cinema {
   bytes = 0;
   /** Refuses a range that ends after the film. */
   isStrict = false;
+  maxPartBytes = Infinity;
   readonly #usedCookies = new Set<string>();
 
   readonly target: string;
@@ -72,7 +73,7 @@ class Cinema {
       return;
     }
     const first = Number(from ?? 0);
-    const last = to === undefined || to === '' ? LENGTH - 1 : Math.min(Number(to), LENGTH - 1);
+    const last = Math.min(to ? Number(to) : Infinity, LENGTH - 1, first + this.maxPartBytes - 1);
     const body = bytesOf(this.version, first, last);
     this.bytes += body.length;
     const range = { 'content-range': `bytes ${first}-${last}/${LENGTH}` };
@@ -142,6 +143,14 @@ describe('slices', () => {
       ),
       { numRuns: 300 },
     );
+  });
+
+  it('give a user the range and the new cookie out of a part that the backend has shortened', async () => {
+    const cinema = new Cinema(1);
+    cinema.maxPartBytes = 5;
+    const exchange = await cinema.watch('1-3', { cookie: 'rotated=1' });
+    checkResponse(exchange, '1-3');
+    expect([exchange.sent['set-cookie'], cinema.harness.fetches]).to.deep.equal(['rotated=1x', 1]);
   });
 
   it('give a client its range if the backend refuses the wider one', async () => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { CacheHarness, START } from '../../../../support/engine/cache-harness.js';
+import { backendOf, CacheHarness, START } from '../../../../support/engine/cache-harness.js';
 import { until } from '../../../../support/until.js';
 
 const ANN = { headers: { cookie: 'sid=ann' } };
@@ -25,10 +25,25 @@ describe('a request header', () => {
 
   it('of a browser or a load balancer does not', () => {
     const names = `accept accept-encoding accept-language origin priority referer sec-ch-ua sec-fetch-dest sec-purpose
-      traceparent upgrade-insecure-requests user-agent x-forwarded-for x-forwarded-host x-request-id`;
+      traceparent upgrade-insecure-requests user-agent x-forwarded-for x-forwarded-host x-request-id
+      akamai-origin-hop fastly-ff fastly-ssl x-appgw-trace-id x-azure-fdid x-azure-requestchain x-original-host
+      x-original-url x-timer`;
     expect(isConfirmedByDate(Object.fromEntries(names.split(/\s+/).map((name) => [name, 'a'])))).to.equal(
       true,
     );
+  });
+
+  it('with the constant value of a route filter does not', () => {
+    const backend = { ...backendOf(), constantHeaders: [{ name: 'X-Env', value: 'prod' }] };
+    const isConfirmed = ['prod', 'ann'].map((value) => {
+      const harness = new CacheHarness();
+      const request = { headers: { 'x-env': value } };
+      harness.send(request, backend);
+      harness.reply({ headers: FILE });
+      harness.send(request, backend);
+      return harness.pending[0]!.requests.fields.has('if-modified-since');
+    });
+    expect(isConfirmed).to.deep.equal([true, false]);
   });
 
   it('in the key does not', () => {
@@ -53,24 +68,70 @@ describe('"public, max-age=0" with a lifetime from the policy', () => {
     });
 });
 
-describe('a response that was stale on arrival', () => {
-  const aged = { headers: { 'cache-control': 'max-age=60', age: '100', etag: '"ann"' } };
-
-  it('is not served for max-stale', () => {
-    const harness = new CacheHarness();
-    harness.sendRequest(ANN, aged);
-    expect(harness.send({ headers: { 'cache-control': 'max-stale' } }).ended).to.equal(false);
-  });
-
-  it('is served by the stale settings only if an anonymous client has fetched it', () => {
-    const served = [ANN, {}].map((first) => {
-      const harness = new CacheHarness({ policy: { staleWhileRevalidateMs: 600_000 } });
-      harness.sendRequest(first, aged);
-      return harness.send().ended;
+describe('an Expires in the past with a lifetime from the policy', () => {
+  for (const expires of ['0', new Date(START - 1_000).toUTCString()])
+    it(`is shared only if an anonymous client has fetched it: ${expires}`, () => {
+      const shared = [ANN.headers, { authorization: 'Bearer ann' }, {}].map((headers) => {
+        const harness = new CacheHarness({ policy: { cookiesRequirePublic: true, minTtlMs: 60_000 } });
+        harness.sendRequest({ headers }, { headers: { 'cache-control': 'public', expires } });
+        return harness.send().ended;
+      });
+      expect(shared).to.deep.equal([false, false, true]);
     });
-    expect(served).to.deep.equal([false, true]);
+});
+
+describe("a user's response that a slow backend delivers after its lifetime", () => {
+  it('is served to the waiting requests', () => {
+    const harness = new CacheHarness();
+    harness.send(ANN);
+    const waiting = harness.send();
+    harness.pass(3_000);
+    harness.reply({ headers: { 'cache-control': 'max-age=1', date: new Date(START).toUTCString() } });
+    expect(waiting.ended).to.equal(true);
   });
 });
+
+for (const age of [{ age: '100' }, { date: new Date(START - 100_000).toUTCString() }])
+  describe(`a response that was stale on arrival by its ${Object.keys(age).join()}`, () => {
+    const aged = { headers: { 'cache-control': 'max-age=60', etag: '"ann"', ...age } };
+
+    it('is served to a waiting request only if an anonymous client has fetched it', () => {
+      const served = [ANN, {}].map((first) => {
+        const harness = new CacheHarness();
+        harness.send(first);
+        const waiting = harness.send();
+        harness.reply(aged);
+        return waiting.ended;
+      });
+      expect(served).to.deep.equal([false, true]);
+    });
+
+    it('keeps its own stale-while-revalidate period', () => {
+      const served = [19_000, 21_000].map((ms) => {
+        const harness = new CacheHarness();
+        const headers = { ...aged.headers, 'cache-control': 'max-age=60, stale-while-revalidate=60' };
+        harness.sendRequest(ANN, { headers });
+        harness.pass(ms);
+        return harness.send().ended;
+      });
+      expect(served).to.deep.equal([true, false]);
+    });
+
+    it('is not served for max-stale', () => {
+      const harness = new CacheHarness();
+      harness.sendRequest(ANN, aged);
+      expect(harness.send({ headers: { 'cache-control': 'max-stale' } }).ended).to.equal(false);
+    });
+
+    it('is served by the stale settings only if an anonymous client has fetched it', () => {
+      const served = [ANN, {}].map((first) => {
+        const harness = new CacheHarness({ policy: { staleWhileRevalidateMs: 600_000 } });
+        harness.sendRequest(first, aged);
+        return harness.send().ended;
+      });
+      expect(served).to.deep.equal([false, true]);
+    });
+  });
 
 describe('a 304 with only an ETag', () => {
   const headers = { etag: '"1"' };
