@@ -48,16 +48,16 @@ concepts/request-handling.md:
     - neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth
   Filters run in the order listed:
     - ExternalAuth authorizes the header that an earlier modifier has set
-    - a listed filter keeps its effect on the ExternalAuth after it
+    - a rewrite of a policy does not undo what a listed filter sets for ExternalAuth
   A request that any step denies is not mirrored:
     - no backend and no mirror has received a refused request
-  Every `ExternalAuth` sees the rewrites of step 3:
-    - ExternalAuth sees the rewrites of policies, with any TricksterFilter
+  another value, the request gets 500:
+    - fails closed if a rewrite that waits for a TricksterFilter changes an authorized header
+    - fails closed if a filter that is attached twice changes an authorized header
   always run before the snippets, header ACLs, authentication services and filters of a less trusted owner:
     - can neither skip it nor read the key that it removes
     - by denying the request
-    - the listener filter of a ListenerSet does not get the key
-  No step of the rule trusts the client's value:
+  TricksterFilters and rate limits do not trust the client's value:
     - identity header before the ExternalAuth of a backendRef
   The result is never empty: []
   508, which is never retried:

@@ -13,6 +13,7 @@ const RESTRICTING_KINDS = Object.entries(ACCESS_ROLES).flatMap(([kind, role]) =>
   role === 'restricts' || role === 'exposes' ? [kind] : [],
 );
 const ACCESS_ANNOTATION = /auth-|source-range|required-policies|modsecurity|snippet|limit-/;
+const ANNOTATION_PREFIX = /^[\w-]+\.[\w.-]+\//;
 const REQUIRED_POLICIES = 'trickstercache.org/required-policies';
 const TARGET_FIELDS = ['targetRefs', 'targetSelectors'];
 /** Without these settings of a cache policy, no response is shared more widely. */
@@ -57,8 +58,17 @@ export function objectRestricts(raw: RawObject, kind = raw['kind']): boolean {
     return !isRecord(spec) || policyRestricts(raw, spec, kind);
   return (
     someField(raw, (field, value) => isAccessAnnotation(field, kind) || isGuardFilter(field, value)) ||
+    someField(raw, (field, value) => [field, value].some((text) => mentionsAccessAnnotation(text, kind))) ||
     (isRecord(spec) && specRestricts(spec, kind))
   );
+}
+
+/** YAML reads `name:value` and `name=value` as one string. */
+function mentionsAccessAnnotation(text: unknown, kind: unknown): boolean {
+  if (typeof text !== 'string') return false;
+  return text
+    .split(/[\s:=,"']/)
+    .some((word) => ANNOTATION_PREFIX.test(word) && isAccessAnnotation(word, kind));
 }
 
 function policyRestricts(raw: RawObject, spec: RawObject, kind: string): boolean {

@@ -165,7 +165,7 @@ function withSteps(
   };
 }
 
-/** A filter that a policy names too runs once, for the policy, but still before an ExternalAuth that is listed after it. */
+/** A filter that a policy names too runs once, for the policy. It is marked if that hides its edits from ExternalAuth. */
 function withListedPosition(control: RuleControl, listed: readonly RuleStep[]): RuleControl {
   const position = listed.findIndex((step) => isControl(step) && step.key === control.key);
   return position >= 0 && listed.slice(position).some(isExternalAuth)

@@ -100,10 +100,6 @@ export class RequestRewriter implements CompiledControl {
     return CONTINUE;
   }
 
-  edit(exchange: StepExchange): void {
-    this.rewrite(exchange);
-  }
-
   /** Templates use `captures`, or else the groups captured by the rule's path. */
   rewrite(exchange: StepExchange, captures?: Captures): void {
     for (const edit of this.#edits) edit(exchange.request, exchange, captures);

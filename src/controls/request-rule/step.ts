@@ -152,23 +152,13 @@ export class RuleEvaluator implements CompiledControl {
 
   admit(exchange: StepExchange): StepOutcome {
     this.#before.admit(exchange);
-    return settle(exchange, ...this.#outcomeOf(exchange));
-  }
-
-  edit(exchange: StepExchange): void {
-    this.#before.edit(exchange);
-    const [{ rewriter }, captures] = this.#outcomeOf(exchange);
-    rewriter.rewrite(exchange, captures);
-  }
-
-  #outcomeOf(exchange: StepExchange): readonly [CompiledOutcome, Captures | undefined] {
     const input = this.#read(exchange);
     if (input !== undefined)
       for (const one of this.#cases) {
         const match = one.matches.find(({ test }) => test(input));
-        if (match) return [one, match.captures?.capture(input)];
+        if (match) return settle(exchange, one, match.captures?.capture(input));
       }
-    return [this.#otherwise, undefined];
+    return settle(exchange, this.#otherwise);
   }
 }
 

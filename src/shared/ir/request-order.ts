@@ -60,10 +60,8 @@ export interface RuleControl {
   readonly isSelfContained?: boolean;
   /** An ExtensionRef names it among the rule's filters. */
   readonly isListed?: boolean;
-  /** The rule lists this filter of a policy too, in front of its ExternalAuth. */
+  /** The rule lists this filter of a policy too, in front of an ExternalAuth that does not see its edits. */
   readonly isListedBeforeAuth?: boolean;
-  /** An additional run of a rewrite that waits for a TricksterFilter. Only the next ExternalAuth sees its result. */
-  readonly isPreview?: boolean;
   /** It runs earlier than its stage says, to precede a step of a less trusted owner. */
   readonly isAdvanced?: boolean;
   /**
@@ -135,11 +133,7 @@ export function orderSteps({
   const filters = orderFilters(listed);
   const own = filters.filter((step) => rankOf(step) >= LISTED);
   // A policy's TricksterFilter checks the request before the rule changes it.
-  const precedesAuth = staged.some(({ isListedBeforeAuth }) => isListedBeforeAuth);
-  const [unmodified, modified] = splitAt(
-    own,
-    (step) => isRequestModifier(step) || isTricksterFilter(step) || (precedesAuth && isExternalAuth(step)),
-  );
+  const [unmodified, modified] = splitAt(own, (step) => isRequestModifier(step) || isTricksterFilter(step));
   const steps: RuleStep[] = [
     ...access,
     ...withLateControls(
@@ -153,25 +147,26 @@ export function orderSteps({
   ];
   const hasCredentials = skipsAuthenticator === true || access.some(authenticates);
   const sealed = hasCredentials ? insertAfter(steps, needsCredentials, [{ type: 'seal' }]) : steps;
-  return [
-    ...filters.filter((step) => rankOf(step) < LISTED),
-    ...withPreviews(withTrustedFirst(withLimitsSplit(sealed))),
-  ];
+  return [...filters.filter((step) => rankOf(step) < LISTED), ...withTrustedFirst(withLimitsSplit(sealed))];
 }
 
-/** Every ExternalAuth sees the rewrites of policies, whether or not they wait for a TricksterFilter. */
-function withPreviews(steps: readonly RuleStep[]): readonly RuleStep[] {
-  return steps.flatMap((step, position) => {
-    const waiting = isExternalAuth(step) ? controlsOf(steps.slice(position)).filter(isPolicyRewrite) : [];
-    return [...waiting.map((control) => ({ ...control, isPreview: true })), step];
-  });
+/**
+ * The controls whose edits the rule's ExternalAuth does not see, although their author may expect it to: rewrites that
+ * wait for a TricksterFilter, and filters of policies that the rule also lists before ExternalAuth.
+ */
+export function editsMissedByAuth(steps: readonly RuleStep[]): readonly RuleControl[] {
+  const auth = steps.findIndex(isExternalAuth);
+  if (auth < 0) return [];
+  return controlsOf(steps).filter(
+    (one) => one.isListedBeforeAuth === true || (isPolicyRewrite(one) && steps.indexOf(one) > auth),
+  );
 }
 
 /** The keys of the policies' TricksterFilters whose edits the step at `position` does not see. */
 export function filtersHiddenFrom(steps: readonly RuleStep[], position: number): readonly string[] {
   if (steps[position]?.type !== 'external-auth') return [];
   return controlsOf(steps.slice(0, position))
-    .filter((one) => isTricksterFilter(one) && one.isListed !== true && one.isListedBeforeAuth !== true)
+    .filter((one) => isTricksterFilter(one) && one.isListed !== true)
     .map(({ key }) => key);
 }
 
@@ -315,8 +310,8 @@ export function controlsOf(steps: readonly RuleStep[]): readonly RuleControl[] {
   return steps.filter(isControl).filter((control) => !isAdditionalRun(control));
 }
 
-export function isAdditionalRun({ counts, precheck, isPreview }: RuleControl): boolean {
-  return counts === 'identified' || precheck !== undefined || isPreview === true;
+export function isAdditionalRun({ counts, precheck }: RuleControl): boolean {
+  return counts === 'identified' || precheck !== undefined;
 }
 
 export function isControl(step: RuleStep): step is RuleControl {

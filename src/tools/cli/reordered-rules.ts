@@ -1,4 +1,4 @@
-/** Names the rules whose steps ran in another order in an earlier release. They are notes, because such a rule may well be right. */
+/** Names the rules whose steps ran in another order before 0.5.0. They are notes, because such a rule may well be right. */
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { lineOf } from '../../control-plane/files/tracked-object.js';
@@ -30,9 +30,9 @@ export function reorderedRules(
     const lists = rules.flatMap((rule) =>
       [rule, ...rule.backends].map((part) => [rule.index, stepsOf(part)] as const),
     );
-    for (const [index, steps] of lists.filter(([, list]) => isReordered(list) || hasPreview(list))) {
+    for (const [index, steps] of lists.filter(([, list]) => isReordered(list))) {
       const path = object.kind === 'Ingress' ? 'spec' : `spec.rules[${index}]`;
-      const message = `runs its steps in another order than before ${isReordered(steps) ? '0.5.0' : '0.6.0'}: ${stepTitles(steps, titles).join(' → ')}${adviceOn(steps)}${mirrorsRewrite(steps) ? '. The mirror now gets the rewritten URL' : ''}`;
+      const message = `runs its steps in another order than before 0.5.0: ${stepTitles(steps, titles).join(' → ')}${adviceOn(steps)}${mirrorsRewrite(steps) ? '. The mirror now gets the rewritten URL' : ''}`;
       const location = { file: found.file, line: lineOf(found, path), object: problemNameOf(object), path };
       notes.set([id, path, message].join(), { severity: 'note', ...location, message });
     }
@@ -45,10 +45,6 @@ function isReordered(steps: readonly RuleStep[]): boolean {
   if (mirrorsRewrite(steps)) return true;
   const ranks = steps.flatMap((step) => formerRankOf(step) ?? []);
   return ranks.some((rank, index) => rank < (ranks[index - 1] ?? 0));
-}
-
-function hasPreview(steps: readonly RuleStep[]): boolean {
-  return steps.some((step) => isControl(step) && step.isPreview === true);
 }
 
 function mirrorsRewrite(steps: readonly RuleStep[]): boolean {
@@ -76,7 +72,6 @@ function adviceOn(steps: readonly RuleStep[]): string {
       ". A TricksterFilter now checks the path after URLRewrite and the rewrites of policies. To check the client's path, list it first",
     steps.some((step) => isControl(step) && step.precheck === 'verdict') &&
       ". Less trusted guards cannot deny or clear a value that a precheck deletes, even if the filter passes it on under another name. Move such a check to the filter's policy",
-    hasPreview(steps) && '. ExternalAuth now checks the request with the rewrites of policies',
   ]
     .filter(Boolean)
     .join('');

@@ -36,6 +36,7 @@ import { count, leftAlone } from './left-alone.js';
 import { likelyMistakes } from './likely-mistakes.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
+import { stepOrderWarnings } from './step-order-warnings.js';
 import { unsafeCaching } from './unsafe-caching.js';
 import { reorderedRules } from './reordered-rules.js';
 
@@ -84,6 +85,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...firewallProblems(state, configuration, loaded.engine.waf, options.config),
     ...likelyMistakes(state),
     ...unsafeCaching(state, configuration),
+    ...stepOrderWarnings(state, configuration),
     ...reorderedRules(state, configuration),
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),

@@ -2,7 +2,6 @@ import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpMatch, HttpRoute, HttpRule, VirtualHost, WeightedBackend } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
-import { listenerSteps } from '../../shared/ir/listener-steps.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Refusal, Upstream } from '../../shared/ir/upstream.js';
 import {
@@ -132,7 +131,7 @@ export class RouteIndex {
     return [...byListener.values()].flatMap((one) =>
       one
         ? stepTitles(
-            listenerSteps(one, [route]),
+            stepsOf(one),
             this.#controlTitles,
             one.listener.split(',').map(listenerName).join(' and '),
           )

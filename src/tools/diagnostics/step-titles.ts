@@ -33,12 +33,7 @@ export function stepTitles(
     const hidden = filtersHiddenFrom(steps, position).map(titleOf);
     const details = (
       isControl(step)
-        ? [
-            OWNERS[step.owner],
-            step.counts && COUNTS[step.counts],
-            step.precheck && 'precheck',
-            step.isPreview === true && 'preview',
-          ]
+        ? [OWNERS[step.owner], step.counts && COUNTS[step.counts], step.precheck && 'precheck']
         : [location, hidden.length > 0 && `without the values set by ${hidden.join(' and ')}`]
     ).filter(Boolean);
     return details.length === 0 ? title : `${title} (${details.join(', ')})`;

@@ -13,7 +13,7 @@ import { withServerBlocks } from '../../shared/ir/printed-snippets.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { digestOf, memoized, type Resolver, type Settings, settingsOf } from './settings.js';
 import { pathsOf } from '../../shared/ir/merge-guards.js';
-import { isRequestModifier } from '../../shared/ir/request-order.js';
+import { isRequestModifier, type RuleControl } from '../../shared/ir/request-order.js';
 import type { OrderedStep } from './compare-order.js';
 
 export interface Target {
@@ -233,12 +233,14 @@ export class Behaviors {
 
   #orders(rule: HttpRule): Behavior['orders'] {
     return pathsOf(rule).map((path) =>
-      path.flatMap((step): readonly OrderedStep[] => {
+      path.flatMap((step, position): readonly OrderedStep[] => {
         if (step.type === 'control') {
           const { name, digest, protects } = this.#control(step.key);
           const isReadOnly = step.role === 'check' || step.role === 'limit';
           const isInert = step.counts === 'identified' || (step.role === 'edit' && step.stage === 'access');
-          return isInert || step.precheck ? [] : [{ name, digest, protects, isReadOnly }];
+          if (isInert || step.precheck) return [];
+          const listing = listingOf(step, path.slice(position));
+          return [{ name, digest: digest + listing, protects, isReadOnly, listing }];
         }
         const protects = isAuthorization(step);
         if (!protects && !isRequestModifier(step)) return [];
@@ -279,6 +281,14 @@ export class Behaviors {
   ): Settings {
     return perBackend(backends, (backend) => this.#settings(describe(backend)));
   }
+}
+
+/** How a TricksterFilter is attached decides whether a later ExternalAuth sees its edits. */
+function listingOf(step: RuleControl, later: readonly (RuleControl | HttpFilter)[]): string {
+  if (step.isListedBeforeAuth === true) return 'in a policy, and also lists it before ExternalAuth';
+  return step.isListed === true && later.some(({ type }) => type === 'external-auth')
+    ? 'as an ExtensionRef, so ExternalAuth sees its edits'
+    : '';
 }
 
 function mergedSettings(others: readonly Guard[]): Settings {

@@ -6,6 +6,8 @@ export interface OrderedStep {
   readonly digest: string;
   readonly protects: boolean;
   readonly isReadOnly: boolean;
+  /** How a TricksterFilter is attached, if that matters to ExternalAuth. */
+  readonly listing?: string;
 }
 
 type Order = readonly OrderedStep[];
@@ -39,12 +41,18 @@ function swapsOf(before: Order, after: Order): readonly string[] {
     const former = unchanged[index] ?? take(step, 'name');
     return former === undefined ? [] : [{ ...step, former }];
   });
-  return kept.flatMap((first, index) =>
+  const relisted = kept
+    .filter(({ former, listing }) => before[former]?.listing !== listing)
+    .map(({ name, listing = '' }) =>
+      listing === '' ? `no longer lists ${name} before ExternalAuth` : `now has ${name} ${listing}`,
+    );
+  const swapped = kept.flatMap((first, index) =>
     kept
       .slice(index + 1)
       .filter((second) => second.former < first.former && interact(first, second))
       .map((second) => `now runs ${first.name} before ${second.name}`),
   );
+  return [...swapped, ...relisted];
 }
 
 function interact(a: OrderedStep, b: OrderedStep): boolean {

@@ -28,8 +28,6 @@ every stage, with ExternalAuth:
   - authentication/shop/route-0
   - seal
   - waf/shop/route-0
-  - rewriter/shop/route-0 preview
-  - snippet-proxy-headers preview
   - external-auth
   - rate-limit/shop/route-0/0 identified
   - filter/shop/one

@@ -12,11 +12,7 @@ describe('the order of the steps of a rule', () => {
       const steps = translateOrderCase(one).routes.flatMap(({ rules }) => rules.flatMap(stepsOf));
       return [
         name,
-        steps.map((step) =>
-          isControl(step)
-            ? `${step.key} ${step.isPreview ? 'preview' : (step.counts ?? '')}`.trim()
-            : step.type,
-        ),
+        steps.map((step) => (isControl(step) ? `${step.key} ${step.counts ?? ''}`.trim() : step.type)),
       ];
     });
     const actual = stringify(Object.fromEntries(orders));

@@ -26,6 +26,7 @@ const TAG = {
 const ADMIN = { requestRewriter: [['header', 'set', 'X-Role', 'admin']] };
 const PROXY_ADMIN = { nginx: { locationSnippet: 'proxy_set_header X-Role admin;' } };
 const filters = (...names: string[]) => ({ filters: names.map((name) => ({ name })) });
+const rewriting = (...instruction: string[]) => ({ requestRewriter: [instruction] });
 const limitBy = (key: string) => ({ rateLimits: [{ limit: 100, window: '24h', keys: [key] }] });
 
 const SOURCES = {
@@ -35,9 +36,21 @@ const SOURCES = {
   check: `export function onRequest({ url, headers }) {
     headers.set('x-checked', [url.pathname, headers.get('x-role'), headers.get('x-user')].join());
   }`,
+  user: `export function onRequest({ headers }) { headers.set('x-checked', headers.get('x-user')); }`,
   key: `export function onRequest({ headers }) { headers.delete('x-key'); }`,
   reader: `export function onResponse({ headers }, request) { headers.set('x-kept', request.headers.get('x-key') ?? 'none'); }`,
 };
+
+function addServices(fixture: AccessFixture, got = new Map<string, IncomingHttpHeaders>()): void {
+  for (const name of ['app', 'login', 'mirror'])
+    fixture.service(name, ({ url, headers }, response) => {
+      got.set(name, { url, ...headers });
+      response
+        .writeHead(name === 'login' && headers['x-role'] === 'admin' ? 403 : 200, { 'x-user': 'ann' })
+        .end();
+    });
+  for (const [name, source] of Object.entries(SOURCES)) fixture.filter(name, source);
+}
 
 describe('three features on one rule', function () {
   this.timeout(120_000);
@@ -66,47 +79,43 @@ describe('three features on one rule', function () {
   }
 
   before(async () => {
-    for (const name of ['app', 'login', 'mirror'])
-      fixture.service(name, ({ url, headers }, response) => {
-        got.set(name, { url, ...headers });
-        response
-          .writeHead(name === 'login' && headers['x-role'] === 'admin' ? 403 : 200, { 'x-user': 'ann' })
-          .end();
-      });
-    for (const [name, source] of Object.entries(SOURCES)) fixture.filter(name, source);
-
+    addServices(fixture, got);
     add('of-policy', { filters: [AUTH] }, { ...ADMIN, ...filters('empty') });
     add('listed-first', { filters: [script('empty'), AUTH] }, ADMIN);
     add('listed-last', { filters: [AUTH, script('empty')] }, ADMIN);
     add('snippet', { filters: [AUTH] }, { ...PROXY_ADMIN, ...filters('empty') });
+    add('cleared', { filters: [script('role'), AUTH] }, rewriting('header', 'delete', 'X-Role'));
+    add('removed', { filters: [AUTH] }, { ...rewriting('header', 'delete', 'X-Role'), ...filters('empty') });
+    add(
+      'token',
+      { filters: [AUTH] },
+      { ...rewriting('header', 'set', 'Authorization', 'inner'), ...filters('empty') },
+    );
+    const nginx = {
+      httpSnippet: 'map $http_x_user $group { default other; ann staff; }',
+      locationSnippet: 'proxy_set_header X-Group $group;',
+    };
+    add('map', { filters: [AUTH] }, { nginx, ...filters('empty') });
     const requestRewriter = [
       ['path', 'replace', '/a', '/a/a'],
-      ['header', 'append', 'X-Role', 'editor'],
+      ['header', 'append', 'X-Tag', 'editor'],
     ];
     add('once', { filters: [AUTH] }, { requestRewriter, ...filters('check') });
 
-    const admin = { name: 'admin', matches: [{ path: { value: '/admin' } }], filters: [AUTH] };
-    const moving = { matches: [{ path: { value: '/move' } }], filters: [AUTH, script('move')] };
-    for (const [name, policy] of Object.entries({ escaped: ADMIN, 'escaped-snippet': PROXY_ADMIN })) {
-      fixture.route(name, [admin, moving, {}]);
-      fixture.traffic(`${name}/admin`, policy);
-    }
-    fixture.route('escaped-shared', [admin, {}]);
-    fixture.traffic('escaped-shared', { ...ADMIN, ...filters('empty') });
-    fixture.route('escaped-listed', [
-      { ...admin, filters: [script('role'), AUTH] },
-      { filters: [script('role')] },
-    ]);
-
     add('twice', { filters: [script('role'), AUTH] }, filters('role'));
     add('twice-modified', { filters: [TAG, script('role'), AUTH] }, filters('role'));
+    add('twice-other', { filters: [script('empty'), AUTH] }, filters('empty', 'user'));
     add('hidden', { filters: [TAG, AUTH] }, filters('role'));
 
     const backendRefs = [{ name: 'app', port: 80, filters: [AUTH] }];
     add('ref-filter', { backendRefs }, filters('check'));
     add('ref-limit', { backendRefs }, limitBy('header:X-User'));
     add('ref-other', { backendRefs }, { ...limitBy('header:X-Role'), ...filters('empty') });
-    add('ref-mirror', { backendRefs, filters: [{ type: 'RequestMirror', requestMirror: ref('mirror') }] });
+    const bot = { ...TAG, requestHeaderModifier: { set: [{ name: 'X-User', value: 'bot' }] } };
+    add('ref-mirror', {
+      backendRefs,
+      filters: [bot, { type: 'RequestMirror', requestMirror: ref('mirror') }],
+    });
 
     const denial = { ipACL: { allow: ['192.0.2.0/24'] } };
     add('keep', {}, denial, filters('reader'));
@@ -115,50 +124,75 @@ describe('three features on one rule', function () {
     });
     fixture.listenerSet('set', { requests: [AUTH] });
     fixture.traffic('set', filters('check'));
+    fixture.object({
+      apiVersion: 'gateway.networking.k8s.io/v1',
+      kind: 'HTTPRoute',
+      metadata: { name: 'by-key', namespace: 'shop' },
+      spec: {
+        parentRefs: [{ kind: 'ListenerSet', name: 'set' }],
+        rules: [
+          {
+            matches: [{ path: { value: '/key' }, headers: [{ name: 'X-Key', value: 'secret' }] }],
+            backendRefs: [{ name: 'mirror', port: 80 }],
+          },
+        ],
+      },
+    });
     fixture.gatewayTraffic(filters('key'));
     await fixture.start(1, { defaults: { filters: true } });
-    for (const name of ['set', 'ref-other', 'hidden', 'of-policy']) explained.set(name, await stepsOf(name));
+    for (const name of ['set', 'ref-other', 'hidden']) explained.set(name, await stepsOf(name));
     // Mutation tests need the engine in their own thread.
     await fixture.moveToThisThread();
   });
 
   after(() => fixture.stop());
 
-  it('ExternalAuth sees the rewrites of policies, with any TricksterFilter', async () => {
-    for (const name of ['of-policy', 'listed-first', 'listed-last', 'snippet'])
-      expect((await send(name)).status, name).to.equal(403);
+  it('fails closed if a rewrite that waits for a TricksterFilter changes an authorized header', async () => {
+    for (const name of ['of-policy', 'listed-first', 'listed-last', 'snippet']) {
+      expect((await send(name)).status, name).to.equal(500);
+      expect(got.has('app'), name).to.equal(false);
+    }
   });
 
-  it('the filter checks the request without those rewrites, and the backend gets them once', async () => {
+  it('such a rewrite may remove a header, and set credentials for the backend', async () => {
+    expect((await send('removed')).status).to.equal(200);
+    expect(got.get('login')).to.include({ 'x-role': 'guest' });
+    expect(got.get('app')).not.to.have.property('x-role');
+    await send('token');
+    expect(got.get('login')).not.to.have.property('authorization');
+    expect(got.get('app')).to.include({ authorization: 'inner' });
+  });
+
+  it('such a rewrite runs once, after the filter and with the verified identity', async () => {
     await send('once', '/a');
-    expect(got.get('login')).to.include({ url: '/auth/a/a', 'x-role': 'guest, editor' });
-    expect(got.get('app')).to.include({
-      url: '/a/a',
-      'x-role': 'guest, editor',
-      'x-checked': '/a,guest,ann',
-    });
+    expect(got.get('app')).to.include({ url: '/a/a', 'x-tag': 'editor', 'x-checked': '/a,guest,ann' });
+    await send('map');
+    expect(got.get('app')).to.include({ 'x-group': 'staff' });
   });
 
-  it('neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth', async () => {
-    for (const name of ['escaped', 'escaped-snippet', 'escaped-listed'])
-      for (const path of ['/admin%2Fx', '/admin;a/x'])
-        expect((await send(name, path)).status, name).to.equal(400);
-    for (const name of ['escaped', 'escaped-snippet'])
-      expect((await send(name, '/move')).status, name).to.equal(500);
-    expect((await send('escaped-shared', '/admin%2Fx')).status).to.equal(403);
+  it('a rewrite of a policy does not undo what a listed filter sets for ExternalAuth', async () => {
+    expect((await send('cleared')).status).to.equal(403);
   });
 
-  it('a listed filter keeps its effect on the ExternalAuth after it if a policy names it too', async () => {
-    expect((await send('twice')).status).to.equal(403);
-    expect((await send('twice-modified')).status).to.equal(403);
+  it('fails closed if a filter that is attached twice changes an authorized header', async () => {
+    expect((await send('twice')).status).to.equal(500);
+    expect((await send('twice-modified')).status).to.equal(500);
   });
 
-  it("nothing trusts the client's identity header before the ExternalAuth of a backendRef", async () => {
+  it('a filter that is attached twice moves no other filter in front of ExternalAuth', async () => {
+    expect((await send('twice-other')).status).to.equal(200);
+    expect(got.get('app')).to.include({ 'x-checked': 'ann' });
+  });
+
+  it("no filter or limit trusts the client's identity header before the ExternalAuth of a backendRef", async () => {
     for (const name of ['ref-filter', 'ref-limit']) expect((await send(name)).status, name).to.equal(500);
     expect((await send('ref-other')).status).to.equal(200);
+  });
+
+  it('a mirror gets the identity header that the rule sets', async () => {
     await send('ref-mirror');
     await until(() => got.has('mirror'));
-    expect(got.get('mirror')).to.include({ 'x-role': 'guest' }).and.not.have.property('x-user');
+    expect(got.get('mirror')).to.include({ 'x-user': 'bot' });
     expect(got.get('app')).to.include({ 'x-user': 'ann' });
   });
 
@@ -170,21 +204,59 @@ describe('three features on one rule', function () {
     expect(JSON.stringify(denied.headers)).not.to.contain('secret');
   });
 
-  it("the listener filter of a ListenerSet does not get the key of the Gateway's filter", async () => {
-    expect((await send('set')).status).to.equal(200);
-    expect(got.get('login')).to.include({ 'x-role': 'guest' }).and.not.have.property('x-key');
-    expect(got.get('app')).to.include({ 'x-checked': '/,guest,ann' });
+  it("routes behind a listener filter match what the Gateway's filter deletes", async () => {
+    expect((await send('set', '/key')).status).to.equal(200);
+    expect(got.get('mirror')).to.include({ url: '/key' }).and.not.have.property('x-key');
   });
 
   it('explain prints the filters of listeners and backendRefs, and what ExternalAuth does not see', () => {
-    expect(explained.get('set')?.slice(0, 2)).to.deep.equal([
-      'TricksterFilter shop/key (Gateway, precheck)',
-      'ExternalAuth (ListenerSet shop/set, listener http)',
-    ]);
+    expect(explained.get('set')?.[0]).to.equal('ExternalAuth (ListenerSet shop/set, listener http)');
     expect(explained.get('ref-other')?.at(-1)).to.equal('ExternalAuth (backendRef Service/shop/app/80)');
     expect(explained.get('hidden')?.at(-1)).to.match(
       /^ExternalAuth \(without the values set by .*shop\/role\)$/,
     );
-    expect(explained.get('of-policy')).to.include('request rewriter (preview)');
+  });
+});
+
+describe('edits in front of the ExternalAuth of another rule', function () {
+  this.timeout(120_000);
+  const fixture = new AccessFixture();
+  const send = (name: string, path: string) =>
+    fixture.send({ host: `${name}.test`, path, headers: { 'x-role': 'guest' } });
+
+  before(async () => {
+    addServices(fixture);
+    const admin = { name: 'admin', matches: [{ path: { value: '/admin' } }], filters: [AUTH] };
+    const moving = { matches: [{ path: { value: '/move' } }], filters: [AUTH, script('move')] };
+    for (const [name, policy] of Object.entries({ escaped: ADMIN, 'escaped-snippet': PROXY_ADMIN })) {
+      fixture.route(name, [admin, moving, {}]);
+      fixture.traffic(`${name}/admin`, policy);
+    }
+    fixture.route('escaped-shared', [admin, {}]);
+    fixture.traffic('escaped-shared', ADMIN);
+    fixture.route('escaped-open', [{ ...admin, filters: [script('role'), AUTH] }, { name: 'open' }]);
+    fixture.traffic('escaped-open/open', rewriting('header', 'delete', 'X-Role'));
+    fixture.route('escaped-listed', [
+      { ...admin, filters: [script('role'), AUTH] },
+      { filters: [script('role')] },
+    ]);
+
+    await fixture.start(1, { defaults: { filters: true } });
+    await fixture.moveToThisThread();
+  });
+
+  after(() => fixture.stop());
+
+  it('neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth', async () => {
+    for (const name of ['escaped', 'escaped-snippet', 'escaped-listed'])
+      for (const path of ['/admin%2Fx', '/admin;a/x'])
+        expect((await send(name, path)).status, name).to.equal(400);
+    for (const name of ['escaped', 'escaped-snippet'])
+      expect((await send(name, '/move')).status, name).to.equal(500);
+    expect((await send('escaped-shared', '/admin%2Fx')).status).to.equal(403);
+  });
+
+  it("the open rule's rewrite does not undo the protected rule's filter", async () => {
+    expect((await send('escaped-open', '/admin%2Fx')).status).to.equal(403);
   });
 });

@@ -27,6 +27,8 @@ const policy = (settings: string, targets = 'targetRefs: [{kind: HTTPRoute, name
 const cachePolicy = (settings: string): string => policy(settings).replace('Traffic', 'Cache');
 const proxyRoute = (name: string, more = ''): string =>
   object('HTTPRoute', name, `rules: [{backendRefs: [{name: app, port: 80}]}], ${more}`);
+const ingress = (annotations: string): string =>
+  `apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata:\n  name: auth-app\n  annotations:\n    ${annotations}\nspec: {defaultBackend: {service: {name: a, port: {number: 80}}}}`;
 
 const ALLOW = 'ipACL: {allow: [192.0.2.0/24]}';
 const ACL = policy(ALLOW);
@@ -113,6 +115,19 @@ describe('mistakes in files', () => {
     'a wrong group': ACL.replace('trickstercache.org', 'trickster.io'),
     'a misspelled key above the annotations of an Ingress':
       'apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: a, annotation: {nginx.ingress.kubernetes.io/whitelist-source-range: 192.0.2.0/24}}\nspec: {defaultBackend: {service: {name: a, port: {number: 80}}}}',
+    'an annotation without a space': ingress(
+      'nginx.ingress.kubernetes.io/whitelist-source-range:192.0.2.0/24',
+    ),
+    'an annotation with an equals sign': ingress(
+      'nginx.ingress.kubernetes.io/whitelist-source-range=192.0.2.0/24',
+    ),
+    'two annotations without a space': ingress(
+      'example.com/team:a\n    nginx.ingress.kubernetes.io/auth-type:basic',
+    ),
+    'required policies without a space': proxyRoute('shop').replace(
+      '{name: shop}',
+      '{name: shop, annotations: trickstercache.org/required-policies=office}',
+    ),
     'a cache bypass beside spec': `${cachePolicy('maxTTL: 1m')}bypass: {cookies: ["*"]}\n`,
     'a cache bypass below a target': cachePolicy('').replace('shop}', 'shop, bypass: {cookies: ["*"]}}'),
     'an invalid ListenerSet with a protected route': `${ACL}---\n${BROKEN_SET}---\n${proxyRoute('shop', SET_PARENT)}`,
@@ -173,6 +188,7 @@ describe('mistakes in files', () => {
     directory.write('values.yaml', '# a kind of list\nlist: [');
     directory.write('route.yaml', proxyRoute('public', 'hostname: a'));
     directory.write('set.yaml', `${BROKEN_SET}---\n${proxyRoute('open', SET_PARENT)}`);
+    directory.write('ingress.yaml', ingress('example.com/team:a'));
     directory.write('typo.yaml', proxyRoute('typo').replace('backendRefs', 'backendRef'));
     directory.write('cache.yaml', cachePolicy('handler: proxycache\n  freshness: {maxTtl: 1m}'));
     directory.write('acl.yaml', ACL.replace('ipACL', 'ipAcl'));

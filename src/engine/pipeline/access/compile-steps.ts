@@ -4,10 +4,10 @@ import type { HttpRule } from '../../../shared/ir/http.js';
 import {
   authenticates,
   controlsOf,
+  editsMissedByAuth,
   filtersHiddenFrom,
   isBefore,
   isControl,
-  isExternalAuth,
   isTricksterFilter,
   orderResponseSteps,
   restricts,
@@ -27,9 +27,9 @@ import {
   continuing,
   keepingEditsOf,
   prechecking,
-  previewing,
   recording,
   REFUSE_UNCHECKED,
+  refusingChangesOf,
   SHOW_PRECHECKED,
   withoutFilterEdits,
   withoutPolicyEdits,
@@ -45,6 +45,9 @@ import {
 } from './trust-steps.js';
 import type { PendingIdentity } from '../exchange/client/credentials.js';
 
+/** Replacing the client's credentials with those for the backend changes nothing that was authorized. */
+const CREDENTIAL_HEADERS = ['authorization', 'cookie'];
+
 export type CompiledSteps = CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
 
 type Rule = Pick<HttpRule, 'steps' | 'filters' | 'accessControls' | 'trustLevels' | 'listenerLevel'> &
@@ -54,7 +57,7 @@ export function compileSteps(rule: Rule, slots: ControlSlots, services: FilterSe
   const { steps, filters, backends = [], accessControls = [], trustLevels = {}, listenerLevel } = rule;
   if (listenerLevel)
     return {
-      ...compileSteps({ filters, ...(steps && { steps }) }, slots, services),
+      ...compileFilters(filters, services),
       claimCredentials: claimForListener(listenerLevel, trustLevels, slots),
     };
   if (!steps && accessControls.length > 0)
@@ -112,9 +115,6 @@ class StepCompiler {
       guards: {
         names: controls.filter(restricts).map(({ key }) => key),
         isIdentityHeader: (name) => setsHeader(authenticators, name) || setsHeader(skipped, name),
-        ...(this.#rule.ofBackends.length > 0 && {
-          isUnverifiedHeader: this.#identityOfBackends().isUnverified,
-        }),
       },
       requestSteps: toExactLength([...requestSteps, ...this.#limitKeyChecks()]),
       responseSteps: toExactLength(responseSteps),
@@ -129,26 +129,20 @@ class StepCompiler {
   }
 
   #wrapFilter(step: RuleStep, position: number, compiled: readonly RequestStep[]): readonly RequestStep[] {
-    if (isExternalAuth(step)) return this.#wrapAuthorization(position, compiled);
+    if (filtersHiddenFrom(this.#rule.steps, position).length > 0)
+      return withoutPolicyEdits(compiled, this.#filtersBefore(position));
     return step.type === 'request-headers'
       ? compiled.map((one) => this.#recorded(step, position, one))
       : compiled;
   }
 
-  #wrapAuthorization(position: number, compiled: readonly RequestStep[]): readonly RequestStep[] {
-    const earlier = this.#rule.steps.slice(0, position);
-    const previews = earlier
-      .slice(earlier.findLastIndex((step) => !isControl(step) || step.isPreview !== true) + 1)
-      .filter(isControl)
-      .map((step) => this.#wrapControl(step, position, this.#editStep(step)));
-    const steps = previews.length > 0 ? previewing(previews, compiled) : compiled;
-    const hidden = filtersHiddenFrom(this.#rule.steps, position);
-    return hidden.length > 0 ? withoutPolicyEdits(steps, this.#filtersBefore(position)) : steps;
-  }
-
-  #editStep({ key }: RuleControl): RequestStep {
-    const slot = this.#slots.slotOf(key);
-    return continuing((exchange) => slot.control?.edit?.(exchange));
+  /** Fails closed if the step changes a header by which ExternalAuth decides without seeing that change. */
+  #keepingAuthorized(step: RuleControl, compiled: RequestStep): RequestStep {
+    if (!editsMissedByAuth(this.#rule.steps).includes(step)) return compiled;
+    const names = this.#authorizations
+      .flatMap(({ allowedRequestHeaders }) => allowedRequestHeaders.map((name) => name.toLowerCase()))
+      .filter((name) => !CREDENTIAL_HEADERS.includes(name));
+    return names.length === 0 ? compiled : refusingChangesOf(names, compiled);
   }
 
   /** Records the edits of a step only if a later one has to do without them. */
@@ -162,7 +156,6 @@ class StepCompiler {
   }
 
   #compileControl(step: RuleControl, position: number): readonly RequestStep[] {
-    if (step.isPreview === true) return [];
     if (step.precheck) return this.#compilePrecheck(position);
     if (isTricksterFilter(step)) return this.#compileFilter(step, position);
     const { steps } = this.#rule;
@@ -175,13 +168,13 @@ class StepCompiler {
       return isConcealed ? concealing(limit, this.#pendingIdentity(position)) : [limit];
     }
     if (step.role === 'limit' && steps.some(isPrecheck)) return [withoutFilterEdits(slot)];
-    return [this.#wrapControl(step, position, slot)];
-  }
-
-  #wrapControl(step: RuleControl, position: number, run: RequestStep): RequestStep {
-    const compiled = keepingUrlOf(this.#routersAbove(step), run);
-    if (isBefore(step, 'dispatch')) return compiled;
-    return this.#filtersBefore(position).reduce((inner, filter) => keepingEditsOf(filter, inner), compiled);
+    const compiled = keepingUrlOf(this.#routersAbove(step), slot);
+    if (isBefore(step, 'dispatch')) return [compiled];
+    const overridden = this.#filtersBefore(position).reduce(
+      (inner, filter) => keepingEditsOf(filter, inner),
+      compiled,
+    );
+    return [this.#keepingAuthorized(step, overridden)];
   }
 
   #filtersBefore(position: number): Rule['filters'] {
@@ -200,7 +193,9 @@ class StepCompiler {
         .map((one) => [one.key, one]),
     );
     const filters = [...latest.values()].map((one) => {
-      const run = one.precheck === 'verdict' ? this.#slots.slotOf(one.key) : this.#editStep(one);
+      const slot = this.#slots.slotOf(one.key);
+      const run =
+        one.precheck === 'verdict' ? slot : continuing((exchange) => slot.control?.edit?.(exchange));
       return keepingUrlOf(this.#routersAbove(one), run);
     });
     // The regular step decides again, with the identity.
@@ -214,7 +209,7 @@ class StepCompiler {
       steps.some((one) => isPrecheck(one) && one.key === key),
     );
     const filter = keepingUrlOf(this.#routersAbove(step), this.#slots.slotOf(step.key));
-    const compiled = this.#recorded(step, position, filter);
+    const compiled = this.#keepingAuthorized(step, this.#recorded(step, position, filter));
     const hidesFromGuards = steps.some((one) => isPrecheck(one) && one.precheck === 'verdict');
     return [
       ...(step === prechecked[0] ? [SHOW_PRECHECKED] : []),

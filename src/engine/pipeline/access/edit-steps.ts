@@ -21,6 +21,8 @@ import type { ControlSlot } from './control-slot.js';
 
 const CHANGED_TWICE =
   "a policy's TricksterFilter and another step change the URL before ExternalAuth: list ExternalAuth first";
+const NOT_AUTHORIZED =
+  "and ExternalAuth does not see the new value: set it only in the rule's filters, before or after ExternalAuth";
 const KEPT_UNCHECKED =
   'a TricksterFilter keeps a value that its precheck has hidden from other guards: attach them at the same level';
 
@@ -164,25 +166,20 @@ export function withoutPolicyEdits(
   return [{ run: revert }, ...authorization, reapply];
 }
 
-/** Applies rewrites for the duration of an ExternalAuth. The TricksterFilter that they wait for checks the request without them. */
-export function previewing(
-  rewrites: readonly RequestStep[],
-  authorization: readonly RequestStep[],
-): readonly RequestStep[] {
-  const reversals = new WeakMap<PipelineExchange, () => void>();
-  const apply = continuing((exchange) => {
-    const { request, urlDerivedAuthority } = exchange;
-    const { method, scheme, authority } = request;
-    const before = snapshotOf(request);
-    for (const rewrite of rewrites) rewrite.run(exchange);
-    const after = snapshotOf(request);
-    reversals.set(exchange, () => {
-      revertHeaders(exchange, { before, after });
-      Object.assign(request, { method, scheme, authority, path: before.path });
-      exchange.urlDerivedAuthority = urlDerivedAuthority;
-    });
-  });
-  return [apply, ...authorization, continuing((exchange) => reversals.get(exchange)?.())];
+/** Refuses the request if the step, which must not suspend, gives one of these headers another value. It may remove them. */
+export function refusingChangesOf(names: readonly string[], step: RequestStep): RequestStep {
+  return {
+    run: (exchange) => {
+      const before = snapshotOf(exchange.request).fields;
+      const outcome = step.run(exchange);
+      if (outcome !== CONTINUE || exchange.closed) return outcome;
+      const { fields } = exchange.request;
+      const name = names.find((one) => fields.getAll(one).length > 0 && !hasSameValues(before, fields, one));
+      if (name === undefined) return CONTINUE;
+      exchange.refuse(500, `a policy changes ${name}, ${NOT_AUTHORIZED}`);
+      return RESPONDED;
+    },
+  };
 }
 
 /** A limit counts by the headers as they were before filters changed them, and by what prechecks have hidden. */

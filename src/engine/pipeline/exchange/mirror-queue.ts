@@ -25,13 +25,9 @@ export class MirrorQueue {
    * Gives the mirrors that have no copy yet the request as it is now, and returns all copies. Those of a rule are made
    * before the steps of its backend, which may add credentials for that backend alone.
    */
-  copiesOf(request: RequestHead, isOmitted?: (header: string) => boolean): readonly MirrorCopy[] {
+  copy(request: RequestHead): readonly MirrorCopy[] {
     for (const { address, send } of this.#waiting.splice(0)) {
       const head = PlainRequestHead.of(request);
-      if (isOmitted)
-        request.fields.forEach((name) => {
-          if (isOmitted(name)) head.fields.remove(name);
-        });
       address?.(head);
       this.#copies.push({ head, send });
     }

@@ -207,16 +207,9 @@ export abstract class StagedExchange extends TappedExchange {
     });
   }
 
-  #copyForMirrors(): readonly MirrorCopy[] | undefined {
-    return this.#mirrors?.copiesOf(
-      this.request,
-      this.#stage === RULE_STEPS ? this.rule?.guards?.isUnverifiedHeader : undefined,
-    );
-  }
-
   /** Sends the queued mirrors. Only their checks delay `resume`, because a mirror needs the body from its first byte. */
   #afterMirrors(resume: () => void): void {
-    const copies = this.#copyForMirrors() ?? [];
+    const copies = this.#mirrors?.copy(this.request) ?? [];
     this.#mirrors = undefined;
     const sendAll = (allowed: readonly MirrorCopy[]): void => {
       if (this.closed || this.responded) return;
@@ -346,7 +339,7 @@ export abstract class StagedExchange extends TappedExchange {
     if (!rule) return false;
     const backend = this.otherBackend ?? this.#backendOf(rule);
     this.backend = backend;
-    this.#copyForMirrors();
+    this.#mirrors?.copy(this.request);
     if (backend && !backend.refusal) return true;
     this.#refuseWithoutBackend(backend?.refusal);
     return false;

@@ -1,6 +1,5 @@
 import type { HttpRoute, HttpRule, VirtualHost, ListenerFilters } from '../../../shared/ir/http.js';
 import type { Listener, Server } from '../../../shared/ir/listener.js';
-import { listenerSteps } from '../../../shared/ir/listener-steps.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
 import { changedKeys, listDifference } from '../../../shared/util/collections/differences.js';
@@ -139,8 +138,7 @@ export class RoutingCompiler<R> {
     return { routes, paths: tableOf(groups) };
   }
 
-  #compileFilters(listenerFilters: ListenerFilters, routes: readonly HttpRoute[]): R {
-    const { listener, level, filters } = listenerFilters;
+  #compileFilters({ listener, level, filters }: ListenerFilters, routes: readonly HttpRoute[]): R {
     const trustLevels = Object.fromEntries(
       routes.flatMap(({ rules }) => rules.flatMap((one) => Object.entries(one.trustLevels ?? {}))),
     );
@@ -148,7 +146,6 @@ export class RoutingCompiler<R> {
     const rule: HttpRule = {
       index: 0,
       matches: [],
-      steps: listenerSteps(listenerFilters, routes),
       filters,
       backends: [],
       timeouts: {},

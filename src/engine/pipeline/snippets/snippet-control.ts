@@ -219,17 +219,6 @@ export class ProxyHeaderControl {
       return CONTINUE;
     });
   }
-
-  edit(exchange: SnippetExchange): void {
-    failingClosed(exchange, () => {
-      for (const { settings, state } of SnippetRun.of(exchange).selected.values()) {
-        // Otherwise `$http_x_user` would be the client's value.
-        state.isAdmitted = true;
-        if (!settings.proxyPass) setProxyHeaders(exchange.request, settings.proxyHeaders ?? [], state);
-      }
-      return CONTINUE;
-    });
-  }
 }
 
 /** Applies the changes that statements have made to the former `uri` and `args`. */

@@ -130,7 +130,6 @@ export function guardsOf(rule: HttpRule, ofControls: RuleEntry['guards']): RuleE
   if (neverForwards(rule)) others.push('closed');
   if (others.length === 0) return ofControls;
   return {
-    ...ofControls,
     names: [...(ofControls?.names ?? []), ...others],
     isIdentityHeader: (name) =>
       ofControls?.isIdentityHeader(name) === true ||

@@ -37,10 +37,10 @@ function parse(text: string): readonly RuleStep[] {
   });
 }
 
-/** `!` marks a control that runs earlier than its stage, and `?` a preview. */
+/** `!` marks a control that runs earlier than its stage. */
 function print(steps: readonly RuleStep[]): string {
-  const nameOf = ({ key, counts, isAdvanced, isPreview }: RuleControl) =>
-    key + (counts ? `:${counts}` : '') + (isAdvanced ? '!' : '') + (isPreview ? '?' : '');
+  const nameOf = ({ key, counts, isAdvanced }: RuleControl) =>
+    key + (counts ? `:${counts}` : '') + (isAdvanced ? '!' : '');
   return steps.map((step) => (isControl(step) ? nameOf(step) : step.type)).join(' ');
 }
 
@@ -72,7 +72,7 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
   'responds and rewrites only after the last TricksterFilter': [
     'response rewriter script',
     'external-auth rewrite',
-    'rewriter? external-auth script rewriter response rewrite',
+    'external-auth script rewriter response rewrite',
   ],
   'removes credentials after the last authenticator': [
     'password service acl script',

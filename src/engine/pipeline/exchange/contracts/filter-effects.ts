@@ -34,6 +34,4 @@ export interface RuleGuards {
   readonly names: readonly string[];
   /** Whether an authenticator of the rule or its host owns this request header. */
   readonly isIdentityHeader: (name: string) => boolean;
-  /** Whether a header keeps the client's value until the ExternalAuth of a backendRef replaces it. */
-  readonly isUnverifiedHeader?: (name: string) => boolean;
 }
