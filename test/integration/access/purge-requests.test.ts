@@ -82,6 +82,18 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
       expect(JSON.parse(body)).to.deep.equal({ complete: true, objects: expected.length, replicas: 1 });
     });
 
+  it('refuses a body of unknown length, unless it is empty', async () => {
+    const chunked = protocol === 'TCP' ? [{ 'transfer-encoding': 'chunked' }] : [];
+    for (const framing of [undefined, ...chunked]) {
+      const request = { host: 'blog.test', method: 'PURGE', isHttp2: !framing };
+      const headers = { 'x-forwarded-for': CMS, ...framing };
+      const typed = { ...headers, 'content-type': 'application/json' };
+      expect(await fixture.send({ ...request, headers: typed, body: '' })).to.include({ status: 200 });
+      for (const body of ['1', '{"tags":["node:1"]}'])
+        expect(await fixture.send({ ...request, headers, body })).to.include({ status: 400 });
+    }
+  });
+
   it('accepts a token from any address', async () => {
     for (const headers of [{ authorization: 'Bearer secret' }, { 'x-purge-token': 'secret' }])
       expect(await purge('PURGE /', headers)).to.deep.include({ status: 200, missed: ['/'] });

@@ -65,6 +65,8 @@ export function readPurge(message: PurgeMessage, tagHeaders: readonly string[]):
   if (unknown !== undefined)
     return `${unknown} is not supported; if it lists tags, add the response header with those tags to invalidation.tagHeaders`;
   const tagLines = [...names].flatMap((name) => fields.getAll(name));
+  const conflict = conflictOf(fields, tagLines.length > 0);
+  if (conflict !== undefined) return conflict;
   const isPattern = [...names].some((name) => name.endsWith('-pattern') && fields.has(name));
   const selection = tagLines.length > 0 ? byTags(tagLines.join(' '), isPattern) : byUrl(message);
   if (typeof selection === 'string') return selection;
@@ -85,6 +87,15 @@ function unknownSelectorOf(
     if (!isRead && SELECTORS.some((selector) => selector.test(name))) unknown ??= `the header ${name}`;
   });
   return unknown;
+}
+
+/** A purge has one selector. FOSHttpCache sends `X-Url: .*` with its tags, which selects nothing further. */
+function conflictOf(fields: Fields, hasTags: boolean): string | undefined {
+  const patterns = [...new Set(PATTERN_HEADERS.flatMap((name) => fields.getAll(name)))];
+  if (!hasTags) return patterns.length > 1 ? 'a request can have only one URL pattern' : undefined;
+  return patterns.every((pattern) => MATCHES_ALL.test(pattern))
+    ? undefined
+    : 'a request cannot have both tags and a URL pattern';
 }
 
 type Selection = Partial<PurgeRequest> | string;
@@ -132,10 +143,10 @@ function byPattern(written: string, host: string | undefined): Selection {
     return unusable(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
   if (ABSOLUTE_URL.test(written))
     return unusable('it must match the path and query, without scheme and host');
-  const pattern = normalPattern(written);
-  if (pattern === undefined) return unusable('a character class can list only ASCII characters');
-  const problem = patternProblem(pattern);
-  return problem === undefined ? { ...where, pattern } : unusable(problem);
+  const normal = normalPattern(written);
+  if (typeof normal === 'string') return unusable(normal);
+  const problem = patternProblem(normal.pattern, written);
+  return problem === undefined ? { ...where, ...normal } : unusable(problem);
 }
 
 function unusable(problem: string): string {

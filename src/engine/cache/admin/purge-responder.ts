@@ -62,7 +62,7 @@ export class PurgeResponder {
 
   /** Returns false if the request is no purge. */
   takes(exchange: Exchange, policy: CachePolicy, access: PurgeAccess): boolean {
-    const { method, fields, contentLength } = exchange.request;
+    const { method, contentLength } = exchange.request;
     if (!isPurgeMethod(method)) return false;
     const state = this.#states.get(access) ?? { networks: new TrustedProxies(access.allowFrom), running: 0 };
     this.#states.set(access, state);
@@ -70,14 +70,35 @@ export class PurgeResponder {
       exchange.refuse(403, 'the client has neither an address nor a token of invalidation.purgeRequests');
       return true;
     }
+    const start = (hasBody: boolean): void => {
+      if (!exchange.closed) this.#start(exchange, policy, { scope: access.scope, state, hasBody });
+    };
+    // Some clients send an empty body of unknown length.
+    if (contentLength < 0)
+      exchange.collectBody(1, (body) => {
+        start(body?.length !== 0);
+      });
+    else start(contentLength > 0);
+    return true;
+  }
+
+  #start(
+    exchange: Exchange,
+    policy: CachePolicy,
+    {
+      scope,
+      state,
+      hasBody,
+    }: { readonly scope: string; readonly state: { running: number }; readonly hasBody: boolean },
+  ): void {
+    const { method, fields } = exchange.request;
     const message = {
       method,
       uri: cacheUriOf(exchange),
       chosenUri: chosenUriOf(exchange),
       target: exchange.originalPath,
       fields,
-      // Some clients send an empty body of unknown length.
-      hasBody: contentLength > 0 || (contentLength < 0 && fields.has('content-type')),
+      hasBody,
     };
     const request = URL.canParse(message.uri)
       ? readPurge(message, policy.tagHeaders ?? [])
@@ -86,9 +107,8 @@ export class PurgeResponder {
     else if (state.running >= MAX_RUNNING) exchange.refuse(429, 'too many purges are in progress');
     else {
       state.running++;
-      void this.#purge(exchange, { ...request, scope: access.scope }, policy).finally(() => state.running--);
+      void this.#purge(exchange, { ...request, scope }, policy).finally(() => state.running--);
     }
-    return true;
   }
 
   async #purge(exchange: Exchange, request: PurgeRequest, { cacheName }: CachePolicy): Promise<void> {

@@ -6,7 +6,9 @@ import { messageOf } from '../../../shared/util/errors.js';
 import { cpuMeter } from '../../../shared/util/cpu-meter.js';
 
 const MAX_INSTRUCTIONS = 200;
-/** Matching holds the lock of the store. A URL for which it could take more steps is purged without a check. */
+/** Percent-encoding makes a pattern longer than it was written. */
+const MAX_ENCODED_INSTRUCTIONS = 400;
+/** Matching holds the lock of the store. A URL for which the written pattern could take more steps is purged without a check. */
 const MAX_STEPS = 40_000;
 const MAX_COMPILED = 512;
 const MAX_LITERALS = 32_768;
@@ -38,7 +40,9 @@ function compile(pattern: string, compiled = recent): WholeTextRegex | string {
     rejectHugePattern(pattern);
     const regex = compileWholeText(`.*(?:${pattern}).*`);
     result =
-      regex.size > MAX_INSTRUCTIONS ? `it compiles to more than ${MAX_INSTRUCTIONS} instructions` : regex;
+      regex.size > MAX_ENCODED_INSTRUCTIONS
+        ? `it compiles to more than ${MAX_ENCODED_INSTRUCTIONS} instructions after percent-encoding`
+        : regex;
   } catch (error) {
     result = messageOf(error);
   }
@@ -46,9 +50,15 @@ function compile(pattern: string, compiled = recent): WholeTextRegex | string {
   return result;
 }
 
-export function patternProblem(pattern: string): string | undefined {
+/** `written` is the pattern before its text was percent-encoded. */
+export function patternProblem(pattern: string, written = pattern): string | undefined {
   const regex = compile(pattern);
-  return typeof regex === 'string' ? regex : undefined;
+  if (typeof regex === 'string') return regex;
+  const fits = (one: WholeTextRegex | string): boolean =>
+    typeof one !== 'string' && one.size <= MAX_INSTRUCTIONS;
+  return fits(regex) || fits(compile(written))
+    ? undefined
+    : `it compiles to more than ${MAX_INSTRUCTIONS} instructions`;
 }
 
 /** If in doubt, a URI matches: purging too much costs a fetch, and purging too little serves outdated content. */
@@ -56,7 +66,8 @@ export function matchesPattern(pattern: string, uri: string, compiled?: Compiled
   if (!uri.includes(literalOf(pattern))) return false;
   const regex = compile(pattern, compiled);
   const target = uri.slice(uri.indexOf('/', uri.indexOf('://') + 3));
-  if (typeof regex === 'string' || regex.size * target.length > MAX_STEPS) return true;
+  if (typeof regex === 'string' || Math.min(regex.size, MAX_INSTRUCTIONS) * target.length > MAX_STEPS)
+    return true;
   // Each URL has its own account, because the CPU limit of the request must not interrupt a purge.
   return cpuMeter.run({ cpuMs: -Infinity }, () => regex.test(target));
 }

@@ -22,6 +22,19 @@ describe('readPurge', () => {
     ['^/a b\\{c{2}\\}$', '/a%20b{cc}'],
     ["^/it's\\?q=it's", "/it's?q=it's"],
     ['^/(?P<name>é)[^ "]', '/%c3%a9a'],
+    ["^/\\Qit's\\E$", "/it's"],
+    ['^/\\Qб (a.b)[\\E$', '/б%20(a.b)%5B'],
+    ['^/.*(?<=c)d$', '/cd'],
+    ['^/c(?<!x)d$', '/cd'],
+    ['^/q\\?f\\[0\\]=a', '/q?f%5B0%5D=a'],
+    ['^/q\\?f%5b0%5D=a', '/q?f[0]=a'],
+    ['^/my[ _]+page', '/my%20_page'],
+    ['^/my\\spage', '/my%20page'],
+    ['^/my\\x20page', '/my%20page'],
+    ['^/{a}', '/{a}'],
+    ['^/c\\p{L}[\\x00-\\xff][^%]$', '/cdef'],
+    ['^/новости/как-настроить-кеширование-сайта/$', '/новости/как-настроить-кеширование-сайта/'],
+    [`^/${"l'".repeat(20)}${'a'.repeat(140)}`, `/${"l'".repeat(20)}${'a'.repeat(140)}`],
   ] as const)
     it(`finds ${path} with the pattern ${written}`, () => {
       const request = read({ 'x-url': written });
@@ -38,6 +51,7 @@ describe('readPurge', () => {
       { 'cache-tags': 'a+b/c= item[1] config:system.site a\\*' },
       ['a+b/c=', 'item[1]', 'config:system.site', 'a*'],
     ],
+    [{ 'x-cache-tags': 'a', 'x-url': '.*' }, ['a']],
     [{ 'xkey-purge': 'a', 'x-purge-method': 'tags' }, ['a']],
   ] as const)
     it(`reads the tags of ${JSON.stringify(headers)}`, () => {
@@ -55,6 +69,14 @@ describe('readPurge', () => {
     { 'cache-tags': 'a', 'x-purge-method': 'bogus' },
     { 'x-url': 'http://a.test/m' },
     { 'x-url': '^/[а-я]' },
+    { 'x-url': '(?i)^/БЛОГ' },
+    { 'x-url': '^/\\x{431}' },
+    { 'x-url': '^/[a\\xe9]' },
+    { 'x-url': '^/\\p{Cyrillic}' },
+    { 'x-url': `^/${'б'.repeat(70)}` },
+    { 'x-url': `^/${'a'.repeat(210)}` },
+    { 'x-url': '^/m', 'cache-tags': 'a' },
+    { 'x-url': '^/m', 'x-ban-url': '^/n' },
   ] as Record<string, string>[])
     it(`refuses ${JSON.stringify(headers)}`, () => {
       expect(read(headers)).to.be.a('string');
