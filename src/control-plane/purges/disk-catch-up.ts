@@ -8,6 +8,8 @@ import type { PurgeTime, PurgeTimes } from './purge-times.js';
 import type { SeenPurge, SeenPurges } from './seen-purges.js';
 import { UnrecordedPurgeError } from './unrecorded-purge-error.js';
 
+type Caching = Pick<ProxyConfiguration, 'policies' | 'routes'>;
+
 interface DiskCatchUpOptions {
   /** The names of the caches with a disk tier. */
   readonly diskCaches: readonly string[];
@@ -29,7 +31,8 @@ const EVERYTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: tr
  * Keeps a replica unready until its disk reflects the purges that it has missed. The API server has the CachePurges. Nothing
  * records PURGE and BAN requests, so the responses of each policy that accepts them have to be revalidated. Of deleted
  * CachePurges and of purges through the management port only the namespace is known. If its entry in `PurgeTimes` has changed
- * since this replica last saw it, all of its responses are revalidated. The clocks of two nodes are not compared.
+ * since this replica last saw it, all of its responses are revalidated. The clocks of two nodes are not compared,
+ * except in a namespace with `onRollout`: revalidating too much would lose the assets of a version that has left.
  */
 export class DiskCatchUp implements CachePurger {
   readonly #options: DiskCatchUpOptions;
@@ -66,10 +69,11 @@ export class DiskCatchUp implements CachePurger {
   }
 
   /** Call for every configuration, because the first one may lack a namespace that could not be read. */
-  publish({ policies }: Pick<ProxyConfiguration, 'policies'>): void {
+  publish(configuration: Caching): void {
+    const { policies } = configuration;
     const { diskCaches, hasReplicas } = this.#options;
     if (!hasReplicas || diskCaches.length === 0) return;
-    if (!this.#hasReadTimes) void this.#followTimes();
+    if (!this.#hasReadTimes) void this.#followTimes(rolloutNamespacesOf(configuration, diskCaches));
     for (const { purgeRequests, cacheName } of policies) {
       if (!purgeRequests || !diskCaches.includes(cacheName) || this.#revalidated.has(purgeRequests.scope))
         continue;
@@ -82,13 +86,13 @@ export class DiskCatchUp implements CachePurger {
     this.#stopped.abort();
   }
 
-  async #followTimes(): Promise<void> {
+  async #followTimes(withRollouts: ReadonlySet<string>): Promise<void> {
     const { times, clock } = this.#options;
     const { signal } = this.#stopped;
     this.#hasReadTimes = true;
     if (!times) return;
     this.#running++;
-    await this.#revalidateOlder(times);
+    await this.#revalidateOlder(times, withRollouts);
     this.#running--;
     for (;;) {
       await clock.sleep(POLL_MS, signal);
@@ -99,7 +103,7 @@ export class DiskCatchUp implements CachePurger {
     }
   }
 
-  async #revalidateOlder(times: Pick<PurgeTimes, 'read'>): Promise<void> {
+  async #revalidateOlder(times: Pick<PurgeTimes, 'read'>, withRollouts: ReadonlySet<string>): Promise<void> {
     const { seen, logger } = this.#options;
     this.#seen = await seen.read();
     const purges = await times.read().catch((error: unknown) => {
@@ -107,10 +111,12 @@ export class DiskCatchUp implements CachePurger {
     });
     if (!purges) return this.#revalidate({});
     for (const purge of purges) {
-      const [{ namespace }, known] = [purge, this.#find(purge)];
+      const { namespace } = purge;
+      const hasRollouts = namespace === undefined ? withRollouts.size > 0 : withRollouts.has(namespace);
+      const atMs = hasRollouts ? purge.atMs : this.#find(purge)?.seenAtMs;
       await this.#revalidate({
         ...(namespace !== undefined && { namespace }),
-        ...(known && { atMs: known.seenAtMs }),
+        ...(atMs !== undefined && { atMs }),
       });
     }
     return this.#save(purges);
@@ -143,4 +149,20 @@ export class DiskCatchUp implements CachePurger {
       this.#running--;
     }
   }
+}
+
+/** The namespaces with a route that has `onRollout` and a disk. */
+function rolloutNamespacesOf(
+  { policies, routes }: Caching,
+  diskCaches: readonly string[],
+): ReadonlySet<string> {
+  const keys = new Set<string | undefined>(
+    policies
+      .filter((one) => one.followsRollouts === true && diskCaches.includes(one.cacheName))
+      .map(({ key }) => key),
+  );
+  const following = routes.filter(({ rules }) =>
+    rules.some((rule) => rule.backends.some(({ policy = rule.policy }) => keys.has(policy))),
+  );
+  return new Set(following.map(({ namespace }) => namespace));
 }

@@ -11,7 +11,7 @@ const TIMEOUT_MS = 5_000;
 export interface PurgeTime {
   /** Absent for a purge across namespaces. */
   readonly namespace?: string;
-  /** By the clock of the replica that wrote it, so others only check whether it has changed. */
+  /** By the clock of the replica that wrote it. */
   readonly atMs: number;
 }
 

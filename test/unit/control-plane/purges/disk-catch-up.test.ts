@@ -5,6 +5,7 @@ import { DiskCatchUp } from '../../../../src/control-plane/purges/disk-catch-up.
 import { PurgeTimes } from '../../../../src/control-plane/purges/purge-times.js';
 import { SeenPurges } from '../../../../src/control-plane/purges/seen-purges.js';
 import type { CachePolicy } from '../../../../src/shared/ir/cache-policy.js';
+import type { HttpRoute } from '../../../../src/shared/ir/http.js';
 import type { PurgeRequest } from '../../../../src/shared/ir/purge-request.js';
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
 import { MemoryApi } from '../../../support/kube/memory-api.js';
@@ -17,14 +18,16 @@ describe('DiskCatchUp', () => {
   const policies = [
     { cacheName: 'disk', purgeRequests: { scope: 'shop/cms' } },
     { cacheName: 'redis', purgeRequests: { scope: 'shop/shared' } },
-    { cacheName: 'disk' },
-  ] as CachePolicy[];
+    { cacheName: 'disk', key: 'plain' },
+    { cacheName: 'disk', key: 'rolling', followsRollouts: true },
+  ] as unknown as CachePolicy[];
 
   let folder: TemporaryDirectory;
   let clock: ManualClock;
+  let routes: readonly HttpRoute[];
   const seenOf = () => new SeenPurges([{ name: 'disk', folder: folder.path }]);
   beforeEach(() => {
-    [folder, clock] = [new TemporaryDirectory(), new ManualClock()];
+    [folder, clock, routes] = [new TemporaryDirectory(), new ManualClock(), []];
   });
   afterEach(() => {
     folder.remove();
@@ -47,7 +50,7 @@ describe('DiskCatchUp', () => {
       purger: { purge: (request) => Promise.resolve({ objects: requests.push(request) }) },
       logger: createLogger('silent'),
     });
-    catchUp.publish({ policies });
+    catchUp.publish({ policies, routes });
     return { catchUp, requests };
   }
 
@@ -55,7 +58,7 @@ describe('DiskCatchUp', () => {
     const { catchUp, requests } = start(['disk'], true, true);
     expect(catchUp.isDone).to.equal(false);
     await settled();
-    catchUp.publish({ policies });
+    catchUp.publish({ policies, routes });
     expect(catchUp.isDone).to.equal(true);
     expect(requests).to.deep.equal([
       purgeRequest({ everything: true, scope: 'shop/cms', revalidatesDisk: true }),
@@ -95,6 +98,23 @@ describe('DiskCatchUp', () => {
     expect((await restart()).limits).to.deep.equal([7]);
     folder.write('disk.seen-purges-v1.json', '{"seen":[{"names');
     expect((await restart()).limits).to.deep.equal([undefined]);
+  });
+
+  it('spares what arrived after the purge in a namespace with onRollout, because old assets cannot be revalidated', async () => {
+    const times = new PurgeTimes(new MemoryApi(), 'system');
+    for (const limits of [{ namespace: 'shop' }, { namespace: 'blog' }, {}])
+      await times.record({ ...limits, atMs: 5 });
+    routes = [
+      { namespace: 'shop', rules: [{ policy: 'rolling', backends: [{}] }] },
+      { namespace: 'blog', rules: [{ policy: 'rolling', backends: [{ policy: 'plain' }] }] },
+    ] as unknown as HttpRoute[];
+    const { catchUp, requests } = start(['disk'], true, true, times);
+    await until(() => catchUp.isDone);
+    expect(requests.slice(1).map(({ namespace, atMs }) => [namespace, atMs])).to.have.deep.members([
+      ['shop', 5],
+      ['blog', undefined],
+      [undefined, 5],
+    ]);
   });
 
   it('revalidates everything if the times of purges cannot be read', async () => {
