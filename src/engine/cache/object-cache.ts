@@ -88,7 +88,7 @@ export class ObjectCache implements ResponseCache {
       serve: (request: CacheRequest, permit: ServePermit) => this.#serveHit(request, permit, now()),
     };
     this.#gzip = new GzipReuse({ ...reuse, encoded });
-    this.#retired = new RetiredAssets({ ...reuse, variants, plans: this.#plans });
+    this.#retired = new RetiredAssets(reuse);
     this.#slices = new SliceServer({
       ...common,
       share: (request, work) => this.#collapsing.share(request, work, now()),

@@ -51,6 +51,12 @@ describe('a cache that follows rollouts', function () {
         ...coding,
       };
       if (url.startsWith(`/${version}/varied/`)) response.writeHead(200, headers).end(version);
+      else if (url.includes('/spa-'))
+        response.writeHead(200, { 'cache-control': PAGE, 'content-type': 'text/html' }).end(version);
+      else if (url.includes('/moved-'))
+        response.writeHead(301, { 'cache-control': PAGE, location: '/' }).end();
+      else if (url.includes('/kept-') || url === '/page/immutable')
+        response.writeHead(200, { 'cache-control': headers['cache-control'] }).end(version);
       else plain(request, response);
     };
   }
@@ -142,9 +148,7 @@ describe('a cache that follows rollouts', function () {
     await until(async () => /objects\{.*filesystem.*\} 5$/m.test(await stored()), 50, 50_000);
     await gateway.stop();
     await start([pod('v2')]);
-    await deploy([pod('v2'), pod('v2', {}, 'canary')], mostlyCanary(1));
     expect(await get('/v1/varied/br', { 'accept-encoding': 'gzip, br' })).to.equal('v1 hit');
-    await deploy([pod('v2')]);
     expect([await get('/page'), await get('/v1/main')]).to.deep.equal(['v2 kmiss', 'v1 hit']);
     await deploy([pod('v1')]);
     expect([await get('/page'), await get('/page/kept')]).to.deep.equal(['v1 kmiss', 'v1 hit']);
@@ -194,11 +198,23 @@ describe('a cache that follows rollouts', function () {
     }
   });
 
-  it('finds such an asset in the entries of a Service with weight 0', async () => {
-    await get('/v1/varied/br', { 'accept-encoding': 'br' });
+  it('lets no fallback page or redirect displace it, but stores new content at its URL', async () => {
+    const [br, gzip] = [{ 'accept-encoding': 'br' }, { 'accept-encoding': 'gzip' }];
+    for (const name of ['spa', 'moved', 'kept']) await get(`/v1/varied/${name}-br`, br);
+    await deploy([pod('v2')]);
+    expect([await get('/v1/varied/spa-br', gzip), await get('/v1/varied/moved-br', gzip)]).to.deep.equal([
+      'v2 kmiss',
+      '301',
+    ]);
+    for (const name of ['spa', 'moved']) expect(await get(`/v1/varied/${name}-br`, br)).to.equal('v1 hit');
+    for (const result of ['v2 kmiss', 'v2 hit'])
+      expect(await get('/v1/varied/kept-br', gzip)).to.equal(result);
+  });
+
+  it('does not let the assets of a Service with weight 0 override the live Service', async () => {
+    expect(await get('/page/immutable')).to.equal('v1 kmiss');
     await deploy([pod('v1'), pod('v2', {}, 'canary')], mostlyCanary(0));
-    expect(await get('/v1/varied/br', { 'accept-encoding': 'gzip, br' })).to.equal('v1 hit');
-    expect([await get('/v1/main'), await get('/page')]).to.deep.equal(['v1 hit', 'v2 kmiss']);
+    expect(await get('/page/immutable')).to.equal('v2 kmiss');
   });
 
   it('does not serve the pages of a version while it has no ready pod', async () => {

@@ -135,13 +135,19 @@ function indexFieldsOf(variant: Description): readonly (readonly [name: string, 
   const fields: [string, string][] = [];
   if (isGzip(variant) && selector?.value !== undefined) fields.push([ACCEPT_ENCODING, selector.value]);
   if (variant.terms.version === undefined || variant.status >= 300) return fields;
-  if (!cacheControlOf(new FieldList([...variant.fields])).directives.has('immutable')) return fields;
+  const headers = new FieldList([...variant.fields]);
+  if (isHtml(headers) || !cacheControlOf(headers).directives.has('immutable')) return fields;
   fields.push(['cache-control', 'immutable']);
   const coding = codingOf(variant);
   // The prefix tells an empty header from an absent one.
   if (selector && ASSET_CODINGS.includes(coding))
     fields.push([`variant-${coding}`, selector.value === undefined ? '-' : `=${selector.value}`]);
   return fields;
+}
+
+/** A page is no asset, whatever its `Cache-Control` says. */
+export function isHtml(fields: Fields): boolean {
+  return /^text\/html\b/i.test(fields.get('content-type') ?? '');
 }
 
 export function codingOf(response: Description): string {

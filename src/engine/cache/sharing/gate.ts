@@ -9,7 +9,7 @@ import type { BackendEntry, Exchange } from '../../pipeline/exchange/exchange.js
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import type { CacheKeys } from '../keys/cache-keys.js';
-import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
+import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected, varyNamesOf } from '../keys/vary.js';
 import { cacheControlOf } from '../semantics/cache-control.js';
 import type { Directives } from '../semantics/directives.js';
@@ -114,7 +114,7 @@ export function permitStoring(
   if (typeof rules === 'string') return rules;
   const assessed = assess(response, requester.authorized, rules);
   if (typeof assessed === 'string') return assessed;
-  if (displacesAsset(request, response.status)) return 'temporary-status';
+  if (displacesAsset(request, response)) return 'temporary-status';
   const refusal = consentRefusal(request, response, assessed);
   if (refusal !== undefined) return refusal;
   const { version } = response;
@@ -128,10 +128,18 @@ export function permitStoring(
   );
 }
 
-/** The error that one variant's request gets would replace the variant index, and with it all variants. */
-function displacesAsset({ store, uriKey, plan }: StoringRequest, status: number): boolean {
-  const index = status >= 400 && plan.policy.followsRollouts ? store?.lookup(uriKey)[0]?.response : undefined;
-  return index?.status === VARIANT_INDEX_STATUS && isRetiredAsset(plan, index);
+/**
+ * The error, redirect or fallback page that one variant's request gets would replace the variant index, and with it all
+ * variants. Any other response is the file's new content.
+ */
+function displacesAsset(
+  { store, uriKey, plan }: StoringRequest,
+  { status, fields, receivedAtMs }: ArrivedResponse,
+): boolean {
+  if (!plan.policy.followsRollouts || (status < 300 && !isHtml(fields))) return false;
+  const index = store?.lookup(uriKey)[0]?.response;
+  if (index?.status !== VARIANT_INDEX_STATUS || !isRetiredAsset(plan, index)) return false;
+  return usabilityOf(index, { nowMs: receivedAtMs, request: NO_TERMS, policy: plan.policy }) === 'fresh';
 }
 
 type Sender = Pick<ServingRequest, 'requester' | 'plan'>;
@@ -298,14 +306,10 @@ function isIrreplaceable({ plan, terms }: ServingRequest, response: Description)
   return terms !== NO_TERMS && version !== undefined && hasLeft(plan, version);
 }
 
-/** Whether this is an immutable asset, or its variant index, that no pod sends any more. `isDrained`: its backend has weight 0. */
-export function isRetiredAsset(
-  plan: ServingRequest['plan'],
-  response: Description,
-  isDrained = false,
-): boolean {
+/** Whether this is an immutable asset, or its variant index, that no pod sends any more. */
+export function isRetiredAsset(plan: ServingRequest['plan'], response: Description): boolean {
   const { version } = response.terms;
-  if (version === undefined || response.status >= 300 || !(isDrained || hasLeft(plan, version))) return false;
+  if (version === undefined || response.status >= 300 || !hasLeft(plan, version)) return false;
   return directivesOf(response).has('immutable');
 }
 

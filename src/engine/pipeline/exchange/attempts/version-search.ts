@@ -123,14 +123,13 @@ export class VersionSearch {
 
 /** The other backends of a weighted rule that would have got the same request. */
 export function siblingsOf(rule: RuleEntry, own: BackendEntry): readonly BackendEntry[] {
-  return alternativesOf(rule, own).filter(({ weight }) => weight > 0);
-}
-
-/** The siblings, and the backends that would be siblings if their weight were not 0. */
-export function alternativesOf(rule: RuleEntry, own: BackendEntry): readonly BackendEntry[] {
   if (!isInterchangeable(own)) return [];
   return rule.backends.entries.filter(
-    (one) => one.upstream !== own.upstream && one.policy?.key === own.policy?.key && isInterchangeable(one),
+    (one) =>
+      one.weight > 0 &&
+      one.upstream !== own.upstream &&
+      one.policy?.key === own.policy?.key &&
+      isInterchangeable(one),
   );
 }
 
