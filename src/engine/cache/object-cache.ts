@@ -36,7 +36,7 @@ import { Variants } from './keys/variants.js';
 import { RetiredAssets } from './retired-assets.js';
 import { NO_TERMS, requestTermsOf } from './semantics/request-terms.js';
 import { bypassOf, candidateOf, permitHit, type ServePermit } from './sharing/gate.js';
-import { fetchingRequesterOf, privateKeyOf, requesterOf } from './sharing/requester.js';
+import { privateKeyOf, requesterOf } from './sharing/requester.js';
 import { SliceServer } from './slices/slice-server.js';
 import { isSliced, wholeOnly } from './slices/sliced-response.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
@@ -152,8 +152,7 @@ export class ObjectCache implements ResponseCache {
       exchange.refuse(504, 'the request has only-if-cached, and no usable response is cached');
       return TAKEN;
     }
-    const requester = fetchingRequesterOf(request.requester, exchange);
-    return this.#fetch({ ...request, requester }, stored, isSigned);
+    return this.#fetch(request, stored, isSigned);
   }
 
   #serveHit(request: CacheRequest, permit: ServePermit, nowMs: number): boolean {

@@ -22,7 +22,7 @@ const CREDENTIAL_HEADERS =
   `api-key apikey proxy-authorization ssl-client-cert ssl-client-subject-dn x-access-token
   x-api-key x-auth-token x-forwarded-client-cert`.split(/\s+/);
 
-export function hasKnownCredentials(request: Fields): boolean {
+function hasKnownCredentials(request: Fields): boolean {
   return CREDENTIAL_HEADERS.some((name) => hasOrHad(request, name));
 }
 

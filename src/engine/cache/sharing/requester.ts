@@ -7,7 +7,6 @@ import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { hasOrHad, hiddenValuesOf } from '../keys/hidden-fields.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
-import { hasKnownCredentials } from './credentials.js';
 import type { Authorization, Requester } from './verdicts.js';
 
 /**
@@ -47,11 +46,4 @@ export function requesterOf(exchange: Exchange, policy: CachePolicy): Requester 
   const hasCookies = hasOrHad(exchange.request.fields, 'cookie');
   const isPersonal = hasCookies || authorized !== false || isIdentified(exchange);
   return isPersonal ? { authorized, hasCookies, isPersonal } : ANONYMOUS;
-}
-
-/** Adds the headers that are known to carry credentials, such as an API key. They matter only for a fetch, so a hit skips this. */
-export function fetchingRequesterOf(requester: Requester, { request }: Exchange): Requester {
-  return !requester.isPersonal && hasKnownCredentials(request.fields)
-    ? { ...requester, isPersonal: true }
-    : requester;
 }

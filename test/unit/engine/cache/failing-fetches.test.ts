@@ -260,7 +260,7 @@ describe('a request that is repeated because its 304 lacks a header', () => {
 });
 
 describe('a 401 for a stale response', () => {
-  it('removes it, unless the request has cookies or known credentials', () => {
+  it('removes it, unless the request has cookies', () => {
     const isKept = ['cookie', 'x-api-key', 'x-unknown', 'user-agent'].map((name) => {
       const harness = new CacheHarness();
       harness.sendRequest({}, MAY_BE_STALE);
@@ -268,7 +268,7 @@ describe('a 401 for a stale response', () => {
       harness.sendRequest({ headers: { [name]: 'a=bad' } }, { status: 401 });
       return harness.sendRequest({}, { status: 503 }).body === 'old';
     });
-    expect(isKept).to.deep.equal([true, true, false, false]);
+    expect(isKept).to.deep.equal([true, false, false, false]);
   });
 });
 
