@@ -5,6 +5,9 @@ import type { BalancingSubject, Reachable } from '../../pipeline/exchange/contra
 import { isSameEndpoint } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { Exclusion, Picker } from './endpoint-picker.js';
 
+/** An endpoint with more requests than this since its last response takes none over from a silent endpoint. */
+const MAX_BACKLOG = 4;
+
 /** The endpoints that may receive requests. Undefined stands for none. */
 export interface Pickers<M> {
   readonly near: Picker<M> | undefined;
@@ -34,8 +37,8 @@ function saferThan<M extends Reachable>(
 ): M | undefined {
   // Silence may be a long poll, which is no reason to leave the zone or the endpoint of a hash key.
   const { near } = pickers;
-  // Nor is it a reason to pile a burst on an endpoint that has not responded to as many requests itself.
-  const maxBacklog = isSuspect(member) ? Infinity : backlogOf(member);
+  // Nor is it a reason to pile a burst on an endpoint that has not responded to several requests itself.
+  const maxBacklog = isSuspect(member) ? Infinity : Math.min(backlogOf(member), MAX_BACKLOG);
   const responsive = near?.isKeyed
     ? undefined
     : near?.pick(

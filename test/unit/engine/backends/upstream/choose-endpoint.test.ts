@@ -102,6 +102,15 @@ describe('chooseEndpoint', () => {
     for (const port of [0, 1, 2]) expect(of(port).backlog).to.be.closeTo(33, 3);
   });
 
+  it('spreads a burst of POSTs however many long polls the silent endpoints have', () => {
+    const { pickers, of, clock } = setUp();
+    for (let poll = 0; poll < 120; poll++) of(poll % 2).requested();
+    clock.now += 300;
+    for (let request = 0; request < 99; request++)
+      chooseEndpoint(pickers, undefined, new FakeExchange({ method: 'POST' }))!.reachability.requested();
+    expect(of(2).backlog).to.be.closeTo(33, 5);
+  });
+
   it('ignores the timeout of a request that was sent before the latest response', () => {
     const { chosen, of, clock } = setUp();
     of(0).responded();
