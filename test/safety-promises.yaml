@@ -76,6 +76,7 @@ concepts/timeouts-and-retries.md:
     - never retries a POST that the backend may have processed
   never returns to a failed endpoint: []
   never moves a request to another zone: []
+  never causes a further attempt: []
 getting-started/standalone.md:
   the gateway does not start:
     - stop the start if they may hide a restriction

@@ -2,8 +2,6 @@ import { loadSystemCalls, type SystemCalls } from './epoll/system-calls.js';
 
 /** Data that was retransmitted without any acknowledgement for this long is taken as lost. */
 const UNACKNOWLEDGED_MS = 2_500;
-/** With ten probes a second apart, the kernel closes the connection 15 s after the peer's last packet. */
-const KEEP_ALIVE_SECONDS = 5;
 /** Offsets in Linux's `struct tcp_info`. */
 const RETRANSMITS = 2;
 const LAST_ACK_RECEIVED = 56;
@@ -19,7 +17,6 @@ let system: SystemCalls | null | undefined;
 export function probePeer(fd: number): boolean {
   if (system === undefined) system = tryLoad();
   if (!system || fd < 0 || system.readTcpInfo(fd, info) < 0) return true;
-  system.setOption(fd, 'TCP_KEEPIDLE', KEEP_ALIVE_SECONDS);
   return info[RETRANSMITS] === 0 || info.readUInt32LE(LAST_ACK_RECEIVED) < UNACKNOWLEDGED_MS;
 }
 

@@ -186,10 +186,7 @@ export interface Connection {
    * late.
    */
   expectNothing?(): void;
-  /**
-   * For a connection that has been silent for some seconds. Returns false if the peer has stopped acknowledging data.
-   * Otherwise TCP keep-alive probes begin within seconds, and close the connection if the peer vanishes.
-   */
+  /** For a connection that has been silent for some seconds. Returns false if the peer has stopped acknowledging data. */
   probePeer?(): boolean;
   /** `more` is sent after `bytes`. Together they cost one system call, and one TLS record if they fit. */
   write(bytes: Buffer, more?: Buffer): WriteOutcome;

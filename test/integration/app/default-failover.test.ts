@@ -29,6 +29,13 @@ const PROTOCOLS = { http1: undefined, h2c: 'kubernetes.io/h2c' };
 const SIZES = [70_000, 1_000_000];
 const BROKEN_HEADS = { cut: 'HTTP/1.1 200 OK\r\nContent-Ty', invalid: 'no status line\r\n\r\n' };
 
+const BROKEN_DENIALS = {
+  body: 'HTTP/1.1 401 No\r\nContent-Length: 100\r\n\r\nno',
+  chunk: 'HTTP/1.1 401 No\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n',
+  head: 'HTTP/1.1 401 No\r\nContent-Ty',
+  field: 'HTTP/1.1 401 No\r\nnot a field\r\n\r\n',
+};
+
 const pemOf = ({ certificate, privateKey }: IssuedCertificate) => ({ cert: certificate, key: privateKey });
 
 describe('failover of a route without retries', () => {
@@ -105,8 +112,8 @@ describe('failover of a route without retries', () => {
       );
     const denying = (ms: number): Promise<Endpoint> =>
       listen(createServer((_, response) => setTimeout(() => response.writeHead(401).end(), ms)));
-    const guarded = (name: string, pods: Endpoint[], timeout: string): object[] => [
-      ...serviceOf(name, pods),
+    const guarded = (name: string, pods: Endpoint[], timeout: string, protocol?: string): object[] => [
+      ...serviceOf(name, pods, protocol),
       routeOf(name, 'app'),
       policyOf('HTTPRoute', name, {
         authentication: { service: { backendRef: { name, port: 80 }, failOpen: true, timeout } },
@@ -117,7 +124,24 @@ describe('failover of a route without retries', () => {
       socket.resetAndDestroy();
     });
     const mirror = createServer((_, response) => response.end(String(seen.mirrored++)));
+    const brokenDenials = [];
+    for (const [name, bytes] of Object.entries(BROKEN_DENIALS))
+      brokenDenials.push(...guarded(`denial-${name}`, [await sending(bytes)], '30s'));
+    const stalling = createServer((_, response) =>
+      response.writeHead(401, { 'content-length': 9 }).write('no'),
+    );
+    // One write carries the settings, a 401 and RST_STREAM.
+    const frames = '000000040000000000' + '0000050104000000010803343031' + '00000403000000000100000002';
+    const resettingHttp2 = createTcpServer((socket) => {
+      socket.on('error', () => undefined);
+      socket.on('data', (bytes: Buffer) => {
+        if (bytes.includes(Buffer.from('010500000001', 'hex'))) socket.write(Buffer.from(frames, 'hex'));
+      });
+    });
     const objects = [
+      ...brokenDenials,
+      ...guarded('denial-stall', [await listen(stalling)], '3s'),
+      ...guarded('denial-http2', [await listen(resettingHttp2)], '30s', PROTOCOLS.h2c),
       ...BASIC_OBJECTS,
       gatewayOf(port),
       ...Object.entries(PROTOCOLS).flatMap(([name, protocol]) => {
@@ -195,6 +219,11 @@ describe('failover of a route without retries', () => {
     const responses = await Promise.all(names.map((name) => requestSite({ port, name })));
     expect(responses.map(({ status }) => status)).to.deep.equal(names.map(() => 401));
   });
+
+  for (const name of [...Object.keys(BROKEN_DENIALS), 'stall', 'http2'])
+    it(`does not fail open after a denial that is broken: ${name}`, async () => {
+      expect(await requestSite({ port, name: `denial-${name}` })).to.include({ status: 401 });
+    });
 
   it('avoids a mirror endpoint that resets requests, and repeats no POST', async () => {
     let sent = 0;

@@ -1,4 +1,5 @@
 /** Runs in a network namespace of its own. Prints what a probe says of a slow backend, and of one that has vanished. */
+import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -36,6 +37,10 @@ const vanished = await connectAll('127.0.1.2');
 ip(`rule add pref 10 from 127.0.1.2 ipproto tcp sport ${PORT} blackhole`);
 for (const connection of [...slow, ...vanished]) connection.write(Buffer.from('a request'));
 await wait(3_000);
+for (const connection of slow) connection.probePeer?.();
+// The connection may carry other requests later, so a probe leaves its keep-alive time alone.
+const timers = execFileSync('ss', ['-tno', 'dst', `127.0.1.1:${PORT}`], { encoding: 'utf8' });
+assert.doesNotMatch(timers, /keepalive,(?:\d+ms|\d(?:\.|sec))/);
 await until(() => vanished.every((connection) => connection.probePeer?.() === false), 100, 10_000);
 process.stdout.write(JSON.stringify(slow.map((connection) => connection.probePeer?.())), () =>
   process.exit(0),

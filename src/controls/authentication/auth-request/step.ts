@@ -155,11 +155,11 @@ export class ServiceAuthenticator implements Authenticator {
   }
 
   #callService(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Promise<AuthOutcome> {
-    const { upstream, wheel, timeoutMs } = this.#options;
+    const { upstream, wheel, timeoutMs, failOpen: failsOpen } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
     const head = this.#queryAbout(exchange);
     run?.editRequest(head);
-    return callAuthService(exchange, { upstream: upstream(), wheel, timeoutMs, head, needsBody });
+    return callAuthService(exchange, { upstream: upstream(), wheel, timeoutMs, head, needsBody, failsOpen });
   }
 
   #queryAbout(exchange: SnippetExchange): PlainRequestHead {

@@ -227,6 +227,10 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     this.#handler?.onUpstreamDrain();
   }
 
+  onUpstreamSilent(): void {
+    this.#handler?.onUpstreamSilent?.();
+  }
+
   onUpstreamFailure(failure: UpstreamFailure): void {
     const error = this.#isExcused(failure) ? undefined : ERROR_OF[failure.kind];
     if (error !== undefined) this.#failed(error);

@@ -8,7 +8,7 @@ import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead } from './message/heads.js';
 import { keepUnattendedUpload } from './body/unattended-uploads.js';
 import { BodyChunk } from './body/body-chunk.js';
-import { connectLimitMs, Failover } from './attempts/failover.js';
+import { Failover } from './attempts/failover.js';
 import {
   DEFAULT_BACKOFF_MS,
   isFairTimeout,
@@ -78,17 +78,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
 
   /** Sends a request to the backend of another exchange, on behalf of the cache. */
   beginLike(like: Exchange, tap: ResponseTap): void {
-    this.client = like.client;
-    this.route = like.route;
-    this.rule = like.rule;
-    this.backend = like.backend;
-    this.filterEffects = like.filterEffects;
-    // Filters decide by the caller whether a response is private.
-    if (like.filterEffects) this.caller = like.caller;
-    this.tap = tap;
-    this.recorded = true;
-    this.skipStages();
-    this.checks = like.checks;
+    this.takeRouteOf(like, tap);
     // The head of an exchange that has ended may belong to another request, so the fetch itself is checked then.
     const client = like instanceof HttpExchange && !like.closed ? like : this;
     if (this.checks && this.#forwardAfterChecks(client)) this.body.detach();
@@ -132,9 +122,9 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     const { body, request: head } = this;
     body.fill(scratch);
     const reuse = this.#failover?.hasReplaced === true ? FRESH : isIdempotent(head.method) ? ANY : CERTAIN;
-    const namespace = this.rule?.namespace;
+    const connectLimitMs = this.connectLimitMs(this.#failover?.attempt ?? 1);
     const upstream = choice.open(
-      { head, chunk: scratch, reuse, namespace, connectLimitMs: this.#connectLimitMs(), sender: this },
+      { head, chunk: scratch, reuse, namespace: this.rule?.namespace, connectLimitMs, sender: this },
       this,
     );
     this.#upstream = upstream;
@@ -149,12 +139,6 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     this.#reachability?.requested(now);
     this.recordAttempt(now);
     if (this.#search?.isOnTerminatingPod) this.limitHeadWait(now, TERMINATING_HEAD_MS);
-  }
-
-  #connectLimitMs(): number | undefined {
-    const { rule, backend } = this;
-    if (!rule || rule.requestMs === 0 || !backend?.upstream) return undefined;
-    return connectLimitMs(rule.requestMs, backend.upstream, rule.retry, this.#failover?.attempt ?? 1);
   }
 
   /** The body is buffered while another attempt is possible. */
@@ -179,6 +163,20 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     if (failure.unsentBody) this.body.restore(failure.unsentBody);
     if (this.isCommitted) this.fetchFailed(failure.detail);
     else this.#attemptFailed(failure, reused);
+  }
+
+  onUpstreamSilent(): void {
+    const { endpoint, backend } = this;
+    if (!endpoint || !backend?.upstream || this.#search || !this.isRepeatable) return;
+    const reachability = this.#reachability;
+    const rules = { policy: this.rule?.retry, isPinned: this.preferred !== undefined };
+    this.#failover ??= new Failover();
+    const next = this.#failover.leaveSilent(backend.upstream, { endpoint, reachability }, rules, this);
+    if (!next) return;
+    this.abortUpstream(true);
+    reachability?.unanswered(this.upstreamStartedAt);
+    this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
+    this.#attempt(next);
   }
 
   #decide(failure: UpstreamFailure, reused: boolean): RetryDecision {

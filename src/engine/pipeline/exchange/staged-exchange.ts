@@ -6,7 +6,17 @@ import {
 } from './backend-checks.js';
 import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
-import type { BackendEntry, RequestBodyTap, RequestStep, RouteEntry, RuleEntry } from './exchange.js';
+import { connectLimitMs } from './attempts/failover.js';
+import { isIdempotent } from './attempts/retry-rules.js';
+import type {
+  BackendEntry,
+  RequestBodyTap,
+  RequestStep,
+  RouteEntry,
+  RuleEntry,
+  Exchange,
+  ResponseTap,
+} from './exchange.js';
 import { FieldList } from './message/fields.js';
 import { PlainRequestHead, PlainResponseHead, type ResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
@@ -359,5 +369,34 @@ export abstract class StagedExchange extends TappedExchange {
     if (!cache || this.backend?.policy?.handler !== 'proxycache' || this.request.upgrade !== '') return true;
     const verdict = cache.admit(this);
     return verdict === PASS || verdict === FETCH;
+  }
+
+  /** Prepares a request that the cache sends on behalf of `like`, whose steps have run. */
+  protected takeRouteOf(like: Exchange, tap: ResponseTap): void {
+    this.client = like.client;
+    this.route = like.route;
+    this.rule = like.rule;
+    this.backend = like.backend;
+    this.filterEffects = like.filterEffects;
+    // Filters decide by the caller whether a response is private.
+    if (like.filterEffects) this.caller = like.caller;
+    this.tap = tap;
+    this.recorded = true;
+    this.skipStages();
+    this.checks = like.checks;
+  }
+
+  /** The whole request is at hand and may be sent twice, and no response has begun. */
+  protected get isRepeatable(): boolean {
+    const { body } = this;
+    return (
+      !this.closed && !this.isCommitted && body.done && body.isComplete && isIdempotent(this.request.method)
+    );
+  }
+
+  protected connectLimitMs(attempt: number): number | undefined {
+    const { rule, backend } = this;
+    if (!rule || rule.requestMs === 0 || !backend?.upstream) return undefined;
+    return connectLimitMs(rule.requestMs, backend.upstream, rule.retry, attempt);
   }
 }

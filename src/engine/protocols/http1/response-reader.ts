@@ -34,6 +34,14 @@ const MAX_INTERIM = 32;
 const MAX_HEAD_BYTES = WIDE_READ_BYTES;
 const HEAD_TOO_LARGE = 'the response headers are too large';
 
+const FINAL_STATUS = /^HTTP\/1\.[01] ([2-5]\d\d)/;
+const STATUS_END = 'HTTP/1.1 200'.length;
+
+function finalStatusAt(bytes: Buffer, at: number, end: number): number | undefined {
+  const digits = FINAL_STATUS.exec(bytes.toString('latin1', at, Math.min(end, at + STATUS_END)))?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
+
 type InterimHandler = Pick<UpstreamHandler, 'onUpstreamInformational'>;
 
 /**
@@ -44,6 +52,8 @@ export class ResponseReader {
   /** The part of the response that is expected next. */
   phase = COMPLETE;
   problem = '';
+  /** The final status of a head that is incomplete or invalid, or whose first chunk is invalid. */
+  brokenStatus: number | undefined = undefined;
   /** The connection can serve another request after this response. */
   keeps = false;
   /** The keep-alive timeout that the backend announced, in seconds, or 0 if it announced none. */
@@ -84,6 +94,7 @@ export class ResponseReader {
     this.#isHead = request.method === 'HEAD';
     this.#requestsUpgrade = request.upgrade !== '';
     this.#interim = 0;
+    this.brokenStatus = undefined;
   }
 
   /** Completes a body that is delimited by the end of the connection. */
@@ -134,6 +145,7 @@ export class ResponseReader {
     let at = HEADROOM;
     for (;;) {
       const behind = parseResponseHead(own.full, at, end, head);
+      this.brokenStatus = behind > 0 ? undefined : finalStatusAt(own.full, at, end);
       if (behind < 0) return this.#malformed(head.problem);
       if (behind === 0) return this.#awaitMore(own, at, end);
       at = behind;
@@ -150,7 +162,9 @@ export class ResponseReader {
       this.#transport?.readInto(own.wideReadBuffer);
     }
     if (!this.#beginBody(head)) return this.#malformed('the backend sent an unrequested upgrade');
-    return this.#cut(own, at, end) ? HEAD : MALFORMED;
+    if (this.#cut(own, at, end)) return HEAD;
+    this.brokenStatus = head.status;
+    return MALFORMED;
   }
 
   #malformed(problem: string): typeof MALFORMED {

@@ -56,6 +56,7 @@ const FLUSH_MS = 60_000;
 const SILENT_MS = 1_000;
 /** How long a request waits for its response before the connection is probed, in ms. */
 const PROBE_MS = 3_000;
+const PROBE_AGAIN_MS = 1_000;
 
 /** An HTTP/1.1 connection to a backend. It carries one request at a time, and is idle in its pool between requests. */
 export class Http1UpstreamConnection
@@ -84,8 +85,6 @@ export class Http1UpstreamConnection
   /** `sendData` returned `PENDING`. */
   #owesDrain = false;
   #ended = false;
-  /** Only a request that can be repeated gains from giving up its connection early. */
-  #isProbed = false;
   /**
    * The transport announces each read. No buffer is needed until then, so all connections reuse the one in the CPU
    * cache.
@@ -162,10 +161,11 @@ export class Http1UpstreamConnection
     this.#namespace = namespace;
     this.#handler = handler;
     this.#response.expect(head);
-    this.#isProbed = reuse === ANY && chunk.last;
     if (this.#state === CONNECTED) {
       this.reused = true;
-      if (this.#isProbed) this.#worker.wheel.arm(this, PROBE_MS);
+      // Only a request that can be repeated gains from a probe. On a new connection, unacknowledged data may only mean
+      // that the backend's accept queue is full.
+      if (reuse === ANY && chunk.last) this.#worker.wheel.arm(this, PROBE_MS);
       else this.#worker.wheel.disarm(this);
       if (!this.#isNotifiedOfReads) this.#response.takeBuffer();
     }
@@ -247,7 +247,6 @@ export class Http1UpstreamConnection
     this.#owner.reachability?.endConnecting();
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
-    if (this.#isProbed) this.#worker.wheel.arm(this, PROBE_MS);
     this.#response.takeBuffer();
     this.#transport?.resume();
     this.#request.flush();
@@ -348,11 +347,10 @@ export class Http1UpstreamConnection
     else this.#destroy();
   }
 
-  /** On a new connection, unacknowledged data may only mean that the backend's accept queue is full. */
   #probe(): void {
-    if (this.#transport?.probePeer?.() !== false || !this.reused) return;
-    this.#owner.onSilent(this.idleMs);
-    this.#fail('early', 'the backend does not acknowledge the request');
+    if (this.#transport?.probePeer?.() !== false) return;
+    this.#worker.wheel.arm(this, PROBE_AGAIN_MS);
+    this.#handler?.onUpstreamSilent?.();
   }
 
   /** Called when the backend closes an idle connection. */
@@ -404,7 +402,7 @@ export class Http1UpstreamConnection
   }
 
   #fail(kind: UpstreamFailure['kind'], detail: string): void {
-    this.#failWith({ kind, detail });
+    this.#failWith({ kind, detail, status: this.#response.brokenStatus });
   }
 
   #failWith(failure: UpstreamFailure): void {

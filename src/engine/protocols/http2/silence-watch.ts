@@ -8,6 +8,8 @@ export interface SilentConnection {
   requestAcknowledgement(): void;
   /** Opens no more streams. */
   finish(): void;
+  /** Tells the requests if the backend's host acknowledges nothing. */
+  probePeer(): void;
   destroy(): void;
 }
 
@@ -59,5 +61,6 @@ export class SilenceWatch extends Timer {
     if (this.#silentPeriods === PROBE_AFTER) connection.requestAcknowledgement();
     else if (this.#silentPeriods === RETIRE_AFTER) connection.finish();
     else if (this.#silentPeriods === DESTROY_AFTER) connection.destroy();
+    if (this.#silentPeriods >= RETIRE_AFTER && this.#silentPeriods < DESTROY_AFTER) connection.probePeer();
   }
 }

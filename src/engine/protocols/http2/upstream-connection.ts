@@ -241,6 +241,12 @@ export class Http2UpstreamConnection
     if (!this.stopped) this.writer.settings([]);
   }
 
+  /** Without the backend's settings, unacknowledged data may only mean that its accept queue is full. */
+  probePeer(): void {
+    if (!this.#hasSettings || this.transport.probePeer?.() !== false) return;
+    for (const stream of this.streams.values()) stream.onSilent();
+  }
+
   onAddressGone(): void {
     this.finish();
   }

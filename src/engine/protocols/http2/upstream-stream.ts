@@ -232,6 +232,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     else this.#fail(this.#hasHead ? 'truncated' : 'early', detail);
   }
 
+  onSilent(): void {
+    if (!this.#over && !this.#hasHead) this.#handler.onUpstreamSilent?.();
+  }
+
   /** Called if no connection could be established. */
   onUnconnected(failure: UpstreamFailure): void {
     this.gone = true;
@@ -239,7 +243,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   }
 
   #fail(kind: UpstreamFailure['kind'], detail: string): void {
-    this.#failWith({ kind, detail });
+    this.#failWith({ kind, detail, status: this.#response?.status });
   }
 
   #failWith(failure: UpstreamFailure): void {

@@ -20,6 +20,8 @@ import {
 /** Refused connections cost no time, so without a policy they get further attempts: this many in all, within this time. */
 const MAX_QUICK_ATTEMPTS = 10;
 const QUICK_MS = 1_000;
+/** Shorter than the silence after which a connection is reported, so that an earlier response proves nothing. */
+const RECENT_MS = 2_000;
 
 /**
  * The failed attempts of one request or connection, and the way to the next one. Every caller that reaches an endpoint
@@ -68,6 +70,27 @@ export class Failover {
     // In an outage of all endpoints, a request makes no more than the usual attempts.
     if (this.attempt > attemptsOf(undefined) && choice.reachability?.isAvoided === true) return undefined;
     return this.#tried.some((one) => isSameEndpoint(one, choice.endpoint)) ? undefined : choice;
+  }
+
+  /**
+   * Returns the endpoint for a request whose connection is silent, or undefined if the request should stay. Lost packets
+   * may flow again, so the request only moves to an endpoint that is responding now. `isPinned` rules out other endpoints.
+   */
+  leaveSilent<C extends Reachable>(
+    upstream: EndpointSource<C>,
+    { endpoint, reachability }: Reachable,
+    { policy, isPinned }: { readonly policy: RetryPolicy | undefined; readonly isPinned: boolean },
+    subject?: BalancingSubject,
+  ): C | undefined {
+    if (reachability?.hasRespondedWithin(RECENT_MS) === true)
+      return this.hasReplaced ? undefined : this.follow('replace', upstream, endpoint, subject);
+    if (isPinned || this.attempt >= attemptsOf(policy)) return undefined;
+    const choice = upstream.choose(undefined, [...this.#tried, endpoint], subject);
+    if (isUnavailable(choice) || choice.reachability?.hasRespondedWithin(RECENT_MS) !== true)
+      return undefined;
+    if (choice.reachability.isFailing) return undefined;
+    this.#tried.push(endpoint);
+    return choice;
   }
 
   /** Carries out a decision that needs no backoff. Returns undefined if there is no further attempt. */

@@ -95,6 +95,10 @@ export class Reachability {
     return this.#failures > 0 || this.#waitedMs + this.#now() - this.#countedAt >= SLOW_CONNECT_MS;
   }
 
+  hasRespondedWithin(ms: number): boolean {
+    return this.#respondedAt > 0 && this.#now() - this.#respondedAt < ms;
+  }
+
   /** A connection is being opened. `endConnecting` must follow exactly once, after the verdict if there is one. */
   beginConnecting(): void {
     this.#count();

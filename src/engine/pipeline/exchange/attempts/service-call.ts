@@ -1,7 +1,7 @@
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { Timer, type TimerWheel } from '../../../runtime/time/timer-wheel.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
-import type { FieldList, Fields } from '../message/fields.js';
+import { FieldList, type Fields } from '../message/fields.js';
 import type { RequestHead, ResponseHead } from '../message/heads.js';
 import { BodyChunk } from '../body/body-chunk.js';
 import {
@@ -18,6 +18,7 @@ import {
 } from '../contracts/upstream.js';
 import { BodyStore } from '../body/body-store.js';
 import { connectLimitMs, Failover } from './failover.js';
+import { HedgeBudget } from './hedge-budget.js';
 import { attemptsOf, isRepeatable, isUnanswered, type RetryDecision } from './retry-rules.js';
 
 /** Its parts must stay unchanged until the call has ended. */
@@ -35,11 +36,14 @@ export interface ServiceCallOptions {
   readonly namespace?: string | undefined;
   /** The call changes nothing, so it may be repeated whatever its method. */
   readonly isQuery?: boolean;
+  /** An error response would admit the client, so it counts only if no other attempt is open. */
+  readonly failsOpen?: boolean | undefined;
 }
 
 /** One attempt of a call. Several may be open, until one of them has a response head. */
 class Attempt implements UpstreamHandler {
   readonly stream: UpstreamStream;
+  readonly sentAt = performance.now();
 
   constructor(
     readonly call: ServiceCall,
@@ -50,19 +54,18 @@ class Attempt implements UpstreamHandler {
     this.stream = connector.open(request, this);
   }
 
-  /** Ends an attempt whose endpoint has had its time. */
-  timeOut(): void {
+  /** Ends an attempt whose endpoint has had its time. With `sentAt`, any response since then excuses the endpoint. */
+  timeOut(sentAt?: number): void {
     this.stream.abort(true);
-    this.connector.reachability?.unanswered();
+    this.connector.reachability?.unanswered(sentAt);
   }
 
   onUpstreamInformational(head: ResponseHead): void {
-    this.call.onUpstreamInformational(head);
+    if (head.status === 101) this.call.onAttemptUpgraded(this);
   }
 
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    this.call.onAttemptResponded(this);
-    return this.call.onUpstreamHead(head, chunk);
+    return this.call.onAttemptHead(this, head, chunk);
   }
 
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
@@ -86,19 +89,24 @@ class Attempt implements UpstreamHandler {
  * A request from the gateway itself to a service. It completes once, with the subclass's result or with
  * `failed`.
  *
- * A call that may be repeated is hedged: after each share of its timeout without a response, it is also sent to another
- * endpoint. Earlier attempts stay open, so a service that is merely slow still has the whole timeout.
+ * A call that may be repeated is hedged: if an endpoint responds to no call at all for a share of the timeout, the call
+ * is also sent to another endpoint. Earlier attempts stay open, so a service that is merely slow still has the whole
+ * timeout. No attempt follows a response head, because another endpoint must not overturn a denial.
  */
 export abstract class ServiceCall extends Timer {
   #isOver = false;
   readonly #options: ServiceCallOptions;
+  readonly #startedAt = performance.now();
   #request: ServiceRequest | undefined;
   #method = '';
-  /** The attempt that the next one would follow. Undefined once no endpoint is left. */
+  /** The attempt that the next one would follow. */
   #latest: Attempt | undefined;
-  /** Earlier attempts that are still open, oldest first. */
-  #overdue: readonly Attempt[] = NO_ATTEMPTS;
-  #hasHead = false;
+  /** Oldest first. */
+  #open: readonly Attempt[] = [];
+  /** The attempt whose response is the call's. */
+  #winner: Attempt | undefined;
+  /** Undefined if the call is not hedged. */
+  #budget: HedgeBudget | undefined;
   #shareMs = 0;
   #sharesLeft = 0;
   #failover: Failover | undefined;
@@ -120,8 +128,9 @@ export abstract class ServiceCall extends Timer {
     this.#request = request;
     this.#send(request, choice);
     const { wheel, timeoutMs, isQuery } = this.#options;
-    const isHedged = isRepeatable({ method: this.#method, isQuery });
-    this.#sharesLeft = isHedged ? Math.min(upstream.endpointCount ?? 1, attemptsOf(undefined)) : 1;
+    if (isRepeatable({ method: this.#method, isQuery }) && (upstream.endpointCount ?? 1) > 1)
+      this.#budget = HedgeBudget.of(upstream);
+    this.#sharesLeft = this.#budget ? attemptsOf(undefined) : 1;
     this.#shareMs = timeoutMs / this.#sharesLeft;
     wheel.arm(this, this.#shareMs);
     return undefined;
@@ -138,79 +147,117 @@ export abstract class ServiceCall extends Timer {
       namespace,
       connectLimitMs: connectLimitMs(timeoutMs, upstream, undefined, this.#failover?.attempt ?? 1),
     });
+    this.#open = [...this.#open, this.#latest];
   }
 
-  /** Starts the attempt that follows `previous`. Returns false if there is none. */
-  #follow(previous: Attempt, decision: RetryDecision): boolean {
+  /** Starts the attempt that follows `previous`, if there is one. */
+  #follow(previous: Attempt, decision: RetryDecision): void {
     const request = this.#request;
     this.#failover ??= new Failover();
     const next = request && this.#failover.follow(decision, request.upstream, previous.connector.endpoint);
     if (next) this.#send(request, next);
-    return next !== undefined;
   }
 
   override expire(): void {
-    const latest = this.#latest;
     if (--this.#sharesLeft > 0) {
       this.#options.wheel.arm(this, this.#shareMs);
-      if (latest && !this.#hasHead && this.#follow(latest, 'failover'))
-        this.#overdue = [...this.#overdue, latest];
+      if (this.#latest && this.#mayHedge()) this.#follow(this.#latest, 'failover');
       return;
     }
-    for (const attempt of this.#overdue) attempt.timeOut();
-    latest?.timeOut();
+    for (const attempt of this.#open) attempt.timeOut();
     this.#fail(504, 'timed out waiting for a response');
+  }
+
+  /** An endpoint that responds to other calls is busy, and more calls would only add to the service's load. */
+  #mayHedge(): boolean {
+    if (this.#winner) return false;
+    if (
+      this.#open.some(({ connector }) => connector.reachability?.hasRespondedWithin(this.#shareMs) === true)
+    )
+      return false;
+    return this.#budget?.allows(this, this.#startedAt, this.#options.timeoutMs) === true;
   }
 
   abstract onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
   abstract onUpstreamData(chunk: BodyChunk): WriteOutcome;
   abstract onUpstreamTrailers(fields: Fields): void;
-  /** Called if a response breaks off, before any further attempt. */
-  protected abstract discardResponse(): void;
-  /** Called if there is no response. `status` is the matching gateway error status. */
-  protected abstract failed(status: number, detail: string): void;
+  /**
+   * Called if there is no complete response. `status` is the matching gateway error status. `received` is the status of
+   * a response that broke off before its head was delivered.
+   */
+  protected abstract failed(status: number, detail: string, received?: number): void;
 
-  onUpstreamInformational(head: ResponseHead): void {
-    if (head.status !== 101) return;
-    this.abandon();
-    this.#fail(503, 'the service responded with a protocol upgrade');
+  /** Whether a response reports a failure of its endpoint. */
+  protected isError({ status }: ResponseHead): boolean {
+    return status >= 500 || status < 200;
   }
 
-  /** The first response wins. Only the attempts that began before it count against their endpoints. */
-  onAttemptResponded(winner: Attempt): void {
-    this.#hasHead = true;
-    if (this.#overdue.length === 0) return;
-    const open = this.#latest ? [...this.#overdue, this.#latest] : this.#overdue;
-    const position = open.indexOf(winner);
-    this.#overdue = NO_ATTEMPTS;
-    this.#latest = winner;
-    for (const attempt of open.slice(0, position)) attempt.timeOut();
-    for (const attempt of open.slice(position + 1)) attempt.stream.abort();
+  onAttemptUpgraded(attempt: Attempt): void {
+    attempt.stream.abort();
+    if (this.#settle(attempt, true)) this.#fail(503, 'the service responded with a protocol upgrade');
+  }
+
+  onAttemptHead(attempt: Attempt, head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    if (this.#settle(attempt, this.isError(head))) return this.onUpstreamHead(head, chunk);
+    attempt.connector.reachability?.responded(head.status);
+    if (chunk.last) return WRITTEN;
+    attempt.stream.abort();
+    return FAILED;
+  }
+
+  /**
+   * Returns whether the attempt's response is the call's. The first response wins, but an error does not end an earlier
+   * attempt. Only the attempts that began before the winner count against their endpoints.
+   */
+  #settle(attempt: Attempt, isError: boolean): boolean {
+    const open = this.#open;
+    const position = open.indexOf(attempt);
+    if (isError && (position > 0 || (open.length > 1 && this.#options.failsOpen === true))) {
+      this.#open = open.filter((one) => one !== attempt);
+      return false;
+    }
+    this.#winner = attempt;
+    const now = performance.now();
+    if (!isError && now - attempt.sentAt < this.#shareMs) this.#budget?.respondedPromptly(now);
+    if (open.length === 1) return true;
+    this.#open = [attempt];
+    for (const earlier of open.slice(0, position)) earlier.timeOut(earlier.sentAt);
+    for (const later of open.slice(position + 1)) later.stream.abort();
+    return true;
   }
 
   onAttemptFailed(attempt: Attempt, failure: UpstreamFailure): void {
     if (this.#isOver) return;
     const { reused } = attempt.stream;
+    const { status } = failure;
     if (isUnanswered(failure, reused)) attempt.connector.reachability?.unanswered();
-    if (attempt === this.#latest) {
-      this.#latest = undefined;
-      this.#hasHead = false;
-      this.discardResponse();
-      const outcome = { failure, method: this.#method, isQuery: this.#options.isQuery, reused };
-      this.#follow(attempt, (this.#failover ??= new Failover()).decide(undefined, outcome));
-    } else this.#overdue = this.#overdue.filter((one) => one !== attempt);
-    if (!this.#latest && this.#overdue.length === 0) this.#fail(503, failure.detail);
+    if (!this.#winner && this.#isDenial(status)) this.#settle(attempt, false);
+    this.#open = this.#open.filter((one) => one !== attempt);
+    if (!this.#winner) this.#failOver(attempt, failure);
+    if (this.#open.length === 0) this.#fail(503, failure.detail, status);
+  }
+
+  #isDenial(status = 0): boolean {
+    return this.#options.isQuery === true && status >= 300 && status < 500;
+  }
+
+  #failOver(attempt: Attempt, failure: UpstreamFailure): void {
+    const latest = this.#latest;
+    if (!latest || (attempt !== latest && this.#open.length > 0)) return;
+    const { reused } = attempt.stream;
+    const outcome = { failure, method: this.#method, isQuery: this.#options.isQuery, reused };
+    const decision = (this.#failover ??= new Failover()).decide(undefined, outcome);
+    this.#follow(decision === 'replace' ? attempt : latest, decision);
   }
 
   /** Discards the rest of the response. */
   protected abandon(): void {
-    for (const attempt of this.#overdue) attempt.stream.abort();
-    this.#latest?.stream.abort();
+    for (const attempt of this.#open) attempt.stream.abort();
   }
 
   /** Ends the call with a response. @returns false if it had already ended. */
   protected end(): boolean {
-    if (!this.#isOver) this.#latest?.connector.reachability?.responded();
+    if (!this.#isOver) this.#winner?.connector.reachability?.responded();
     return this.#stop();
   }
 
@@ -221,19 +268,17 @@ export abstract class ServiceCall extends Timer {
     return true;
   }
 
-  #fail(status: number, detail: string): void {
-    if (this.#stop()) this.failed(status, detail);
+  #fail(status: number, detail: string, received?: number): void {
+    if (this.#stop()) this.failed(status, detail, received);
   }
 }
-
-const NO_ATTEMPTS: readonly Attempt[] = [];
 
 /** The response of a service. A body that exceeds the limit is omitted. */
 export interface ServiceResponse {
   readonly status: number;
   readonly fields: FieldList;
   readonly body: Buffer;
-  /** The body was longer, or the memory budget had no room for it. */
+  /** The body was longer, broke off, or the memory budget had no room for it. */
   readonly isCut: boolean;
 }
 
@@ -247,6 +292,8 @@ export interface BufferedCallOptions extends ServiceCallOptions {
   readonly maxBytes: number;
   /** Whether the caller needs the body of a response with this status. */
   readonly needsBody: (status: number) => boolean;
+  /** A response whose needed body breaks off or stalls still counts, without the body. */
+  readonly isBodyOptional?: boolean;
   /** Called once, never within `begin`. */
   readonly done: (outcome: ServiceResponse | ServiceFault) => void;
 }
@@ -287,13 +334,15 @@ export class BufferedCall extends ServiceCall {
     this.#finish(false);
   }
 
-  protected discardResponse(): void {
+  protected failed(status: number, detail: string, received?: number): void {
     this.#body.release();
-  }
-
-  protected failed(status: number, detail: string): void {
-    this.#body.release();
-    this.#call.done({ status, detail });
+    const { done, isBodyOptional, needsBody } = this.#call;
+    const known = this.#head?.status ?? received;
+    if (known !== undefined && isBodyOptional === true && needsBody(known)) {
+      // A redirect is of no use without its headers.
+      const head = this.#head ?? { status: known < 400 ? 403 : known, fields: new FieldList() };
+      done({ ...head, body: Buffer.alloc(0), isCut: true });
+    } else done({ status, detail });
   }
 
   #finish(isCut: boolean): void {

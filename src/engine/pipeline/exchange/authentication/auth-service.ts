@@ -27,17 +27,18 @@ interface AuthCall {
   readonly timeoutMs?: number;
   readonly head: RequestHead;
   readonly body?: Buffer | undefined;
-  /** Whether the client gets the body of a response with this status. */
+  readonly failsOpen?: boolean;
+  /** Whether this status denies the request. The client then gets the body, and the denial stands without it too. */
   readonly needsBody: (status: number) => boolean;
 }
 
 /** Never rejects. */
 export function callAuthService({ cdnLoop, rule }: StepExchange, call: AuthCall): Promise<AuthOutcome> {
-  const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody } = call;
+  const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody, failsOpen } = call;
   writeCdnLoop(head.fields, cdnLoop);
   const options = { wheel, timeoutMs, namespace: rule?.namespace, maxBytes: MAX_DENIAL_BYTES, needsBody };
   // A check may carry the client's method, but only asks whether that request is allowed.
-  return callService(upstream, head, { ...options, isQuery: true }, body);
+  return callService(upstream, head, { ...options, isQuery: true, isBodyOptional: true, failsOpen }, body);
 }
 
 /** The user of a request that a service has allowed. Without a name, the caller still counts as authenticated. */

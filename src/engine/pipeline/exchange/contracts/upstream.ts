@@ -119,6 +119,8 @@ export interface UpstreamHandler {
   /** The request body may flow again. */
   onUpstreamDrain(): void;
   onUpstreamFailure(failure: UpstreamFailure): void;
+  /** Called every second while the backend's host acknowledges nothing. The request stays open unless it is aborted. */
+  onUpstreamSilent?(): void;
 }
 
 /**
@@ -136,6 +138,8 @@ export interface UpstreamFailure {
   readonly detail: string;
   /** The gateway itself has ended the request, so the endpoint is not avoided and no other is tried. */
   readonly isLocal?: boolean;
+  /** The status of a response that failed before its head was delivered. */
+  readonly status?: number | undefined;
   /** The whole request body, if the stream had to buffer it and has sent none of it. */
   readonly unsentBody?: Buffer | undefined;
 }

@@ -145,9 +145,8 @@ class GrpcCall extends ServiceCall {
     else this.failed(503, `gRPC status ${status ?? 'missing'}`);
   }
 
-  protected discardResponse(): void {
-    this.#parts.length = 0;
-    this.#length = 0;
+  protected override isError({ status, fields }: ResponseHead): boolean {
+    return status !== 200 || (fields.get('grpc-status') ?? '0') !== '0';
   }
 
   protected failed(status: number, detail: string): void {

@@ -148,7 +148,12 @@ describe('Http1Connector', () => {
 
 describe('Http1Connector, when a reused connection is silent', () => {
   for (const [what, reuse, isAlive, expected] of [
-    ['fails a GET that the backend has not acknowledged', ANY, false, ['early']],
+    [
+      'reports a GET that the backend has not acknowledged, and keeps it open',
+      ANY,
+      false,
+      ['silent', 'silent'],
+    ],
     ['lets a GET wait for a slow backend', ANY, true, []],
     ['lets a POST wait, because it cannot be repeated', CERTAIN, false, []],
   ] as const) {
@@ -160,11 +165,15 @@ describe('Http1Connector, when a reused connection is silent', () => {
       const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
       connector.open(
         { head, chunk: new BodyChunk().clear(true), reuse, namespace: undefined },
-        { ...deaf, onUpstreamFailure: ({ kind }) => failures.push(kind) },
+        {
+          ...deaf,
+          onUpstreamFailure: ({ kind }) => failures.push(kind),
+          onUpstreamSilent: () => failures.push('silent'),
+        },
       );
       wait(2_900);
       expect(failures).to.deep.equal([]);
-      wait(200);
+      wait(1_200);
       expect(failures).to.deep.equal(expected);
     });
   }

@@ -66,4 +66,41 @@ describe('Http2Connector', () => {
     await pass(60);
     expect(transport.calls).to.include('destroy');
   });
+
+  for (const isAlive of [true, false]) {
+    it(`reports a request as silent only if the host acknowledges nothing: ${isAlive ? 'slow' : 'vanished'}`, () => {
+      let now = 0;
+      const wheel = new TimerWheel(20, () => now);
+      const transport = Object.assign(new FakeConnection(), { probePeer: () => isAlive });
+      const connector = new Http2Connector({
+        transport: { ...ONLY_CONNECTING, connect: () => transport },
+        endpoint: { address: '127.0.0.1', port: 1 },
+        connectTimeoutMs: 1000,
+        wheel,
+        counters: new Float64Array(16),
+      });
+      const events = new Set<string>();
+      const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
+      const send = (): unknown =>
+        connector.open(
+          { head, chunk: new BodyChunk().clear(true), reuse: ANY, namespace: undefined },
+          {
+            onUpstreamInformational: () => undefined,
+            onUpstreamHead: () => WRITTEN,
+            onUpstreamData: () => WRITTEN,
+            onUpstreamTrailers: () => undefined,
+            onUpstreamDrain: () => undefined,
+            onUpstreamFailure: ({ kind }) => events.add(kind),
+            onUpstreamSilent: () => events.add('silent'),
+          },
+        );
+      send();
+      transport.handler.onConnect();
+      transport.receive(SETTINGS);
+      send();
+      for (; now < 6_000; now += 20) wheel.advance();
+      expect([...events]).to.deep.equal(isAlive ? [] : ['silent']);
+      connector.close();
+    });
+  }
 });

@@ -1,0 +1,32 @@
+import type { UpstreamTarget } from '../contracts/upstream.js';
+
+/**
+ * Bounds the hedged calls to one service. Hedging helps while other endpoints respond promptly. If none does, the
+ * service may be overloaded, and more calls would keep it so.
+ */
+export class HedgeBudget {
+  static readonly #all = new WeakMap<UpstreamTarget, HedgeBudget>();
+  #promptAt = -Infinity;
+  #spentUntil = -Infinity;
+  #spentOn: WeakRef<object> | undefined;
+
+  static of(upstream: UpstreamTarget): HedgeBudget {
+    let budget = HedgeBudget.#all.get(upstream);
+    if (!budget) HedgeBudget.#all.set(upstream, (budget = new HedgeBudget()));
+    return budget;
+  }
+
+  /** An endpoint has responded, without an error, before its call was due for hedging. */
+  respondedPromptly(now: number): void {
+    this.#promptAt = now;
+  }
+
+  /** An idle service has no recent responses, so one call in each `timeoutMs` is hedged without them. */
+  allows(call: object, startedAt: number, timeoutMs: number): boolean {
+    if (this.#promptAt >= startedAt || this.#spentOn?.deref() === call) return true;
+    if (startedAt < this.#spentUntil) return false;
+    this.#spentOn = new WeakRef(call);
+    this.#spentUntil = startedAt + timeoutMs;
+    return true;
+  }
+}
