@@ -109,8 +109,8 @@ module.exports = {
       // Whether a response is stored or shared has one implementation.
       name: 'sharing-only-through-gate',
       severity: 'error',
-      from: { path: '^src/', pathNot: '/cache/sharing/(gate|confirmed-headers)[.]ts$' },
-      to: { path: '/cache/sharing/(storability|usability|confirmed-headers)[.]ts$' },
+      from: { path: '^src/', pathNot: '/cache/sharing/(gate|confirmed-headers|declaration)[.]ts$' },
+      to: { path: '/cache/sharing/(storability|usability|confirmed-headers|declaration)[.]ts$' },
     },
     {
       name: 'terms-restored-only-by-decoders',

@@ -6,7 +6,8 @@ const TOKENS = new RegExp(
   [
     // Quoted text, the start of a named group or a lookbehind, and a repetition.
     /\\Q.*?(?:\\E|$)|\(\?(?:P?<\w+>|<[=!])|\{\d+(?:,\d*)?\}/,
-    // A character class.
+    // A character class. The closing bracket is optional, so a match never fails and is never tried again.
+    // eslint-disable-next-line regexp/no-super-linear-move -- see above
     /\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\\\]])*\]?/,
     // An escape of the URL, and a UTF-8 character.
     /\\?%[\dA-Fa-f]{2}|\\?[\xc2-\xf4][\x80-\xbf]+/,
