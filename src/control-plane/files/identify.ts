@@ -19,14 +19,16 @@ export type Identity =
 export const NO_OBJECT = 'files that are not Kubernetes objects';
 
 /** Identifies the supported kind of an object by its apiVersion and kind. */
-export function identify(raw: RawObject): Identity {
+export function identify(raw: RawObject, restricts: (raw: RawObject) => boolean = () => false): Identity {
   const { apiVersion, kind } = raw;
   if (typeof kind !== 'string') return withoutKind(raw);
   // An object encrypted with SOPS is decrypted only when it is applied to a cluster.
   if (isRecord(raw['sops'])) return { foreign: `encrypted ${kind}` };
   if (typeof apiVersion !== 'string') return withoutVersion(kind);
 
-  const group = groupOf(apiVersion);
+  // An Ingress of the retired group is ignored like any foreign object, unless that would drop a restriction.
+  const isRetired = kind === 'Ingress' && apiVersion.startsWith('extensions/') && restricts(raw);
+  const group = isRetired ? 'networking.k8s.io' : groupOf(apiVersion);
   const ofGroup = KINDS.filter((description) => description.group === group);
   const description = ofGroup.find((candidate) => candidate.kind === kind) ?? inWrongGroup(group, kind);
   if (!description)

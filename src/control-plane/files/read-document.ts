@@ -170,7 +170,7 @@ function itemsOf({ kind, apiVersion, items: given }: RawObject): readonly unknow
 }
 
 function readObject(raw: RawObject, lineOf: (path: string) => number, builder: ReadingBuilder): void {
-  const identity = identify(raw);
+  const identity = identify(raw, objectRestricts);
   const names = namesOf(raw);
   const report = ({ path, message }: FieldProblem): void => {
     const problem = isTemplate(message) ? { path, message: TEMPLATE_VALUE } : { path, message };
@@ -178,7 +178,11 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
   const markLost = (meant: readonly KindDescription[] = []): void => {
-    if (objectRestricts(raw, meant.length === 1 ? meant[0]?.kind : undefined))
+    const kinds =
+      meant.length === 1
+        ? [meant[0]?.kind]
+        : [undefined, ...meant.flatMap(({ kind }) => (kind === 'Ingress' ? kind : []))];
+    if (kinds.some((kind) => objectRestricts(raw, kind)))
       builder.markRestricting(({ object }) => object === names);
   };
   if ('foreign' in identity) {

@@ -76,13 +76,17 @@ function policyRestricts(raw: RawObject, spec: RawObject, kind: string): boolean
   if (kind === 'TricksterTrafficPolicy')
     return (
       Object.keys(spec).some(fieldMayRestrict) ||
-      someField(raw, (field) => isAnyOf(field, ACCESS_CONTROL_FIELDS))
+      someField(raw, (field) => isAnyOf(field, ACCESS_CONTROL_FIELDS) || /Snippets?$/.test(field))
     );
   return (
     !Object.entries(spec).every(isHarmlessCacheSetting) ||
     someField(
       raw,
-      (field, value) => isAnyOf(field, RESTRICTING_CACHE_FIELDS) && !isHarmlessCacheSetting([field, value]),
+      (field, value) =>
+        isAnyOf(field, RESTRICTING_CACHE_FIELDS) &&
+        !isHarmlessCacheSetting([field, value]) &&
+        // That is the label in a selector.
+        !(field === 'key' && typeof value === 'string'),
     )
   );
 }

@@ -6,6 +6,7 @@ import type { HttpFilter } from './http-filter.js';
 import type { HttpRule } from './http.js';
 import {
   controlsOf,
+  editsMissedByAuth,
   isAdditionalRun,
   isControl,
   isPolicyRewrite,
@@ -56,7 +57,21 @@ export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRu
     borrowed: added.filter(isBorrowed),
     skipsAuthenticator: Object.keys(trustLevels).length > 0,
   });
+  if (postponesRewrite(steps, others)) return undefined;
   return { ...rule, steps, filters, trustLevels, accessControls: [...keys] };
+}
+
+/** Whether a TricksterFilter among `steps` moves a rewrite behind an ExternalAuth that it precedes in its own rule. */
+function postponesRewrite(steps: readonly RuleStep[], others: readonly HttpRule[]): boolean {
+  const late = new Set(
+    editsMissedByAuth(steps)
+      .filter((step) => isPolicyRewrite(step) && !restricts(step))
+      .map(({ key }) => key),
+  );
+  return others.flatMap(pathsOf).some((path) => {
+    const auth = path.findLastIndex(({ type }) => type === 'external-auth');
+    return path.slice(0, Math.max(auth, 0)).some((step) => step.type === 'control' && late.has(step.key));
+  });
 }
 
 /** Whether `guard`, once it is added to `rule`, no longer sees what `step` does to the request. */

@@ -234,6 +234,8 @@ describe('edits in front of the ExternalAuth of another rule', function () {
     }
     fixture.route('escaped-shared', [admin, {}]);
     fixture.traffic('escaped-shared', ADMIN);
+    fixture.route('escaped-postponed', [admin, { filters: [script('empty')] }]);
+    fixture.traffic('escaped-postponed', rewriting('header', 'delete', 'X-Role'));
     fixture.route('escaped-open', [{ ...admin, filters: [script('role'), AUTH] }, { name: 'open' }]);
     fixture.traffic('escaped-open/open', rewriting('header', 'delete', 'X-Role'));
     fixture.route('escaped-listed', [
@@ -248,7 +250,7 @@ describe('edits in front of the ExternalAuth of another rule', function () {
   after(() => fixture.stop());
 
   it('neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth', async () => {
-    for (const name of ['escaped', 'escaped-snippet', 'escaped-listed'])
+    for (const name of ['escaped', 'escaped-snippet', 'escaped-listed', 'escaped-postponed'])
       for (const path of ['/admin%2Fx', '/admin;a/x'])
         expect((await send(name, path)).status, name).to.equal(400);
     for (const name of ['escaped', 'escaped-snippet'])

@@ -115,6 +115,12 @@ describe('mistakes in files', () => {
     'a wrong group': ACL.replace('trickstercache.org', 'trickster.io'),
     'a misspelled key above the annotations of an Ingress':
       'apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: a, annotation: {nginx.ingress.kubernetes.io/whitelist-source-range: 192.0.2.0/24}}\nspec: {defaultBackend: {service: {name: a, port: {number: 80}}}}',
+    'a restricted Ingress of the retired group': ingress(
+      'nginx.ingress.kubernetes.io/whitelist-source-range: 192.0.2.0/24',
+    ).replace('networking.k8s.io/v1', 'extensions/v1beta1'),
+    'a restricted Ingress with a misspelled key for its kind': ingress(
+      'nginx.ingress.kubernetes.io/whitelist-source-range: 192.0.2.0/24',
+    ).replace('kind:', 'Kind:'),
     'an annotation without a space': ingress(
       'nginx.ingress.kubernetes.io/whitelist-source-range:192.0.2.0/24',
     ),
