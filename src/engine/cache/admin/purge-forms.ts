@@ -39,8 +39,8 @@ const SELECTORS = [
 const MAX_TAGS = 1024;
 const MAX_PATTERN_LENGTH = 1024;
 
-/** For Varnish, a list of tags is a regular expression, so clients put these around the tags. */
-const TAG_DELIMITERS = /\((?:\?:)?\^\|(?:,|\\s| )\)|\((?:\?:)?(?:,|\\s| )\|\$\)|\(,\.\+\)\?\$|\\b/g;
+/** For Varnish, a list of tags is a regular expression, so clients put these around the tags. `\\` is none. */
+const TAG_DELIMITERS = /\\\\|\((?:\?:)?\^\|(?:,|\\s| )\)|\((?:\?:)?(?:,|\\s| )\|\$\)|\(,\.\+\)\?\$|\\b/g;
 /** A tag, in which a backslash makes the next character literal. */
 const TAG = /(?:\\.?|[^ \t,|()\\])+/g;
 /** Each escaped punctuation character is text, not an operator. */
@@ -48,7 +48,9 @@ const ESCAPED = /\\[^a-z\d]/gi;
 /** In any tag header: wildcards, anchors, classes, and a group that is only a part of a tag. */
 const OPERATORS = /[*\\]|\.\+|(?:^|[ \t,|(])\^|\$(?:$|[ \t,|)])|\[\w-\w|\][+?{]|[^ \t,|(]\(|\)[^ \t,|)]/;
 /** Where the header is a regular expression, these are operators too. In a plain list, they can be part of a tag. */
-const PATTERN_OPERATORS = /[[\]{}+?^$]/;
+const PATTERN_OPERATORS = /[[\]{}?^$]/;
+/** In a plain list, a backslash between words is text, as in the name of a PHP class. */
+const NAME_SEPARATOR = /(?<=\w)\\(?=[a-z]{2})/gi;
 /** Patterns are matched against the path and query. */
 const ABSOLUTE_URL = /^[\^(]*https?\??\\?:/i;
 const MATCHES_ALL = /^\^?\/?(\(?\.\*\)?\$?)?$/;
@@ -102,12 +104,16 @@ type Selection = Partial<PurgeRequest> | string;
 
 function byTags(text: string, isPattern: boolean): Selection {
   if (text === '.*' || text === '.+') return { everything: true };
-  const list = text.replaceAll(TAG_DELIMITERS, ' ').replaceAll('(?:', '(');
+  const delimited = text
+    .replaceAll(TAG_DELIMITERS, (match) => (match === '\\\\' ? match : ' '))
+    .replaceAll('(?:', '(');
+  const isPlain = !isPattern && delimited === text;
+  const list = isPlain ? text.replaceAll(NAME_SEPARATOR, '\\\\') : delimited;
   const listed = list.match(TAG) ?? [];
   if (listed.length === 0) return 'the tag header is empty';
   if (listed.length > MAX_TAGS) return `a request can purge at most ${MAX_TAGS} tags`;
   const unescaped = list.replaceAll(ESCAPED, '_');
-  if (OPERATORS.test(unescaped) || ((isPattern || list !== text) && PATTERN_OPERATORS.test(unescaped)))
+  if (OPERATORS.test(unescaped) || (!isPlain && PATTERN_OPERATORS.test(unescaped)))
     return 'tags must be listed, not matched by a wildcard or a regular expression';
   return { tags: [...new Set(listed.map((tag) => tag.replaceAll(/\\(.)/g, '$1')))] };
 }

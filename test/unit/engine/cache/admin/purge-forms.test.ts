@@ -11,6 +11,15 @@ function read(headers: Record<string, string>, method = 'BAN', hasBody = false) 
 }
 
 describe('readPurge', () => {
+  for (const [header, value, tags] of [
+    ['x-magento-tags-pattern', '((^|,)cms_b_18+(,|$))|((^|,)cat_p_1(,|$))', ['cms_b_18+', 'cat_p_1']],
+    ['xkey-purge', 'App\\Entity\\Post p2', ['App\\Entity\\Post', 'p2']],
+    ['x-cache-tags', '(^|,)(App\\\\blog\\\\Post|p2)(,|$)', ['App\\blog\\Post', 'p2']],
+  ] as const)
+    it(`reads the punctuation in ${value} as text`, () => {
+      expect(read({ [header]: value })).to.deep.include({ tags });
+    });
+
   for (const [written, path] of [
     ['^/%d0%b1%d0%bb/.*', '/%d0%b1%d0%bb/a'],
     ['^/бл/', '/%d0%b1%d0%bb/a'],
