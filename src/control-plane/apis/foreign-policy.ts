@@ -9,6 +9,8 @@ export interface ForeignPolicy extends KubernetesObject {
   readonly metadata: { readonly namespace: string; readonly name: string };
   /** Set if the policy is an annotation of the Ingress that `metadata` names. */
   readonly annotation?: string;
+  /** Set if that annotation is on a Service of the Ingress. */
+  readonly service?: string;
   /** In the namespace of the policy. */
   readonly targetRefs: readonly ForeignTargetRef[];
   readonly targetSelectors: readonly ForeignTargetSelector[];
@@ -140,9 +142,15 @@ export function groupOfVersion(apiVersion: string): string {
 }
 
 /** Such as `SecurityPolicy shop/login of gateway.envoyproxy.io`. It is unique, so it is also the key of the policy. */
-export function describeForeignPolicy({ apiVersion, kind, metadata, annotation }: ForeignPolicy): string {
+export function describeForeignPolicy({
+  apiVersion,
+  kind,
+  metadata,
+  annotation,
+  service,
+}: ForeignPolicy): string {
   if (annotation !== undefined)
-    return `The annotation ${annotation} of ${kind} ${metadata.namespace}/${metadata.name}`;
+    return `The annotation ${annotation}${service === undefined ? '' : ` on Service ${service}`} of ${kind} ${metadata.namespace}/${metadata.name}`;
   return `${kind} ${metadata.namespace}/${metadata.name} of ${groupOfVersion(apiVersion)}`;
 }
 

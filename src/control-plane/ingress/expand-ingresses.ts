@@ -16,7 +16,7 @@ import type { SnippetSupport } from '../snippets/vocabulary.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { type List, joinLists } from '../../shared/util/collections/list.js';
 import type { KnownNames } from './annotations/dialect.js';
-import { annotationPolicies } from './annotations/unapplied-annotations.js';
+import { annotationPolicies, withForeignRestrictions } from './annotations/unapplied-annotations.js';
 import { withAuthServices } from './auth-services.js';
 import { withCanaries } from './canaries.js';
 import { type ClaimedIngress, ClaimedIngresses } from './claimed-ingresses.js';
@@ -123,8 +123,11 @@ export class IngressExpander {
     const services = new TrackedObjects(cluster.Service);
     const secrets = new TrackedObjects(cluster.Secret);
     const configMaps = new TrackedObjects(cluster.ConfigMap);
+    // `migrate` closes and widens the rules itself, because it knows their controller.
     const certified =
-      this.#options.ignoresState === true ? claimed : withMissingCertificates(claimed, secrets);
+      this.#options.ignoresState === true
+        ? claimed
+        : withForeignRestrictions(withMissingCertificates(claimed, secrets), services);
     const guarded = withClientCertificates(withAuthServices(certified, services));
     const ofBackendTls = { BackendTLSPolicy: cluster.BackendTLSPolicy, Service: services };
     const ingresses = this.#snippets.applyTo(

@@ -52,7 +52,7 @@ function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway):
     events.push(warning(node.ref, 'Rejected', message));
   }
   for (const key of address.notInherited ?? []) {
-    const message = `Annotation ${key} of the published Service is not inherited, because it may identify one load balancer. If it restricts access, set it in spec.infrastructure.annotations`;
+    const message = `Annotation ${key} of the published Service is not inherited, because it may identify one load balancer. If it restricts access or selects a private address, set an equivalent in spec.infrastructure.annotations`;
     events.push(warning(node.ref, 'Rejected', message));
   }
   if (node.unresolved) events.push(warning(node.ref, 'InvalidCertificate', node.unresolved.message));

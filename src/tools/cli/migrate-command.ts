@@ -66,6 +66,9 @@ export interface MigrateOutput {
 }
 
 const GATEWAYS_HINT = 'The objects of Envoy Gateway or Traefik are converted with --gateways';
+const INGRESS_ROUTES_HINT = "Traefik's IngressRoutes are not converted: replace them yourself";
+const NOT_READ =
+  "NOT READ  the old controller's own configuration and address, its custom resources outside the input files, and Service annotations whose keys suggest no Ingress controller or restriction: check them for access restrictions\n";
 
 /**
  * `trickster-gateway migrate`: Ingresses as objects of the Gateway API, and what has no equivalent. Without a path those
@@ -115,11 +118,8 @@ async function fromIngresses(
     sources,
     conversionSettings(loaded, { copyClass: options.gatewayClass }),
   );
-  const defaults = converted.hasTraefik ? describeLostDefaults('Traefik') : '';
-  const hasGateways = sources.some(({ kind }) => kind !== 'Middleware' || input.Gateway.size > 0);
-  const read = [...problems, ...(hasGateways ? [GATEWAYS_HINT] : [])]
-    .map((problem) => `${problem}\n`)
-    .join('');
+  const defaults = `${converted.hasTraefik ? describeLostDefaults('Traefik') : ''}${converted.hasOtherController ? NOT_READ : ''}`;
+  const read = [...problems, ...hintsFor(sources, input)].map((problem) => `${problem}\n`).join('');
   if (options.report === true) {
     const { events } = translateSnapshot(servingControllers(loaded, [...ingress.controllers]), cluster);
     return { text: readinessTable(converted, events, ingress), report: read, exitCode };
@@ -132,6 +132,16 @@ async function fromIngresses(
     report: `${read}${describeFindings(migration)}${defaults}${summarize(migration)}`,
     exitCode,
   };
+}
+
+function hintsFor(sources: readonly SourceObject[], { Gateway }: ClusterSnapshot): readonly string[] {
+  const hasGateways = sources.some(
+    ({ apiVersion }) => !apiVersion.startsWith('traefik.') || Gateway.size > 0,
+  );
+  return [
+    ...(hasGateways ? [GATEWAYS_HINT] : []),
+    ...(sources.some(({ kind }) => kind.startsWith('IngressRoute')) ? [INGRESS_ROUTES_HINT] : []),
+  ];
 }
 
 async function readMiddlewares(

@@ -5,7 +5,11 @@
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import type { HttpRoute, HttpRouteRule } from '../../control-plane/apis/gateway/http-route.js';
-import { controllerOfAnnotation, TRAEFIK } from '../../control-plane/apis/ingress/foreign-annotations.js';
+import {
+  controllerOfAnnotation,
+  foreignPrefixOf,
+  TRAEFIK,
+} from '../../control-plane/apis/ingress/foreign-annotations.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import { parseObject } from '../../control-plane/apis/validate.js';
 import type { Finding } from '../../control-plane/ingress/migrate/finding.js';
@@ -29,10 +33,17 @@ import {
 } from './conversion.js';
 import { closedBy, type ConvertedRule, convertRule, type RuleEnvironment } from './convert-rule.js';
 import { WITHOUT_POLICY } from './copy-gateways.js';
-import { assessAnnotations, closing, type IngressSource, sourceOfClass } from './ingress-annotations.js';
+import {
+  assessAnnotations,
+  closing,
+  type IngressSource,
+  isNginx,
+  sourceOfClass,
+} from './ingress-annotations.js';
 import { addRulePolicies } from './rule-policies.js';
 import { keepPrecedence, type Match, type RankedRule } from './traefik/precedence.js';
 import { defaultPriorityOf, MIDDLEWARES, readRouter, type Router } from './traefik/router-annotations.js';
+import { findLostRouters, type OtherRouter, otherRouters } from './traefik/other-routers.js';
 
 /** An Ingress while it is converted. */
 interface Draft {
@@ -65,7 +76,7 @@ export function convertForeignIngresses(
   cluster: ClusterSnapshot,
   sources: readonly SourceObject[],
   settings: ConversionSettings,
-): Migration & { readonly hasTraefik: boolean } {
+): Migration & { readonly hasTraefik: boolean; readonly hasOtherController: boolean } {
   const workspace = new Workspace(cluster, sources, settings);
   // New policies must not get the name of another.
   for (const { apiVersion, kind, metadata } of [
@@ -86,6 +97,7 @@ export function convertForeignIngresses(
     },
   );
   const ofTraefik = drafts.filter(({ source }) => source === TRAEFIK);
+  compareWithOtherRouters(ofTraefik, cluster, sources);
   rank(ofTraefik, settings.sharesHosts);
   const replaced = new Map(
     drafts.flatMap(({ routes }) =>
@@ -102,6 +114,9 @@ export function convertForeignIngresses(
     objects: [...added, ...migration.objects.map((object) => replaced.get(object) ?? object)],
     served: migration.served.map((one) => ({ ...one, findings: findings.get(one) ?? one.findings })),
     hasTraefik: ofTraefik.length > 0,
+    hasOtherController: drafts.some(
+      ({ source }) => source !== 'own' && source !== 'missing' && !isNginx(source),
+    ),
   };
 }
 
@@ -142,13 +157,15 @@ function draftOf(served: MigratedIngress, source: IngressSource, environment: En
   const { ingress } = served;
   const router = source === TRAEFIK ? readRouter(ingress, workspace.sources) : undefined;
   const assessed = [
-    ...assessAnnotations(served, source, router?.converted ?? new Set(), workspace.cluster.Service),
+    ...assessAnnotations(served, source, router?.converted ?? new Set(), workspace.cluster),
     ...(router?.missing ?? []).map((name) =>
       closing(MIDDLEWARES, `names ${name}, which is not one Middleware of the input`),
     ),
   ];
   // These findings say that an annotation is not applied, which the new ones replace.
-  const earlier = served.findings.filter(({ what }) => source === 'native' || !controllerOfAnnotation(what));
+  const earlier = served.findings.filter(
+    ({ what }) => source === 'own' || isNginx(source) || !controllerOfAnnotation(what),
+  );
   const findings = [...earlier, ...assessed];
   const isClosed = assessed.some(({ effect }) => effect === 'closed');
   if (!router && !isClosed) return { served, source, router, findings, routes: [] };
@@ -224,9 +241,8 @@ function withTextPrefix(
   if (!match) return [];
   const { path } = match;
   const asWritten = { converted: convert(rule), match, path };
-  if (source === 'native' || path.type !== 'PathPrefix' || path.value === '/') return [asWritten];
-  // Wildcards and regular expressions of other controllers begin with one of these characters.
-  const text = source === TRAEFIK ? path.value : path.value.replace(/\.?[*~($].*/, '');
+  if (isNginx(source) || path.type !== 'PathPrefix' || path.value === '/') return [asWritten];
+  const text = source === TRAEFIK ? path.value : foreignPrefixOf(path.value);
   if (asWritten.converted.guards.length === 0 && !text.endsWith('/')) {
     const message = `no longer matches paths such as ${text}x, which Traefik matches unless strictPrefixMatching is set`;
     findings.push({ what: `The prefix ${text}`, message, effect: 'different', hasNoEvent: true });
@@ -246,6 +262,40 @@ function textPrefixMatch(text: string): Match['path'] {
 
 function hasRewrite({ rule: { filters } }: ConvertedRule): boolean {
   return Array.isArray(filters) && filters.some((one) => isRecord(one) && 'urlRewrite' in one);
+}
+
+/** The Gateway of a class lacks the other routers of the same Traefik, so its rules get their requests. */
+function compareWithOtherRouters(
+  drafts: readonly Draft[],
+  cluster: ClusterSnapshot,
+  sources: readonly SourceObject[],
+): void {
+  for (const members of groupBy(drafts, ({ served }) => served.className).values()) {
+    const others = otherRouters(
+      cluster,
+      sources,
+      new Set(members.map(({ served }) => keyOf(served.ingress))),
+    );
+    for (const draft of members) reportLostRouters(draft, others);
+  }
+}
+
+function reportLostRouters(
+  { served: { ingress }, router, routes, findings }: Draft,
+  others: readonly OtherRouter[],
+): void {
+  const distinct = new Map<string, Finding>();
+  for (const { route, rules } of routes)
+    for (const rule of rules) {
+      const lost = (route.spec.hostnames ?? ['']).flatMap((host) => {
+        const priority =
+          router?.priority ?? defaultPriorityOf(host, rule.path.value, rule.path.type === 'Exact');
+        return findLostRouters({ ingress, host, path: rule.match.path, priority }, others);
+      });
+      if (lost.some(({ effect }) => effect === 'closed')) rule.converted = closedBy(rule.converted, ingress);
+      for (const finding of lost) distinct.set(`${finding.what} ${finding.message}`, finding);
+    }
+  findings.push(...distinct.values());
 }
 
 function rank(drafts: readonly Draft[], sharesHosts: boolean): void {

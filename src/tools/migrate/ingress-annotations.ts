@@ -6,17 +6,24 @@ import {
   controllerOfAnnotation,
   controllerOfClass,
   effectOfAnnotation,
+  F5_NGINX,
   type IngressController,
   isNamedLikeNginxGuard,
+  isNamedLikeRestriction,
   isOfUnrelatedTool,
+  mayConcernIngress,
   TRAEFIK,
+  TRAEFIK_PREFIX,
 } from '../../control-plane/apis/ingress/foreign-annotations.js';
-import type { Ingress } from '../../control-plane/apis/ingress/ingress.js';
+import { type Ingress, serviceNamesOf } from '../../control-plane/apis/ingress/ingress.js';
 import {
   IGNORE_POLICIES,
   ignoredPoliciesOf,
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
-import { unappliedAnnotations } from '../../control-plane/ingress/annotations/unapplied-annotations.js';
+import {
+  hasEvent,
+  unappliedAnnotations,
+} from '../../control-plane/ingress/annotations/unapplied-annotations.js';
 import {
   classNameOf,
   USUAL_CLASS,
@@ -27,12 +34,21 @@ import type { MigratedIngress } from '../../control-plane/ingress/migrate/migrat
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 
-/** `native` is ingress-nginx or this gateway, which ignore the annotations of other controllers. */
-export type IngressSource = IngressController | 'native' | 'unknown';
+/**
+ * - `own`, `nginx`: this gateway and ingress-nginx, which ignore the annotations of other controllers
+ * - `unknown`: the IngressClass names a controller that is not known
+ * - `likely-nginx`: the input lacks the IngressClass, but its name or its Ingresses suggest ingress-nginx
+ * - `missing`: the input lacks the IngressClass, and nothing suggests a controller
+ */
+export type IngressSource = IngressController | 'own' | 'nginx' | 'unknown' | 'likely-nginx' | 'missing';
+
+export function isNginx(source: IngressSource): boolean {
+  return source === 'nginx' || source === 'likely-nginx';
+}
 
 /** The annotations that the gateway reads itself, and those of certificate issuers. */
 const READ =
-  /^(?:trickstercache\.org|nginx\.ingress\.kubernetes\.io|(?:acme\.)?cert-manager\.io)\/|^kubernetes\.io\/ingress\.class$/;
+  /^(?:trickstercache\.org|nginx\.ingress\.kubernetes\.io|(?:\w+\.)?cert-manager\.io|certmanager\.k8s\.io)\/|^kubernetes\.io\/ingress\.class$/;
 const ALB_SCHEME = 'alb.ingress.kubernetes.io/scheme';
 
 export function sourceOfClass(
@@ -41,9 +57,16 @@ export function sourceOfClass(
   ownController: string,
 ): IngressSource {
   const controller = IngressClass.get(members[0]?.className ?? '')?.spec.controller;
-  if (controller === NGINX_CONTROLLER || controller === ownController) return 'native';
+  if (controller === NGINX_CONTROLLER) return 'nginx';
+  if (controller === ownController) return 'own';
   if (controller !== undefined) return controllerOfClass(controller) ?? 'unknown';
-  return guessController(members.map(({ ingress }) => ingress)) ?? 'native';
+  const ingresses = members.map(({ ingress }) => ingress);
+  const name = nameOfClass(ingresses);
+  if (name.includes('trickster')) return 'own';
+  return (
+    guessController(ingresses) ??
+    (name.includes('nginx') || usesNginx(ingresses) ? 'likely-nginx' : 'missing')
+  );
 }
 
 /** Adds the missing IngressClasses. One counts as a class of ingress-nginx unless its Ingresses have no use for that. */
@@ -51,21 +74,28 @@ export function withForeignClasses(cluster: ClusterSnapshot): ClusterSnapshot {
   const byClass = groupBy(cluster.Ingress.values(), (ingress) => classNameOf(ingress) ?? USUAL_CLASS);
   return withMissingClasses(cluster, (name) => {
     const ingresses = byClass.get(name) ?? [];
-    const needsNginx = keysOf(ingresses).some((key) => key.startsWith('nginx.ingress.'));
-    return guessController(ingresses) && !needsNginx ? `${name}.invalid/controller` : NGINX_CONTROLLER;
+    return guessController(ingresses) && !usesNginx(ingresses)
+      ? `${name}.invalid/controller`
+      : NGINX_CONTROLLER;
   });
 }
 
 /** The name of a class tells its controller, or else the annotations of its Ingresses do. */
 function guessController(ingresses: readonly Ingress[]): IngressController | undefined {
-  const [name = ''] = ingresses.flatMap((ingress) => classNameOf(ingress) ?? []);
+  const name = nameOfClass(ingresses);
   if (/nginx|trickster/.test(name)) return undefined;
   return (
     controllerOfClass(name) ??
-    keysOf(ingresses)
-      .map(controllerOfAnnotation)
-      .find((one) => one === TRAEFIK)
+    (keysOf(ingresses).some((key) => key.startsWith(TRAEFIK_PREFIX)) ? TRAEFIK : undefined)
   );
+}
+
+function nameOfClass(ingresses: readonly Ingress[]): string {
+  return ingresses.flatMap((ingress) => classNameOf(ingress) ?? [])[0] ?? '';
+}
+
+function usesNginx(ingresses: readonly Ingress[]): boolean {
+  return keysOf(ingresses).some((key) => key.startsWith('nginx.ingress.'));
 }
 
 function keysOf(ingresses: readonly Ingress[]): readonly string[] {
@@ -74,58 +104,111 @@ function keysOf(ingresses: readonly Ingress[]): readonly string[] {
 
 /** `converted` has the annotations that a converter has read. A finding that is `closed` must close all rules. */
 export function assessAnnotations(
-  { ingress, supportsNginx, isProtected }: MigratedIngress,
+  served: MigratedIngress,
   source: IngressSource,
   converted: ReadonlySet<string>,
-  services: ClusterSnapshot['Service'],
+  { Service, IngressClass }: ClusterSnapshot,
 ): readonly Finding[] {
+  const { ingress, supportsNginx, className } = served;
+  const ignored = ignoredPoliciesOf(ingress);
   const own = unappliedAnnotations(ingress, supportsNginx).filter(
     ([key]) => !READ.test(key) && !converted.has(key) && !isOfUnrelatedTool(key),
   );
-  if (source === 'native')
-    return own
-      .filter(([key, value]) => !isProtected && isGuard(key, value))
-      .map(([key]) => closing(key, 'restricts access and is not converted'));
-  const ignored = ignoredPoliciesOf(ingress);
-  const ofServices = serviceNamesOf(ingress).flatMap((name) =>
-    Object.entries(services.get(`${ingress.metadata.namespace}/${name}`)?.metadata.annotations ?? {})
-      .filter(([key]) => controllerOfAnnotation(key) && !ignored.includes(key))
-      .flatMap(([key, value]) => assess(key, value, source))
+  // A Service of ingress-nginx may be shared with the controller that its annotations are for.
+  const readsServices = source !== 'nginx' && !(source === 'likely-nginx' && className.includes('nginx'));
+  const ofServices = (readsServices ? serviceNamesOf(ingress) : []).flatMap((name) =>
+    Object.entries(Service.get(`${ingress.metadata.namespace}/${name}`)?.metadata.annotations ?? {})
+      .filter(([key]) => mayConcernIngress(key) && !READ.test(key) && !ignored.includes(key))
+      .flatMap(([key, value]) => assess(key, value, source, served))
       .map((finding) => ({ ...finding, what: `${finding.what} of Service ${name}`, hasNoEvent: true })),
   );
-  const isInternalByDefault =
-    source === AWS_ALB &&
-    !(ALB_SCHEME in (ingress.metadata.annotations ?? {})) &&
-    !ignored.includes(ALB_SCHEME);
   return [
-    ...own.flatMap(([key, value]) => assess(key, value, source)),
+    ...own.flatMap(([key, value]) =>
+      assess(key, value, source, served).map((finding) => ({
+        ...finding,
+        hasNoEvent: !hasEvent(key, value, supportsNginx),
+      })),
+    ),
     ...ofServices,
-    ...(isInternalByDefault
-      ? [
+    ...assessPrivacy(served, source, IngressClass.get(className)?.spec.controller ?? className),
+  ];
+}
+
+/** Some classes are reachable only from a private network, without any annotation. */
+function assessPrivacy(
+  { ingress, className }: MigratedIngress,
+  source: IngressSource,
+  controller: string,
+): readonly Finding[] {
+  const { annotations = {} } = ingress.metadata;
+  const ignored = ignoredPoliciesOf(ingress);
+  const what = `IngressClass/${className}`;
+  if (source === AWS_ALB)
+    return ALB_SCHEME in annotations || ignored.includes(ALB_SCHEME)
+      ? []
+      : [
           {
             ...closing(ALB_SCHEME, 'is not set, so the load balancer is internal by default'),
             hasNoEvent: true,
           },
-        ]
-      : []),
+        ];
+  if (source === 'own' || ignored.includes(what)) return [];
+  if (!isNginx(source) && isPrivateClass(className, controller, ingress))
+    return [closing(what, 'is reachable only from a private network, and the Gateway may be public')];
+  if (!/internal|private|intranet|vpn|tailscale|\b(?:int|lan)\b/.test(className)) return [];
+  const message = 'may be reachable only from a private network: give its Gateway a private address';
+  return [{ what, message, effect: isNginx(source) ? 'none' : 'different', isOfMigration: true }];
+}
+
+function isPrivateClass(name: string, controller: string, { metadata }: Ingress): boolean {
+  return (
+    name === 'gce-internal' ||
+    (controller.includes('tailscale') && metadata.annotations?.['tailscale.com/funnel'] !== 'true')
+  );
+}
+
+function assess(
+  key: string,
+  value: string,
+  source: IngressSource,
+  served: MigratedIngress,
+): readonly Finding[] {
+  const effect = effectOfAnnotation(key, value);
+  const isNative = source === 'own' || isNginx(source);
+  if (effect === 'guard' || isNamedLikeNginxGuard(key, value))
+    return isNative && served.isProtected ? [] : [closing(key, 'restricts access and is not converted')];
+  if (effect === 'irrelevant') return [];
+  if (isNative) return source === 'likely-nginx' ? assessWithoutClass(key, effect === 'setting', served) : [];
+  return effect === 'unknown' && (source === 'unknown' || mayConcernIngress(key))
+    ? [closing(key, 'is not converted, and may restrict access')]
+    : [differing(key, 'is not converted')];
+}
+
+/** Charts often have the annotations of several controllers, so only one that is named like a restriction closes the rules. */
+function assessWithoutClass(
+  key: string,
+  isSetting: boolean,
+  { ingress, className, isProtected }: MigratedIngress,
+): readonly Finding[] {
+  const controller = controllerOfAnnotation(key);
+  const isCandidate =
+    className.includes('nginx') && classNameOf(ingress) !== undefined
+      ? controller === F5_NGINX
+      : mayConcernIngress(key);
+  if (!isCandidate || (isSetting && usesNginx([ingress]))) return [];
+  const reason = `is not converted, and the input has no IngressClass ${className} to show that its controller ignores it`;
+  return [
+    !isSetting && !isProtected && isNamedLikeRestriction(key) ? closing(key, reason) : differing(key, reason),
   ];
 }
 
-function isGuard(key: string, value: string): boolean {
-  return effectOfAnnotation(key, value) === 'guard' || isNamedLikeNginxGuard(key, value);
-}
-
-function assess(key: string, value: string, source: IngressSource): readonly Finding[] {
-  if (isGuard(key, value)) return [closing(key, 'restricts access and is not converted')];
-  if (!controllerOfAnnotation(key) && source !== 'unknown') return [];
-  switch (effectOfAnnotation(key, value)) {
-    case 'irrelevant':
-      return [];
-    case 'setting':
-      return [{ what: key, message: 'is not converted', effect: 'different', isOfMigration: true }];
-    default:
-      return [closing(key, 'is not converted, and may restrict access')];
-  }
+function differing(what: string, message: string): Finding {
+  return {
+    what,
+    message,
+    effect: 'different',
+    isOfMigration: true,
+  };
 }
 
 export function closing(key: string, reason: string): Finding {
@@ -136,11 +219,4 @@ export function closing(key: string, reason: string): Finding {
     isOfMigration: true,
     hasNoEvent: !controllerOfAnnotation(key),
   };
-}
-
-function serviceNamesOf({ spec }: Ingress): readonly string[] {
-  const backends = (spec.rules ?? []).flatMap(({ http }) =>
-    (http?.paths ?? []).map(({ backend }) => backend),
-  );
-  return [...new Set([...backends, spec.defaultBackend].flatMap((backend) => backend?.service?.name ?? []))];
 }

@@ -11,6 +11,7 @@ const SEVERAL_DENIALS = 'a request that several access controls deny may get the
 export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> = {
   Traefik: [
     'Middlewares and TLS options of entry points, and the TLSOption named default, are not read: if they restrict access, add a policy',
+    'IngressRoutes are not converted, and only Ingresses are compared with those in the input files: if one restricts a path of a converted host, add a policy',
     'backends get no X-Real-Ip, X-Forwarded-Port or X-Forwarded-Server: if one trusts X-Real-Ip, set it with requestRewriter',
     'repeated slashes are forwarded, and patterns see escapes such as %20 undecoded',
     'matches see repeated headers as one list, and only the first of repeated query parameters',

@@ -173,6 +173,7 @@ events:
   - "Warning Gateway infra/adds AddressNotAssigned: The Gateway's Service infra/gateway-address-adds-20ct20v7bk has not been created yet"
   - "Warning Gateway infra/adds Rejected: Annotation external-dns.alpha.kubernetes.io/hostname is not put on the Service unless service_annotations of the GatewayClass lists it"
   - "Warning Gateway infra/may-override AddressNotAssigned: The Gateway's Service infra/gateway-address-may-override-09o7wcen5h has not been created yet"
+  - "Warning Gateway infra/may-override Rejected: Annotation metallb.io/loadBalancerIPs of the published Service is not inherited, because it may identify one load balancer. If it restricts access or selects a private address, set an equivalent in spec.infrastructure.annotations"
   - "Warning Gateway infra/not-listed AddressNotAssigned: spec.infrastructure.annotations: team must be listed in service_annotations of GatewayClass listed"
   - "Warning Gateway infra/overrides AddressNotAssigned: spec.infrastructure.annotations: example.com/scheme must be listed in service_annotations of GatewayClass usual"
   - "Normal GatewayClass /listed Accepted: The GatewayClass is accepted by this controller"

@@ -344,6 +344,14 @@ describe('the OIDC policies of Envoy Gateway', () => {
         'CLOSED   SecurityPolicy shop/app: spec.oidc is converted beside jwt only if',
       );
     });
+
+  it('stay closed if a Secret hides whether the audience is the client', async () => {
+    const { report } = await convert({
+      oidc: { ...login, clientID: undefined, clientIDRef: { name: 'client' }, forwardAccessToken: true },
+      jwt: { providers: [{ ...provider, audiences: ['admin-api'] }] },
+    });
+    expect(report).to.match(/CLOSED .*unknown with clientIDRef/);
+  });
 });
 
 describe('the converted Ingresses of other controllers', () => {
@@ -395,6 +403,18 @@ describe('the converted Ingresses of other controllers', () => {
     ['alb', {}],
     ['haproxy', { 'haproxy.org/allow-list': '192.0.2.0/24' }],
     ['kong', { 'konghq.com/plugins': 'key-auth' }],
+    ['nginx', { 'nginx.org/basic-auth-secret': 'users' }],
+    ['nginx', { 'nginx.com/jwt-key': 'key', 'nginx.ingress.kubernetes.io/ssl-redirect': 'false' }],
+    ['public', { 'ingress.pomerium.io/policy': '[]' }],
+    ['edge', { 'haproxy.org/backend-config-snippet': 'http-request deny' }],
+    ['api', {}, { 'konghq.com/plugins': 'key-auth' }],
+    ['api', {}, { 'example.com/auth': 'sso' }],
+    ['bfe', { 'bfe.ingress.kubernetes.io/router.header': 'X-Token: 1' }],
+    ['gce', {}, { 'cloud.google.com/backend-config': '{"default":"iap"}' }],
+    ['kong', { 'key-auth.plugin.konghq.com': 'keys' }],
+    ['haproxy', { 'haproxy-ingress.github.io/allowlist-source-range': '0.0.0.0/0,!192.0.2.0/24' }],
+    ['gce-internal', {}],
+    ['tailscale', {}],
     ['exotic', { 'example.com/anything': 'a' }],
   ] as const)
     it(`are closed in class ${name} with ${JSON.stringify({ ...annotations, ...service })}`, async () => {
@@ -403,6 +423,85 @@ describe('the converted Ingresses of other controllers', () => {
       expect(check).to.include('100 %  are not served');
       expect(table).to.include('0 unchanged');
     });
+
+  for (const [name, annotations] of [
+    ['kong', { 'example.com/owner': 'shop' }],
+    ['public', { 'example.com/owner': 'shop' }],
+    ['nginx', { 'nginx.org/websocket-services': 'web' }],
+    ['haproxy-internal', {}],
+  ] as const)
+    it(`are served and reported in class ${name} with ${JSON.stringify(annotations)}`, async () => {
+      expect((await convert(name, annotations)).check).to.include('100 %  are served, with');
+    });
+
+  const EVERYDAY = {
+    'cert-manager.io/cluster-issuer': 'acme',
+    'external-dns.alpha.kubernetes.io/access': 'private',
+    'meta.helm.sh/release-name': 'shop',
+    'link.argocd.argoproj.io/external-link': 'https://shop.test',
+    'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+    'gethomepage.dev/widget.allowedHosts': 'a',
+  };
+  const OF_CHART = {
+    'nginx.ingress.kubernetes.io/ssl-redirect': 'false',
+    'nginx.org/websocket-services': 'web',
+    'example.com/owner': 'shop',
+  };
+  for (const [name, annotations, service] of [
+    ['nginx', {}, { 'cloud.google.com/backend-config': '{}', 'konghq.com/plugins': 'key-auth' }],
+    ['nginx', { ...OF_CHART, [`${TRAEFIK}router.entrypoints`]: 'websecure' }],
+    ['public', {}, { 'metallb.io/allow-shared-ip': 'a' }],
+    ['internal', OF_CHART],
+  ] as const)
+    it(`are unchanged in class ${name} with everyday annotations and ${JSON.stringify({ ...annotations, ...service })}`, async () => {
+      const { text, check } = await convert(name, { ...EVERYDAY, ...annotations }, service);
+      expect(text).not.to.include('ExtensionRef');
+      expect(check).to.include('100 %  behave as before');
+    });
+
+  describe('beside a router of Traefik that is not converted', () => {
+    const office = { [`${TRAEFIK}router.middlewares`]: 'shop-office@kubernetescrd' };
+    const admin = (ingressClassName?: string, annotations: object = office) => {
+      const paths = [
+        { path: '/admin', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
+      ];
+      const spec = { ingressClassName, rules: [{ host: 'shop.test', http: { paths } }] };
+      return manifest('Ingress networking.k8s.io/v1', 'shop/admin', spec, { annotations });
+    };
+    const route = (match: string, priority?: number) =>
+      manifest('IngressRoute traefik.io/v1alpha1', 'shop/admin', {
+        routes: [{ match, priority, middlewares: [{ name: 'office' }] }],
+      });
+    const ADMIN = 'Host(`shop.test`) && PathPrefix(`/admin`)';
+    const [CLOSED, DIFFERENT, SAME] = ['are not served', 'are served, with', 'behave as before'];
+
+    for (const [title, other, result, annotations = {}] of [
+      ['an Ingress without a class', admin(), CLOSED],
+      ['another class of Traefik', admin('traefik-internal'), CLOSED],
+      ['an Ingress without a restriction', admin(undefined, {}), DIFFERENT],
+      ['a class of another controller', admin('exotic'), SAME],
+      ['an IngressRoute', route(ADMIN), CLOSED],
+      ['an alternative', route('Host(`a.test`) || (Host(`shop.test`) && Path(`/admin`))'), CLOSED],
+      ['a negation', route('!(Host(`a.test`)) && PathRegexp(`^/(a|b)`)'), CLOSED],
+      ['another host', route('Host(`a.test`) && (PathPrefix(`/a`) || PathPrefix(`/b`))'), SAME],
+      ['a lower priority', route(ADMIN, 1), SAME],
+      ['the same restriction', route(ADMIN), DIFFERENT, office],
+      [
+        'an ignored router',
+        route(ADMIN),
+        SAME,
+        { 'trickstercache.org/ignore-policies': 'IngressRoute/shop/admin' },
+      ],
+    ] as const)
+      it(`${result} with ${title}`, async () => {
+        const run = (check: boolean) =>
+          migrate([...objectsOf('traefik', annotations), other], undefined, { class: 'traefik', check });
+        expect((await run(true)).text)
+          .to.include(`100 %  ${result}`)
+          .and.to.include('NOT READ');
+        expect((await run(false)).text.includes('ExtensionRef')).to.equal(result === CLOSED);
+      });
+  });
 
   it('count as Traefik by their annotations if they have no class', async () => {
     const objects = objectsOf('', { [`${TRAEFIK}router.middlewares`]: 'shop-office@kubernetescrd' }).map(
@@ -424,7 +523,7 @@ describe('the converted Ingresses of other controllers', () => {
     expect((await convert('haproxy', { 'haproxy.org/timeout-server': '5s' })).check).to.include(
       '100 %  are served, with',
     );
-    expect((await convert('kong', { ...ignored, 'example.com/owner': 'shop' })).check).to.include(
+    expect((await convert('kong', { ...ignored, 'gethomepage.dev/name': 'shop' })).check).to.include(
       '100 %  behave as before',
     );
   });

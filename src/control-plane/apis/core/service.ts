@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { controllerOfAnnotation } from '../ingress/foreign-annotations.js';
+import { mayConcernIngress } from '../ingress/foreign-annotations.js';
 import { namespaced, openOneOf, portNumber, textMap, type Described } from '../schema.js';
 
 /** On the Services that are created for a Gateway (GEP-1762). */
@@ -88,7 +88,7 @@ export type Service = Described<typeof ServiceSchema>;
 
 /**
  * Keeps the annotations of load balancers, which the Services of Gateways inherit. So do the Services of Gateways,
- * whose annotations are restored. Other Services keep only ours and those of Ingress controllers, so that an annotation
+ * whose annotations are restored. Other Services keep only ours and those that Ingress controllers may read, so that an annotation
  * that changes often does not cause a pass.
  */
 export function withRelevantAnnotations(service: Service): Service {
@@ -97,7 +97,7 @@ export function withRelevantAnnotations(service: Service): Service {
   const isKept = (key: string): boolean =>
     service.spec.type === 'LoadBalancer' || service.metadata.labels?.[GATEWAY_NAME_LABEL] !== undefined
       ? !key.startsWith('kubectl.kubernetes.io/')
-      : key.startsWith('trickstercache.org/') || controllerOfAnnotation(key) !== undefined;
+      : key.startsWith('trickstercache.org/') || mayConcernIngress(key);
   const kept = Object.fromEntries(Object.entries(annotations).filter(([key]) => isKept(key)));
   return { ...service, metadata: { ...service.metadata, annotations: kept } };
 }

@@ -25,9 +25,9 @@ const NGINX_GUARDS = `auth-type auth-secret auth-url auth-tls-secret whitelist-s
 export const TRAEFIK: IngressController = {
   title: 'Traefik',
   classes: /traefik/,
-  prefixes: [TRAEFIK_PREFIX],
-  guards:
-    'router.middlewares service.middlewares router.tls.options auth-type auth-secret whitelist-source-range',
+  prefixes: [TRAEFIK_PREFIX, 'traefik.frontend.', 'traefik.backend.'],
+  guards: `router.middlewares service.middlewares router.tls.options auth-type auth-secret whitelist-source-range
+    traefik.frontend.whitelist.sourcerange traefik.frontend.whitelistsourcerange traefik.frontend.auth.*`,
   settings: `router.tls router.tls.certresolver router.tls.domains* service.sticky* service.passhostheader
     service.nativelb service.nodeportlb service.serversscheme service.serverstransport`,
   irrelevant: 'router.observability.*',
@@ -43,6 +43,15 @@ export const AWS_ALB: IngressController = {
     healthy-threshold-count unhealthy-threshold-count success-codes load-balancer-attributes target-group-attributes
     ip-address-type group.name subnets shield-advanced-protection`,
   irrelevant: 'tags target-type load-balancer-name target-node-labels manage-backend-security-group-rules',
+};
+
+/** Its class is named `nginx` by default, like that of ingress-nginx. */
+export const F5_NGINX: IngressController = {
+  title: 'NGINX Ingress Controller',
+  classes: /nginx\.org/,
+  prefixes: ['nginx.org/', 'nginx.com/', 'appprotect.f5.com/'],
+  settings: `proxy-* client-max-body-size websocket-services ssl-services grpc-services redirect-to-https hsts* lb-method
+    keepalive max-fails fail-timeout server-tokens`,
 };
 
 const CONTROLLERS: readonly IngressController[] = [
@@ -61,8 +70,8 @@ const CONTROLLERS: readonly IngressController[] = [
   {
     title: 'Kong',
     classes: /kong/,
-    prefixes: ['konghq.com/'],
-    guards: 'plugins methods headers.* snis',
+    prefixes: ['konghq.com/', 'plugins.konghq.com', 'configuration.konghq.com'],
+    guards: 'plugins plugins.konghq.com methods headers.* snis',
     settings: `strip-path preserve-host https-redirect-status-code request-buffering response-buffering protocol path
       host-header connect-timeout read-timeout write-timeout retries rewrite upstream-policy`,
     irrelevant: 'tags',
@@ -77,17 +86,22 @@ const CONTROLLERS: readonly IngressController[] = [
     irrelevant:
       'backends forwarding-rule https-forwarding-rule target-proxy https-target-proxy url-map redirect-url-map ssl-cert static-ip',
   },
-  {
-    title: 'NGINX Ingress Controller',
-    classes: /nginx\.org/,
-    prefixes: ['nginx.org/', 'nginx.com/', 'appprotect.f5.com/'],
-  },
+  F5_NGINX,
   { title: 'Azure Application Gateway', classes: /azure/, prefixes: ['appgw.ingress.kubernetes.io/'] },
   { title: 'Contour', classes: /contour/, prefixes: ['projectcontour.io/'] },
   {
     title: 'Google Cloud',
     classes: /^gce(?:-|$)|ingress-gce/,
-    prefixes: ['networking.gke.io/v1beta1.', 'kubernetes.io/ingress.allow-http'],
+    prefixes: [
+      'networking.gke.io/v1beta1.',
+      'kubernetes.io/ingress.allow-http',
+      'kubernetes.io/ingress.global-static-ip-name',
+      'ingress.gcp.kubernetes.io/',
+      // A BackendConfig attaches Identity-Aware Proxy and Cloud Armor to a Service.
+      'cloud.google.com/backend-config',
+      'beta.cloud.google.com/backend-config',
+    ],
+    settings: 'ingress.global-static-ip-name pre-shared-cert',
   },
   { title: 'APISIX', classes: /apisix/, prefixes: ['k8s.apisix.apache.org/'] },
   { title: 'Cilium', classes: /cilium/, prefixes: ['ingress.cilium.io/'] },
@@ -97,10 +111,36 @@ const CONTROLLERS: readonly IngressController[] = [
 
 /** Tools that route no requests. Some of them change their annotations often. */
 const TOOLS =
-  /^(?:kubectl\.kubernetes\.io|meta\.helm\.sh|helm\.sh|argocd\.argoproj\.io|external-dns\.alpha\.kubernetes\.io|prometheus\.io|(?:[\w.-]+\.)?(?:fluxcd\.io|cattle\.io|k14s\.io|pulumi\.com|config\.kubernetes\.io))\/|^kubernetes\.io\/(?:tls-acme|description|change-cause)$/;
+  `kubectl.kubernetes.io app.kubernetes.io config.kubernetes.io helm.sh argoproj.io fluxcd.io cattle.io k14s.io
+  pulumi.com werf.io kyverno.io external-dns.alpha.kubernetes.io external-dns.kubernetes.io prometheus.io gethomepage.dev
+  hajimari.io stakater.com gatus.io gatus.home-operations.com`.split(/\s+/);
+const NOTES = /^kubernetes\.io\/(?:tls-acme|description|change-cause)$|^checksum\//;
 
 export function isOfUnrelatedTool(key: string): boolean {
-  return TOOLS.test(key);
+  const domain = `.${key.slice(0, Math.max(key.indexOf('/'), 0))}`;
+  return NOTES.test(key) || TOOLS.some((tool) => domain.endsWith(`.${tool}`));
+}
+
+const RESTRICTION =
+  /auth(?!ors?\b)|jwt|oidc|saml|login|allow|deny|whitelist|blacklist|block|access|\bacl|polic|waf|firewall|protect|securit|snippet|plugin|middleware|filter|source-?range|cidr|mtls|client-?cert|private|internal/i;
+
+/** Whether the key of an unknown annotation suggests that it restricts access. */
+export function isNamedLikeRestriction(key: string): boolean {
+  return RESTRICTION.test(key);
+}
+
+const OF_LOAD_BALANCER = /^service\.(?:beta\.)?kubernetes\.io\/|load-?balancer|metallb|purelb|lb-?ipam/;
+
+/** Whether some Ingress controller may read an annotation. The load balancer of a Service is no concern of an Ingress. */
+export function mayConcernIngress(key: string): boolean {
+  if (controllerOfAnnotation(key)) return true;
+  if (isOfUnrelatedTool(key) || OF_LOAD_BALANCER.test(key)) return false;
+  return key.includes('ingress') || isNamedLikeRestriction(key);
+}
+
+/** The text that all paths start with which another controller may match. Its wildcards and patterns begin with these characters. */
+export function foreignPrefixOf(path: string): string {
+  return path.replace(/\.?[*~($?[{].*/, '');
 }
 
 /** The controller that reads an annotation, if it is a known one other than ingress-nginx. */
@@ -142,6 +182,11 @@ function isSwitchedOff(name: string, value: string): boolean {
   if (name === 'scheme') return value === 'internet-facing';
   if (name === 'enable-modsecurity') return value === 'false';
   if (name === 'auth-type') return value === 'none';
-  // cert-manager allows every address on the Ingresses of its challenges.
-  return /allow|white|inbound-cidrs/.test(name) && value.split(/[\s,]+/).includes('0.0.0.0/0');
+  // cert-manager allows every address on the Ingresses of its challenges. Any other syntax, such as `!`, may exclude some.
+  const entries = value.split(/[\s,]+/);
+  return (
+    /allow|white|inbound-cidrs/.test(name) &&
+    entries.includes('0.0.0.0/0') &&
+    entries.every((entry) => /^[\da-f.:/]*$/i.test(entry))
+  );
 }

@@ -76,3 +76,10 @@ export function withoutToolAnnotations(ingress: Ingress): Ingress {
   if (kept.length === Object.keys(annotations).length) return ingress;
   return { ...ingress, metadata: { ...ingress.metadata, annotations: Object.fromEntries(kept) } };
 }
+
+export function serviceNamesOf({ spec }: Ingress): readonly string[] {
+  const backends = (spec.rules ?? []).flatMap(({ http }) =>
+    (http?.paths ?? []).map(({ backend }) => backend),
+  );
+  return [...new Set([...backends, spec.defaultBackend].flatMap((backend) => backend?.service?.name ?? []))];
+}

@@ -24,7 +24,7 @@ export interface AddressOutcome {
   readonly isReserved?: true;
   /** The Gateway's own Service. */
   readonly service?: OwnService;
-  /** The unknown annotations of the published Service that this Service does not get. */
+  /** The annotations of the published Service that may restrict access, and that this Service does not get. */
   readonly notInherited?: readonly string[];
 }
 

@@ -109,6 +109,19 @@ export function makesPrivate(key: string, value: string): boolean {
   );
 }
 
+/** Whether an annotation asks for a public load balancer. It may take precedence over another key that asks for a private one. */
+export function makesPublic(key: string, value: string): boolean {
+  return PRIVATE.get(key)?.(value) === false;
+}
+
+/** These identities only name a load balancer, or record what it got. */
+const NAMES = /(?:name|label|rdns|allocated-from(?:-pool)?|vipHost|hwaddr)$/i;
+
+/** Whether an identity selects an existing load balancer or an address, which may be private. */
+export function selectsAddress(key: string): boolean {
+  return IDENTITIES.has(key) && !NAMES.test(key);
+}
+
 /** Whether an annotation chooses or configures a load balancer. */
 export function configuresLoadBalancer(key: string, value: string): boolean {
   if (isOfTool(key) || key.startsWith('cert-manager.io/')) return false;

@@ -11,7 +11,7 @@ import { findMissingPrivacy } from './address-scope.js';
 import { gatewayOfService, serviceNameOf } from './address-services.js';
 import { assignedPortOf, PodPorts, targetNumberOf } from './pod-ports.js';
 import { serviceAddresses } from './service-addresses.js';
-import { serviceTemplateOf, unclearAnnotations } from './service-template.js';
+import { lostAnnotations, serviceTemplateOf } from './service-template.js';
 import { portKeyOf } from './socket.js';
 import type { OwnService, OwnPort } from './own-service.js';
 
@@ -68,9 +68,7 @@ export function assignOwnServices(gateways: readonly GatewayNode[], input: OwnSe
     if (assumesServices && (!existing || findMissingPrivacy(node, existing) !== undefined))
       return [node.id, assumed(ports)];
     const service = { namespace: published.metadata.namespace, name, selector, ports, ...template };
-    const notInherited = unclearAnnotations(published).filter(
-      (key) => template.spec.type === 'LoadBalancer' && !(key in template.annotations),
-    );
+    const notInherited = lostAnnotations(published, template);
     const outcome = {
       ...outcomeOf(node, service, { existing, podPorts }, input.libraries),
       ...(notInherited.length > 0 && { notInherited }),

@@ -1,7 +1,14 @@
 import type { Service } from '../../apis/core/service.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import { isClusterInternal } from './address-requests.js';
-import { EXTERNAL_DNS, isOverridable, roleOfKey } from './load-balancer-keys.js';
+import {
+  EXTERNAL_DNS,
+  isOverridable,
+  makesPrivate,
+  makesPublic,
+  roleOfKey,
+  selectsAddress,
+} from './load-balancer-keys.js';
 
 /** What the Service of a Gateway has besides its selector and ports. */
 export interface ServiceTemplate {
@@ -27,9 +34,7 @@ export function serviceTemplateOf(
   const isInternal = isClusterInternal(node);
   const inherited = isInternal ? {} : inheritedAnnotations(published);
   const own = Object.entries(node.infrastructure.annotations).filter(([key]) => !isWithheld(key, node));
-  const refused = own
-    .filter(([key, value]) => !isAllowed(key, value, inherited[key], node))
-    .map(([key]) => key);
+  const refused = own.filter(([key, value]) => !isAllowed(key, value, inherited, node)).map(([key]) => key);
   if (refused.length > 0) {
     return {
       problem: `spec.infrastructure.annotations: ${refused.join(', ')} must be listed in service_annotations of GatewayClass ${node.className}`,
@@ -49,24 +54,36 @@ export function isWithheld(key: string, { parameters }: GatewayNode): boolean {
   return parameters.serviceAnnotations === undefined && key.startsWith(EXTERNAL_DNS);
 }
 
-/** Without a list in the class, a Gateway may add annotations but not change inherited ones. */
+/** Without a list in the class, a Gateway may add annotations but not change inherited ones or make a private load balancer public. */
 function isAllowed(
   key: string,
   value: string,
-  inherited: string | undefined,
+  all: ServiceTemplate['annotations'],
   { parameters }: GatewayNode,
 ): boolean {
+  const inherited = all[key];
   if (value === inherited) return true;
   const matches = (pattern: string): boolean =>
     pattern.endsWith('*') ? key.startsWith(pattern.slice(0, -1)) : key === pattern;
-  return (
-    parameters.serviceAnnotations?.some(matches) ?? (inherited === undefined || isOverridable(key, inherited))
-  );
+  if (parameters.serviceAnnotations) return parameters.serviceAnnotations.some(matches);
+  if (makesPublic(key, value) && isPrivate(all)) return false;
+  return inherited === undefined || isOverridable(key, inherited);
 }
 
-/** The annotations of the published Service that are unknown, and that the Services of Gateways do not get. */
-export function unclearAnnotations({ metadata }: Service): readonly string[] {
-  return Object.keys(metadata.annotations ?? {}).filter((key) => roleOfKey(key) === 'unclear');
+function isPrivate(annotations: ServiceTemplate['annotations']): boolean {
+  return Object.entries(annotations).some((entry) => makesPrivate(...entry));
+}
+
+/** The annotations of the published Service that may restrict access, and that the Service of a Gateway does not get. */
+export function lostAnnotations(
+  { metadata }: Service,
+  { annotations, spec }: ServiceTemplate,
+): readonly string[] {
+  if (spec.type !== 'LoadBalancer') return [];
+  const hasChosen = isPrivate(annotations) || Object.keys(annotations).some(selectsAddress);
+  return Object.keys(metadata.annotations ?? {}).filter(
+    (key) => !(key in annotations) && (roleOfKey(key) === 'unclear' || (selectsAddress(key) && !hasChosen)),
+  );
 }
 
 function inheritedAnnotations({ metadata }: Service): Readonly<Record<string, string>> {

@@ -5,14 +5,18 @@ import {
   controllerOfAnnotation,
   effectOfAnnotation,
   isDenyList,
+  isNamedLikeNginxGuard,
   OLD_NGINX_PREFIX,
 } from '../../apis/ingress/foreign-annotations.js';
 import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
-import type { Ingress } from '../../apis/ingress/ingress.js';
+import { type Ingress, serviceNamesOf } from '../../apis/ingress/ingress.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { ignoredPoliciesOf } from '../../graph/policies/foreign/foreign-targets.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
+import type { ClaimedIngress } from '../claimed-ingresses.js';
 import type { ServedIngress } from '../served-ingress.js';
+import { NGINX_CONTROLLER } from '../settings.js';
+import type { Services } from '../tracked-objects.js';
 import type { AnnotationProblem } from './annotation-reader.js';
 import type { IngressFeatures } from './ingress-features.js';
 
@@ -24,25 +28,37 @@ export function unappliedAnnotations(
   const { annotations = {} } = object.metadata;
   const ignored = ignoredPoliciesOf(object);
   return Object.entries(annotations).filter(
-    ([key]) =>
-      !ignored.includes(key) &&
-      !(supportsNginx && key.startsWith(OLD_NGINX_PREFIX) && `nginx.${key}` in annotations),
+    ([key, value]) => !ignored.includes(key) && !(supportsNginx && isSuperseded(key, value, annotations)),
   );
+}
+
+/** A restriction is superseded only by a successor that restricts too. */
+function isSuperseded(key: string, value: string, annotations: Readonly<Record<string, string>>): boolean {
+  const successor = key.startsWith(OLD_NGINX_PREFIX) ? annotations[`nginx.${key}`] : undefined;
+  if (successor === undefined) return false;
+  return effectOfAnnotation(key, value) !== 'guard' || isNamedLikeNginxGuard(key, successor);
+}
+
+/** Whether an Event names an annotation that is not applied. */
+export function hasEvent(key: string, value: string, supportsNginx: boolean): boolean {
+  const effect = effectOfAnnotation(key, value);
+  if (!controllerOfAnnotation(key) || effect === 'irrelevant') return false;
+  // Charts often have the annotations of several controllers, and ingress-nginx has ignored the others too.
+  return effect === 'guard' || !supportsNginx || key.startsWith(OLD_NGINX_PREFIX);
 }
 
 export function readForeignAnnotations(
   ingress: Ingress,
   supportsNginx: boolean,
 ): IngressFeatures | undefined {
-  const foreignGuards: string[] = [];
+  const foreignGuards: { readonly annotation: string }[] = [];
   const problems: AnnotationProblem[] = [];
   for (const [annotation, value] of unappliedAnnotations(ingress, supportsNginx)) {
     const controller = controllerOfAnnotation(annotation);
     if (!controller) continue;
     const effect = effectOfAnnotation(annotation, value);
-    if (effect === 'guard') foreignGuards.push(annotation);
-    // Charts often have the annotations of several controllers, and ingress-nginx has ignored the others too.
-    else if (effect !== 'irrelevant' && (!supportsNginx || annotation.startsWith(OLD_NGINX_PREFIX)))
+    if (effect === 'guard') foreignGuards.push({ annotation });
+    else if (hasEvent(annotation, value, supportsNginx))
       problems.push({
         annotation,
         type: 'unsupported',
@@ -52,6 +68,32 @@ export function readForeignAnnotations(
   }
   if (foreignGuards.length + problems.length === 0) return undefined;
   return { problems, ...(foreignGuards.length > 0 && { foreignGuards }) };
+}
+
+/**
+ * Adds the access annotations of an Ingress's Services, and extends all restrictions to the paths that their controller may
+ * have matched. A class of ingress-nginx needs neither: its matching is known, and its Services may be shared with another
+ * controller.
+ */
+export function withForeignRestrictions(
+  members: readonly ClaimedIngress[],
+  services: Services,
+): readonly ClaimedIngress[] {
+  return members.map((member) => {
+    const { ingress, ingressClass, supportsNginx, features } = member;
+    if (ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : supportsNginx) return member;
+    const ignored = ignoredPoliciesOf(ingress);
+    const ofServices = serviceNamesOf(ingress).flatMap((service) =>
+      Object.entries(services.get(`${ingress.metadata.namespace}/${service}`)?.metadata.annotations ?? {})
+        .filter(([key, value]) => effectOfAnnotation(key, value) === 'guard' && !ignored.includes(key))
+        .map(([annotation]) => ({ annotation, service })),
+    );
+    const foreignGuards = [...(features.foreignGuards ?? []), ...ofServices];
+    if (foreignGuards.length === 0) return member;
+    // Paths with applied annotations were written for this gateway.
+    const hasForeignPrefixes = (features.paths ?? features.ownPaths) === undefined;
+    return { ...member, features: { ...features, foreignGuards, hasForeignPrefixes } };
+  });
 }
 
 /** Each access annotation as a policy on the routes of its Ingress, which then fail closed like those of other gateways. */
@@ -66,14 +108,14 @@ export function annotationPolicies(
     ({ metadata: { namespace = '', name } }) => `${namespace}/${ingressOfRoute(name)?.name ?? ''}`,
   );
   return guarded.flatMap(({ ingress, features: { foreignGuards = [] } }) =>
-    foreignGuards.map((annotation): ForeignPolicy => ({
+    foreignGuards.map((guard): ForeignPolicy => ({
       apiVersion: ingress.apiVersion,
       kind: ingress.kind,
       metadata: { namespace: ingress.metadata.namespace, name: ingress.metadata.name },
-      annotation,
+      ...guard,
       targetRefs: (routes.get(keyOf(ingress)) ?? []).map(({ kind, metadata: { name } }) => ({ kind, name })),
       targetSelectors: [],
-      restriction: isDenyList(annotation) ? 'deny-list' : 'allow-list',
+      restriction: isDenyList(guard.annotation) ? 'deny-list' : 'allow-list',
     })),
   );
 }

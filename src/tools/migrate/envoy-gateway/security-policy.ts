@@ -90,10 +90,8 @@ function tokenReadFrom(oidc: SpecReader, locations: readonly string[]): 'id' | '
 /** The audience of an ID token is the client. */
 function audienceProblem(oidc: SpecReader, audiences: readonly string[]): string | undefined {
   const clientId = oidc.text('clientID');
-  if (clientId !== undefined)
-    return audiences.includes(clientId) ? undefined : 'the audiences include clientID';
-  oidc.differs('', 'requires the client ID as the audience of a login, instead of the audiences of jwt');
-  return undefined;
+  if (clientId === undefined) return 'the audiences include clientID, which is unknown with clientIDRef';
+  return audiences.includes(clientId) ? undefined : 'the audiences include clientID';
 }
 
 function bearerAlternative(oidc: SpecReader, tokens: Tokens | undefined): Fields {

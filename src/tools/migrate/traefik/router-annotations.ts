@@ -62,11 +62,11 @@ export function defaultPriorityOf(host: string, path: string, isExact: boolean):
   return `${ofHost}${isExact ? 'Path' : 'PathPrefix'}("${path}")`.length;
 }
 
-function listOf(value = ''): readonly string[] {
+export function listOf(value = ''): readonly string[] {
   return value.split(',').flatMap((item) => item.trim() || []);
 }
 
-function referenceTo({ kind, metadata: { namespace, name } }: SourceObject): string | undefined {
+export function referenceTo({ kind, metadata: { namespace, name } }: SourceObject): string | undefined {
   return kind === 'Middleware'
     ? `${`${namespace}-${name}`.replace(/[^a-z\d]+/gi, '-')}@kubernetescrd`
     : undefined;

@@ -39,7 +39,10 @@ describe('an Ingress with annotations of another controller', () => {
     [MIDDLEWARES]: 'shop-login@kubernetescrd',
     'haproxy.org/allow-list': '192.0.2.0/24',
     'haproxy-ingress.github.io/auth-url': 'https://login.test',
+    'haproxy-ingress.github.io/allowlist-source-range': '0.0.0.0/0,!192.0.2.0/24',
+    'traefik.frontend.whiteList.sourceRange': '192.0.2.0/24',
     'konghq.com/plugins': 'key-auth',
+    'plugins.konghq.com': 'key-auth',
     'alb.ingress.kubernetes.io/inbound-cidrs': '192.0.2.0/24',
     'ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24',
   }))
@@ -65,6 +68,12 @@ describe('an Ingress with annotations of another controller', () => {
     expect(serve({ [MIDDLEWARES]: 'a', ...list }, NGINX).server).to.equal('shop/web');
   });
 
+  for (const successor of ['', ' '])
+    it(`stays closed if the successor of an old allow list is "${successor}"`, () => {
+      const key = 'ingress.kubernetes.io/whitelist-source-range';
+      expect(serve({ [key]: '192.0.2.0/24', [`nginx.${key}`]: successor }, NGINX).server).to.equal('closed');
+    });
+
   it('is served with an Event if the annotation is no known restriction', () => {
     const { server, events } = serve({ 'haproxy.org/timeout-server': '5s' });
     expect(server).to.equal('shop/web');
@@ -80,5 +89,54 @@ describe('an Ingress with annotations of another controller', () => {
       'example.com/owner': 'shop',
     };
     expect(serve(annotations, NGINX)).to.deep.equal({ server: 'shop/web', events: '' });
+  });
+});
+
+describe('a restriction of another controller beside an open Ingress', () => {
+  const PLUGINS = { 'konghq.com/plugins': 'key-auth' };
+  const ingress = (name: string, path: string, pathType: string, annotations: object = {}) => {
+    const paths = [{ path, pathType, backend: { service: { name, port: { number: 80 } } } }];
+    const spec = { ingressClassName: 'edge', rules: [{ host: 'shop.test', http: { paths } }] };
+    return manifest('Ingress networking.k8s.io/v1', `shop/${name}`, spec, { annotations });
+  };
+  const site = (admin: Record<string, unknown>, ofService: object = {}, controller = CONTROLLER_NAME) =>
+    new TranslatedManifests([
+      manifest('IngressClass networking.k8s.io/v1', 'edge', { controller }),
+      manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
+      manifest('Service v1', 'shop/admin', { ports: [{ port: 80 }] }, { annotations: ofService }),
+      ingress('web', '/', 'Prefix'),
+      admin,
+    ]);
+
+  for (const [path, type, target, server] of [
+    ['/admin/*', 'ImplementationSpecific', '/admin/x', 'closed'],
+    ['/admin/*', 'ImplementationSpecific', '/other', 'shop/web'],
+    ['/admin', 'ImplementationSpecific', '/admin.php', 'closed'],
+    ['/admin', 'Prefix', '/admin.php', 'closed'],
+    ['/admin', 'Exact', '/admin.php', 'shop/web'],
+  ] as const)
+    it(`on the ${type} path ${path} leaves ${target} ${server === 'closed' ? server : 'open'}`, () => {
+      expect(site(ingress('admin', path, type, PLUGINS)).serverOf(`http://shop.test${target}`)).to.equal(
+        server,
+      );
+    });
+
+  it('keeps the matching of ingress-nginx in its classes', () => {
+    const served = site(ingress('admin', '/admin', 'Prefix', PLUGINS), {}, NGINX);
+    expect(served.serverOf('http://shop.test/admin.php')).to.equal('shop/web');
+  });
+
+  it('closes the Ingress of a Service that has it, except in a class of ingress-nginx or if it is ignored', () => {
+    const admin = ingress('admin', '/admin', 'Prefix');
+    const ignoring = ingress('admin', '/admin', 'Prefix', {
+      'trickstercache.org/ignore-policies': 'konghq.com/plugins',
+    });
+    const sites = [site(admin, PLUGINS), site(admin, PLUGINS, NGINX), site(ignoring, PLUGINS)];
+    expect(sites.map((one) => one.serverOf('http://shop.test/admin'))).to.deep.equal([
+      'closed',
+      'shop/admin',
+      'shop/admin',
+    ]);
+    expect(JSON.stringify(sites[0]?.translation.events)).to.include('konghq.com/plugins on Service admin');
   });
 });

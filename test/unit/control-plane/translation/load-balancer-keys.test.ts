@@ -39,19 +39,29 @@ describe("the annotations of a Gateway's own Service", () => {
       expect(dedicated({ [key]: 'private' }).service).to.include(`"${key}":"private"`);
     });
 
-  for (const key of [
-    'kubernetes.io/elb.id',
-    'service.beta.kubernetes.io/azure-pls-name',
-    'loadbalancer.openstack.org/port-id',
-    'load-balancer.hetzner.cloud/private-ipv4',
-    'service.kubernetes.io/tke-existed-lbid',
-    'service.kubernetes.io/tcp-forwarding-rule',
-  ])
-    it(`lack ${key}, which belongs to one load balancer`, () => {
+  for (const [key, isReported] of Object.entries({
+    'kubernetes.io/elb.id': true,
+    'loadbalancer.openstack.org/port-id': true,
+    'load-balancer.hetzner.cloud/private-ipv4': true,
+    'service.kubernetes.io/tke-existed-lbid': true,
+    'service.beta.kubernetes.io/azure-pls-name': false,
+    'metallb.io/ip-allocated-from-pool': false,
+    'service.kubernetes.io/tcp-forwarding-rule': false,
+  }))
+    it(`lack ${key}, ${isReported ? 'with an Event because it may be private' : 'which restricts nothing'}`, () => {
       const { service, events } = dedicated({ [key]: 'a', team: 'ops' });
       expect(service).to.include('"team":"ops"').and.not.to.include(key);
-      expect(events).not.to.include(key);
+      expect(events.includes(key)).to.equal(isReported);
+      expect(dedicated({ [key]: 'a', [IBM]: 'private' }).events).not.to.include(key);
     });
+
+  it('cannot make a private load balancer public with another key', () => {
+    const aws = 'service.beta.kubernetes.io/aws-load-balancer-';
+    const events = (internal: string, scheme: string) =>
+      dedicated({ [`${aws}internal`]: internal }, { [`${aws}scheme`]: scheme }).events;
+    expect(events('true', 'internet-facing')).to.include('scheme must be listed in service_annotations');
+    expect(events('true', 'internal') + events('false', 'internet-facing')).not.to.include('must be listed');
+  });
 
   it('lack an unknown key only with an Event', () => {
     const { service, events } = dedicated({ 'cloud.example.com/id': 'a' });
