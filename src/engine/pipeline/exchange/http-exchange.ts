@@ -167,7 +167,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
 
   onUpstreamSilent(): void {
     const { endpoint, backend } = this;
-    if (!endpoint || !backend?.upstream || this.#search || !this.isRepeatable) return;
+    if (!endpoint || !backend?.upstream || this.#search || !this.mayLeaveConnection) return;
     const reachability = this.#reachability;
     const rules = { policy: this.rule?.retry, isPinned: this.preferred !== undefined };
     this.#failover ??= new Failover();

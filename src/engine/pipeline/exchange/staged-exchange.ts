@@ -7,7 +7,7 @@ import {
 import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
 import { connectLimitMs } from './attempts/failover.js';
-import { isIdempotent } from './attempts/retry-rules.js';
+import { isSafe } from './attempts/retry-rules.js';
 import type {
   BackendEntry,
   RequestBodyTap,
@@ -386,12 +386,13 @@ export abstract class StagedExchange extends TappedExchange {
     this.checks = like.checks;
   }
 
-  /** The whole request is at hand and may be sent twice, and no response has begun. */
-  protected get isRepeatable(): boolean {
+  /**
+   * The whole request is at hand, and no response has begun. The kernel may still deliver the abandoned copy,
+   * so a PUT or DELETE could undo a later write.
+   */
+  protected get mayLeaveConnection(): boolean {
     const { body } = this;
-    return (
-      !this.closed && !this.isCommitted && body.done && body.isComplete && isIdempotent(this.request.method)
-    );
+    return !this.closed && !this.isCommitted && body.done && body.isComplete && isSafe(this.request.method);
   }
 
   protected connectLimitMs(attempt: number): number | undefined {

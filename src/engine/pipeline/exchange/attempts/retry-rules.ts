@@ -11,8 +11,10 @@ const MAX_FAILOVERS = 2;
 /** The largest request body that is buffered for a retry. */
 const MAX_REPLAY_BYTES = 64 * 1024;
 
+/** Methods that change nothing (RFC 9110 section 9.2.1). */
+const SAFE: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
 /** Methods that may be sent twice (RFC 9110 section 9.2.2). */
-const IDEMPOTENT: ReadonlySet<string> = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS', 'TRACE']);
+const IDEMPOTENT: ReadonlySet<string> = new Set([...SAFE, 'PUT', 'DELETE']);
 
 /** The facts about a failed attempt. */
 export interface AttemptOutcome {
@@ -38,6 +40,10 @@ export interface AttemptOutcome {
  * - `retry`: retry after the policy's backoff.
  */
 export type RetryDecision = 'give-up' | 'replace' | 'failover' | 'retry';
+
+export function isSafe(method: string): boolean {
+  return SAFE.has(method);
+}
 
 export function isIdempotent(method: string): boolean {
   return IDEMPOTENT.has(method);
@@ -126,9 +132,12 @@ export function isRetriedStatus(
   return !policy.onlyIdempotent || isIdempotent(method);
 }
 
-/** Whether the endpoint has left a request without a response. It may close an idle connection at any time. */
-export function isUnanswered(failure: UpstreamFailure, reused: boolean): boolean {
-  return failure.kind === 'timeout' || (isDropped(failure) && !reused);
+/**
+ * Whether the endpoint has left a request without a response. It may close an idle connection at any time.
+ * An invalid response does not count, because one URL can cause it on every endpoint.
+ */
+export function isUnanswered({ kind, isLocal }: UpstreamFailure, reused: boolean): boolean {
+  return kind === 'timeout' || (kind === 'early' && isLocal !== true && !reused);
 }
 
 /** The status that the client gets. A connection that cannot be made is 503, never 502. */

@@ -1,3 +1,4 @@
+import { isSafe } from '../attempts/retry-rules.js';
 import type { UpstreamStream } from '../contracts/upstream.js';
 import type { Exchange } from '../exchange.js';
 import { isGrpc } from '../responses/grpc-response.js';
@@ -6,7 +7,6 @@ import { isGrpc } from '../responses/grpc-response.js';
 const MAX_UNATTENDED = 256;
 /** How long a backend has to process an upload that a cancellation would make it discard. */
 const GRACE_MS = 5_000;
-const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
 
 const unattended = new Set<Exchange>();
 
@@ -43,5 +43,5 @@ export function keepUnattendedUpload(exchange: Exchange, state: UploadState): bo
 
 /** The end of its connection cancels a gRPC call, and a query that the time-series cache serves. */
 function isWrite({ request, backend }: Exchange): boolean {
-  return !SAFE_METHODS.has(request.method) && !isGrpc(request) && backend?.policy?.provider === undefined;
+  return !isSafe(request.method) && !isGrpc(request) && backend?.policy?.provider === undefined;
 }

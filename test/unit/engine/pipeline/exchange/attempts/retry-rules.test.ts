@@ -2,6 +2,8 @@ import { expect } from 'chai';
 import {
   decideRetry,
   isRetriedStatus,
+  isSafe,
+  isUnanswered,
   statusOf,
   type AttemptOutcome,
 } from '../../../../../../src/engine/pipeline/exchange/attempts/retry-rules.js';
@@ -19,6 +21,15 @@ const outcome = (kind: UpstreamFailure['kind'], extra: Partial<AttemptOutcome> =
 const policy = { attempts: 1, codes: [500] };
 
 describe('retry rules', () => {
+  it('does not count an invalid response against the endpoint, because one URL can cause it on all', () => {
+    const kinds = ['timeout', 'early', 'protocol', 'truncated'] as const;
+    expect(kinds.filter((kind) => isUnanswered({ kind, detail: '' }, false))).to.eql(['timeout', 'early']);
+  });
+
+  it('does not treat idempotent writes as safe', () => {
+    expect(['GET', 'HEAD', 'PUT', 'DELETE', 'POST'].filter(isSafe)).to.eql(['GET', 'HEAD']);
+  });
+
   const cases: readonly (readonly [string, typeof policy | undefined, AttemptOutcome, string])[] = [
     ['a dead kept connection, idempotent', undefined, outcome('early', { reused: true }), 'replace'],
     ['the same for POST', undefined, outcome('early', { reused: true, method: 'POST' }), 'give-up'],
