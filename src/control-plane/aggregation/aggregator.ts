@@ -147,7 +147,8 @@ function sameCluster(a: ClusterSnapshot, b: ClusterSnapshot): boolean {
   return (
     KINDS.every(({ kind }) => a[kind] === b[kind]) &&
     a.foreignPolicies === b.foreignPolicies &&
-    sameValue(a.gaps, b.gaps)
+    sameValue(a.gaps, b.gaps) &&
+    sameValue(a.cutOffHosts, b.cutOffHosts)
   );
 }
 

@@ -3,23 +3,32 @@
  * can arrive while its older policy cannot, and the deletion of a policy while that of its route cannot.
  */
 import { changedKeys } from '../../shared/util/collections/differences.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { someField } from '../../shared/util/some-field.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import { describeForeignPolicy, type ForeignPolicy } from '../apis/foreign-policy.js';
-import { dependsOn } from '../apis/gap-scope.js';
+import { cutOffHosts, dependsOn } from '../apis/gap-scope.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
-import { ACCESS_ROLES, belongsTo, isReported, type SourceGap } from '../apis/source-gaps.js';
+import {
+  ACCESS_ROLES,
+  belongsTo,
+  isReported,
+  type SourceGap,
+  unreadNamespaces,
+} from '../apis/source-gaps.js';
 import { isPodPort } from '../graph/addresses/pod-ports.js';
+import { HOST_RECORD_NAME } from '../graph/conflicts/host-record.js';
 import { closeRoute, REQUIRED_POLICIES } from './closed-routes.js';
+import { heldRestrictions, type IsBlocked } from './held-restrictions.js';
 
 type Objects = ReadonlyMap<string, KubernetesObject>;
-type IsBlocked = (object: KubernetesObject) => boolean;
 
 export class ChangeGate {
   #admitted: ClusterSnapshot | undefined;
+  #cutOff: readonly string[] = [];
 
   /**
    * The snapshot to translate, with its gaps. Undefined while too little is known for a first configuration.
@@ -40,18 +49,23 @@ export class ChangeGate {
         : withoutBlocked(
             this.#admitted ?? EMPTY_CLUSTER,
             observed,
-            scopeOf(blocking, this.#admitted && [this.#admitted, observed], nginxConfigMap),
+            scopeOf(blocking, this.#admitted, observed, nginxConfigMap),
           );
     this.#admitted = admitted;
     // A brief interruption that holds nothing back is no different from the usual lag of a watch.
     const shown = gaps.filter((gap) => isReported(gap) || (gap.blocksChanges && admitted !== observed));
-    return shown.length === 0 ? admitted : { ...admitted, gaps: shown };
+    if (shown.length === 0) return admitted;
+    const cluster = { ...admitted, gaps: shown };
+    const unread = unreadNamespaces(cluster);
+    if (unread.length === 0) return cluster;
+    this.#cutOff = shareStructure(this.#cutOff, cutOffHosts(new Set(unread), admitted, observed));
+    return { ...cluster, cutOffHosts: this.#cutOff };
   }
 }
 
 /**
  * While the Services of Gateways are unknown, so is whether one of them leads to a port in the range of pod ports. A
- * namespace with a new listener on such a port waits.
+ * namespace with a new listener on such a port waits. If they were never read, the graph refuses those listeners instead.
  */
 function podPortGaps(
   served: ClusterSnapshot,
@@ -96,16 +110,34 @@ function canStart({ Namespace }: ClusterSnapshot, blocking: readonly SourceGap[]
 /** At the start, blocked namespaces are left out, so a reference to one leads nowhere and the rest can be served. */
 function scopeOf(
   blocking: readonly SourceGap[],
-  views: readonly ClusterSnapshot[] | undefined,
+  served: ClusterSnapshot | undefined,
+  observed: ClusterSnapshot,
   nginxConfigMap: string | undefined,
 ): IsBlocked {
   const namespaces = new Set(blocking.map(({ namespace }) => namespace));
   if (namespaces.has(undefined)) return () => true;
   // Without their defaults, Ingresses would be served without the restrictions in them.
   const lacksDefaults = namespaces.has(nginxConfigMap?.split('/')[0]);
-  return (object) =>
+  const isAffected: IsBlocked = (object) =>
     (lacksDefaults && object.kind === 'Ingress') ||
-    (views ? dependsOn(namespaces, object, views) : belongsTo(namespaces, object));
+    (served ? dependsOn(namespaces, object, [served, observed]) : belongsTo(namespaces, object));
+  // The record of hostnames has a watch of its own, and the other namespaces need it when its namespace is left out.
+  const isNeeded = ({ kind, metadata: { namespace = '', name } }: KubernetesObject): boolean =>
+    kind === 'ConfigMap' && name === HOST_RECORD_NAME && served?.Namespace.has(namespace) !== true;
+  let isHeld: IsBlocked | undefined;
+  const restrictsOutdated: IsBlocked = (object) =>
+    served !== undefined &&
+    mayRestrict(object) &&
+    (isHeld ??= heldRestrictions(served, observed, isAffected))(object);
+  return (object) => !isNeeded(object) && (isAffected(object) || restrictsOutdated(object));
+}
+
+/** Only another implementation's policy has its targets outside `spec`. */
+function mayRestrict(object: KubernetesObject): boolean {
+  return (
+    'targetRefs' in object ||
+    KINDS.some(({ kind }) => kind === object.kind && ACCESS_ROLES[kind] === 'restricts')
+  );
 }
 
 /** Returns `observed` itself if no change has to wait. */

@@ -12,6 +12,8 @@ export type ClusterSnapshot = ObjectMaps & {
   readonly foreignPolicies?: readonly ForeignPolicy[];
   /** The sources that are not current. Absent if all are. */
   readonly gaps?: readonly SourceGap[];
+  /** While a namespace is left out, the hostnames of other namespaces that depend on it (`cutOffHosts`). */
+  readonly cutOffHosts?: readonly string[];
 };
 
 export function withForeignPolicies(

@@ -3,6 +3,7 @@ import { someField } from '../../shared/util/some-field.js';
 import type { ClusterSnapshot } from './cluster-snapshot.js';
 import type { Ingress } from './ingress/index.js';
 import { keyOf, type KubernetesObject } from './meta.js';
+import type { ObjectsByKind } from './objects.js';
 import { belongsTo } from './source-gaps.js';
 
 type Namespaces = ReadonlySet<unknown>;
@@ -10,6 +11,7 @@ type ParentKind = 'GatewayClass' | 'Gateway' | 'ListenerSet' | 'IngressClass';
 type Parent = readonly [kind: ParentKind, key: string];
 
 const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
+const HOST_KINDS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'TLSRoute', 'Ingress'] as const;
 
 /**
  * Whether an object is in one of the namespaces, refers to one, or inherits from an object that they affect.
@@ -25,6 +27,47 @@ export function dependsOn(
     refersTo(namespaces, object) ||
     views.some((view) => parentsOf(object, view).some((parent) => passesOn(namespaces, parent, views)))
   );
+}
+
+/** The objects through which an object is served, up to its class. */
+export function ancestorsOf(object: KubernetesObject, view: ClusterSnapshot): readonly KubernetesObject[] {
+  return parentsOf(object, view).flatMap(([kind, key]) => {
+    const parent = view[kind].get(key);
+    return parent ? [parent, ...ancestorsOf(parent, view)] : [];
+  });
+}
+
+/**
+ * As `namespace hostname`, sorted: what the objects of other namespaces name that cannot be served without the unread
+ * namespaces, or that wait. Another replica may serve them. An empty hostname stands for any.
+ */
+export function cutOffHosts(
+  unread: Namespaces,
+  admitted: ClusterSnapshot,
+  observed: ClusterSnapshot,
+): readonly string[] {
+  const isCutOff = (object: KubernetesObject, view: ClusterSnapshot): boolean =>
+    [object, ...ancestorsOf(object, view)].some((one) =>
+      one.kind === 'GatewayClass' || one.kind === 'IngressClass'
+        ? refersTo(unread, one)
+        : parentsOf(one, view).some(([, key]) => key.includes('/') && unread.has(key.split('/')[0])),
+    );
+  const hosts = [admitted, observed].flatMap((view) =>
+    HOST_KINDS.flatMap((kind) =>
+      [...view[kind]]
+        .filter(([key, one]) => !belongsTo(unread, one) && (!admitted[kind].has(key) || isCutOff(one, view)))
+        .flatMap(([, one]) => hostnamesOf(one).map((hostname) => `${one.metadata.namespace} ${hostname}`)),
+    ),
+  );
+  return [...new Set(hosts)].sort();
+}
+
+/** Annotations can give an Ingress further hostnames. */
+function hostnamesOf(object: ObjectsByKind[(typeof HOST_KINDS)[number]]): readonly string[] {
+  if (object.kind === 'Ingress') return [''];
+  if (object.kind === 'Gateway' || object.kind === 'ListenerSet')
+    return object.spec.listeners.flatMap(({ hostname }) => hostname ?? []);
+  return object.spec.hostnames?.length ? object.spec.hostnames : [''];
 }
 
 /** A certificate in another namespace does not affect the routes of a Gateway, unless an edit of the Gateway waits. */

@@ -101,6 +101,18 @@ export function blockedNamespaces({ gaps = [] }: WithGaps): readonly string[] {
   ].sort();
 }
 
+/** The namespaces that a replica has left out since its start. */
+export function unreadNamespaces(
+  snapshot: WithGaps & { readonly Namespace: ReadonlyMap<string, unknown> },
+): readonly string[] {
+  return blockedNamespaces(snapshot).filter((name) => !snapshot.Namespace.has(name));
+}
+
+/** Whether the Services that hold the pod ports of Gateways were never read. */
+export function lacksPodPorts({ gaps = [] }: WithGaps): boolean {
+  return gaps.some((gap) => gap.kind === 'Service' && gap.holdsPodPorts === true && gap.blocksChanges);
+}
+
 /** Whether the changes of every namespace wait. */
 export function blocksAll({ gaps = [] }: WithGaps): boolean {
   return gaps.some(({ blocksChanges, namespace }) => blocksChanges && namespace === undefined);

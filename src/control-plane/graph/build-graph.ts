@@ -7,7 +7,7 @@
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
-import { blockedNamespaces } from '../apis/source-gaps.js';
+import { lacksPodPorts, unreadNamespaces } from '../apis/source-gaps.js';
 import type { FilterCompilations } from '../../shared/ir/filter-program.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
@@ -79,9 +79,14 @@ export class GraphBuilder {
   /** The graph of the pass before (the same object) when nothing but endpoints changed. */
   build(input: GraphInput): Graph {
     const { publishedAddresses, publishedPorts, hostRecord = '' } = input;
-    const unread = blockedNamespaces(input.cluster).filter((name) => !input.cluster.Namespace.has(name));
-    if (hostRecord !== this.#record.text || !sameItems(unread, this.#record.unread))
-      this.#record = new HostRecord(hostRecord, unread);
+    const unread = unreadNamespaces(input.cluster);
+    const { cutOffHosts = [] } = input.cluster;
+    if (
+      hostRecord !== this.#record.text ||
+      !sameItems(unread, this.#record.unread) ||
+      !sameItems(cutOffHosts, [...this.#record.cutOff])
+    )
+      this.#record = new HostRecord(hostRecord, unread, cutOffHosts);
     this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });
     const stable = { ...input, ...this.#published };
     const inputs = [this.#record, input.compilations, ...inputsOf(stable)];
@@ -103,11 +108,12 @@ export class GraphBuilder {
       record,
     });
     const withheld = gateways.flatMap(({ id }) => (addresses.get(id)?.isWithheld ? [id] : []));
-    const inputs = [record, ...gateways, ...listenerSets, ...withheld, ...dedicatedPorts];
+    const arePortsUnknown = lacksPodPorts(cluster);
+    const inputs = [record, arePortsUnknown, ...gateways, ...listenerSets, ...withheld, ...dedicatedPorts];
     const resolution = this.#listeners.get('all', inputs, () =>
       resolveListeners(gateways, listenerSets, {
         withheld: new Set(withheld),
-        dedicatedPorts: new Set(dedicatedPorts),
+        dedicatedPorts: arePortsUnknown ? 'unknown' : new Set(dedicatedPorts),
         record,
       }),
     );

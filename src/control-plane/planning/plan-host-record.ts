@@ -21,11 +21,12 @@ export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): stri
   let attached: Ages | undefined;
   let named: Ages | undefined;
   const uses = rankHostUses(graph.hosts.record, graph.hosts.served(), (use) => {
+    const isUnknown = blocked.includes(use.namespace) || graph.hosts.record.isUnknown(use);
     // Routes without hostnames reserve nothing.
-    if (use.hostname === '' && !blocked.includes(use.namespace)) return undefined;
+    if (use.hostname === '' && !isUnknown) return undefined;
     const attachedAt = (attached ??= attachedUses(graph)).get(keyOfUse({ ...use, isGuest: false }));
     const createdAt = attachedAt ?? (named ??= namedHostnames(cluster)).get(nameOf(use));
-    const isSuspended = attachedAt !== undefined || blocked.includes(use.namespace);
+    const isSuspended = attachedAt !== undefined || isUnknown;
     return isSuspended || createdAt !== undefined ? { isSuspended, createdAt } : undefined;
   });
   return printHostRecord(uses, poolAddresses(graph, cluster));

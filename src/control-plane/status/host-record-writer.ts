@@ -2,7 +2,7 @@ import type { Observable, Subscription } from 'rxjs';
 
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { blocksAll } from '../apis/source-gaps.js';
-import { MAX_RECORD_BYTES } from '../graph/conflicts/host-record.js';
+import { HOST_RECORD_NAME, MAX_RECORD_BYTES } from '../graph/conflicts/host-record.js';
 import { isJsonObject, textAt, valueAt } from '../kube/client/json.js';
 import { isStatus } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
@@ -24,7 +24,7 @@ export interface HostRecordLocation {
 
 export function hostRecordLocation(namespace: string, controllerName: string): HostRecordLocation {
   const key = `v1.${controllerName.replaceAll(/[^\w.-]/g, '_')}`.slice(0, 253);
-  return { namespace, name: 'trickster-gateway-hostnames', key };
+  return { namespace, name: HOST_RECORD_NAME, key };
 }
 
 export function hostRecordIn(

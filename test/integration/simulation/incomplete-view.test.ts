@@ -2,47 +2,19 @@ import { expect } from 'chai';
 
 import { serviceNameOf } from '../../../src/control-plane/graph/addresses/address-services.js';
 import { listAt, textAt } from '../../../src/control-plane/kube/client/json.js';
+import { refusal } from '../../../src/control-plane/kube/client/kube-api-error.js';
 import { selfSigned } from '../../support/certificates.js';
 import { pathOf } from '../../support/simulation/api-paths.js';
-import { MemoryCluster } from '../../support/simulation/memory-cluster.js';
+import type { MemoryCluster } from '../../support/simulation/memory-cluster.js';
 import { accessOf, servedRoutes } from '../../support/simulation/model.js';
 import type { Replica } from '../../support/simulation/replica.js';
-import { Simulation } from '../../support/simulation/simulation.js';
+import { scenario } from '../../support/simulation/scenario.js';
+import type { Simulation } from '../../support/simulation/simulation.js';
 import type { TeamGateway, TeamRoute } from '../../support/simulation/teams.js';
-import { inVirtualTime } from '../../support/simulation/virtual-time.js';
 
-const [SHOP, BLOG] = ['shop-1', 'blog-1'];
+const [SHOP, BLOG, DATA] = ['shop-1', 'blog-1', 'data-1'];
 const POLICIES = 'trickstertrafficpolicies';
 const FORBIDDEN = { effect: { status: 403 }, on: 'reads' } as const;
-
-interface Stage {
-  readonly api: MemoryCluster;
-  readonly simulation: Simulation;
-  readonly replica: Replica;
-  readonly gateway: TeamGateway;
-  readonly open: TeamRoute;
-  readonly guarded: TeamRoute;
-}
-
-/** One replica serves an open and a guarded route of `shop`. */
-function scenario(watchesByName: boolean, run: (stage: Stage) => Promise<void>): () => Promise<void> {
-  return () =>
-    inVirtualTime(1, async () => {
-      const api = new MemoryCluster();
-      const simulation = new Simulation({ api, id: 1, watchesByName });
-      try {
-        await simulation.install();
-        const gateway = await simulation.teams.addGateway(SHOP, simulation.release, false);
-        const open = await simulation.teams.addRoute(SHOP, gateway, 'open');
-        const guarded = await simulation.teams.addRoute(SHOP, gateway, 'guarded');
-        const replica = simulation.start(simulation.slots[0]);
-        await simulation.pass(5_000);
-        await run({ api, simulation, replica, gateway, open, guarded });
-      } finally {
-        await simulation.close();
-      }
-    });
-}
 
 async function statusOf(
   api: MemoryCluster,
@@ -451,6 +423,76 @@ describe('a replica whose view of the cluster is incomplete', () => {
       expect(ports()).to.include(25_000);
     }),
   );
+
+  it(
+    'invariant 12: opens no listener in the range of pod ports before Services were read',
+    scenario(true, async ({ simulation }) => {
+      const { teams, release } = simulation;
+      const high = await teams.addGateway(BLOG, release, false);
+      const listeners = [8080, 25_000].map((port) => ({ name: `p${port}`, port, protocol: 'HTTP' }));
+      await teams.apply('Gateway', BLOG, high.name, { spec: { listeners } });
+      const replica = simulation.start(simulation.slots[1]);
+      const list = replica.client.list.bind(replica.client);
+      replica.client.list = (path, query, ...rest) =>
+        path === pathOf('Service', teams.system) && !query.fieldSelector
+          ? Promise.reject(refusal(path, 500, {}))
+          : list(path, query, ...rest);
+      await simulation.pass(40_000);
+      const ports = () => replica.served.listeners.map(({ port }) => port);
+      expect(ports()).to.have.members([80, 8080]);
+      replica.client.list = list;
+      await simulation.pass(60_000);
+      expect(ports()).to.have.members([80, 8080, 25_000]);
+    }),
+  );
+
+  for (const lacks of ['Gateway', 'class parameters'])
+    it(
+      `invariant 16: keeps a route's hostname while a new leader cannot read its ${lacks}`,
+      scenario(true, async ({ simulation }) => {
+        const { teams, release } = simulation;
+        const unread = lacks === 'Gateway' ? DATA : teams.system;
+        await teams.apply('ConfigMap', teams.system, 'tuned', { data: { addressing: 'shared' } });
+        const parametersRef = { group: '', kind: 'ConfigMap', namespace: teams.system, name: 'tuned' };
+        await teams.apply('GatewayClass', '', 'tuned', {
+          spec: { controllerName: release.controllerName, parametersRef },
+        });
+        const listeners = [
+          { name: 'http', port: 80, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } },
+        ];
+        const [ofData, ofBlog] = [
+          await teams.addGateway(DATA, release, false),
+          await teams.addGateway(BLOG, release, false),
+        ];
+        await teams.apply('Gateway', DATA, ofData.name, { spec: { gatewayClassName: 'tuned', listeners } });
+        await teams.apply('Gateway', BLOG, ofBlog.name, { spec: { listeners } });
+        const claim = async (namespace: string, gateway: TeamGateway, host: string) => {
+          const route = await teams.addRoute(namespace, gateway, 'open');
+          const spec = { hostnames: [host] };
+          await teams.apply('HTTPRoute', namespace, route.name, { spec });
+          await simulation.pass(5_000);
+          return route;
+        };
+        const routes = [
+          await claim(SHOP, ofData, 'shop.example'),
+          await claim(BLOG, ofBlog, 'shop.example'),
+          await claim(BLOG, ofBlog, 'blog.example'),
+        ];
+        simulation.inject(simulation.slots, {
+          effect: { status: 500 },
+          on: 'reads',
+          plural: 'httproutes',
+          namespace: unread,
+        });
+        const replica = simulation.restart(simulation.slots[0], 'graceful');
+        const access = () => routes.map((route) => accessOf(replica.served, route));
+        await simulation.pass(60_000);
+        expect([replica.isLeading, ...access()]).to.deep.equal([true, 'closed', 'closed', 'open']);
+        simulation.endFaults();
+        await simulation.pass(60_000);
+        expect(access()).to.deep.equal(['open', 'closed', 'open']);
+      }),
+    );
 
   it(
     'does not call a Service missing that it cannot know',

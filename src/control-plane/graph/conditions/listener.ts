@@ -20,12 +20,14 @@ export const listenerConditions = {
       'PortUnavailable',
       `Port ${port} is reserved for the management or metrics endpoint; choose another port`,
     ),
-  portDedicated: (port: number): Condition =>
+  portDedicated: (port: number, isCertain: boolean): Condition =>
     condition(
       'Accepted',
       'False',
       'PortUnavailable',
-      `Port ${port} of the pods belongs to the Service of another Gateway; choose another port, or add this port to the published Service`,
+      isCertain
+        ? `Port ${port} of the pods belongs to the Service of another Gateway; choose another port, or add this port to the published Service`
+        : `Port ${port} may be the pod port of another Gateway, and the Services in the pods' namespace cannot be read`,
     ),
   noValidCaCertificate: (problem: string): Condition =>
     condition('Accepted', 'False', 'NoValidCACertificate', problem),

@@ -10,7 +10,7 @@ import { hostnameChain } from '../references/hostname.js';
 import type { Aged } from './aged.js';
 import { HTTP_PORT, HTTPS_PORT } from './challenge-routes.js';
 import type { HostClaim } from './host-owner.js';
-import { type HostRecord, type HostUse, keyOfUse, placeOf, type RankedUse } from './host-record.js';
+import { hostAt, type HostRecord, type HostUse, keyOfUse, type RankedUse } from './host-record.js';
 import { compareAge } from './precedence.js';
 
 export type ServedUse = HostUse & Aged & Pick<HostClaim, 'needsTrust'>;
@@ -31,24 +31,38 @@ export function rankHostUses(
   served: readonly ServedUse[],
   idleOf: (use: HostUse) => IdleUse | undefined,
 ): readonly RankedUse[] {
-  let last = 0;
-  for (const { rank } of record.uses.values()) last = Math.max(last, rank);
+  let [lastRank, lastBatch] = [0, 0];
+  for (const { rank, batch } of record.uses.values())
+    [lastRank, lastBatch] = [Math.max(lastRank, rank), Math.max(lastBatch, batch)];
   const active = new Map<string, Candidate>();
   const claims = served.map((use) => {
     const key = keyOfUse(use);
-    const claim = { ...use, rank: record.uses.get(key)?.rank ?? last + 1 };
+    const recorded = record.find(use);
+    const batch = (recorded ?? record.uses.get(keyOfUse(otherRoleOf(use))))?.batch ?? lastBatch + 1;
+    const claim = { ...use, rank: recorded?.rank ?? lastRank + 1, batch };
     const known = active.get(key);
     if (!known || compareAge(claim, known) < 0) active.set(key, claim);
     return claim;
   });
   let exposed: ReadonlyMap<string, readonly RankedUse[]> | undefined;
+  const keep = (use: RankedUse | undefined): Candidate | undefined => {
+    const idle = use && idleOf(use);
+    if (!idle) return undefined;
+    if (!idle.isSuspended && wouldDisplace(use, (exposed ??= byPrevailingUse(claims)))) return undefined;
+    return { ...use, createdAt: idle.createdAt ?? assumedAgeOf(use), id: keyOfUse(use) };
+  };
   const kept = [...record.uses].flatMap(([key, use]) => {
-    const idle = active.has(key) ? undefined : idleOf(use);
-    if (!idle) return [];
-    if (!idle.isSuspended && wouldDisplace(use, (exposed ??= byPrevailingUse(claims)))) return [];
-    return [{ ...use, createdAt: idle.createdAt ?? assumedAgeOf(use), id: key }];
+    if (active.has(key)) return [];
+    // A rank that ends passes to the other role, if that has only inherited it so far.
+    const heir = otherRoleOf(use);
+    const isRanked = active.has(keyOfUse(heir)) || record.uses.has(keyOfUse(heir));
+    return keep(record.find(use)) ?? (isRanked ? undefined : keep(record.find(heir))) ?? [];
   });
   return withDistinctRanks([...active.values(), ...kept]);
+}
+
+function otherRoleOf(use: HostUse): HostUse {
+  return { ...use, role: use.role === 'route' ? 'listener' : 'route' };
 }
 
 /** The served uses, by each hostname and place at which an earlier use prevails over them. */
@@ -71,10 +85,6 @@ function byPrevailingUse(served: readonly Candidate[]): ReadonlyMap<string, read
 function wouldDisplace(use: RankedUse, exposed: ReadonlyMap<string, readonly RankedUse[]>): boolean {
   const others = exposed.get(hostAt(use)) ?? [];
   return others.some(({ namespace, rank }) => namespace !== use.namespace && rank >= use.rank);
-}
-
-function hostAt(use: HostUse): string {
-  return `${use.hostname} ${placeOf(use)}`;
 }
 
 /** Uses of one rank were served together. They still can be if wildcards come last, and broader ones after narrower. */

@@ -2,10 +2,12 @@
  * The order in which namespaces began to serve hostnames. The age of an object does not tell that, because an edit can
  * add a hostname to an old object. The leader stores this record in the cluster, so that all replicas agree.
  *
- * Each line is `RANK NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. A namespace's listeners and
- * routes have separate ranks. If it has a listener, lines that begin with `listener` and `route` hold them, and the plain
- * line repeats the lower one for release 0.5.0. That release drops those lines and `version 2` when it writes. Its plain
- * lines apply to both roles.
+ * A plain line is `NUMBER NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. Release 0.5.0 reads only
+ * these, so they are numbered as it does: uses that appear together share a number, which never changes. Other lines
+ * refine that order into ranks. Release 0.5.0 drops them when it writes, and each number is then the rank of both roles.
+ * - `version 2`: plain lines stand for routes.
+ * - `offset N`: the rank of each following plain line is its number plus N.
+ * - `listener RANK …` and `route RANK …`: the ranks of a namespace that has a listener for the hostname.
  *
  * Pool addresses are here too, as `address GATEWAY ADDRESSES`, because a fault clears a Gateway's status and an Ingress
  * class has none. Other lines are ignored.
@@ -13,6 +15,7 @@
 
 import { compareText, groupBy } from '../../../shared/util/collections/collections.js';
 import { coversHostname, hostnameChain, printHostname } from '../references/hostname.js';
+import { HTTP_PORT, HTTPS_PORT } from './challenge-routes.js';
 import { isLeaving } from './precedence.js';
 
 /** A listener reserves a hostname for its Gateway, and routes serve it. All that an Ingress implies counts as a route. */
@@ -32,10 +35,14 @@ export interface HostUse {
 
 export interface RankedUse extends HostUse {
   readonly rank: number;
+  /** The number of its plain line. */
+  readonly batch: number;
 }
 
 /** After every recorded use. */
 export const UNRECORDED = Number.MAX_SAFE_INTEGER;
+
+export const HOST_RECORD_NAME = 'trickster-gateway-hostnames';
 
 /** A ConfigMap holds 1 MiB. */
 export const MAX_RECORD_BYTES = 900_000;
@@ -43,6 +50,7 @@ export const MAX_RECORD_BYTES = 900_000;
 const ROLES: readonly HostRole[] = ['listener', 'route'];
 const VERSION_LINE = 'version 2';
 const LINE = /^(\d{1,15}) (\S+) (\S+) (\S+)$/;
+const OFFSET_LINE = /^offset (-?\d{1,15})$/;
 const PLACE = /^(\d+)(?:@([^+]+))?(\+guest)?$/;
 const ADDRESS_LINE = /^address (\S+) (\S+)$/;
 
@@ -53,12 +61,19 @@ export class HostRecord {
   /** The namespaces whose objects are unknown, so that only this record tells which hostnames they have. */
   readonly unread: readonly string[];
   readonly poolAddresses: ReadonlyMap<string, readonly string[]>;
+  /** As `namespace hostname`: what objects of other namespaces name that cannot be served without the unread ones. */
+  readonly cutOff: ReadonlySet<string>;
   /** By {@link keyOfUse}. */
   readonly uses: ReadonlyMap<string, RankedUse>;
+  readonly #below = new Map<HostRole, ReadonlyMap<string, readonly RankedUse[]>>();
+  /** Those that are unread or have objects that are cut off. */
+  readonly #uncertain: readonly string[];
 
-  constructor(text: string, unread: readonly string[] = []) {
+  constructor(text: string, unread: readonly string[] = [], cutOff: readonly string[] = []) {
     this.text = text;
     this.unread = unread;
+    this.cutOff = new Set(cutOff);
+    this.#uncertain = [...new Set([...unread, ...cutOff.map((one) => one.slice(0, one.indexOf(' ')))])];
     const lines = text.split('\n');
     this.uses = parseUses(lines);
     this.poolAddresses = new Map(
@@ -72,74 +87,155 @@ export class HostRecord {
   /** A lower rank takes precedence. An object that is being deleted has none, so that it loses every conflict. */
   rankOf(use: HostUse & { readonly createdAt: number }): number {
     if (this.uses.size === 0 || isLeaving(use)) return UNRECORDED;
-    return this.uses.get(keyOfUse(use))?.rank ?? UNRECORDED;
+    return this.find(use)?.rank ?? UNRECORDED;
   }
 
-  /** The unread namespace that has the hostname of an unrecorded use, or a wildcard above it. */
+  /**
+   * A namespace's listeners and routes inherit their rank from each other, so that it keeps a hostname when it changes
+   * how it serves it. A route does not if that would put it before the routes of another namespace. A listener does not
+   * if it would displace another namespace's listener that was recorded together with the route.
+   */
+  find(use: HostUse): RankedUse | undefined {
+    const [listener, route] = ROLES.map((role) => this.uses.get(keyOfUse(use, role)));
+    if (use.role === 'listener') {
+      if (listener || !route) return listener;
+      const isContested = this.#rivalsOf(use).some(({ batch }) => batch === route.batch);
+      return isContested ? undefined : { ...route, role: 'listener' };
+    }
+    if (!listener || (route && route.rank <= listener.rank)) return route;
+    // Routes on port 443 also decide who may serve the hostname on port 80.
+    const ports = use.port === HTTPS_PORT ? [HTTPS_PORT, HTTP_PORT] : [use.port];
+    const isContested = ports.some((port) =>
+      this.#rivalsOf({ ...use, port }).some(({ rank }) => rank >= listener.rank),
+    );
+    return isContested ? route : { ...listener, role: 'route' };
+  }
+
+  /** Whether an unread namespace keeps this replica from knowing if the use is still served. */
+  isUnknown({ namespace, hostname }: Pick<HostUse, 'namespace' | 'hostname'>): boolean {
+    return (
+      this.unread.includes(namespace) ||
+      (this.cutOff.size > 0 && hostnameChain(hostname).some((one) => this.cutOff.has(`${namespace} ${one}`)))
+    );
+  }
+
+  /** The namespace with an unknown use of the hostname of an unrecorded use, or of a wildcard above it. */
   unreadOwnerOf(use: HostUse & { readonly delegatedBelow: string }): string | undefined {
-    if (this.unread.length === 0 || use.isGuest === true || this.uses.has(keyOfUse(use))) return undefined;
+    if (this.unread.length === 0 || use.isGuest === true || this.find(use)) return undefined;
     const has = (namespace: string, hostname: string): boolean =>
-      ROLES.some((role) => this.uses.has(keyOfUse({ ...use, namespace, hostname, role })));
+      ROLES.some((role) => this.uses.has(keyOfUse({ ...use, namespace, hostname, role }))) &&
+      this.isUnknown({ namespace, hostname });
     const reserving = hostnameChain(use.hostname).filter(
       (one) =>
         one === use.hostname ||
         (one !== '' && (use.delegatedBelow === '' || !coversHostname(one, use.delegatedBelow))),
     );
-    return this.unread.find((namespace) => reserving.some((hostname) => has(namespace, hostname)));
+    return this.#uncertain.find(
+      (namespace) => namespace !== use.namespace && reserving.some((hostname) => has(namespace, hostname)),
+    );
   }
+
+  /** The uses of other namespaces in the same role and place, of the hostname or one below it. */
+  #rivalsOf(use: HostUse): readonly RankedUse[] {
+    const index = this.#below.get(use.role) ?? byCoveringHost(this.uses, use.role);
+    this.#below.set(use.role, index);
+    return (index.get(hostAt(use)) ?? []).filter(({ namespace }) => namespace !== use.namespace);
+  }
+}
+
+function byCoveringHost(
+  uses: ReadonlyMap<string, RankedUse>,
+  role: HostRole,
+): ReadonlyMap<string, readonly RankedUse[]> {
+  const index = new Map<string, RankedUse[]>();
+  for (const use of [...uses.values()].filter((one) => one.role === role))
+    for (const key of hostnameChain(use.hostname).map((hostname) => hostAt({ ...use, hostname }))) {
+      const known = index.get(key);
+      if (known) known.push(use);
+      else index.set(key, [use]);
+    }
+  return index;
+}
+
+export function hostAt(use: HostUse): string {
+  return `${use.hostname} ${placeOf(use)}`;
 }
 
 export function keyOfUse(use: HostUse, role = use.role): string {
   return `${use.namespace} ${use.hostname} ${placeOf(use)} ${role}`;
 }
 
-export function placeOf({ port, address, isGuest = false }: HostUse): string {
+function placeOf({ port, address, isGuest = false }: HostUse): string {
   return `${port}${address === '' ? '' : `@${address}`}${isGuest ? '+guest' : ''}`;
 }
 
-/** The highest ranks are left out if the record is full. */
+/** A full record has only plain lines, and leaves out the highest numbers. */
 export function printHostRecord(
   uses: readonly RankedUse[],
   poolAddresses: ReadonlyMap<string, readonly string[]>,
 ): string {
-  const ranks = new Map(uses.map((use) => [keyOfUse(use), use.rank]));
-  const cells = uses.flatMap((use) => {
-    const { rank, role, namespace, hostname } = use;
-    const [listener, route = UNRECORDED] = ROLES.map((one) => ranks.get(keyOfUse(use, one)));
-    const plain = { rank, head: `${rank} ${namespace} ${printHostname(hostname)}`, place: placeOf(use) };
-    if (listener === undefined) return [{ ...plain, isPlain: true }];
-    const ofRole = { ...plain, head: `${role} ${plain.head}`, isPlain: false };
-    const isLower = role === (listener <= route ? 'listener' : 'route');
-    return isLower ? [ofRole, { ...plain, isPlain: true }] : [ofRole];
-  });
-  // A plain line follows the line of its role, so that a full record never ends between them with the wrong meaning.
-  cells.sort(
-    (a, b) =>
-      a.rank - b.rank ||
-      Number(a.isPlain) - Number(b.isPlain) ||
-      compareText(a.head, b.head) ||
-      compareText(a.place, b.place),
-  );
-  const text = [
-    ...(uses.length > 0 ? [`${VERSION_LINE}\n`] : []),
-    ...[...poolAddresses].map(([gateway, addresses]) => `address ${gateway} ${addresses.join()}\n`).sort(),
-    ...[...groupBy(cells, ({ head }) => head)].map(
-      ([head, group]) => `${head} ${group.map(({ place }) => place).join()}\n`,
-    ),
+  const addresses = [...poolAddresses].map(([gateway, all]) => `address ${gateway} ${all.join()}\n`).sort();
+  const keys = new Set(uses.map((use) => keyOfUse(use)));
+  const hasListener = (use: HostUse): boolean => keys.has(keyOfUse(use, 'listener'));
+  const plain = uses.filter((use) => use.role === 'listener' || !hasListener(use));
+  const lines = [...(uses.length > 0 ? [`${VERSION_LINE}\n`] : []), ...addresses];
+  let offset = 0;
+  for (const { use, text } of toLines(plain, 'rank', ({ batch }) => `${batch}`)) {
+    if (use.rank - use.batch !== offset) lines.push(`offset ${(offset = use.rank - use.batch)}\n`);
+    lines.push(text);
+  }
+  const ofRoles = toLines(uses.filter(hasListener), 'rank', ({ role, rank }) => `${role} ${rank}`);
+  const whole = [...lines, ...ofRoles.map(({ text }) => text)].join('');
+  if (whole.length <= MAX_RECORD_BYTES) return whole;
+  const short = [
+    ...addresses,
+    ...toLines(plain, 'batch', ({ batch }) => `${batch}`).map(({ text }) => text),
   ].join('');
-  return text.slice(0, text.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
+  return short.slice(0, short.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
+}
+
+/** Uses that differ only in their place share a line. */
+function toLines(
+  uses: readonly RankedUse[],
+  order: 'rank' | 'batch',
+  prefixOf: (use: RankedUse) => string,
+): readonly { readonly use: RankedUse; readonly text: string }[] {
+  const cells = uses
+    .map((use) => ({
+      use,
+      head: `${prefixOf(use)} ${use.namespace} ${printHostname(use.hostname)}`,
+      place: placeOf(use),
+    }))
+    .sort(
+      (a, b) => a.use[order] - b.use[order] || compareText(a.head, b.head) || compareText(a.place, b.place),
+    );
+  return [...groupBy(cells, ({ use, head }) => `${use[order]} ${head}`).values()].flatMap((group) =>
+    group
+      .slice(0, 1)
+      .map(({ use, head }) => ({ use, text: `${head} ${group.map(({ place }) => place).join()}\n` })),
+  );
 }
 
 function parseUses(lines: readonly string[]): ReadonlyMap<string, RankedUse> {
-  const uses = new Map<string, RankedUse>();
-  const plain: RankedUse[] = [];
+  const plain = new Map<string, RankedUse>();
+  const ofRoles: RankedUse[] = [];
+  let offset = 0;
   for (const line of lines) {
+    offset = Number(OFFSET_LINE.exec(line)?.[1] ?? offset);
     const role = ROLES.find((one) => line.startsWith(`${one} `));
-    if (role === undefined) for (const use of parseLine(line, 'route')) plain.push(use);
-    else for (const use of parseLine(line.slice(role.length + 1), role)) uses.set(keyOfUse(use), use);
+    if (role !== undefined) ofRoles.push(...parseLine(line.slice(role.length + 1), role));
+    else
+      for (const use of parseLine(line, 'route'))
+        plain.set(keyOfUse(use), { ...use, rank: use.batch + offset });
   }
+  const uses = new Map(
+    ofRoles.map((use) => [
+      keyOfUse(use),
+      { ...use, batch: plain.get(keyOfUse(use, 'route'))?.batch ?? use.batch },
+    ]),
+  );
   const implied: readonly HostRole[] = lines.includes(VERSION_LINE) ? ['route'] : ROLES;
-  for (const use of plain.filter((one) => !ROLES.some((role) => uses.has(keyOfUse(one, role)))))
+  for (const use of [...plain.values()].filter((one) => !ROLES.some((role) => uses.has(keyOfUse(one, role)))))
     for (const role of implied) uses.set(keyOfUse(use, role), { ...use, role });
   return uses;
 }
@@ -151,6 +247,17 @@ function parseLine(line: string, role: HostRole): readonly RankedUse[] {
     const [, port, address = '', guest] = PLACE.exec(place) ?? [];
     if (port === undefined) return [];
     const isGuest = guest !== undefined;
-    return [{ rank: Number(rank), role, namespace, hostname, port: Number(port), address, isGuest }];
+    return [
+      {
+        rank: Number(rank),
+        batch: Number(rank),
+        role,
+        namespace,
+        hostname,
+        port: Number(port),
+        address,
+        isGuest,
+      },
+    ];
   });
 }

@@ -1,5 +1,6 @@
 import type { Condition } from '../../apis/meta.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
+import { isPodPort } from '../addresses/pod-ports.js';
 import { portKeyOf as servicePortOf } from '../addresses/socket.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { printHostname } from '../references/hostname.js';
@@ -33,10 +34,10 @@ export function protocolConflict(problem: string): Verdict {
   };
 }
 
-function dedicatedPort(port: number): Verdict {
+function dedicatedPort(port: number, isCertain: boolean): Verdict {
   return {
     reason: 'PortUnavailable',
-    accepted: listenerConditions.portDedicated(port),
+    accepted: listenerConditions.portDedicated(port, isCertain),
     conflicted: listenerConditions.noConflicts(),
     programmed: listenerConditions.notProgrammed(),
   };
@@ -129,17 +130,17 @@ function transportPortOf({ protocol, port }: ListenerNode): string {
 export class PortClaims {
   /** By transport and port. */
   readonly #ports = new Map<string, PortHolder>();
-  readonly #dedicated: ReadonlySet<string>;
+  readonly #dedicated: ReadonlySet<string> | 'unknown';
 
   /** @param dedicated the ports (`20000/TCP`) that belong to other addresses */
-  constructor(dedicated: ReadonlySet<string>) {
+  constructor(dedicated: ReadonlySet<string> | 'unknown') {
     this.#dedicated = dedicated;
   }
 
   /** The conflict with an earlier listener that prevents this one from being admitted. */
   refuse(listener: ListenerNode): Verdict | undefined {
-    if (!listener.notAccepted && this.#dedicated.has(servicePortOf(listener)))
-      return dedicatedPort(listener.port);
+    const taken = listener.notAccepted ? undefined : this.#refuseDedicated(listener);
+    if (taken) return taken;
     const holder = this.#ports.get(portKeyOf(listener));
     if (!holder) return undefined;
     // The port is in use whether or not the protocol is supported.
@@ -168,6 +169,12 @@ export class PortClaims {
     } else if (!holder.byHostname.has(listener.hostname)) {
       holder.byHostname.set(listener.hostname, listener);
     }
+  }
+
+  #refuseDedicated(listener: ListenerNode): Verdict | undefined {
+    const { port } = listener;
+    if (this.#dedicated === 'unknown') return isPodPort(port) ? dedicatedPort(port, false) : undefined;
+    return this.#dedicated.has(servicePortOf(listener)) ? dedicatedPort(port, true) : undefined;
   }
 }
 

@@ -13,6 +13,7 @@ import {
   manifest,
   OUR_CLASS,
   routeManifest,
+  trafficPolicyManifest,
   TranslatedManifests,
 } from '../../../support/translation/manifests.js';
 import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
@@ -178,4 +179,64 @@ describe('new objects while a namespace is not current', () => {
   it('hold back an Ingress whose defaults are there', () => {
     expect(waits([], ingress('shop/new', '/'), INFRA, 'infra/nginx')).to.equal(true);
   });
+});
+
+describe('restrictions while a change of their target waits', () => {
+  const SYSTEM: SourceGap = { kind: 'HTTPRoute', namespace: 'system', state: 'stale', blocksChanges: true };
+  const parse = (raw: JsonObject): AnyObject => objectFrom(raw, 'tolerant');
+  const parametersRef = { group: '', kind: 'ConfigMap', namespace: 'system', name: 'class' };
+  const policy = (id: string, spec: JsonObject) =>
+    trafficPolicyManifest(id, { ipACL: { allow: ['192.0.2.0/24'] }, ...spec });
+  const on = (kind: string, name: string) => ({ targetRefs: [{ kind, name }] });
+  const filters = [
+    {
+      type: 'ExtensionRef',
+      extensionRef: { group: 'trickstercache.org', kind: 'TricksterFilter', name: 'check' },
+    },
+  ];
+  const SERVED = Object.entries({
+    class: manifest('GatewayClass', 'tuned', { controllerName: CONTROLLER_NAME, parametersRef }),
+    gateway: gatewayManifest('infra/edge', { gatewayClassName: 'tuned' }),
+    healthy: gatewayManifest('infra/other'),
+    route: routeManifest('shop/admin', 'admin.test', ['infra/edge'], {
+      metadata: { labels: { tier: 'admin' } },
+      rules: [{ filters }],
+    }),
+    sibling: routeManifest('shop/web', 'web.test', ['infra/edge']),
+    guest: routeManifest('system/web', 'system.test', ['infra/other']),
+    ofGateway: policy('infra/a', on('Gateway', 'edge')),
+    ofHealthy: policy('infra/b', on('Gateway', 'other')),
+    ofRoute: policy('shop/a', on('HTTPRoute', 'admin')),
+    ofSibling: policy('shop/b', on('HTTPRoute', 'web')),
+    byLabel: policy('shop/c', { targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { tier: 'admin' } }] }),
+    filter: manifest('TricksterFilter trickstercache.org/v1alpha1', 'shop/check', {}),
+  }).map(([name, raw]) => [name, parse(raw)] as const);
+  const RESTRICTIONS = ['ofGateway', 'ofHealthy', 'ofRoute', 'ofSibling', 'byLabel', 'filter'];
+
+  for (const [changed, expected] of [
+    ['gateway', ['ofGateway', 'ofRoute', 'ofSibling', 'byLabel', 'filter']],
+    ['class', ['ofGateway', 'ofRoute', 'ofSibling', 'byLabel', 'filter']],
+    ['route', ['ofGateway', 'ofRoute', 'byLabel', 'filter']],
+    ['guest', []],
+    ['nothing', []],
+  ] as const)
+    for (const change of ['deleted', 'edited'])
+      it(`invariant 11: stay only where they apply to the old form, if ${changed} is ${change}`, () => {
+        const after = (names: readonly string[]) =>
+          clusterFrom(
+            SERVED.flatMap(([name, object]) => {
+              if (!names.includes(name)) return [object];
+              return change === 'deleted' ? [] : [{ ...object }];
+            }),
+          );
+        const gate = new ChangeGate();
+        gate.admit(after([]), []);
+        gate.admit(after([changed]), [SYSTEM]);
+        const admitted = gate.admit(after([changed, ...RESTRICTIONS]), [SYSTEM])!;
+        const kept = SERVED.filter(
+          ([name, object]) =>
+            RESTRICTIONS.includes(name) && [...admitted[object.kind].values()].includes(object),
+        );
+        expect(kept.map(([name]) => name)).to.deep.equal(expected);
+      });
 });

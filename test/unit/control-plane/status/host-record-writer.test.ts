@@ -223,6 +223,6 @@ describe('the record of hostnames', () => {
     const uses = rankHostUses(new HostRecord('1 a z.test 80\n'), [...many, use('z.test')], () => undefined);
     const text = printHostRecord(uses, new Map());
     expect(text.length).to.be.within(MAX_RECORD_BYTES - 300, MAX_RECORD_BYTES);
-    expect(text.startsWith('version 2\n1 a z.test 80\n') && text.endsWith(' 80\n')).to.equal(true);
+    expect(text.startsWith('1 a z.test 80\n') && text.endsWith(' 80\n')).to.equal(true);
   });
 });
