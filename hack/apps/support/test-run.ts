@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, closeSync, openSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import path from 'node:path';
+import { inspect } from 'node:util';
 
 import { TemporaryDirectory } from '../../../test/support/temporary-directory.js';
 import { until } from '../../../test/support/until.js';
@@ -93,14 +94,24 @@ export class TestRun {
       stop: stopperOf(child),
     };
     this.onClose(server.stop);
-    const hasStarted = async (): Promise<boolean> =>
-      hasExited(child) || ((port === undefined || (await isListening(port))) && isReady());
+    // A poll can fail while the server is busy starting, which only means that it is not ready yet.
+    let lastFailure = '';
+    const hasStarted = async (): Promise<boolean> => {
+      try {
+        return hasExited(child) || ((port === undefined || (await isListening(port))) && (await isReady()));
+      } catch (error) {
+        lastFailure = `\nThe last failed check: ${inspect(error)}`;
+        return false;
+      }
+    };
     const isLate = await until(hasStarted, 100, START_TIMEOUT_MS).then(
       () => false,
       () => true,
     );
     if (isLate || hasExited(child))
-      throw new Error(`${program} did not start:\n${server.output().slice(-REPORTED_CHARACTERS)}`);
+      throw new Error(
+        `${program} did not start:\n${server.output().slice(-REPORTED_CHARACTERS)}${lastFailure}`,
+      );
     return server;
   }
 
