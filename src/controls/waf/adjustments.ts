@@ -2,7 +2,7 @@
  * Where the defaults of the Core Rule Set refuse ordinary traffic. The guide lists each adjustment.
  *
  * No rule is replaced, so IDs, scores and exclusions keep their meaning with any version of the rule set. A rule is
- * turned off for one request, unless the request has what the rule is meant to find.
+ * turned off for some fields of one request, unless these have what the rule is meant to find.
  */
 import { DEFAULT_METHODS } from '../../shared/ir/waf-finding.js';
 
@@ -11,52 +11,84 @@ export type GeneratedRule = readonly [start: string, actions: string];
 
 interface Narrowing {
   readonly rule: number;
-  /** The rule stays on if one of these matches. */
-  readonly suspicious: readonly string[];
+  /**
+   * The rule is turned off only for these, which the conditions have read, so it keeps the targets that an operator
+   * has added. Default: for all.
+   */
+  readonly fields?: readonly string[];
+  /** The rule stays on if one of these matches. A condition can have transformations of its own. */
+  readonly suspicious: readonly (string | readonly [condition: string, transformations: string])[];
   readonly transformations?: string;
 }
 
-/** What the narrowed rules inspect, in versions 3 and 4 of the rule set. */
-const TEXTS =
-  'REQUEST_COOKIES|REQUEST_COOKIES_NAMES|REQUEST_HEADERS:User-Agent|REQUEST_HEADERS:Referer|REQUEST_FILENAME|ARGS_NAMES|ARGS|XML:/*|XML://@*';
+/** What the narrowed rules inspect, in versions 3 and 4 of the rule set. `ctl` cannot name the attributes of XML. */
+const TEXT_FIELDS = `REQUEST_COOKIES REQUEST_COOKIES_NAMES REQUEST_HEADERS:User-Agent REQUEST_HEADERS:Referer
+  REQUEST_FILENAME ARGS_NAMES ARGS XML:/*`.split(/\s+/);
+const FILE_FIELDS = ['FILES_NAMES', 'FILES'];
+const [TEXTS, FILES] = [TEXT_FIELDS.join('|'), FILE_FIELDS.join('|')];
+
+const MULTIBYTE_CHARACTER = String.raw`[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}`;
+/** U+0400 to U+0FFF: Cyrillic, Arabic, the scripts of India, Thai and others. */
+const ALPHABETIC = String.raw`[\xd0-\xdf][\x80-\xbf]|\xe0[\xa0-\xbf][\x80-\xbf]`;
+/** U+3001 to U+D7FF: Chinese, Japanese and Korean. U+3000 is a space. */
+const CJK = String.raw`(?!\xe3\x80\x80)[\xe3-\xed][\x80-\xbf]{2}`;
+/** The dash, the ellipsis, curly quotes, and full-width `!(),:;?`. */
+const CJK_PUNCTUATION = String.raw`(?:\xe2\x80[\x94\x98\x99\x9c\x9d\xa6]|\xef\xbc[\x81\x88\x89\x8c\x9a\x9b\x9f])`;
+const NON_LATIN_TEXT = `${ALPHABETIC}|${CJK_PUNCTUATION}{0,3}${CJK}${CJK_PUNCTUATION}{0,3}`;
+/** In a whole name that is encoded as in RFC 2047, or between letters and digits. */
+const ORDINARY_EQUALS = String.raw`\A=\?utf-8\?b\?[a-z0-9+/]+={0,2}\?=\z|(?<=[a-z0-9])=(?=[a-z0-9])`;
+
+/** A pattern that finds `wanted`, except within `ordinary`. */
+const outside = (ordinary: string, wanted: string): string => `(?:${ordinary})(*SKIP)(*FAIL)|${wanted}`;
 
 const CORE_NARROWINGS: readonly Narrowing[] = [
   // The rule reads the bytes BC and BE as < and >, but UTF-8 has them within many letters. It remains for those bytes
-  // outside a character, and for a closing tag.
+  // outside a character, for a closing tag, and for an opening tag with an attribute or between ¼ and ¾.
   {
     rule: 941_310,
+    fields: TEXT_FIELDS,
     suspicious: [
-      String.raw`${TEXTS} "@rx (?<![\x80-\xff])[\xbc\xbe]|[\xbc<]\s*/\s*[a-z][a-z0-9]*\s*\xc2?\xbe|\xbc\s*/\s*[a-z][a-z0-9]*\s*>"`,
+      `${TEXTS} "@rx ${outside(MULTIBYTE_CHARACTER, String.raw`[\xbc\xbe]`)}"`,
+      String.raw`${TEXTS} "@rx [\xbc<]\s*/\s*[a-z][a-z0-9]*\s*[\x80-\xff]{0,3}\xbe|\xbc\s*/\s*[a-z][a-z0-9]*\s*>|\xbc[a-z][a-z0-9]*(?:[\s/]+[a-z-]+\s*=|\xc2\xbe)"`,
     ],
     transformations: 't:urlDecodeUni,t:lowercase,t:urlDecode,t:htmlEntityDecode,t:jsDecode',
   },
   // The rule cuts each character down to its low byte, which turns some Chinese sentences into SQL. It remains for
-  // what is SQL as it was sent, and for full-width quotes and words, which some databases read as ASCII.
+  // what is SQL as it was sent, and for all other characters, because databases read some of them as ASCII.
   {
     rule: 942_100,
+    fields: TEXT_FIELDS,
     suspicious: [
       `${TEXTS} "@detectSQLi"`,
-      String.raw`${TEXTS} "@rx \xef\xbc[\x82\x87]|(?:\xef\xbc[\xa1-\xba]|\xef\xbd[\x81-\x9a]){2}"`,
+      `${TEXTS} "@rx ${outside(NON_LATIN_TEXT, String.raw`[\x80-\xff]`)}"`,
     ],
     transformations: 't:urlDecodeUni,t:removeNulls,multiMatch',
   },
-  // File names have apostrophes, and .NET encodes others with equals signs (RFC 2047).
+  // File names have apostrophes, and .NET encodes others with equals signs. The rules for SQL and scripts do not read
+  // file names, so this one remains for both.
   {
     rule: 920_120,
-    suspicious: [String.raw`FILES_NAMES|FILES "@rx [\x22;]|name\*?\s*=|^'"`],
-    transformations: 't:lowercase',
+    fields: FILE_FIELDS,
+    suspicious: [
+      // Not decoded, because browsers send a quote as %22.
+      [`${FILES} "@rx ${outside(ORDINARY_EQUALS, String.raw`[\x22;=]|%3[bd]|name=|^'`)}"`, 't:lowercase'],
+      `${FILES} "@detectSQLi"`,
+      `${FILES} "@detectXSS"`,
+    ],
+    transformations: 't:urlDecodeUni',
   },
   // .NET and Java give text fields a charset, which the rule refuses even if it is UTF-8.
   {
     rule: 922_110,
     suspicious: [
-      String.raw`MULTIPART_PART_HEADERS "@rx \Acontent-type\s*:(?!\s*[\w.+-]+/[\w.+-]+(?:;\s*charset=(?:utf-8|us-ascii|iso-8859-1))?\s*\z)"`,
+      String.raw`MULTIPART_PART_HEADERS "@rx \Acontent-type\s*:(?!\s*[\w.+-]+/[\w.+-]+(?:;\s*charset=(\x22?)(?:utf-8|us-ascii|iso-8859-1)\1)?\s*\z)"`,
     ],
     transformations: 't:lowercase',
   },
   // Java's clients name an encoding that leaves the content as it is.
   {
     rule: 922_120,
+    fields: ['MULTIPART_PART_HEADERS'],
     suspicious: [
       String.raw`MULTIPART_PART_HEADERS "@rx content-transfer-encoding:(?!\s*(?:binary|[78]bit)\s*\z)"`,
     ],
@@ -70,16 +102,17 @@ const MULTIPART_FAULTS = `BOUNDARY_WHITESPACE DATA_BEFORE DATA_AFTER HEADER_FOLD
   .split(/\s+/)
   .map((flag) => `MULTIPART_${flag}`);
 
-function narrow({ rule, suspicious, transformations }: Narrowing): readonly GeneratedRule[] {
+function narrow({ rule, fields, suspicious, transformations }: Narrowing): readonly GeneratedRule[] {
+  const removals = fields?.map((field) => `ctl:ruleRemoveTargetById=${rule};${field}`) ?? [
+    `ctl:ruleRemoveById=${rule}`,
+  ];
   return [
-    ...suspicious.map((condition, index): GeneratedRule => {
+    ...suspicious.map((one, index): GeneratedRule => {
+      const [condition, applied] = typeof one === 'string' ? [one, transformations] : one;
       const skip = `skip:${suspicious.length - index}`;
-      return [
-        `SecRule ${condition}`,
-        ['phase:2,t:none', transformations ?? [], 'pass,nolog', skip].flat().join(),
-      ];
+      return [`SecRule ${condition}`, ['phase:2,t:none', applied ?? [], 'pass,nolog', skip].flat().join()];
     }),
-    ['SecAction', `phase:2,pass,nolog,ctl:ruleRemoveById=${rule}`],
+    ['SecAction', `phase:2,pass,nolog,${removals.join()}`],
   ];
 }
 
@@ -89,15 +122,7 @@ export const QUOTED_BOUNDARY_RULES = narrow({
   suspicious: [`${MULTIPART_FAULTS.join('|')} "@gt 0"`, 'REQBODY_ERROR_MSG "@beginsWith Multipart"'],
 });
 
-/** A rule stays as it is if `ownRules` may give it further fields, which the conditions here would not see. */
-export function textAndUploadRules(ownRules: string): readonly GeneratedRule[] {
-  const extended = [...ownRules.matchAll(/SecRuleUpdateTargetBy(Id|Tag)\s+(\S+)\s+(\S+)/gi)].filter(
-    ([, , , targets = '']) => targets.split(/[|,]/).some((target) => !/^"?!/.test(target)),
-  );
-  const isExtended = ({ rule }: Narrowing): boolean =>
-    extended.some(([, by = '', id = '']) => by.toLowerCase() === 'tag' || id.includes(String(rule)));
-  return CORE_NARROWINGS.filter((one) => !isExtended(one)).flatMap(narrow);
-}
+export const TEXT_AND_UPLOAD_RULES = CORE_NARROWINGS.flatMap(narrow);
 
 /** Defaults for what neither the policy nor the setup file of the rule set has set. */
 export const REST_RULES: readonly GeneratedRule[] = [

@@ -1,5 +1,5 @@
 import { firewallsOf, type Waf } from './config.js';
-import { InspectorProcess } from './inspector/inspector-process.js';
+import { InspectorProcess, LOAD_ATTEMPTS, RulesUnusable } from './inspector/inspector-process.js';
 import { type InspectorFiles, type RuleSource, type Versions, withoutPolicy } from './inspector/protocol.js';
 import { hasOwnRuleSet, libraryWarning, sourceToCheck } from './rule-check.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -72,19 +72,29 @@ export class FirewallCheck {
 
   async #load(sources: readonly RuleSource[]): Promise<void> {
     for (const source of sources) {
-      if (this.#process?.isFull === true) this.#process.stop('the inspector process was replaced');
-      if (this.#process?.hasEnded !== false) this.#process = new InspectorProcess(this.#files);
-      const problem = await this.#process.load(source).then(() => '', messageOf);
+      const problem = await this.#problemOf(source);
       if (this.#isClosed) return;
       if (source.key === RULE_SET.key && problem !== '' && problem !== this.#results.get(source.key))
         this.#logger.error({ problem }, "the firewall's rule set cannot be loaded");
       this.#results.set(source.key, problem);
-      this.#report(this.#process.versions);
+      this.#report(this.#process?.versions);
     }
     this.#process?.stop('the check has ended');
     this.#process = undefined;
     this.#scheduleRetry();
     this.#check();
+  }
+
+  async #problemOf(source: RuleSource, attempt = 1): Promise<string> {
+    if (this.#process?.isFull === true) this.#process.stop('the inspector process was replaced');
+    if (this.#process?.hasEnded !== false) this.#process = new InspectorProcess(this.#files);
+    try {
+      await this.#process.load(source);
+      return '';
+    } catch (error) {
+      const isFinal = error instanceof RulesUnusable || attempt === LOAD_ATTEMPTS || this.#isClosed;
+      return isFinal ? messageOf(error) : this.#problemOf(source, attempt + 1);
+    }
   }
 
   /** Rules that the library has rejected stay invalid, unless the rule set was the cause. */

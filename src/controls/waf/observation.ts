@@ -23,7 +23,19 @@ export interface Observed {
   readonly maxBodyBytes: number;
 }
 
-/** Undefined if block mode would forward the request too. */
+/**
+ * The size that a policy needs for a body. A chunked body has been counted only when its request has ended. If only
+ * the beginning of a compressed body was inspected, the rest is taken to expand as much.
+ */
+export function oversizeOf(
+  [setting, limit]: NonNullable<WafObservation['oversize']>,
+  sentBytes: number,
+  expansion: number,
+): WafObservation['oversize'] {
+  return [setting, 2 ** Math.ceil(Math.log2(Math.max(sentBytes * Math.max(1, expansion), limit + 1)))];
+}
+
+/** Undefined if block mode would forward the request too. `oversize` has the limit, for {@link oversizeOf}. */
 export function observationOf(
   observed: Observed,
 ): Omit<WafObservation, 'policy' | 'atMs' | 'hasFailed'> | undefined {
@@ -58,7 +70,7 @@ export function observationOf(
     method: METHOD.test(request.method) ? request.method : undefined,
     mediaType: MEDIA_TYPE.test(mediaType) ? mediaType : undefined,
     causes,
-    oversize: exceeded && [exceeded[0], 2 ** Math.ceil(Math.log2(Math.max(bytes, exceeded[1] + 1)))],
+    oversize: exceeded,
   };
 }
 

@@ -9,7 +9,7 @@ import {
   LARGE_FIELDS_RULES,
   QUOTED_BOUNDARY_RULES,
   REST_RULES,
-  textAndUploadRules,
+  TEXT_AND_UPLOAD_RULES,
 } from './adjustments.js';
 import type { Waf, WafExclusion } from './config.js';
 import type { RuleSource } from './inspector/protocol.js';
@@ -117,7 +117,7 @@ function settingsOf(control: PlainControl<Waf>): string {
       .filter(([, actions]) => actions.length > 0)
       .map(([start, actions]): GeneratedRule => [start, `phase:1,t:none,pass,nolog,${actions.join(',')}`]),
     ...(own.has(200_003) ? [] : QUOTED_BOUNDARY_RULES),
-    ...(coreRuleSet ? textAndUploadRules(rules) : []),
+    ...(coreRuleSet ? TEXT_AND_UPLOAD_RULES : []),
     ...(mode === 'block' && partialInspection === 'all' ? LARGE_FIELDS_RULES : []),
   ];
   return [

@@ -22,7 +22,7 @@ import { appliesTo, type RequestTarget, suggestDirectives, suggestExclusion } fr
 import { RulesUnusable } from './inspector/inspector-process.js';
 import type { Inspection, Inspectors } from './inspector/inspectors.js';
 import type { Decompression, RuleSource, Verdict } from './inspector/protocol.js';
-import { observationOf } from './observation.js';
+import { observationOf, oversizeOf } from './observation.js';
 import { excludesAll, flagsText, namespaceOf, type RequestFlag, ruleSourceOf } from './policy-rules.js';
 import {
   beginningOf,
@@ -54,6 +54,15 @@ const CLIENT_LEFT: CheckResult = { refusal: { status: 503, detail: 'the client h
 interface Outcome extends Pick<WafFinding, 'result' | 'problem'>, Partial<Omit<Verdict, 'status'>> {
   readonly status?: number;
 }
+
+interface Inspected extends Pick<Verdict, 'matches'> {
+  readonly isPartial: boolean;
+  /** How many times larger a compressed body is after decompression. */
+  readonly expansion: number;
+}
+
+/** What is known when an exchange is over. */
+type Ending = Pick<LimitExchange, 'status' | 'requestBytes'>;
 
 const settingOf = (kind: BodyKind): 'maxBodySize' | 'maxUploadSize' =>
   kind === 'fields' ? 'maxBodySize' : 'maxUploadSize';
@@ -89,14 +98,14 @@ class Firewall implements CompiledControl, BackendCheck {
 
   /** Only what the backend accepts may become an exclusion, so an observation waits for the status of the response. */
   #observing(exchange: LimitExchange): BackendCheck {
-    const status = Promise.withResolvers<number>();
+    const ending = Promise.withResolvers<Ending>();
     exchange.atEnd(() => {
-      status.resolve(exchange.status);
+      ending.resolve({ status: exchange.status, requestBytes: exchange.requestBytes });
     });
     return {
       precedesCache: this.precedesCache,
       bodyLimit: (subject) => this.bodyLimit(subject),
-      run: (checked) => this.run(checked, status.promise),
+      run: (checked) => this.run(checked, ending.promise),
     };
   }
 
@@ -113,10 +122,10 @@ class Firewall implements CompiledControl, BackendCheck {
     return this.#allowsPartial(kind) ? this.#control.maxBodyBytes : 0;
   }
 
-  async run(checked: CheckedRequest, responseStatus?: Promise<number>): Promise<CheckResult> {
+  async run(checked: CheckedRequest, ending?: Promise<Ending>): Promise<CheckResult> {
     if (!checked.isWaiting()) return CLIENT_LEFT;
     if (this.#isExempt(checked)) return ALLOWED;
-    const result = this.#check(checked, responseStatus);
+    const result = this.#check(checked, ending);
     if (!this.#onlyReports) return result;
     const late = Promise.withResolvers<CheckResult>();
     const timer = setTimeout(late.resolve, DETECTION_WAIT_MS, ALLOWED);
@@ -125,11 +134,11 @@ class Firewall implements CompiledControl, BackendCheck {
     });
   }
 
-  async #check(checked: CheckedRequest, responseStatus?: Promise<number>): Promise<CheckResult> {
+  async #check(checked: CheckedRequest, ending?: Promise<Ending>): Promise<CheckResult> {
     const id = newRequestId();
     let outcome: Outcome | undefined;
     try {
-      outcome = await this.#inspect(checked, id, responseStatus);
+      outcome = await this.#inspect(checked, id, ending);
     } catch (error) {
       const { failOpen } = this.#control;
       if (!failOpen && !checked.isWaiting()) return CLIENT_LEFT;
@@ -148,7 +157,7 @@ class Firewall implements CompiledControl, BackendCheck {
   async #inspect(
     checked: CheckedRequest,
     id: string,
-    responseStatus?: Promise<number>,
+    ending?: Promise<Ending>,
   ): Promise<Outcome | undefined> {
     const kind = bodyKindOf(checked);
     const isPartial = this.#exceedsLimit(checked, kind);
@@ -156,17 +165,19 @@ class Firewall implements CompiledControl, BackendCheck {
     const { rule, isWaiting } = checked;
     const flags = flagsText(this.#flagsOf(checked, kind, isPartial));
     const decompression = this.#decompressionOf(checked, kind);
+    const body = this.#bodyOf(checked, kind, isPartial);
     const verdict = await this.#services.inspectors.inspect({
       source: this.#source,
       namespace: rule?.namespace ?? '',
       isWaiting,
       transaction: transactionOf(checked, { id, flags, decompression, ...this.#addressOf(checked) }),
-      body: this.#bodyOf(checked, kind, isPartial),
+      body,
     });
     this.#services.wafReporter.setProblem(this.#control.name, undefined);
-    const { matches, isOversized = false } = verdict;
+    const { matches, isOversized = false, plainBytes = 0 } = verdict;
     if (isOversized && !this.#allowsPartial(kind)) return this.#oversized(kind);
-    if (responseStatus) this.#observe(checked, matches, isPartial || isOversized, responseStatus);
+    const expansion = plainBytes / Math.max(1, body.length);
+    if (ending) this.#observe(checked, { matches, isPartial: isPartial || isOversized, expansion }, ending);
     return outcomeOf(verdict);
   }
 
@@ -180,9 +191,8 @@ class Firewall implements CompiledControl, BackendCheck {
 
   #observe(
     checked: CheckedRequest,
-    matches: Verdict['matches'],
-    isPartial: boolean,
-    status: Promise<number>,
+    { matches, isPartial, expansion }: Inspected,
+    ending: Promise<Ending>,
   ): void {
     if (matches.length === 0 && !isPartial) return;
     const { name: policy, maxBodyBytes } = this.#control;
@@ -196,12 +206,15 @@ class Firewall implements CompiledControl, BackendCheck {
       maxBodyBytes,
     });
     if (!observation) return;
-    void status.then((code) => {
+    const { oversize } = observation;
+    const knownBytes = Math.max(checked.request.contentLength, checked.body.length);
+    void ending.then(({ status, requestBytes }) => {
       this.#services.wafReporter.observe({
         ...observation,
+        oversize: oversize && oversizeOf(oversize, Math.max(knownBytes, requestBytes), expansion),
         policy,
         atMs: Date.now(),
-        hasFailed: code === 0 || code >= 400,
+        hasFailed: status === 0 || status >= 400,
       });
     });
   }

@@ -5,9 +5,11 @@ import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
+import type { TuningData } from '../../../src/tools/management/api/waf/tuning-data.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { ORDINARY_FILE_NAMES, ORDINARY_TEXTS } from '../../support/access/ordinary-texts.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
+import { until } from '../../support/until.js';
 
 const SQL = "1' or '1'='1";
 const JSON_TYPE = { 'content-type': 'application/json' };
@@ -49,7 +51,9 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
       plain: {},
       listed: { allowedMethods: ['POST'], allowedContentTypes: ['application/json'] },
       partial: { maxBodySize: '1Ki', partialInspection: 'all' },
+      observed: { mode: 'detect' },
       extended: { rules: 'SecRuleUpdateTargetById 942100 "REQUEST_HEADERS:X-Note"' },
+      tagged: { rules: 'SecRuleUpdateTargetByTag attack-sqli "REQUEST_HEADERS:X-Note"' },
     };
     for (const [name, waf] of Object.entries(policies)) {
       fixture.route(name);
@@ -70,12 +74,40 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
   });
 
   it('still blocks what the narrowed rules are meant to find, also beside such text', async () => {
-    for (const text of [SQL, SQL.replaceAll("'", '＇'), '¼b¾bold¼/b¾'])
+    const converted = [
+      SQL.replaceAll("'", '＇'),
+      SQL.replaceAll(' ', '\u00a0'),
+      SQL.replace('o', 'ｏ'),
+      '1 or 1＝1',
+    ];
+    for (const text of [SQL, ...converted, '¼b¾bold¼/b¾', '¼script src=a¾', '¼script¾'])
       expect(
         await send(JSON_TYPE, JSON.stringify({ a: 'Где мой заказ?', text, z: '我的订单' })),
         text,
       ).to.equal(403);
-    expect(await send({ 'x-note': SQL }, '', { host: 'extended' })).to.equal(403);
+    for (const stray of ['', '%A0', '%C3%A9%A0', '%E4'])
+      expect(await send({}, '', { method: 'GET', path: `/?q=${stray}%BCb${stray}%BE` }), stray).to.equal(403);
+  });
+
+  it('keeps the targets that were added to a narrowed rule, and still passes ordinary text', async () => {
+    const body = JSON.stringify({ a: 'мой дом, хорошо', b: '将初始化表达式添加到未初始化的所有属性' });
+    for (const host of ['extended', 'tagged']) {
+      expect(await send({ ...JSON_TYPE, 'x-note': SQL }, body, { host }), host).to.equal(403);
+      expect(await send(JSON_TYPE, body, { host }), host).to.equal(200);
+    }
+  });
+
+  it('passes ordinary text in XML, a cookie and a header', async () => {
+    const text = '将初始化表达式添加到未初始化的所有属性';
+    const sent = Buffer.from(text).toString('latin1');
+    const headers = { 'content-type': 'text/xml', cookie: `a=${sent}`, referer: sent };
+    expect(await send(headers, Buffer.from(`<a><b>${text}</b><b>мой дом, хорошо</b></a>`))).to.equal(200);
+  });
+
+  it('blocks SQL and scripts in the names of files and of their fields', async () => {
+    for (const name of [SQL, encodeURIComponent(SQL), '<img src=x onerror=alert(1)>', 'a%3Bb.txt'])
+      for (const head of [`name="f"; filename="${name}"`, `name="${name}"; filename="a.txt"`])
+        expect(await part(head), head).to.equal(403);
   });
 
   it('passes everyday file names, but no script and no second parameter', async () => {
@@ -90,6 +122,7 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
       "name=f; filename=a.txt; filename*=utf-8''a.txt",
       `name=f; filename="=?utf-8?B?0LwudHh0?="; filename*=utf-8''%D0%BC.txt`,
       'name=q\r\nContent-Type: text/plain; charset=utf-8',
+      'name=q\r\nContent-Type: text/plain; charset="utf-8"',
       'name="q"\r\nContent-Type: text/plain; charset=US-ASCII\r\nContent-Transfer-Encoding: 8bit',
       'name="f"; filename="a.png"\r\nContent-Type: image/png\r\nContent-Transfer-Encoding: binary\r\nContent-Length: 5',
     ])
@@ -141,12 +174,44 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
   it('refuses a compressed body that it cannot inspect', async () => {
     const gzip = { 'content-encoding': 'gzip' };
     expect(await send({ ...JSON_TYPE, ...gzip }, 'not gzip')).to.equal(400);
+    const hidden = gzipSync(JSON.stringify({ SQL }));
+    for (const body of [
+      ...[gzipSync(''), gzipSync('{}')].map((first) => Buffer.concat([first, Buffer.alloc(1), hidden])),
+      Buffer.concat([deflateSync('{}'), hidden]),
+      gzipSync('{}').subarray(0, -4),
+    ])
+      for (const host of ['plain', 'partial'])
+        expect(await send({ ...JSON_TYPE, ...gzip }, body, { host })).to.equal(400);
     expect(await send({ ...JSON_TYPE, 'content-encoding': 'br' }, brotliCompressSync('{}'))).to.be.oneOf([
       400, 403,
     ]);
     expect(
       await send({ 'content-type': 'application/x-www-form-urlencoded', ...gzip }, gzipSync('a=b')),
     ).to.equal(403);
+  });
+
+  it('observes the whole size of a chunked or compressed body', async () => {
+    const body = JSON.stringify({ a: 'word '.repeat(140_000) });
+    const url = `http://127.0.0.1:${fixture.managementPort}/trickster/waf-observations`;
+    const headers = { host: 'observed.test', ...JSON_TYPE, 'transfer-encoding': 'chunked' };
+    const chunked = httpRequest({
+      host: '127.0.0.1',
+      port: fixture.httpPort,
+      method: 'POST',
+      path: '/chunked',
+      headers,
+      agent: false,
+    });
+    const [response] = (await once(chunked.end(body), 'response')) as [IncomingMessage];
+    await buffer(response);
+    await send({ ...JSON_TYPE, 'content-encoding': 'gzip' }, gzipSync(body), {
+      host: 'observed',
+      path: '/gzip',
+    });
+    const sizes = async () =>
+      ((await (await fetch(url)).json()) as TuningData).observations.map(({ oversize }) => oversize);
+    await until(async () => (await sizes()).length === 2, 50);
+    for (const size of await sizes()) expect(size).to.deep.equal(['maxBodySize', 2 ** 20]);
   });
 
   it('inspects and forwards large multipart fields with partialInspection: all', async () => {

@@ -1,3 +1,5 @@
+import type { ChildProcess } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { globSync, readFileSync, readlinkSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 
@@ -5,6 +7,9 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { FirewallCheck } from '../../../src/controls/waf/firewall-check.js';
+import { RulesUnusable } from '../../../src/controls/waf/inspector/inspector-process.js';
+import { Inspectors } from '../../../src/controls/waf/inspector/inspectors.js';
+import { withoutPolicy } from '../../../src/controls/waf/inspector/protocol.js';
 import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
@@ -30,6 +35,56 @@ const MISTAKES = {
 
 const read = async (port: number, path: string): Promise<string> =>
   (await fetch(`http://127.0.0.1:${port}${path}`)).text();
+
+/** The IDs of the children of this process that are inspectors. */
+const inspectors = (): readonly number[] =>
+  globSync('/proc/[0-9]*').flatMap((entry) => {
+    try {
+      const parent = /^PPid:\s+(\d+)/m.exec(readFileSync(`${entry}/status`, 'utf8'))?.[1];
+      const isInspector =
+        parent === readlinkSync('/proc/self') &&
+        readFileSync(`${entry}/cmdline`, 'utf8').includes('inspector');
+      return isInspector ? [Number(entry.slice('/proc/'.length))] : [];
+    } catch {
+      return [];
+    }
+  });
+
+/** Kills the next process that this one starts, before it has loaded anything. */
+function killNextProcess(): void {
+  const kill = (message: unknown): void => {
+    unsubscribe('child_process', kill);
+    const { process: child } = message as { process: ChildProcess };
+    child.once('spawn', () => child.kill('SIGKILL'));
+  };
+  subscribe('child_process', kill);
+}
+
+describeWithModSecurity('an inspector that dies while it loads rules', () => {
+  it('fails only its request, unless that happens three times in a row', async () => {
+    const pool = new Inspectors();
+    const load = () =>
+      pool.prepare(withoutPolicy(false), { namespace: 'shop', isWaiting: () => true }).then(
+        () => 'loaded',
+        (error: unknown) => (error instanceof RulesUnusable ? 'unusable' : 'failed'),
+      );
+    const killed = () => {
+      killNextProcess();
+      return load();
+    };
+    try {
+      expect([await killed(), await killed(), await load()]).to.deep.equal(['failed', 'failed', 'loaded']);
+      pool.close();
+      expect([await killed(), await killed(), await killed()]).to.deep.equal([
+        'failed',
+        'failed',
+        'unusable',
+      ]);
+    } finally {
+      pool.close();
+    }
+  });
+});
 
 describeWithModSecurity('mistakes in the rules of the firewall', () => {
   const directory = new TemporaryDirectory();
@@ -133,6 +188,15 @@ describeWithModSecurity('a mounted rule set', () => {
       /cannot be loaded: .*a\.conf\. Line: 1/,
     );
   });
+
+  it('keeps the gateway unready if a pattern is invalid', async () => {
+    expect((await missingWith(`${MISTAKES.repeat[0]}\n`)).join()).to.contain(`a.conf, ${MISTAKES.repeat[1]}`);
+  });
+
+  it('is checked again at once if the process of the check dies', async () => {
+    killNextProcess();
+    expect(await missingWith(`${denying('ARGS a')}\n`)).to.deep.equal([]);
+  });
 });
 
 describeWithModSecurity('the versions of the firewall', () => {
@@ -159,20 +223,6 @@ describeWithModSecurity('the inspectors of several workers', () => {
 
   after(() => fixture.stop());
 
-  /** The children of this process that are inspectors. */
-  const inspectors = (): number =>
-    globSync('/proc/[0-9]*').filter((entry) => {
-      try {
-        const parent = /^PPid:\s+(\d+)/m.exec(readFileSync(`${entry}/status`, 'utf8'))?.[1];
-        return (
-          parent === readlinkSync('/proc/self') &&
-          readFileSync(`${entry}/cmdline`, 'utf8').includes('inspector')
-        );
-      } catch {
-        return false;
-      }
-    }).length;
-
   it('show their versions in a metric', async () => {
     const wanted = /waf_info\{modsecurity="3\.\d+\.\d+",core_rule_set="3\.3\.\d+"\} 1/;
     await until(async () => wanted.test(await read(fixture.metricsPort, '/metrics')), 50);
@@ -190,6 +240,6 @@ describeWithModSecurity('the inspectors of several workers', () => {
       Array.from({ length: 8 }, (_, index) => upload(bytes, index % 2 === 0 ? 'a.txt' : 'a.php')),
     );
     expect(await Promise.all(sent)).to.deep.equal(sent.map((_, index) => (index % 2 === 0 ? 200 : 403)));
-    expect(inspectors()).to.equal(3);
+    expect(inspectors()).to.have.length(3);
   });
 });

@@ -29,6 +29,8 @@ const NODE_FLAGS = [
 
 /** For starting the process and parsing a rule set. */
 const LOAD_MS = 30_000;
+/** A process can die for other reasons than its rules, so these count as unusable only after so many tries in a row. */
+export const LOAD_ATTEMPTS = 3;
 const MAX_RULE_SETS = 256;
 const NO_BODY = Buffer.alloc(0);
 

@@ -8,7 +8,7 @@
 import { FairQueue, type Requester } from '../../../shared/util/async/fair-queue.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { InspectorProcess, RulesUnusable } from './inspector-process.js';
+import { InspectorProcess, LOAD_ATTEMPTS, RulesUnusable } from './inspector-process.js';
 import {
   type InspectorFiles,
   type RuleSource,
@@ -63,6 +63,7 @@ const PROCESSES_PER_UPLOAD = 8;
 const BYTES_PER_DEADLINE = 8 * 1024 * 1024;
 const SLOW_FOR_MS = 60_000;
 const UNUSABLE_FOR_MS = 10_000;
+const FAILED_LOAD_FOR_MS = 60_000;
 const MAX_REMEMBERED = 1_024;
 /** An idle process costs tens of megabytes. */
 const IDLE_MS = 300_000;
@@ -111,6 +112,8 @@ export class Inspectors {
   readonly #lanes: Readonly<Record<Size | 'slow', Lane>>;
   readonly #slowNamespaces = new ExpiringMap<true>(MAX_REMEMBERED);
   readonly #unusable = new ExpiringMap<RulesUnusable>(MAX_REMEMBERED);
+  /** How many processes have ended while they loaded a source, since it was last used. */
+  readonly #failedLoads = new ExpiringMap<number>(MAX_REMEMBERED);
   /** The process that has left its lane to finish a slow job. There is at most one. */
   #detached: InspectorProcess | undefined;
 
@@ -245,7 +248,13 @@ export class Inspectors {
   async #load(process: InspectorProcess, source: RuleSource, part = source): Promise<void> {
     try {
       await process.load(part);
+      if (part === source) this.#failedLoads.delete(source.key);
     } catch (error) {
+      if (!(error instanceof RulesUnusable)) {
+        const failures = (this.#failedLoads.get(source.key, performance.now()) ?? 0) + 1;
+        this.#failedLoads.set(source.key, failures, performance.now() + FAILED_LOAD_FOR_MS);
+        if (failures < LOAD_ATTEMPTS) throw error;
+      }
       // Rules that crash the parser must not have a new process started for each request either.
       const unusable = new RulesUnusable(messageOf(error));
       this.#unusable.set(source.key, unusable, performance.now() + UNUSABLE_FOR_MS);

@@ -109,7 +109,13 @@ function reply(request: InspectorRequest, body: Buffer): InspectorReply {
     if (!library || rules === undefined) return { problem: 'the rules are not loaded' };
     const plain = decompress(request, body);
     const verdict = plain && library.inspect(rules, plain.transaction, plain.body);
-    return { status: 0, matches: [], ...verdict, ...(plain?.isOversized !== false && { isOversized: true }) };
+    return {
+      status: 0,
+      matches: [],
+      ...verdict,
+      plainBytes: plain?.plainBytes,
+      ...(plain?.isOversized !== false && { isOversized: true }),
+    };
   } catch (error) {
     return { problem: messageOf(error) };
   }

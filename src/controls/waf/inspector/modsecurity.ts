@@ -197,15 +197,22 @@ export class ModSecurity {
       throw new Error(
         `${directory} has no Core Rule Set: install the Debian package modsecurity-crs, or set engine.waf.rule_set to a directory with crs-setup.conf and rules/*.conf`,
       );
-    const fromFiles = (files: readonly string[]): RuleSet =>
-      this.#build((set, failure) =>
+    const fromFiles = (files: readonly string[]): RuleSet => {
+      if (this.#directory !== undefined) for (const file of files) this.#checkPatterns(file);
+      return this.#build((set, failure) =>
         files.map((file) => ({ run: () => this.#c.addFile(set, file, failure) })),
       );
+    };
     this.#ruleSetVersion = versionOf(rules);
     return {
       setup: fromFiles([setup, ...within('plugins/*-config.conf')]),
       rules: fromFiles([...within('plugins/*-before.conf'), ...rules, ...within('plugins/*-after.conf')]),
     };
+  }
+
+  #checkPatterns(file: string): void {
+    const invalid = findInvalidPattern(readFileSync(file, 'utf8'), this.#file);
+    if (invalid !== undefined) throw new Error(`ModSecurity rejects the rules: ${file}, ${invalid}`);
   }
 
   #build(stepsOf: (rules: RuleSet, failure: Failure) => readonly Step[]): RuleSet {

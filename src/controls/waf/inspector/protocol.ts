@@ -83,6 +83,8 @@ export interface Verdict {
   readonly matches: readonly WafMatch[];
   /** The decompressed body exceeds its limit. */
   readonly isOversized?: boolean;
+  /** The size of a compressed body after decompression. */
+  readonly plainBytes?: number | undefined;
 }
 
 export type InspectorRequest = LoadRequest | InspectRequest;
