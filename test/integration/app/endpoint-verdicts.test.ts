@@ -110,6 +110,16 @@ describe('verdicts on endpoints, with two workers', () => {
     return [...serviceOf('http2', [await listen(relay)], 'kubernetes.io/h2c'), routeOf('http2')];
   }
 
+  async function invalidResponseObjects(): Promise<object[]> {
+    const pods = ['a', 'b', 'c', 'd'].map((name) =>
+      pod((request, response) => {
+        if (request.method === 'POST') response.end(name);
+        else request.socket.end('HTTP/1.1 200 OK\r\nBad Header: 1\r\n\r\n');
+      }),
+    );
+    return [...serviceOf('invalid', await Promise.all(pods)), routeOf('invalid')];
+  }
+
   before(async () => {
     port = await freePort();
     silent = await silentPort();
@@ -147,6 +157,7 @@ describe('verdicts on endpoints, with two workers', () => {
       ...(await healthObjects()),
       ...(await budgetObjects()),
       ...(await http2Objects()),
+      ...(await invalidResponseObjects()),
     ];
     gateway = await startStandalone(manifestsOf(objects), { engine: { workers: 2 } });
   });
@@ -173,6 +184,14 @@ describe('verdicts on endpoints, with two workers', () => {
       Array.from({ length: 6 }, () => send('vanished', { body: 'an order' })),
     );
     expect(responses.map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
+  });
+
+  it('keeps POSTs spread although one URL gets an invalid response from every pod', async () => {
+    for (let sent = 0; sent < 12; sent++) expect((await send('invalid')).status).to.equal(502);
+    await sleep(150);
+    const pods = new Set();
+    for (let sent = 0; sent < 16; sent++) pods.add((await send('invalid', { body: 'an order' })).body);
+    expect([...pods]).to.have.members(['a', 'b', 'c', 'd']);
   });
 
   it('loses two POSTs per worker to a hanging endpoint, although no timeout has passed', async () => {

@@ -200,6 +200,9 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     if (isUnanswered(failure, reused))
       this.#reachability?.unanswered(failure.kind === 'timeout' ? this.upstreamStartedAt : Infinity);
     else if (failure.kind === 'early' && !isIdempotent(this.request.method)) this.#reachability?.doubt();
+    // An invalid response is still a response: the endpoint is not silent.
+    else if (failure.kind === 'protocol' && !failure.isLocal)
+      this.#reachability?.responded(statusOf(failure));
   }
 
   /** Returns false if there is no further attempt. */
