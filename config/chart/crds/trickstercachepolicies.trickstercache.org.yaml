@@ -571,8 +571,8 @@ spec:
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     passThroughTTL:
-                      description: "How long the response to a read query that cannot be split is cached. Defaults to 0s: only
-                        concurrent requests share it."
+                      description: "How long the response to a read query that cannot be split is cached. Concurrent requests share
+                        it too. Defaults to 0s: each request goes to the backend."
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string

@@ -32,7 +32,7 @@ import { PROVIDERS } from './providers.js';
 import { ObjectResponder } from './respond/object-responder.js';
 import { exceededLimit, hasLimits } from './query/query-limits.js';
 import { queryRequestOf } from './query/query-request.js';
-import { measureQuery, wholeQuery } from './query/read-query.js';
+import { measureQuery, measureTruncated, wholeQuery } from './query/read-query.js';
 import { RangeResponder } from './respond/range-responder.js';
 
 /** The maximum size of a form that is read. A longer query is passed to the backend uncached. */
@@ -124,11 +124,11 @@ export class DeltaCache {
   #withBody(client: LimitedQuery, next: (body: Buffer | undefined) => CacheVerdict): CacheVerdict {
     const { exchange } = client;
     if (exchange.request.contentLength === 0) return next(undefined);
-    exchange.collectBody(MAX_FORM_BYTES, (body) => {
+    exchange.collectBody(MAX_FORM_BYTES, (body, start) => {
       if (exchange.closed) return;
       const verdict = body
         ? next(body)
-        : (this.#enforceLimits(client, undefined, 'unread') ?? passUnread(client));
+        : (this.#enforceLimits(client, undefined, start, true) ?? passUnread(client));
       if (verdict !== TAKEN) exchange.forward();
     });
     return TAKEN;
@@ -138,17 +138,14 @@ export class DeltaCache {
   #enforceLimits(
     client: LimitedQuery,
     reading: Reading | undefined,
-    body: Buffer | 'unread' | undefined,
+    body: Buffer | undefined,
+    isTruncated = false,
   ): CacheVerdict | undefined {
     const { exchange, plan, provider } = client;
-    const problem = exceededLimit(plan.policy, reading, () => {
-      const size = measureQuery(
-        provider,
-        queryRequestOf(exchange, body === 'unread' ? undefined : body, this.#now()),
-      );
-      // The URL alone can show that a request is a write or too long, but not that it is short.
-      return size && body === 'unread' ? { ...size, isUnbounded: true } : size;
-    });
+    const measure = isTruncated ? measureTruncated : measureQuery;
+    const problem = exceededLimit(plan.policy, reading, () =>
+      measure(provider, queryRequestOf(exchange, body, this.#now())),
+    );
     if (problem === undefined) return undefined;
     this.#counters[QUERIES_REJECTED] = (this.#counters[QUERIES_REJECTED] ?? 0) + 1;
     return refuse(client, problem);
@@ -170,13 +167,15 @@ export class DeltaCache {
       : this.#passThrough(client, reason, body);
   }
 
-  /** Sends the client's own query. If it only reads, identical requests share its response. */
+  /**
+   * Sends the client's own query. If it only reads and the policy accepts a stale result, identical requests share its
+   * response. Even a fetch that is still running may have begun before the client's last write.
+   */
   #passThrough(client: ProviderQuery, reason: string, body: Buffer | undefined): CacheVerdict {
-    const { exchange, plan, permit, provider } = client;
-    const { collapsedForwarding, passThroughTtlMs: ttlMs = 0 } = plan.policy;
+    const { exchange, plan, provider } = client;
+    const { passThroughTtlMs: ttlMs = 0 } = plan.policy;
     plan.queries.recordPassed(reason);
-    const isShared = ttlMs > 0 || (collapsedForwarding !== 'off' && !permit.isReload);
-    const query = isShared ? wholeQuery(provider, queryRequestOf(exchange, body, this.#now())) : undefined;
+    const query = ttlMs > 0 ? wholeQuery(provider, queryRequestOf(exchange, body, this.#now())) : undefined;
     if (!query) return pass(client, reason);
     return this.#objects.sendResponse(
       client,

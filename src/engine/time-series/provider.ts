@@ -93,6 +93,7 @@ export interface RangeQuery {
   /**
    * Writes a response as the backend would have, in consecutive chunks. Returns undefined if the parts do not determine
    * the whole response.
+   * @throws UncacheableResponse with `FILL_EMPTY_COLUMN`, where a fetch of the whole window would not determine it either.
    */
   write(frame: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] | undefined;
   /**

@@ -22,6 +22,9 @@ export interface Series {
 /** The reason of a rewritten query that returns far more rows than the client's own would. */
 export const ROW_BUDGET = 'row-budget';
 
+/** The reason of a query with a numeric `fill` for a column whose type the response does not show. */
+export const FILL_EMPTY_COLUMN = 'fill-empty-column';
+
 /** The reason of a query that depends on the window if VictoriaMetrics evaluates it. */
 export const METRICSQL = 'metricsql';
 /** The reason of a query whose fetched steps do not continue its stored ones. */

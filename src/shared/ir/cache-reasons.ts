@@ -62,6 +62,8 @@ const SERIES_REASONS = {
   'row-budget':
     'the window has far more rows than the LIMIT of the query; raise the limit or group by fewer columns',
   'fill-in-expression': 'InfluxDB fills each function before the arithmetic; use fill(null) or fill(none)',
+  'fill-empty-column':
+    'a column has no value in the window, so its fill is unknown; remove it or use fill(null)',
   'changing-series': 'the cached parts of the window do not determine the whole response',
   metricsql: 'VictoriaMetrics evaluates an operator or function of the query over the whole window',
   'overlap-differs':

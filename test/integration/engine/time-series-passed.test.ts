@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import type { OutgoingHttpHeaders } from 'node:http';
+import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
@@ -50,7 +52,7 @@ function clickhouse(workers: number, policy: Partial<CachePolicy>) {
     for (const respond of held) respond();
     return Promise.all(responses);
   };
-  return { state, send, sendTogether };
+  return { pool, state, send, sendTogether };
 }
 
 describe('queries that cannot be split', function () {
@@ -59,27 +61,8 @@ describe('queries that cannot be split', function () {
   describe('by default', () => {
     const { state, send, sendTogether } = clickhouse(1, { maxQueryRangeMs: 86_400_000 });
 
-    it('share one response while they are concurrent, and are not cached', async () => {
-      const responses = await sendTogether(TOP);
-      expect(responses.map(({ body }) => body)).to.deep.equal(Array(6).fill(state.body));
-      expect(state.received).to.deep.equal([TOP]);
-      expect((await send(TOP)).headers['cache-status']).to.match(/fwd=bypass; detail=/);
-      expect(state.received).to.have.length(2);
-    });
-
-    it('are never collapsed if they write', async () => {
-      await sendTogether('INSERT INTO m SELECT 1');
-      expect(state.received).to.have.length(6);
-    });
-
-    it('are not shared between users', async () => {
-      await sendTogether(TOP, (index) => ({ 'x-clickhouse-user': `user${index % 2}` }));
-      expect(state.received).to.have.length(2);
-    });
-
-    it('do not share a private response', async () => {
-      state.headers = { 'cache-control': 'private' };
-      await sendTogether(`${TOP} LIMIT 1`);
+    it('are not shared, because a running query may predate a write', async () => {
+      await sendTogether(TOP);
       expect(state.received).to.have.length(6);
     });
 
@@ -102,8 +85,52 @@ describe('queries that cannot be split', function () {
     });
   });
 
+  describe('with unknownRange: Reject', () => {
+    const { state, send } = clickhouse(1, { maxQueryRangeMs: 86_400_000, rejectsUnknownRange: true });
+
+    it('are forwarded with a large body only if they write', async () => {
+      const rows = '(1),'.repeat(50_000);
+      expect((await send(`/* job */ INSERT INTO m VALUES ${rows}`)).status).to.equal(200);
+      expect((await send(`SELECT 1 FROM m WHERE ts > now() - 60 OR a = '${rows}'`)).status).to.equal(400);
+      expect(state.received).to.deep.equal([`/* job */ INSERT INTO m VALUES ${rows}`]);
+    });
+  });
+
   describe('with passThroughTTL', () => {
-    const { state, send, sendTogether } = clickhouse(2, { passThroughTtlMs: 600_000 });
+    const { pool, state, send, sendTogether } = clickhouse(2, { passThroughTtlMs: 600_000 });
+
+    it('are never collapsed if they write, or the client sends no-cache', async () => {
+      await sendTogether('INSERT INTO m SELECT 1');
+      await sendTogether(`${TOP} LIMIT 3`, () => ({ 'cache-control': 'no-cache' }));
+      expect(state.received).to.have.length(12);
+    });
+
+    it('are not shared between users', async () => {
+      await sendTogether(TOP, (index) => ({ 'x-clickhouse-user': `user${index % 2}` }));
+      expect(state.received).to.have.length(2);
+    });
+
+    it('do not share a private response', async () => {
+      state.headers = { 'cache-control': 'private' };
+      await sendTogether(`${TOP} LIMIT 1`);
+      expect(state.received).to.have.length(6);
+    });
+
+    it('do not wait for a client that has stopped reading', async () => {
+      const query = `${TOP} LIMIT 4`;
+      state.body = 'a'.repeat(8_000_000);
+      const slow = connect(pool.port, '127.0.0.1');
+      try {
+        slow.write(`POST / HTTP/1.1\r\nhost: a.test\r\ncontent-length: ${query.length}\r\n\r\n${query}`);
+        await once(slow, 'readable');
+        const { body, headers } = await send(query);
+        expect(body).to.have.length(state.body.length);
+        // The request was sent itself, instead of getting the response of a repeated fetch.
+        expect(headers['cache-status']).to.include('fwd=bypass');
+      } finally {
+        slow.destroy();
+      }
+    });
 
     it('are fetched once for all workers, and cached with the headers that describe them', async () => {
       state.headers = { 'x-clickhouse-timezone': 'Asia/Tokyo' };

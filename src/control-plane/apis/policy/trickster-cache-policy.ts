@@ -51,7 +51,7 @@ export const cachePolicySettings = {
           'How long a client with credentials gets cached results after the backend has last accepted them. Defaults to 1m.',
         ),
         passThroughTTL: tricksterDuration(
-          'How long the response to a read query that cannot be split is cached. Defaults to 0s: only concurrent requests share it.',
+          'How long the response to a read query that cannot be split is cached. Concurrent requests share it too. Defaults to 0s: each request goes to the backend.',
         ),
         maxQueryRange: tricksterDuration(
           'Range queries over a longer period get 400. Unlimited if 0s or omitted.',

@@ -116,9 +116,10 @@ export interface AuthExchange extends StepExchange {
   /**
    * Collects the request body, at most `limit` bytes, then calls back once with it, or with undefined when it is
    * larger (the first `limit` bytes and the rest are still forwarded) or the client left. It is also undefined when the memory
-   * budget is used up; `requestBytes` is within the limit then. Only while suspended.
+   * budget is used up; `requestBytes` is within the limit then. `start` is what has arrived of a body that was not
+   * collected. Only while suspended.
    */
-  collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
+  collectBody(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): void;
   /** Continues after a step returned `SUSPENDED`. */
   proceed(): void;
 }

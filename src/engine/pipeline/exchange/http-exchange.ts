@@ -296,7 +296,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     this.tunnel?.join(this.stream, this.#upstream);
   }
 
-  collectBody(limit: number, done: (body: Buffer | undefined) => void): void {
+  collectBody(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): void {
     if (this.body.collect(limit, done)) this.#letFlow();
   }
 

@@ -77,7 +77,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   abstract addCheck(check: BackendCheck): void;
   abstract addMirror(mirror: QueuedMirror): void;
   abstract respondForBackend(head: ResponseHead, body?: Buffer): void;
-  abstract collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
+  abstract collectBody(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): void;
   abstract tapBody(tap: RequestBodyTap): void;
   /** Called when the client disconnects. */
   abstract onRequestAbort(detail: string): void;

@@ -143,10 +143,17 @@ export class SelfCheck {
         return;
       }
       const differs = parts.some((part) => firstDifference(part, outcome.part, query, settled) !== undefined);
-      plan.queries.recordCheck(differs ? 'sampleDifferent' : 'sampleSame');
-      if (differs) plan.queries.recordDifference(query.text, requestedAtMs);
+      if (differs) this.recordDifference(requested);
+      else plan.queries.recordCheck('sampleSame');
       this.#score(requested, differs ? DIFFERENCE_SCORE : -1);
     });
+  }
+
+  /** Reports stored points that the backend has contradicted. */
+  recordDifference({ plan, seriesQuery, requestedAtMs }: Checked): void {
+    if (!isEnabled(plan)) return;
+    plan.queries.recordCheck('sampleDifferent');
+    plan.queries.recordDifference(seriesQuery.text, requestedAtMs);
   }
 
   #score({ identity: { key }, requestedAtMs }: Checked, change: number): void {

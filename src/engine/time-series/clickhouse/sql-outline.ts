@@ -3,34 +3,73 @@ import type { WholeQuery } from '../provider.js';
 import type { QueryRequest } from '../query/database-request.js';
 import { type QuerySize, UNKNOWN_SIZE } from '../query/query-size.js';
 import { conditionRange, dateMs, type Moment } from '../syntax/condition-range.js';
-import { matching } from '../syntax/scanners.js';
-import { TokenReader, type TokenRules, tokensOf } from '../syntax/statement-tokens.js';
+import { lineComment, matching } from '../syntax/scanners.js';
+import {
+  leadingTokens,
+  type Token,
+  type TokenReader,
+  type TokenRules,
+  tokensOf,
+} from '../syntax/statement-tokens.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 
-/** `#` and `$` begin comments and strings that the tokenizer does not know. */
-const ANY_SQL: TokenRules = [...CLICKHOUSE_SQL, ['sign', matching(/\w+|[^\s#$]/y)]];
+/** `$` begins strings that the tokenizer does not know. */
+const ANY_SQL: TokenRules = [
+  ...CLICKHOUSE_SQL,
+  ['skipped', lineComment('# ')],
+  ['skipped', lineComment('#!')],
+  ['sign', matching(/\w+|[^\s#$]/y)],
+];
 
 /** ClickHouse appends the body to the query in the URL. */
 function statementOf({ search, body }: QueryRequest): string {
   return `${new URLSearchParams(search).get('query') ?? ''}\n${body?.toString() ?? ''}`.trim();
 }
 
+const METADATA = new Set(['show', 'describe', 'desc', 'exists']);
 const OTHER_STATEMENT =
-  /^(?:alter|check|create|delete|desc|describe|drop|exists|explain|grant|insert|kill|optimize|rename|revoke|set|show|system|truncate|update|use)\b/i;
+  /^(?:alter|attach|backup|begin|check|commit|create|delete|detach|drop|exchange|explain|grant|insert|kill|move|optimize|rename|replace|restore|revoke|rollback|set|system|truncate|undrop|update|use)$/;
+
+/** `other` is a write or a command. A statement that is not recognized counts as a query. */
+function kindOf(statement: string): 'query' | 'metadata' | 'other' {
+  let previous: string | undefined;
+  for (const { text } of leadingTokens(statement, ANY_SQL)) {
+    const word = text.toLowerCase();
+    if (previous === undefined) {
+      if (METADATA.has(word)) return 'metadata';
+      if (OTHER_STATEMENT.test(word)) return 'other';
+      // Only WITH can precede an INSERT.
+      if (word !== 'with') break;
+    }
+    if (previous === 'insert' && word === 'into') return 'other';
+    previous = word;
+  }
+  return 'query';
+}
 
 export function sizeOfSql(request: QueryRequest): QuerySize | undefined {
   const statement = statementOf(request);
   if (statement === '') return request.method === 'GET' ? undefined : UNKNOWN_SIZE;
-  if (OTHER_STATEMENT.test(statement)) return undefined;
+  if (kindOf(statement) !== 'query') return undefined;
   const words = tokensOf(statement, ANY_SQL).map(({ text }) => text.toLowerCase());
   // Clients read the version and the system tables when they connect.
   if (!words.some((word, at) => word === 'from' && !/^["`]?system["`]?$/.test(words[at + 1] ?? '')))
     return undefined;
   const nowMs = request.requestedAtMs;
-  return conditionRange(new TokenReader(statement, ANY_SQL), {
+  return conditionRange(statement, {
+    rules: ANY_SQL,
     nowMs,
+    isTime,
     readMoment: (reader) => readMoment(reader, nowMs),
   });
+}
+
+const TIME_FUNCTION =
+  /^(?:now|today|yesterday|date|time|age$|fromunix|parsedate|makedate|(?:add|subtract)[a-z]+s$|to(?:date|time|unix|start|last|monday|relative|interval|yyyy|year|quarter|month|week|day))/i;
+
+function isTime({ type, text }: Token, next: Token | undefined): boolean {
+  if (type === 'text') return dateMs(text.slice(1, -1)) !== undefined;
+  return type === 'name' && next?.text === '(' && TIME_FUNCTION.test(text);
 }
 
 const DAY_MS = 86_400_000;
@@ -97,10 +136,10 @@ function readLength(reader: TokenReader, plainMs: number): number {
   return count * plainMs;
 }
 
-const READS = new Set(['select', 'with', 'show', 'describe', 'desc', 'exists']);
-/** Words of a write, and functions that have an effect or must give each caller another result. */
+const READS = new Set(['select', 'with', ...METADATA]);
+/** `INTO OUTFILE`, and functions that have an effect or must give each caller another result. */
 const NOT_SHARED =
-  /^["`]?(?:(?:insert|into|url|executable)["`]?$|rand|generate|sleep|fuzz|array\w*(?:shuffle|random))/;
+  /^["`]?(?:(?:into|url|executable)["`]?$|rand|generate|sleep|fuzz|array\w*(?:shuffle|random))/;
 /** A statement that failed after its first rows still has status 200. */
 const EXCEPTION = /DB::\w*Exception|__exception__/;
 const EXCEPTION_BYTES = 32 * 1024;
@@ -110,6 +149,7 @@ export function wholeSql(request: QueryRequest): WholeQuery | undefined {
   // A session has its own settings and tables. A multipart body holds tables.
   if (parameters.has('session_id') || request.contentType.startsWith('multipart/')) return undefined;
   const statement = statementOf(request);
+  if (kindOf(statement) === 'other') return undefined;
   const words = tokensOf(statement, ANY_SQL).map(({ text }) => text.toLowerCase());
   if (words.at(-1) === ';') words.pop();
   const isUnshared = (word: string, at: number): boolean =>

@@ -52,12 +52,16 @@ export interface RecordingOptions {
   readonly done: (recorded: Recorded) => void;
   /** Whether the fetch continues after its client has left. Default: it does. */
   readonly isWanted?: (() => boolean) | undefined;
+  /** Ends the recording if the client does not keep up, so that the waiting requests go to the backend. */
+  readonly stopsForSlowClient?: boolean;
   /** Changes the head that the client gets, if the request is its own. The backend's own head is recorded. */
   readonly onHead?: ((head: ResponseHead, refusal: CacheReason | undefined) => void) | undefined;
 }
 
 /** A body exists as chunks, in one buffer, and as the blocks that are stored. */
 const COPIES = 3;
+/** How often `stopsForSlowClient` checks whether the client holds up the response. */
+const CLIENT_CHECK_MS = 1000;
 
 /** Records a response while it is forwarded, as far as the memory budget allows, and decodes it. */
 export class RecordingTap implements ResponseTap, ProgressHandler {
@@ -73,6 +77,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
   #hasClient: boolean;
   #coding = 'identity';
   #failure: Recorded = { type: 'lost' };
+  #clientCheck: NodeJS.Timeout | undefined;
   #isOver = false;
 
   constructor(options: RecordingOptions) {
@@ -104,6 +109,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
     for (const name of ['content-encoding', 'content-length', 'etag']) shared.fields.remove(name);
     this.#shared = shared;
     this.#failure = { type: 'failed', status: 502 };
+    if (onHead && this.#options.stopsForSlowClient) this.#watchClient();
     onHead?.(head, undefined);
     // With a known length, a response that cannot be kept is not copied at all.
     if (!this.#reserve(head.contentLength)) this.#finish(this.#failure);
@@ -119,7 +125,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
 
   onEnd(): void {
     if (this.#isOver) return;
-    this.#watch.stop();
+    this.#stopWatching();
     if (this.#coding === 'identity') {
       this.#complete(this.#chunks);
       return;
@@ -158,6 +164,17 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
     return !this.#isOver && this.#options.isWanted?.() !== false;
   }
 
+  #watchClient(): void {
+    this.#clientCheck ??= setInterval(() => {
+      if (this.isPaused) this.#finish({ type: 'refused', reason: 'stalled', status: this.#status });
+    }, CLIENT_CHECK_MS).unref();
+  }
+
+  #stopWatching(): void {
+    this.#watch.stop();
+    clearInterval(this.#clientCheck);
+  }
+
   #grow(bytes: number): boolean {
     this.#bytes += bytes;
     return this.#reserve(this.#bytes);
@@ -184,7 +201,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
   #finish(recorded: Recorded): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#watch.stop();
+    this.#stopWatching();
     this.#chunks = [];
     if (recorded.type !== 'response') this.#lease.release();
     try {

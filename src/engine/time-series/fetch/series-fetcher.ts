@@ -203,8 +203,10 @@ export class SeriesFetcher {
     try {
       const sent = partOf(response, subrange.sent, seriesQuery, requestedAtMs);
       access.confirm(identity, requestedAtMs);
-      if (!continuesNeighbours(sent, subrange, seriesQuery))
+      if (!continuesNeighbours(sent, subrange, seriesQuery)) {
+        if (subrange.neighbours.length > 0) selfCheck.recordDifference(requested);
         return { type: 'uncacheable', reason: OVERLAP_DIFFERS, response: undefined };
+      }
       const part = cropPart(sent, subrange.range, seriesQuery);
       const steps = commonSteps(part, storable);
       if (steps) {

@@ -1,5 +1,6 @@
 import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
 import type { PointFormat } from '../provider.js';
+import { FILL_EMPTY_COLUMN, UncacheableResponse } from '../series.js';
 import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 import { ROW_SEPARATOR } from './influx-response.js';
 import type { TimeText } from './influx-time.js';
@@ -38,11 +39,23 @@ export interface FilledWindow {
   readonly times: TimeText;
   readonly statement: BucketStatement;
   readonly empty: readonly string[];
+  /** The columns that have a value in any series of the measurement. */
+  readonly usedColumns: () => ReadonlySet<number>;
+}
+
+/** The indexes of the columns that have a value, without the time. */
+export function columnsWithValues(chunks: readonly Buffer[]): ReadonlySet<number> {
+  const columns = new Set<number>();
+  for (const row of chunks.flatMap((chunk) => splitPoints(chunk, ROW_SEPARATOR)))
+    for (const [index, cell] of row.toString().split(',').slice(1).entries())
+      if (cell !== 'null') columns.add(index);
+  return columns;
 }
 
 /**
  * Takes rows that were requested without filling, and adds one for each empty bucket of the window. Returns
  * undefined if the rows do not show how InfluxDB would fill them.
+ * @throws UncacheableResponse
  */
 export function fillRows(chunks: readonly Buffer[], window: FilledWindow): readonly Buffer[] | undefined {
   const { grid, steps, times, empty } = window;
@@ -50,9 +63,7 @@ export function fillRows(chunks: readonly Buffer[], window: FilledWindow): reado
   const hasGaps = empty.length > 1 && empty.some((cell) => cell !== 'null') && chunks.some(hasNull);
   const found = chunks.flatMap((chunk) => splitPoints(chunk, ROW_SEPARATOR));
   if (!hasGaps && found.length === steps.to - steps.from + 1) return chunks;
-  const complete = hasGaps ? fillGaps(found, window) : { rows: found, cells: empty.join(',') };
-  if (!complete) return undefined;
-  const { rows, cells } = complete;
+  const { rows, cells } = hasGaps ? fillGaps(found, window) : { rows: found, cells: empty.join(',') };
   const filled: Buffer[] = [];
   let next = 0;
   for (let step = steps.from; step <= steps.to; step++) {
@@ -75,14 +86,17 @@ function hasNull(points: Buffer): boolean {
 /** Fills the gaps in individual columns, and determines the values of those columns for an empty bucket. */
 function fillGaps(
   found: readonly Buffer[],
-  { statement, empty }: FilledWindow,
-): { readonly rows: readonly Buffer[]; readonly cells: string } | undefined {
+  { statement, empty, usedColumns }: FilledWindow,
+): { readonly rows: readonly Buffer[]; readonly cells: string } {
   const table = found.map((row) => row.toString().split(','));
   const isAbsent = empty.map((_, index) => table.every((row) => row[index + 1] === 'null'));
-  // A column without a value may be of any type, or name a field that does not exist.
-  if (statement.fill !== 'null' && isAbsent.includes(true)) return undefined;
+  // A column without a value in any series may be of any type, or name a field that does not exist.
+  if (statement.fill !== 'null' && isAbsent.some((absent, index) => absent && !usedColumns().has(index)))
+    throw new UncacheableResponse(FILL_EMPTY_COLUMN);
   // A series that has nothing to count in the whole window has no counts.
-  const fillings = empty.map((cell, index) => (isAbsent[index] === true ? 'null' : cell));
+  const fillings = empty.map((cell, index) =>
+    statement.fill === 'null' && isAbsent[index] === true ? 'null' : cell,
+  );
   const rows = table.map(([time = '', ...cells]) =>
     [time, ...cells.map((cell, index) => (cell === 'null' ? (fillings[index] ?? cell) : cell))].join(','),
   );

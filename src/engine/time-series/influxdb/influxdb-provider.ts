@@ -8,7 +8,7 @@ import { NotSplittable } from '../syntax/statement-tokens.js';
 import { fluxQueryOf } from './flux/flux-query.js';
 import { sizeOfFlux, wholeFlux } from './flux/flux-outline.js';
 import { readInfluxResponse, ROW_SEPARATOR } from './influx-response.js';
-import { emptyCells, fillRows, influxPoints, isFillable } from './influx-rows.js';
+import { columnsWithValues, emptyCells, fillRows, influxPoints, isFillable } from './influx-rows.js';
 import { type TimeText, timeTextOf } from './influx-time.js';
 import { boundsFor, type InfluxWindow, windowOf } from './influx-window.js';
 import { sizeOfInfluxql, wholeInfluxql } from './influxql-outline.js';
@@ -111,18 +111,41 @@ function queryOf(request: QueryRequest): RangeQuery {
       return response;
     },
     compare: compareInfluxSeries,
-    write: (frame, series) =>
-      exceedsFillLimit(series, window.steps, empty)
+    write: (frame, series) => {
+      const usedColumns = usedColumnsOf(series);
+      return exceedsFillLimit(series, window.steps, empty)
         ? undefined
         : writeInfluxResponse(frame, series, {
             statements: statements.length,
             rowsOf: ({ metric, chunks }) => {
               const [statement, cells] = [statements[statementOf(metric)], empty[statementOf(metric)]];
               return statement && cells
-                ? fillRows(chunks, { ...window, times, statement, empty: cells })
+                ? fillRows(chunks, {
+                    ...window,
+                    times,
+                    statement,
+                    empty: cells,
+                    usedColumns: () => usedColumns(metric),
+                  })
                 : chunks;
             },
-          }),
+          });
+    },
+  };
+}
+
+/** Returns a lookup of the columns that have a value in the measurement of a series. Its series have the same field types. */
+function usedColumnsOf(series: readonly JoinedSeries[]): (metric: string) => ReadonlySet<number> {
+  const measurementOf = (metric: string): string => metric.split(',"tags":{', 1)[0] ?? metric;
+  let columns: ReadonlyMap<string, ReadonlySet<number>> | undefined;
+  return (metric) => {
+    columns ??= new Map(
+      [...Map.groupBy(series, (one) => measurementOf(one.metric))].map(([name, all]) => [
+        name,
+        columnsWithValues(all.flatMap(({ chunks }) => chunks)),
+      ]),
+    );
+    return columns.get(measurementOf(metric)) ?? new Set();
   };
 }
 

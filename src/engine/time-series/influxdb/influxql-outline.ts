@@ -4,7 +4,7 @@ import { exactKey, formParameters, type QueryRequest } from '../query/database-r
 import { largestSize, type QuerySize, UNKNOWN_SIZE } from '../query/query-size.js';
 import { conditionRange, dateMs, type Moment } from '../syntax/condition-range.js';
 import { matching } from '../syntax/scanners.js';
-import { type Token, TokenReader, type TokenRules, tokensOf } from '../syntax/statement-tokens.js';
+import { type Token, type TokenReader, type TokenRules, tokensOf } from '../syntax/statement-tokens.js';
 import { INFLUXQL, nanosecondsOf } from './influxql-tokens.js';
 
 const ANY_INFLUXQL: TokenRules = [...INFLUXQL, ['sign', matching(/\w+|\S/y)]];
@@ -25,21 +25,19 @@ export function sizeOfInfluxql(request: QueryRequest): QuerySize | undefined {
   if (query === '') return UNKNOWN_SIZE;
   const nowMs = request.requestedAtMs;
   const sizes = statementsOf(query)
-    .filter(([first]) => isWord(first, 'select'))
+    .filter((tokens) => isWord(tokens[0], 'select') && !tokens.some((token) => isWord(token, 'into')))
     .map((tokens) => {
       const step = tokens.find(
         (token, at) =>
           token.type === 'duration' && tokens[at - 1]?.text === '(' && isWord(tokens[at - 2], 'time'),
       );
-      return conditionRange(
-        new TokenReader(query.slice(tokens[0]?.start, tokens.at(-1)?.end), ANY_INFLUXQL),
-        {
-          nowMs,
-          stepMs: step && msOf(step.text),
-          readMoment: (reader, column) =>
-            column.toLowerCase() === 'time' ? readMoment(reader, nowMs) : undefined,
-        },
-      );
+      return conditionRange(query.slice(tokens[0]?.start, tokens.at(-1)?.end), {
+        rules: ANY_INFLUXQL,
+        nowMs,
+        stepMs: step && msOf(step.text),
+        readMoment: (reader, column) =>
+          column.toLowerCase() === 'time' ? readMoment(reader, nowMs) : undefined,
+      });
     });
   return sizes.length > 0 ? largestSize(sizes) : undefined;
 }

@@ -22,17 +22,21 @@ export function exceededLimit(
 }
 
 function problemOf(
-  { rangeMs, points, isUnbounded }: QuerySize,
+  { rangeMs, points, ...size }: QuerySize,
   { maxQueryRangeMs = 0, maxQueryPoints = 0, rejectsUnknownRange }: CachePolicy,
 ): string | undefined {
   const allowed = `at most ${String(maxQueryRangeMs / 1000)}s are allowed`;
   if (maxQueryRangeMs > 0 && rangeMs > maxQueryRangeMs)
     return `the query covers ${String(rangeMs / 1000)}s, ${allowed}`;
-  if (maxQueryRangeMs > 0 && isUnbounded && rejectsUnknownRange)
+  if (maxQueryRangeMs > 0 && rejectsUnknownRange && mayExceed(size, maxQueryRangeMs))
     return `the time range of the query is missing or cannot be read, ${allowed}`;
   if (maxQueryPoints > 0 && points > maxQueryPoints)
     return `the query has ${String(points)} steps, at most ${String(maxQueryPoints)} are allowed`;
   return undefined;
+}
+
+function mayExceed({ isUnbounded, atMostMs = 0 }: Partial<QuerySize>, rangeMs: number): boolean {
+  return isUnbounded === true || atMostMs > rangeMs;
 }
 
 function sizeOfSteps({ steps, grid }: RangeQuery): QuerySize {

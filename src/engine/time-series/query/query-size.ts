@@ -3,6 +3,8 @@ export interface QuerySize {
   readonly rangeMs: number;
   /** 0 if the step is unknown. */
   readonly points: number;
+  /** Some part of the query covers at most this, but has a time condition that cannot be read and may be narrower. */
+  readonly atMostMs?: number;
   /** Some part of the query has no range that can be read, so it may cover more. */
   readonly isUnbounded?: boolean;
 }
@@ -21,6 +23,7 @@ export function largestSize(sizes: readonly QuerySize[]): QuerySize {
   return {
     rangeMs: Math.max(0, ...sizes.map(({ rangeMs }) => rangeMs)),
     points: Math.max(0, ...sizes.map(({ points }) => points)),
+    atMostMs: Math.max(0, ...sizes.map(({ atMostMs = 0 }) => atMostMs)),
     isUnbounded: sizes.some(({ isUnbounded }) => isUnbounded),
   };
 }

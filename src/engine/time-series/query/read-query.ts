@@ -21,6 +21,12 @@ export function measureQuery(provider: Provider, request: QueryRequest): QuerySi
   }
 }
 
+/** The start of a body can show that a request is a write. The URL can show that it is too long, but not that it is short. */
+export function measureTruncated(provider: Provider, request: QueryRequest): QuerySize | undefined {
+  if (!measureQuery(provider, request)) return undefined;
+  return { ...(measureQuery(provider, { ...request, body: undefined }) ?? UNKNOWN_SIZE), isUnbounded: true };
+}
+
 /** Undefined unless the query certainly only reads. Never throws. */
 export function wholeQuery(provider: Provider, request: QueryRequest): WholeQuery | undefined {
   try {

@@ -1,10 +1,10 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import { METRICSQL, ROW_BUDGET } from '../series.js';
+import { FILL_EMPTY_COLUMN, METRICSQL, ROW_BUDGET } from '../series.js';
 
 /** How long such a query is not split again. */
 const HOLDS_MS = 60_000;
 /** These reasons are not transient, so one occurrence suffices and counts for longer. */
-const CERTAIN = new Set([ROW_BUDGET, METRICSQL]);
+const CERTAIN = new Set([ROW_BUDGET, METRICSQL, FILL_EMPTY_COLUMN]);
 const CERTAIN_MS = 600_000;
 const MAX_QUERIES = 1000;
 

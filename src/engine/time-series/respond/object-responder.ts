@@ -90,7 +90,8 @@ export class ObjectResponder {
       body,
       passedFor,
     };
-    if (isCollapsedOnly(requested)) return this.#fetch(requested, true);
+    // A running fetch may have begun before the client's last write.
+    if (client.permit.isReload && passedFor !== undefined) return this.#prepare(requested, () => undefined);
     if (client.permit.isReload) return this.#fetch(requested, false);
     if (this.#respondStored(requested)) return TAKEN;
     const { below } = client.store;
@@ -118,7 +119,6 @@ export class ObjectResponder {
   }
 
   #fresh(requested: RequestedObject): StoredObject | undefined {
-    if (isCollapsedOnly(requested)) return undefined;
     const [stored] = requested.store.lookup(requested.key);
     if (!stored) return undefined;
     const { arrivedAtMs } = stored.response;
@@ -233,7 +233,6 @@ export class ObjectResponder {
     onHead?: RecordingOptions['onHead'],
   ): RecordingTap {
     const { store, identity, seriesQuery, passedFor, plan } = requested;
-    const isStored = !isCollapsedOnly(requested);
     const since = store.moment;
     return new RecordingTap({
       maxBytes: Math.max(store.maxObjectBytes, passedFor === undefined ? 0 : MAX_COLLAPSED_BYTES),
@@ -241,13 +240,15 @@ export class ObjectResponder {
       key: identity.key,
       services: this.#options,
       onHead,
+      // A costly fetch is repeated too late to help those that wait for a slow client.
+      stopsForSlowClient: passedFor !== undefined,
       // A database cancels a query whose connection closes.
       isWanted: () => passedFor === undefined || this.#fetches.get(identity.key)?.hasFollowers === true,
       done: (recorded) => {
         const response = recorded.type === 'response' ? recorded.response : undefined;
         if (passedFor !== undefined && recorded.type === 'too-large')
           this.#options.refusals.add(identity.key, 'size', plan.policy);
-        if (isStored && response?.status === 200 && seriesQuery.isWhole(response.body))
+        if (response?.status === 200 && seriesQuery.isWhole(response.body))
           this.#keep(requested, response, since);
         done(recorded);
       },
@@ -279,10 +280,6 @@ export class ObjectResponder {
 
 /** Clients need these headers to decode a body. */
 const DESCRIBING_FIELDS = ['content-disposition', 'x-clickhouse-format', 'x-clickhouse-timezone'];
-
-function isCollapsedOnly({ passedFor, seriesQuery }: RequestedObject): boolean {
-  return passedFor !== undefined && seriesQuery.ttlMs === 0;
-}
 
 /** A response that was fetched after its data had become final lasts as long as stored points. */
 function lifetimeOf(requested: RequestedObject, arrivedAtMs: number): number {

@@ -24,7 +24,13 @@ import type { HeaderMisses } from '../query/header-misses.js';
 import type { KnownQuery } from '../query/known-queries.js';
 import { stripConditionalHeaders } from '../query/query-request.js';
 import { UncacheableQueries } from '../query/uncacheable-queries.js';
-import { METRICSQL, type SeriesFrame } from '../series.js';
+import {
+  FILL_EMPTY_COLUMN,
+  METRICSQL,
+  OVERLAP_DIFFERS,
+  type SeriesFrame,
+  UncacheableResponse,
+} from '../series.js';
 import { commonSteps, lengthOf, missingRanges, type StepRange } from '../step-grid.js';
 import { BlockStore } from '../store/block-store.js';
 import { mergeSeries } from '../store/merge-series.js';
@@ -66,6 +72,11 @@ interface RangeResponderOptions extends RecordingServices {
 }
 
 type SeriesOutcome = Extract<RangeOutcome, { type: 'response' }>;
+type OtherOutcome = Exclude<RangeOutcome, SeriesOutcome>;
+
+const CHANGING_SERIES = 'changing-series';
+/** The stored parts no longer fit together, so the whole window is fetched and stored again. */
+const REPAIRABLE = new Set([CHANGING_SERIES, OVERLAP_DIFFERS]);
 
 /** Responds to range queries. */
 export class RangeResponder {
@@ -155,23 +166,29 @@ export class RangeResponder {
     const { exchange, identity, requestedAtMs, known, seriesQuery } = requested;
     const isAgain = known.times > 1 && !requested.permit.isReload;
     const stamp = isAgain ? this.#services.stored.stampOf(identity, seriesQuery.steps) : undefined;
-    const respond = (outcome: RangeOutcome): boolean => {
-      if (outcome.type === 'whole' && outcome.isLasting)
-        this.#uncacheable.add(identity.key, outcome.reason, requestedAtMs);
-      if (exchange.closed) return true;
-      if (outcome.type !== 'response') respondOtherwise(requested, outcome);
-      else if (this.#respond(requested, outcome, stamp)) this.#uncacheable.remove(identity.key);
-      else return false;
-      return true;
+    const finish = (outcome: RangeOutcome, repaired?: string): void => {
+      const other = outcome.type === 'response' ? this.#respond(requested, outcome, stamp) : outcome;
+      // An overlap that differs again right after its repair would double the queries of every refresh.
+      if (!other && repaired === OVERLAP_DIFFERS)
+        this.#uncacheable.add(identity.key, repaired, requestedAtMs);
+      else if (!other) this.#uncacheable.remove(identity.key);
+      else if (other.type === 'whole' && repaired === undefined && REPAIRABLE.has(other.reason))
+        responseFor(other.reason).fetch();
+      else this.#giveUp(requested, other);
     };
-    const response = new RangeResponse(this.#services, requested, (outcome) => {
-      if (respond(outcome)) return;
-      // The stored parts no longer fit together, so the whole window is fetched and stored again.
-      new RangeResponse(this.#services, requested, (whole) => {
-        if (!respond(whole)) respond({ type: 'whole', reason: 'changing-series', isLasting: true });
-      }).fetch();
-    });
+    const responseFor = (repaired?: string): RangeResponse =>
+      new RangeResponse(this.#services, requested, (outcome) => {
+        if (!exchange.closed) finish(outcome, repaired);
+        else if (outcome.type !== 'response') this.#giveUp(requested, outcome);
+      });
+    const response = responseFor();
     return !requested.permit.isReload && response.begin() ? TAKEN : this.#fetchAll(requested, response);
+  }
+
+  #giveUp(requested: RequestedRange, outcome: OtherOutcome): void {
+    if (outcome.type === 'whole' && outcome.isLasting)
+      this.#uncacheable.add(requested.identity.key, outcome.reason, requested.requestedAtMs);
+    if (!requested.exchange.closed) respondOtherwise(requested, outcome);
   }
 
   /** Called when no part of the window is stored. */
@@ -227,11 +244,15 @@ export class RangeResponder {
     return true;
   }
 
-  /** Returns false if the parts do not determine the whole response. */
-  #respond(requested: RequestedRange, { parts, report }: SeriesOutcome, stamp: Stamp | undefined): boolean {
+  /** Returns an outcome instead of responding if the parts do not determine the whole response. */
+  #respond(
+    requested: RequestedRange,
+    { parts, report }: SeriesOutcome,
+    stamp: Stamp | undefined,
+  ): OtherOutcome | undefined {
     const { seriesQuery: query, accepted, known, identity, storable, tier } = requested;
     const written = writeParts(query, parts, report.failed.length > 0);
-    if (!written) return false;
+    if (typeof written === 'string') return { type: 'whole', reason: written, isLasting: true };
     const backendFields = written.frame.fields ?? [];
     const bestBeforeMs = Math.min(
       ...parts.map(
@@ -254,7 +275,7 @@ export class RangeResponder {
       this.#count(report);
       requested.plan.queries.accelerated += 1;
     } else respondOtherwise(requested, { type: 'whole', reason: 'memory-budget', isLasting: false });
-    return true;
+    return undefined;
   }
 
   #sample(requested: RequestedRange, parts: SeriesOutcome['parts']): void {
@@ -265,12 +286,12 @@ export class RangeResponder {
   }
 }
 
-/** Returns undefined if the parts do not fit together, or the provider fails on them. */
+/** Returns the reason instead if the parts do not fit together, or the provider fails on them. */
 function writeParts(
   query: RangeQuery,
   parts: SeriesOutcome['parts'],
   isPartial: boolean,
-): { readonly frame: SeriesFrame; readonly chunks: readonly Buffer[] } | undefined {
+): { readonly frame: SeriesFrame; readonly chunks: readonly Buffer[] } | string {
   try {
     const whole = frameOf(parts, query);
     const frame = isPartial ? (query.warn?.(whole, PARTIAL) ?? whole) : whole;
@@ -281,9 +302,11 @@ function writeParts(
         query,
       ),
     );
-    return chunks && { frame, chunks };
-  } catch {
-    return undefined;
+    return chunks ? { frame, chunks } : CHANGING_SERIES;
+  } catch (error) {
+    return error instanceof UncacheableResponse && error.message === FILL_EMPTY_COLUMN
+      ? error.message
+      : CHANGING_SERIES;
   }
 }
 
@@ -308,7 +331,7 @@ function fieldsOf(
   return fields;
 }
 
-function respondOtherwise(requested: RequestedRange, outcome: Exclude<RangeOutcome, SeriesOutcome>): void {
+function respondOtherwise(requested: RequestedRange, outcome: OtherOutcome): void {
   const { exchange, plan } = requested;
   if (outcome.type === 'failed') {
     plan.queries.recordPassed('no-response');

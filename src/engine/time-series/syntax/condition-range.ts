@@ -1,6 +1,17 @@
 /** Finds the time range in a statement of SQL or InfluxQL that is otherwise not understood. */
 import { largestSize, type QuerySize, sizeBetween, UNKNOWN_SIZE } from '../query/query-size.js';
-import type { TokenReader } from './statement-tokens.js';
+import {
+  filtersOf,
+  isSubquery,
+  operandsOf,
+  selectsOf,
+  subqueriesOf,
+  type Term,
+  termsOf,
+  tokensIn,
+  wordOf,
+} from './statement-outline.js';
+import { type Token, TokenReader, type TokenRules, tokensOf } from './statement-tokens.js';
 
 export interface Moment {
   /** In ms since 1970. */
@@ -10,10 +21,13 @@ export interface Moment {
 }
 
 export interface TimeSyntax {
+  readonly rules: TokenRules;
   readonly nowMs: number;
   readonly stepMs?: number | undefined;
   /** Reads what a column is compared with. Returns undefined if that is no time. */
   readonly readMoment: (reader: TokenReader, column: string) => Moment | undefined;
+  /** Whether a token shows that its condition is about time, whatever the column. */
+  readonly isTime?: (token: Token, next: Token | undefined) => boolean;
 }
 
 interface Bound extends Moment {
@@ -21,61 +35,60 @@ interface Bound extends Moment {
   readonly side: 'from' | 'to';
 }
 
-/** Conditions that all hold. */
-interface Conjunction {
-  readonly bounds: Bound[];
-  /** The sizes of the alternatives and subqueries among the conditions. */
-  readonly inner: QuerySize[];
+interface Statement extends TimeSyntax {
+  readonly text: string;
 }
 
-/** The longest range that the statement or one of its subqueries selects. */
-export function conditionRange(reader: TokenReader, syntax: TimeSyntax): QuerySize {
-  const subqueries: QuerySize[] = [];
-  const size = largestSize(readAlternatives(reader, syntax, subqueries).map((each) => sizeOf(each, syntax)));
-  return { ...largestSize([size, ...subqueries]), isUnbounded: size.isUnbounded === true };
+/** One of several conditions that all hold. With neither bounds nor a size, it could not be read. */
+interface Condition {
+  readonly terms: readonly Term[];
+  readonly bounds?: readonly Bound[];
+  /** The size of alternatives, or of a subquery that supplies the rows. */
+  readonly size?: QuerySize;
 }
 
-/** Reads up to the closing bracket. The tokenizer has limited the depth. */
-function readAlternatives(
-  reader: TokenReader,
-  syntax: TimeSyntax,
-  subqueries: QuerySize[],
-): readonly Conjunction[] {
-  let current: Conjunction = { bounds: [], inner: [] };
-  const alternatives = [current];
-  let column = '';
-  while (reader.peek() && !reader.accept(')')) {
-    if (reader.accept('or') || reader.accept('union')) {
-      alternatives.push((current = { bounds: [], inner: [] }));
-    } else if (reader.accept('(')) {
-      addBracket(current, reader, syntax, subqueries);
-    } else {
-      const { type, text } = reader.next();
-      const bounds = readBounds(reader, text.toLowerCase(), column, syntax);
-      current.bounds.push(...bounds);
-      if (type === 'name' || type === 'quoted') column = text.replace(/["`]/g, '');
-    }
+/**
+ * The longest range that the statement or one of its subqueries selects.
+ * @throws NotSplittable
+ */
+export function conditionRange(text: string, syntax: TimeSyntax): QuerySize {
+  return sizeOfQuery(termsOf(tokensOf(text, syntax.rules)), { ...syntax, text });
+}
+
+function sizeOfQuery(terms: readonly Term[], statement: Statement): QuerySize {
+  return largestSize(selectsOf(terms).map((select) => sizeOfSelect(select, statement)));
+}
+
+/** A subquery after one of these words, or at the start, supplies the rows. Others do not bound the outer query. */
+const BEFORE_SOURCE = new Set(['from', 'as', 'all', 'distinct']);
+
+function sizeOfSelect(select: readonly Term[], statement: Statement): QuerySize {
+  const subqueries = new Map<Term, QuerySize>(
+    subqueriesOf(select).map((bracket) => [bracket, sizeOfQuery(bracket.terms, statement)]),
+  );
+  const sources = select.flatMap((term, at) => {
+    const size = subqueries.get(term);
+    return size && (at === 0 || BEFORE_SOURCE.has(wordOf(select[at - 1]))) ? { terms: [term], size } : [];
+  });
+  const filters = filtersOf(select).flatMap((terms) => conditionsOf(terms, statement));
+  return largestSize([
+    sizeOf([...sources, ...filters], statement),
+    ...[...subqueries.values()].map(({ rangeMs, points }) => ({ rangeMs, points })),
+  ]);
+}
+
+function conditionsOf(filter: readonly Term[], statement: Statement): readonly Condition[] {
+  const alternatives = operandsOf(filter, 'or');
+  if (alternatives.length > 1) {
+    const sizes = alternatives.map((terms) => sizeOf(conditionsOf(terms, statement), statement));
+    return [{ terms: filter, size: largestSize(sizes) }];
   }
-  return alternatives;
-}
-
-function addBracket(
-  outer: Conjunction,
-  reader: TokenReader,
-  syntax: TimeSyntax,
-  subqueries: QuerySize[],
-): void {
-  const isSubquery = reader.is('select') || reader.is('with');
-  const alternatives = readAlternatives(reader, syntax, subqueries);
-  const [first] = alternatives;
-  if (first && alternatives.length === 1 && !isSubquery) {
-    outer.bounds.push(...first.bounds);
-    outer.inner.push(...first.inner);
-    return;
-  }
-  const size = largestSize(alternatives.map((each) => sizeOf(each, syntax)));
-  outer.inner.push(size);
-  if (isSubquery) subqueries.push(size);
+  return operandsOf(filter, 'and').flatMap((terms) => {
+    const [first] = terms;
+    return terms.length === 1 && first?.type === 'bracket' && !isSubquery(first)
+      ? conditionsOf(first.terms, statement)
+      : { terms, bounds: boundsOf(terms, statement) };
+  });
 }
 
 const SIDES: ReadonlyMap<string, readonly Bound['side'][]> = new Map([
@@ -84,41 +97,68 @@ const SIDES: ReadonlyMap<string, readonly Bound['side'][]> = new Map([
   ['<', ['to']],
   ['<=', ['to']],
   ['=', ['from', 'to']],
+  ['==', ['from', 'to']],
+  ['between', ['from']],
 ]);
 
-function readBounds(
-  reader: TokenReader,
-  operator: string,
-  column: string,
-  { readMoment }: TimeSyntax,
-): readonly Bound[] {
-  const read = (sides: readonly Bound['side'][]): readonly Bound[] => {
-    const moment = readMoment(reader, column);
-    // An ID that equals a number is no range.
-    if (!moment || (moment.isPlain && sides.length > 1)) return [];
-    return sides.map((side) => ({ ...moment, column, side }));
-  };
-  if (operator === 'between') return [...read(['from']), ...(reader.accept('and') ? read(['to']) : [])];
-  const sides = SIDES.get(operator);
-  return sides ? read(sides) : [];
+const nameOf = ({ type, text }: Token): string | undefined =>
+  type === 'name' || type === 'quoted' ? text.replace(/["`]/g, '') : undefined;
+
+function textOf(tokens: readonly Token[], statement: string): string {
+  return statement.slice(tokens[0]?.start ?? 0, tokens.at(-1)?.end ?? 0);
 }
 
-/** The narrowest condition decides. */
-function sizeOf({ bounds, inner }: Conjunction, { nowMs, stepMs }: TimeSyntax): QuerySize {
-  const own = [...Map.groupBy(bounds, ({ column }) => column).values()].map((all) => {
-    const starts = all.filter(({ side }) => side === 'from');
-    const ends = all.filter(({ side }) => side === 'to').map(({ ms }) => ms);
-    if (starts.length === 0 || (ends.length === 0 && starts.every(({ isPlain }) => isPlain)))
-      return UNKNOWN_SIZE;
-    return sizeBetween(
-      Math.max(...starts.map(({ ms }) => ms)),
-      ends.length > 0 ? Math.min(...ends) : nowMs,
-      stepMs,
-    );
-  });
-  const sizes = [...own, ...inner];
-  const [narrowest] = sizes.filter(({ isUnbounded }) => !isUnbounded).sort((a, b) => a.rangeMs - b.rangeMs);
-  return narrowest ?? largestSize([UNKNOWN_SIZE, ...sizes]);
+/** Empty unless the condition compares a column with times that can all be read. */
+function boundsOf(terms: readonly Term[], { text, rules, readMoment }: Statement): readonly Bound[] {
+  const at = terms.findIndex((term) => SIDES.has(wordOf(term)));
+  const operator = wordOf(terms[at]);
+  const [left, right] = [terms.slice(0, at), tokensIn(terms.slice(at + 1))];
+  const column = tokensIn(left).map(nameOf).findLast(Boolean);
+  const sides = SIDES.get(operator);
+  if (!sides || column === undefined || left.some((term) => /^(?:not|case)$/.test(wordOf(term)))) return [];
+  const reader = new TokenReader(textOf(right, text), rules);
+  const moment = readMoment(reader, column);
+  // An ID that equals a number is no range.
+  if (!moment || (moment.isPlain && sides.length > 1)) return [];
+  const bounds = sides.map((side) => ({ ...moment, column, side }));
+  if (operator !== 'between') return bounds;
+  const end = reader.accept('and') ? readMoment(reader, column) : undefined;
+  return end ? [...bounds, { ...end, column, side: 'to' }] : [];
+}
+
+/** The narrowest condition decides. It is only an upper estimate if a time condition cannot be read. */
+function sizeOf(conditions: readonly Condition[], statement: Statement): QuerySize {
+  const byColumn = Map.groupBy(
+    conditions.flatMap(({ bounds = [] }) => bounds),
+    ({ column }) => column,
+  );
+  const columns = new Map([...byColumn].map(([name, bounds]) => [name, sizeOfColumn(bounds, statement)]));
+  const sizes = [...columns.values(), ...conditions.flatMap(({ size }) => size ?? [])];
+  const longest = ({ rangeMs, atMostMs = 0 }: QuerySize): number => Math.max(rangeMs, atMostMs);
+  const [narrowest] = sizes.filter(isBounded).sort((a, b) => longest(a) - longest(b));
+  if (!narrowest) return largestSize([UNKNOWN_SIZE, ...sizes]);
+  const isTime = (token: Token, at: number, tokens: readonly Token[]): boolean =>
+    isBounded(columns.get(nameOf(token) ?? '')) || statement.isTime?.(token, tokens[at + 1]) === true;
+  const isEstimate = conditions.some(({ terms, bounds = [], size }) =>
+    bounds.length > 0 || isBounded(size) ? (size?.atMostMs ?? 0) > 0 : tokensIn(terms).some(isTime),
+  );
+  return isEstimate ? { rangeMs: 0, points: 0, atMostMs: longest(narrowest) } : narrowest;
+}
+
+function isBounded(size: QuerySize | undefined): boolean {
+  return size !== undefined && size.isUnbounded !== true;
+}
+
+function sizeOfColumn(bounds: readonly Bound[], { nowMs, stepMs }: TimeSyntax): QuerySize {
+  const starts = bounds.filter(({ side }) => side === 'from');
+  const ends = bounds.filter(({ side }) => side === 'to').map(({ ms }) => ms);
+  if (starts.length === 0 || (ends.length === 0 && starts.every(({ isPlain }) => isPlain)))
+    return UNKNOWN_SIZE;
+  return sizeBetween(
+    Math.max(...starts.map(({ ms }) => ms)),
+    ends.length > 0 ? Math.min(...ends) : nowMs,
+    stepMs,
+  );
 }
 
 /** `2024-01-31`, with an optional time. A date without a zone is taken as UTC, which matters little for a length. */

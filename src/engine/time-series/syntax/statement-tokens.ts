@@ -40,6 +40,18 @@ export function tokensOf(statement: string, rules: TokenRules): readonly Token[]
   return tokens;
 }
 
+/**
+ * The tokens of a statement, read only as far as they are needed, because data of any format may follow.
+ * @throws NotSplittable if a character fits no rule.
+ */
+export function* leadingTokens(statement: string, rules: TokenRules): Generator<Token> {
+  for (let start = 0; start < statement.length;) {
+    const [type, end] = scan(statement, start, rules);
+    if (type !== 'skipped') yield { type, text: statement.slice(start, end), start, end };
+    start = end;
+  }
+}
+
 const DEPTHS: ReadonlyMap<string, number> = new Map(
   Object.entries({ '(': 1, '[': 1, '{': 1, ')': -1, ']': -1, '}': -1 }),
 );

@@ -5,7 +5,7 @@ import { BodyChunk } from './body-chunk.js';
 
 interface Collection {
   readonly limit: number;
-  readonly done: (body: Buffer | undefined) => void;
+  readonly done: (body: Buffer | undefined, start?: Buffer) => void;
 }
 
 /** The rule is known only after routing. */
@@ -115,7 +115,7 @@ export class InboundBody {
   }
 
   /** Returns true if more of the body must be read. */
-  collect(limit: number, done: (body: Buffer | undefined) => void): boolean {
+  collect(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): boolean {
     this.detach();
     this.#collection = { limit, done };
     this.#checkCollection();
@@ -148,7 +148,9 @@ export class InboundBody {
     const isTooLarge = this.bytes > collection.limit || isOverBudget;
     if (!isTooLarge && !this.done) return;
     this.#collection = undefined;
-    collection.done(isTooLarge ? undefined : (this.#store?.join() ?? EMPTY));
+    const received = this.#store?.join() ?? EMPTY;
+    if (isTooLarge) collection.done(undefined, received);
+    else collection.done(received);
   }
 }
 

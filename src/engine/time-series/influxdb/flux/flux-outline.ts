@@ -17,10 +17,12 @@ function scriptOf({ contentType, body }: QueryRequest): { readonly script: strin
 
 const RANGE = /\brange\s{0,32}\(((?:[^()]|\([^()]{0,64}\)){0,256})\)/g;
 const ARGUMENT = /\b(start|stop|every)\s{0,32}:\s{0,32}(now\(\)|[^\s,)]{1,64})/g;
+const WRITE = /\b(?:to|wideTo)\s{0,32}\(\s{0,32}\w{1,32}\s{0,32}:/;
 const DAY_MS = 86_400_000;
 
-export function sizeOfFlux(request: QueryRequest): QuerySize {
+export function sizeOfFlux(request: QueryRequest): QuerySize | undefined {
   const script = scriptOf(request).script.replaceAll(/^[ \t]*\/\/.*/gm, '');
+  if (WRITE.test(script)) return undefined;
   const stepMs = durationMs(argumentOf(script, 'every') ?? '');
   const sizes = [...script.matchAll(RANGE)].map(([, text = '']) => {
     const [fromMs, toMs] = [argumentOf(text, 'start') ?? '', argumentOf(text, 'stop') ?? 'now()'].map(

@@ -253,6 +253,20 @@ describe('VictoriaMetrics', () => {
     expect(lab.counts.passed.map(({ reason }) => reason)).to.deep.equal(['overlap-differs']);
   });
 
+  it('replaces the stored points that an overlap contradicts', () => {
+    const lab = victoria(15);
+    const end = START - 86_400;
+    lab.request({ end });
+    lab.valueAt = () => 2;
+    expect(lab.request({ end: end + 60 })).to.equal(true);
+    const sent = lab.sent.length;
+    expect(lab.request({ end, seconds: 600 })).to.equal(true);
+    expect(lab.sent).to.have.length(sent);
+    expect(lab.request({ end: end + 120 })).to.equal(true);
+    expect(lab.counts).to.deep.include({ accelerated: 4, passed: [] });
+    expect(lab.counts.differed).to.equal(1);
+  });
+
   for (const query of ['x%20default%200', 'limitk(1,x)', 'scalar(x)', 'sort_desc(x)']) {
     it(`evaluates ${query} itself, unlike Prometheus`, () => {
       const [own, prometheus] = [victoria(15), new Lab()];

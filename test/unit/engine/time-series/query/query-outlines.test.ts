@@ -1,8 +1,9 @@
 import { expect } from 'chai';
 
 import { PROVIDERS } from '../../../../../src/engine/time-series/providers.js';
+import { exceededLimit } from '../../../../../src/engine/time-series/query/query-limits.js';
 import { measureQuery } from '../../../../../src/engine/time-series/query/read-query.js';
-import type { ProviderName } from '../../../../../src/shared/ir/cache-policy.js';
+import type { CachePolicy, ProviderName } from '../../../../../src/shared/ir/cache-policy.js';
 
 const NOW = 1_700_000_000;
 const [HOUR, DAY] = [3600, 86_400];
@@ -62,6 +63,39 @@ describe('the range of a query that cannot be split', () => {
     ['sql', 'SELECT 1 FROM m WHERE bytes > 1000000000', 'unknown'],
     ['sql', 'SELECT 1 FROM m WHERE ts > now() - 60 OR a', 'unknown'],
     ['sql', "SELECT 1 FROM m WHERE a = 'unterminated", 'unknown'],
+    ['sql', 'SELECT countIf(ts > now() - 3600) FROM m WHERE ts > now() - INTERVAL 365 DAY', 365 * DAY],
+    [
+      'sql',
+      'SELECT u FROM m WHERE ts > now() - INTERVAL 365 DAY GROUP BY u HAVING max(ts) > now() - 300',
+      365 * DAY,
+    ],
+    [
+      'sql',
+      "SELECT a OR b, count() FILTER (WHERE ts > now() - 60) FROM m WHERE format = 'a' AND ts > now() - INTERVAL 365 DAY AND v > 0 AND v < 5",
+      365 * DAY,
+    ],
+    [
+      'sql',
+      'SELECT 1 FROM m JOIN (SELECT a FROM n WHERE at > now() - 60) USING a WHERE ts > now() - INTERVAL 365 DAY',
+      365 * DAY,
+    ],
+    [
+      'sql',
+      'SELECT 1 FROM m PREWHERE ts > now() - INTERVAL 365 DAY WHERE a OR b ORDER BY ts > now() - 60',
+      365 * DAY,
+    ],
+    ['sql', 'WITH x AS (SELECT 1 FROM m WHERE ts > now() - 60) SELECT * FROM x', 60],
+    ['sql', '(SELECT 1 FROM m WHERE ts > now() - 60) UNION ALL (SELECT 1 FROM m WHERE ts > now() - 90)', 90],
+    ['sql', 'SELECT 1 FROM m WHERE NOT ts > now() - 60', 'unknown'],
+    ['sql', 'SELECT 1 FROM m WHERE if(ts > now() - 60, a, b)', 'unknown'],
+    ['sql', 'SELECT 1 FROM m WHERE CASE WHEN a AND ts > now() - 60 THEN b ELSE c END', 'unknown'],
+    ['sql', '/* job */ INSERT INTO o SELECT * FROM m WHERE ts > now() - INTERVAL 365 DAY', 'none'],
+    ['sql', '-- job\nCREATE TABLE o AS SELECT * FROM m WHERE ts > now() - INTERVAL 365 DAY', 'none'],
+    ['sql', "# job\nINSERT INTO m FORMAT CSV it's data", 'none'],
+    ['sql', 'WITH 1 AS a INSERT INTO o SELECT a FROM m WHERE ts > now() - INTERVAL 365 DAY', 'none'],
+    ['influxql', 'SELECT mean(v) INTO o FROM m WHERE time > now() - 30d GROUP BY time(1h)', 'none'],
+    ['influxql', 'SELECT v INTO o FROM m; SELECT v FROM m WHERE time > now() - 2d fill(0)', 2 * DAY],
+    ['flux', 'from(bucket: "a") |> range(start: -1y) |> to(bucket: "b")', 'none'],
     ['sql', 'SELECT version()', 'none'],
     ['sql', 'SELECT name FROM system.settings', 'none'],
     ['sql', "INSERT INTO m FORMAT CSV it's data", 'none'],
@@ -88,6 +122,27 @@ describe('the range of a query that cannot be split', () => {
       const { provider, request } = LANGUAGES[language](text);
       const size = measureQuery(provider, request);
       expect(size ? (size.isUnbounded ? 'unknown' : size.rangeMs / 1000) : 'none').to.equal(expected);
+    });
+  }
+});
+
+describe('a query with a time condition that cannot be read', () => {
+  for (const [language, condition, isShort] of [
+    ['sql', "ts > toStartOfDay(now()) AND toDate(ts) >= '2020-01-01'", false],
+    ['sql', "signup >= '2020-01-01' AND (ts > toStartOfDay(now()))", false],
+    ['sql', "signup >= '2020-01-01' AND now() - 60 < ts", false],
+    ['sql', "ts >= '2020-01-01' AND ts < {end:DateTime}", false],
+    ['sql', "ts BETWEEN '2020-01-01' AND addHours('2020-01-01', 1)", false],
+    ['sql', 'ts > toStartOfDay(now()) AND ts > now() - 3600', true],
+    ['influxql', "time > '2020-01-01' AND time < $end", false],
+  ] as const) {
+    it(`is admitted ${isShort ? 'always' : 'unless unknownRange is Reject'}: ${condition}`, () => {
+      const { provider, request } = LANGUAGES[language](`SELECT v FROM m WHERE ${condition}`);
+      const isAdmitted = (rejectsUnknownRange: boolean): boolean =>
+        !exceededLimit({ maxQueryRangeMs: DAY * 1000, rejectsUnknownRange } as CachePolicy, undefined, () =>
+          measureQuery(provider, request),
+        );
+      expect([isAdmitted(false), isAdmitted(true)]).to.deep.equal([true, isShort]);
     });
   }
 });
