@@ -13,7 +13,7 @@ import { type Ingress, serviceNamesOf } from '../../apis/ingress/ingress.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { ignoredPoliciesOf } from '../../graph/policies/foreign/foreign-targets.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
-import type { ClaimedIngress } from '../claimed-ingresses.js';
+import type { IngressClaim } from '../claim-ingress.js';
 import type { ServedIngress } from '../served-ingress.js';
 import { NGINX_CONTROLLER } from '../settings.js';
 import type { Services } from '../tracked-objects.js';
@@ -75,10 +75,9 @@ export function readForeignAnnotations(
  * have matched. A class of ingress-nginx needs neither: its matching is known, and its Services may be shared with another
  * controller.
  */
-export function withForeignRestrictions(
-  members: readonly ClaimedIngress[],
-  services: Services,
-): readonly ClaimedIngress[] {
+export function withForeignRestrictions<
+  Member extends IngressClaim & ServedIngress & { readonly supportsNginx: boolean },
+>(members: readonly Member[], services: Services): readonly Member[] {
   return members.map((member) => {
     const { ingress, ingressClass, supportsNginx, features } = member;
     if (ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : supportsNginx) return member;

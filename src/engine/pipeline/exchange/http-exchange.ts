@@ -8,13 +8,13 @@ import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead } from './message/heads.js';
 import { keepUnattendedUpload } from './body/unattended-uploads.js';
 import { BodyChunk } from './body/body-chunk.js';
+import { reportFailure } from './attempts/failed-attempt.js';
 import { Failover } from './attempts/failover.js';
 import {
   DEFAULT_BACKOFF_MS,
   isFairTimeout,
   isIdempotent,
   isRetriedStatus,
-  isUnanswered,
   isUnsent,
   mayReplay,
   type RetryDecision,
@@ -189,20 +189,12 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     if (!isUnsent(failure)) this.#forgetSent();
     // A backend may close an idle connection at any time, which is no failure of the endpoint.
     if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
-    if (this.body.done) this.#blameEndpoint(failure, reused);
+    const attempt = { failure, reused, method: this.request.method, sentAt: this.upstreamStartedAt };
+    if (this.body.done) reportFailure(this.#reachability, attempt);
     const decision = this.#decide(failure, reused);
     if (decision !== 'replace' && this.#tryVersion(this.#search?.afterFailure())) return;
     const isRepeated = decision === 'retry' ? this.#retryLater() : this.#repeatAtOnce(decision);
     if (!isRepeated) this.giveUp(status, failure.detail, failure);
-  }
-
-  #blameEndpoint(failure: UpstreamFailure, reused: boolean): void {
-    if (isUnanswered(failure, reused))
-      this.#reachability?.unanswered(failure.kind === 'timeout' ? this.upstreamStartedAt : Infinity);
-    else if (failure.kind === 'early' && !isIdempotent(this.request.method)) this.#reachability?.doubt();
-    // An invalid response is still a response: the endpoint is not silent.
-    else if (failure.kind === 'protocol' && !failure.isLocal)
-      this.#reachability?.responded(statusOf(failure));
   }
 
   /** Returns false if there is no further attempt. */
