@@ -124,12 +124,16 @@ export const QUOTED_BOUNDARY_RULES = narrow({
 
 export const TEXT_AND_UPLOAD_RULES = CORE_NARROWINGS.flatMap(narrow);
 
-/** Defaults for what neither the policy nor the setup file of the rule set has set. */
-export const REST_RULES: readonly GeneratedRule[] = [
+/** These apply if neither the policy nor the setup file of the rule set lists the methods. */
+export const METHOD_RULES: readonly GeneratedRule[] = [
   [
     'SecRule &TX:allowed_methods "@eq 0"',
     `phase:1,pass,nolog,setvar:'tx.allowed_methods=${DEFAULT_METHODS.join(' ')}'`,
   ],
+];
+
+/** These apply if neither lists the content types. */
+export const JSON_TYPE_RULES: readonly GeneratedRule[] = [
   ['SecRule &TX:allowed_request_content_type "@gt 0"', 'phase:1,pass,nolog,skip:1'],
   // These bodies are parsed and inspected as JSON.
   [

@@ -6,9 +6,10 @@ import { MAX_RULE_ID } from '../../shared/formats/seclang/restrict-rules.js';
 import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
 import {
   type GeneratedRule,
+  JSON_TYPE_RULES,
   LARGE_FIELDS_RULES,
+  METHOD_RULES,
   QUOTED_BOUNDARY_RULES,
-  REST_RULES,
   TEXT_AND_UPLOAD_RULES,
 } from './adjustments.js';
 import type { Waf, WafExclusion } from './config.js';
@@ -66,12 +67,19 @@ export function namespaceOf({ key, name }: Pick<Waf, 'key' | 'name'>): string | 
 }
 
 export function ruleSourceOf(control: PlainControl<Waf>): RuleSource {
-  const { coreRuleSet, rules = '', isFromAnnotations = false } = control;
+  const { coreRuleSet, rules = '', isFromAnnotations = false, failOpen } = control;
+  const rest = hasJsonParser(control) ? [...METHOD_RULES, ...JSON_TYPE_RULES] : METHOD_RULES;
   // After the policy's own rules, which may set the same variables. ingress-nginx keeps the rule set's lists.
-  const defaults = coreRuleSet && !isFromAnnotations ? numbered(REST_RULES, LAST_RULE_ID + 1) : [];
+  const defaults = coreRuleSet && !isFromAnnotations ? numbered(rest, LAST_RULE_ID + 1) : [];
   const own = rules.trim() === '' ? [] : [rules, afterOwnRules(control)];
   const texts = [settingsOf(control), ...own, ...(defaults.length > 0 ? [`${defaults.join('\n')}\n`] : [])];
-  return { key: hash('sha256', JSON.stringify([coreRuleSet, texts])), coreRuleSet, texts };
+  const source = { coreRuleSet, texts, allowsInvalidPatterns: failOpen && own.length > 0 };
+  return { key: hash('sha256', JSON.stringify(source)), ...source };
+}
+
+/** Further JSON types are accepted only as long as the generated rule 200001 parses them. */
+function hasJsonParser({ rules = '', exclusions }: PlainControl<Waf>): boolean {
+  return !/\b200001\b/.test(rules) && !exclusions.some((exclusion) => exclusion.rules?.includes(200_001));
 }
 
 function numbered(rules: readonly GeneratedRule[], firstId: number): readonly string[] {

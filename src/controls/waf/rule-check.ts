@@ -11,7 +11,7 @@ const SOURCES = new WeakMap<Waf, RuleSource>();
 /** Settings always give valid rules, so all firewalls without rules of their own share one check. */
 export function sourceToCheck(firewall: Waf): RuleSource {
   if (!firewall.rules) return withoutPolicy(firewall.coreRuleSet);
-  const source = SOURCES.get(firewall) ?? ruleSourceOf(revealed(firewall));
+  const source = SOURCES.get(firewall) ?? ruleSourceOf({ ...revealed(firewall), failOpen: false });
   SOURCES.set(firewall, source);
   return source;
 }

@@ -164,6 +164,37 @@ describeWithModSecurity('mistakes in the rules of the firewall', () => {
   });
 });
 
+describeWithModSecurity("a policy's own rules", () => {
+  const fixture = new AccessFixture();
+  const JSON_PARSER =
+    'SecRule REQUEST_HEADERS:Content-Type "^application/json" "id:200001,phase:1,pass,nolog,ctl:requestBodyProcessor=JSON"';
+
+  before(async () => {
+    fixture.service('app', (_request, response) => response.end());
+    const rules = `${MISTAKES.repeat[0]}\nSecRule ARGS marker "id:1001,phase:1,deny,status:403"`;
+    const firewalls = { open: { rules, failOpen: true }, parser: { rules: JSON_PARSER } };
+    for (const [name, waf] of Object.entries(firewalls)) {
+      fixture.route(name);
+      fixture.traffic(name, { waf });
+    }
+    await fixture.start(1, { engine: { waf: { timeout: '50s' } } });
+  });
+
+  after(() => fixture.stop());
+
+  it('still apply beside an invalid pattern if the firewall fails open', async () => {
+    expect((await fixture.send({ host: 'open.test', path: '/?q=marker' })).status).to.equal(403);
+  });
+
+  it('do not admit JSON types that their parser does not read', async () => {
+    const post = async (host: string, type: string) =>
+      (await fixture.send({ host, method: 'POST', headers: { 'content-type': type }, body: '{}' })).status;
+    expect(await post('parser.test', 'application/json')).to.equal(200);
+    expect(await post('parser.test', 'application/a+json')).to.equal(403);
+    expect(await post('open.test', 'application/a+json')).to.equal(200);
+  });
+});
+
 describeWithModSecurity('a mounted rule set', () => {
   async function missingWith(rules: string): Promise<readonly string[]> {
     const directory = new TemporaryDirectory();

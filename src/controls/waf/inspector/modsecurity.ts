@@ -136,9 +136,9 @@ export class ModSecurity {
   }
 
   /** Throws if the rules are invalid or the Core Rule Set is missing. */
-  load({ coreRuleSet, texts }: RuleSource): RuleSet {
+  load({ coreRuleSet, texts, allowsInvalidPatterns = false }: RuleSource): RuleSet {
     const core = coreRuleSet ? (this.#core ??= this.#loadCore()) : undefined;
-    const invalid = findInvalidPattern(texts.join('\n'), this.#file);
+    const invalid = allowsInvalidPatterns ? undefined : findInvalidPattern(texts.join('\n'), this.#file);
     if (invalid !== undefined) throw new Error(`ModSecurity rejects the rules: ${invalid}`);
     return this.#build((rules, failure) => {
       const add = (text: string): Step => ({ text, run: () => this.#c.addRules(rules, text, failure) });

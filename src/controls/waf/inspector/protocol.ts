@@ -34,6 +34,8 @@ export interface RuleSource {
   readonly coreRuleSet: boolean;
   /** Loaded in order. Each counts its own lines in error messages. */
   readonly texts: readonly string[];
+  /** Such a pattern never matches. A firewall that fails open would otherwise lose all its other rules. */
+  readonly allowsInvalidPatterns?: boolean;
 }
 
 /** Only the library, and optionally the Core Rule Set. */
