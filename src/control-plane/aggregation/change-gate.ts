@@ -49,7 +49,12 @@ export class ChangeGate {
         : withoutBlocked(
             this.#admitted ?? EMPTY_CLUSTER,
             observed,
-            scopeOf(blocking, this.#admitted, observed, nginxConfigMap),
+            scopeOf(
+              new Set(blocking.map(({ namespace }) => namespace)),
+              this.#admitted,
+              observed,
+              nginxConfigMap,
+            ),
           );
     this.#admitted = admitted;
     // A brief interruption that holds nothing back is no different from the usual lag of a watch.
@@ -109,12 +114,11 @@ function canStart({ Namespace }: ClusterSnapshot, blocking: readonly SourceGap[]
 
 /** At the start, blocked namespaces are left out, so a reference to one leads nowhere and the rest can be served. */
 function scopeOf(
-  blocking: readonly SourceGap[],
+  namespaces: ReadonlySet<string | undefined>,
   served: ClusterSnapshot | undefined,
   observed: ClusterSnapshot,
   nginxConfigMap: string | undefined,
 ): IsBlocked {
-  const namespaces = new Set(blocking.map(({ namespace }) => namespace));
   if (namespaces.has(undefined)) return () => true;
   // Without their defaults, Ingresses would be served without the restrictions in them.
   const lacksDefaults = namespaces.has(nginxConfigMap?.split('/')[0]);
@@ -129,7 +133,28 @@ function scopeOf(
     served !== undefined &&
     mayRestrict(object) &&
     (isHeld ??= heldRestrictions(served, observed, isAffected))(object);
+  // Other changes of its namespace may rely on the new form of a restriction that is held.
+  const held = changedRestrictions(served ?? observed, observed).find(
+    (one) => !namespaces.has(one.metadata.namespace) && !isNeeded(one) && restrictsOutdated(one),
+  );
+  if (held)
+    return scopeOf(new Set([...namespaces, held.metadata.namespace]), served, observed, nginxConfigMap);
   return (object) => !isNeeded(object) && (isAffected(object) || restrictsOutdated(object));
+}
+
+/** Each in its served form, unless it is new. */
+function changedRestrictions(
+  served: ClusterSnapshot,
+  observed: ClusterSnapshot,
+): readonly KubernetesObject[] {
+  const present = new Set(observed.foreignPolicies);
+  return [
+    ...KINDS.filter(({ kind }) => ACCESS_ROLES[kind] === 'restricts').flatMap(({ kind }) => {
+      const [before, after]: readonly [Objects, Objects] = [served[kind], observed[kind]];
+      return [...changedKeys(before, after)].flatMap((key) => before.get(key) ?? after.get(key) ?? []);
+    }),
+    ...(served.foreignPolicies ?? []).filter((policy) => !present.has(policy)),
+  ];
 }
 
 /** Only another implementation's policy has its targets outside `spec`. */

@@ -41,7 +41,11 @@ export function heldRestrictions(
     ...policies,
     ...(served.foreignPolicies ?? []).filter((policy) => mayRestrict(policy, outdated)),
   ]);
-  const users = [...[...outdated.values()].flat(), ...policies];
+  const direct = [...[...outdated.values()].flat(), ...policies];
+  const filters = [...served.TricksterFilter.values()].filter((one) =>
+    direct.some((user) => mentions(user, one)),
+  );
+  const users = [...direct, ...filters];
   const isUsed = (object: KubernetesObject): boolean => users.some((user) => mentions(user, object));
   return (object) =>
     held.has(object) ||

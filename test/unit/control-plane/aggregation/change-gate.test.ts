@@ -209,14 +209,17 @@ describe('restrictions while a change of their target waits', () => {
     ofRoute: policy('shop/a', on('HTTPRoute', 'admin')),
     ofSibling: policy('shop/b', on('HTTPRoute', 'web')),
     byLabel: policy('shop/c', { targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { tier: 'admin' } }] }),
-    filter: manifest('TricksterFilter trickstercache.org/v1alpha1', 'shop/check', {}),
+    filter: manifest('TricksterFilter trickstercache.org/v1alpha1', 'shop/check', {
+      sourceFrom: { name: 'code' },
+    }),
+    source: { ...manifest('ConfigMap v1', 'shop/code', {}), data: {} },
   }).map(([name, raw]) => [name, parse(raw)] as const);
-  const RESTRICTIONS = ['ofGateway', 'ofHealthy', 'ofRoute', 'ofSibling', 'byLabel', 'filter'];
+  const RESTRICTIONS = ['ofGateway', 'ofHealthy', 'ofRoute', 'ofSibling', 'byLabel', 'filter', 'source'];
 
   for (const [changed, expected] of [
-    ['gateway', ['ofGateway', 'ofRoute', 'ofSibling', 'byLabel', 'filter']],
-    ['class', ['ofGateway', 'ofRoute', 'ofSibling', 'byLabel', 'filter']],
-    ['route', ['ofGateway', 'ofRoute', 'byLabel', 'filter']],
+    ['gateway', ['ofGateway', 'ofRoute', 'ofSibling', 'byLabel', 'filter', 'source']],
+    ['class', ['ofGateway', 'ofRoute', 'ofSibling', 'byLabel', 'filter', 'source']],
+    ['route', ['ofGateway', 'ofRoute', 'byLabel', 'filter', 'source']],
     ['guest', []],
     ['nothing', []],
   ] as const)
@@ -229,14 +232,28 @@ describe('restrictions while a change of their target waits', () => {
               return change === 'deleted' ? [] : [{ ...object }];
             }),
           );
-        const gate = new ChangeGate();
-        gate.admit(after([]), []);
-        gate.admit(after([changed]), [SYSTEM]);
-        const admitted = gate.admit(after([changed, ...RESTRICTIONS]), [SYSTEM])!;
-        const kept = SERVED.filter(
-          ([name, object]) =>
-            RESTRICTIONS.includes(name) && [...admitted[object.kind].values()].includes(object),
-        );
+        const kept = SERVED.filter(([name, object]) => {
+          if (!RESTRICTIONS.includes(name)) return false;
+          const gate = new ChangeGate();
+          gate.admit(after([]), []);
+          gate.admit(after([changed]), [SYSTEM]);
+          return [...gate.admit(after([changed, name]), [SYSTEM])![object.kind].values()].includes(object);
+        });
         expect(kept.map(([name]) => name)).to.deep.equal(expected);
       });
+
+  it('invariant 11: make a new route wait that the held edit of a policy would restrict', () => {
+    const added = parse(routeManifest('shop/new', 'new.test', ['infra/other']));
+    const isAdmitted = (...edited: readonly string[]): boolean => {
+      const gate = new ChangeGate();
+      gate.admit(clusterFrom(SERVED.map(([, object]) => object)), []);
+      const objects = SERVED.map(([name, object]) => (edited.includes(name) ? { ...object } : object));
+      return gate.admit(clusterFrom([...objects, added]), [SYSTEM])!.HTTPRoute.has('shop/new');
+    };
+    expect([isAdmitted('route'), isAdmitted('ofRoute'), isAdmitted('route', 'ofRoute')]).to.eql([
+      true,
+      true,
+      false,
+    ]);
+  });
 });
