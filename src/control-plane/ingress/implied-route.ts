@@ -149,13 +149,17 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   return [...rules, ...chosen, ...(features.hasForeignPrefixes === true ? widenedRules(parts) : [])];
 }
 
-/** Without these, `/admin.php` would pass a restricted `/admin` through another rule of the host. */
+/**
+ * Without these, `/admin.php` would pass a restricted `/admin` through another rule of the host. They have no backend,
+ * because serving such a request would bypass the restrictions of that other rule.
+ */
 function widenedRules(parts: RouteParts): readonly HttpRouteRule[] {
   const asText = { ...parts, features: { ...parts.features, hasTextPrefixes: true } };
   return parts.host.paths.flatMap(({ path, pathType, backend }) => {
     const text = foreignPrefixOf(path);
     if (pathType === 'Exact' || (text === path && (path === '' || path.endsWith('/')))) return [];
-    return [toRule({ path: text, pathType: 'ImplementationSpecific', backend }, asText)];
+    const { matches } = toRule({ path: text, pathType: 'ImplementationSpecific', backend }, asText);
+    return [{ matches }];
   });
 }
 

@@ -68,7 +68,7 @@ export interface MigrateOutput {
 const GATEWAYS_HINT = 'The objects of Envoy Gateway or Traefik are converted with --gateways';
 const INGRESS_ROUTES_HINT = "Traefik's IngressRoutes are not converted: replace them yourself";
 const NOT_READ =
-  "NOT READ  the old controller's own configuration and address, its custom resources outside the input files, and Service annotations whose keys suggest no Ingress controller or restriction: check them for access restrictions\n";
+  "NOT READ  the old controller's own configuration and address, its custom resources outside the input files, HTTPRoutes on the same hosts, and Service annotations whose keys suggest no Ingress controller or restriction: check them for access restrictions\n";
 
 /**
  * `trickster-gateway migrate`: Ingresses as objects of the Gateway API, and what has no equivalent. Without a path those

@@ -115,7 +115,8 @@ export function assessAnnotations(
     ([key]) => !READ.test(key) && !converted.has(key) && !isOfUnrelatedTool(key),
   );
   // A Service of ingress-nginx may be shared with the controller that its annotations are for.
-  const readsServices = source !== 'nginx' && !(source === 'likely-nginx' && className.includes('nginx'));
+  const namesNginx = classNameOf(ingress)?.includes('nginx') ?? false;
+  const readsServices = source !== 'nginx' && !(source === 'likely-nginx' && namesNginx);
   const ofServices = (readsServices ? serviceNamesOf(ingress) : []).flatMap((name) =>
     Object.entries(Service.get(`${ingress.metadata.namespace}/${name}`)?.metadata.annotations ?? {})
       .filter(([key]) => mayConcernIngress(key) && !READ.test(key) && !ignored.includes(key))

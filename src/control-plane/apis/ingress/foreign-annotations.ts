@@ -122,7 +122,7 @@ export function isOfUnrelatedTool(key: string): boolean {
 }
 
 const RESTRICTION =
-  /auth(?!ors?\b)|jwt|oidc|saml|login|allow|deny|whitelist|blacklist|block|access|\bacl|polic|waf|firewall|protect|securit|snippet|plugin|middleware|filter|source-?range|cidr|mtls|client-?cert|private|internal/i;
+  /auth(?!ors?\b)|jwt|oidc|saml|login|allow|deny|whitelist|blacklist|block|access|\bacl|polic|waf|firewall|protect|securit|snippet|plugin|middleware|filter|source-?range|cidr|mtls|client-?cert|private|internal|backend-config/i;
 
 /** Whether the key of an unknown annotation suggests that it restricts access. */
 export function isNamedLikeRestriction(key: string): boolean {

@@ -124,7 +124,7 @@ export function selectsAddress(key: string): boolean {
 
 /** Whether an annotation chooses or configures a load balancer. */
 export function configuresLoadBalancer(key: string, value: string): boolean {
-  if (isOfTool(key) || key.startsWith('cert-manager.io/')) return false;
+  if (isOfTool(key) || /^(?:cert-manager\.io\/|external-dns\.)/.test(key)) return false;
   return PRIVATE.has(key) || IDENTITIES.has(key) || LIKELY_SETTING.test(key) || makesPrivate(key, value);
 }
 

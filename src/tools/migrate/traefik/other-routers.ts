@@ -1,6 +1,6 @@
 /**
  * The routers that Traefik may serve beside the Ingresses of one class: IngressRoutes, and Ingresses without a class or with
- * another class of Traefik. Their entry points are not compared, and an unknown matcher matches every request.
+ * another class of Traefik. Only Traefik's internal entry point is told apart, and an unknown matcher matches every request.
  */
 
 import type { ClusterSnapshot } from '../../../control-plane/apis/cluster-snapshot.js';
@@ -115,7 +115,9 @@ function routersOfIngress(ingress: Ingress, { Service }: ClusterSnapshot): reado
 }
 
 function routersOfIngressRoute(source: SourceObject): readonly OtherRouter[] {
-  const { routes, tls, parentRefs } = source.spec;
+  const { routes, tls, parentRefs, entryPoints } = source.spec;
+  // The dashboard's route uses it, and Ingresses by default do not.
+  if (Array.isArray(entryPoints) && entryPoints.join() === 'traefik') return [];
   const ofAll = [
     ...(isRecord(tls) && tls['options'] !== undefined ? ['tls.options'] : []),
     ...(parentRefs === undefined ? [] : ['parentRefs']),

@@ -121,6 +121,22 @@ describe('a restriction of another controller beside an open Ingress', () => {
       );
     });
 
+  it("has no backend for the other Ingress's paths, even under a policy of its own", () => {
+    const served = new TranslatedManifests([
+      manifest('IngressClass networking.k8s.io/v1', 'edge', { controller: CONTROLLER_NAME }),
+      ...['web', 'api'].map((name) => manifest('Service v1', `shop/${name}`, { ports: [{ port: 80 }] })),
+      ingress('web', '/', 'Prefix'),
+      ingress('api', '/api', 'Prefix', PLUGINS),
+      trafficPolicyManifest('shop/office', {
+        targetRefs: [{ group: 'networking.k8s.io', kind: 'Ingress', name: 'api' }],
+        ipACL: { allow: ['192.0.2.0/24'] },
+      }),
+    ]);
+    const api = served.translation.configuration.routes.find(({ name }) => name.includes('api'));
+    expect(served.serverOf('http://shop.test/api-admin')).to.equal('shop/api');
+    expect(api?.rules.map(({ backends }) => backends.length)).to.deep.equal([1, 0]);
+  });
+
   it('keeps the matching of ingress-nginx in its classes', () => {
     const served = site(ingress('admin', '/admin', 'Prefix', PLUGINS), {}, NGINX);
     expect(served.serverOf('http://shop.test/admin.php')).to.equal('shop/web');
