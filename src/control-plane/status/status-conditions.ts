@@ -25,7 +25,7 @@ export const servingConditions = {
       'Effective',
       'False',
       'RulesNotLoaded',
-      'The firewall cannot load its rules, so requests get 500, or pass uninspected with failOpen; see the Accepted condition',
+      'The rules of the firewall have an error, so requests get 500, or with failOpen may pass uninspected; see the Accepted condition',
     ),
   nothingStored: (refusal: string): Condition =>
     condition(

@@ -78,7 +78,7 @@ export function ruleSourceOf(control: PlainControl<Waf>): RuleSource {
 }
 
 /** Further JSON types are accepted only as long as the generated rule 200001 parses them. */
-function hasJsonParser({ rules = '', exclusions }: PlainControl<Waf>): boolean {
+export function hasJsonParser({ rules = '', exclusions }: PlainControl<Waf>): boolean {
   return !/\b200001\b/.test(rules) && !exclusions.some((exclusion) => exclusion.rules?.includes(200_001));
 }
 

@@ -23,7 +23,14 @@ import { RulesUnusable } from './inspector/inspector-process.js';
 import type { Inspection, Inspectors } from './inspector/inspectors.js';
 import type { Decompression, RuleSource, Verdict } from './inspector/protocol.js';
 import { observationOf, oversizeOf } from './observation.js';
-import { excludesAll, flagsText, namespaceOf, type RequestFlag, ruleSourceOf } from './policy-rules.js';
+import {
+  excludesAll,
+  flagsText,
+  hasJsonParser,
+  namespaceOf,
+  type RequestFlag,
+  ruleSourceOf,
+} from './policy-rules.js';
 import {
   beginningOf,
   type BodyKind,
@@ -73,6 +80,7 @@ class Firewall implements CompiledControl, BackendCheck {
   readonly #services: ControlServices;
   readonly #source: RuleSource;
   readonly #onlyReports: boolean;
+  readonly #parsesJson: boolean;
   #isClosed = false;
 
   constructor(control: PlainControl<Waf>, services: ControlServices) {
@@ -81,6 +89,7 @@ class Firewall implements CompiledControl, BackendCheck {
     this.precedesCache = control.inspectCacheHits;
     this.#onlyReports = control.failOpen && !mayBlock(control.mode, control.rules);
     this.#source = ruleSourceOf(control);
+    this.#parsesJson = hasJsonParser(control) && control.maxBodyBytes > 0;
     const namespace = namespaceOf(control);
     // An entry of the configuration file may be unused, so it starts no process before its first request.
     if (namespace === undefined) return;
@@ -182,7 +191,7 @@ class Firewall implements CompiledControl, BackendCheck {
   }
 
   #decompressionOf(checked: CheckedRequest, kind: BodyKind): Decompression | undefined {
-    if (kind !== 'fields' || !isCompressedJson(checked)) return undefined;
+    if (kind !== 'fields' || !this.#parsesJson || !isCompressedJson(checked)) return undefined;
     const partialFlags = this.#allowsPartial(kind)
       ? flagsText(this.#flagsOf(checked, kind, true))
       : undefined;

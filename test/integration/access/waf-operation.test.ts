@@ -2,13 +2,14 @@ import type { ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { globSync, readFileSync, readlinkSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { FirewallCheck } from '../../../src/controls/waf/firewall-check.js';
 import { RulesUnusable } from '../../../src/controls/waf/inspector/inspector-process.js';
-import { Inspectors } from '../../../src/controls/waf/inspector/inspectors.js';
+import { DEFAULT_INSPECTOR_OPTIONS, Inspectors } from '../../../src/controls/waf/inspector/inspectors.js';
 import { withoutPolicy } from '../../../src/controls/waf/inspector/protocol.js';
 import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
@@ -172,7 +173,11 @@ describeWithModSecurity("a policy's own rules", () => {
   before(async () => {
     fixture.service('app', (_request, response) => response.end());
     const rules = `${MISTAKES.repeat[0]}\nSecRule ARGS marker "id:1001,phase:1,deny,status:403"`;
-    const firewalls = { open: { rules, failOpen: true }, parser: { rules: JSON_PARSER } };
+    const firewalls = {
+      open: { rules, failOpen: true },
+      parser: { rules: JSON_PARSER },
+      unparsed: { rules: 'SecRuleRemoveById 200001' },
+    };
     for (const [name, waf] of Object.entries(firewalls)) {
       fixture.route(name);
       fixture.traffic(name, { waf });
@@ -192,6 +197,14 @@ describeWithModSecurity("a policy's own rules", () => {
     expect(await post('parser.test', 'application/json')).to.equal(200);
     expect(await post('parser.test', 'application/a+json')).to.equal(403);
     expect(await post('open.test', 'application/a+json')).to.equal(200);
+  });
+
+  it('do not admit compressed JSON without the parser', async () => {
+    const headers = { 'content-type': 'application/json', 'content-encoding': 'gzip' };
+    const post = async (host: string) =>
+      (await fixture.send({ host, method: 'POST', headers, body: gzipSync('{}') })).status;
+    expect(await post('open.test')).to.equal(200);
+    expect(await post('unparsed.test')).to.be.within(400, 403);
   });
 });
 
@@ -222,6 +235,21 @@ describeWithModSecurity('a mounted rule set', () => {
 
   it('keeps the gateway unready if a pattern is invalid', async () => {
     expect((await missingWith(`${MISTAKES.repeat[0]}\n`)).join()).to.contain(`a.conf, ${MISTAKES.repeat[1]}`);
+  });
+
+  it('still loads in a serving inspector if a pattern is invalid', async () => {
+    const directory = new TemporaryDirectory();
+    directory.write('crs-setup.conf', '# defaults\n');
+    directory.write('rules/a.conf', `${MISTAKES.repeat[0]}\n`);
+    const pool = new Inspectors({ ...DEFAULT_INSPECTOR_OPTIONS, ruleSet: directory.path });
+    const source = { key: 'own', coreRuleSet: true, texts: ['SecRuleEngine On\n'] };
+    try {
+      const loading = pool.prepare(source, { namespace: 'shop', isWaiting: () => true });
+      expect(await loading.then(() => 'loaded', String)).to.equal('loaded');
+    } finally {
+      pool.close();
+      directory.remove();
+    }
   });
 
   it('is checked again at once if the process of the check dies', async () => {

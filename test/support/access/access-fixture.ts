@@ -20,7 +20,7 @@ export interface FixtureRequest {
   readonly path?: string;
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
+  readonly body?: string | Buffer;
   readonly isHttp2?: boolean;
   /** Without TLS and without a body. */
   readonly isHttp10?: boolean;

@@ -212,7 +212,9 @@ export class Inspectors {
     this.#assertUsable(source);
     const process = this.#processOf(slot);
     // Starting the process and parsing the Core Rule Set take time, but that is not the fault of the namespace.
-    if (!process.has(source)) await this.#load(process, source, withoutPolicy(source.coreRuleSet));
+    // The readiness check reports invalid patterns in the rule set. Here they would disable every firewall.
+    const core = { ...withoutPolicy(source.coreRuleSet), allowsInvalidPatterns: true };
+    if (!process.has(source)) await this.#load(process, source, core);
     const result = this.#load(process, source).then(() => work(process));
     return new Promise((resolve) => {
       const timer = setTimeout(() => {

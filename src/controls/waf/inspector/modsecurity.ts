@@ -137,7 +137,7 @@ export class ModSecurity {
 
   /** Throws if the rules are invalid or the Core Rule Set is missing. */
   load({ coreRuleSet, texts, allowsInvalidPatterns = false }: RuleSource): RuleSet {
-    const core = coreRuleSet ? (this.#core ??= this.#loadCore()) : undefined;
+    const core = coreRuleSet ? (this.#core ??= this.#loadCore(allowsInvalidPatterns)) : undefined;
     const invalid = allowsInvalidPatterns ? undefined : findInvalidPattern(texts.join('\n'), this.#file);
     if (invalid !== undefined) throw new Error(`ModSecurity rejects the rules: ${invalid}`);
     return this.#build((rules, failure) => {
@@ -185,7 +185,7 @@ export class ModSecurity {
     return { status, location: result.url ?? undefined, matches: [...matches.values()] };
   }
 
-  #loadCore(): { readonly setup: RuleSet; readonly rules: RuleSet } {
+  #loadCore(allowsInvalidPatterns: boolean): { readonly setup: RuleSet; readonly rules: RuleSet } {
     const directory = this.#directory ?? DEBIAN_RULES;
     const within = (pattern: string): readonly string[] =>
       globSync(pattern, { cwd: directory })
@@ -198,7 +198,8 @@ export class ModSecurity {
         `${directory} has no Core Rule Set: install the Debian package modsecurity-crs, or set engine.waf.rule_set to a directory with crs-setup.conf and rules/*.conf`,
       );
     const fromFiles = (files: readonly string[]): RuleSet => {
-      if (this.#directory !== undefined) for (const file of files) this.#checkPatterns(file);
+      if (this.#directory !== undefined && !allowsInvalidPatterns)
+        for (const file of files) this.#checkPatterns(file);
       return this.#build((set, failure) =>
         files.map((file) => ({ run: () => this.#c.addFile(set, file, failure) })),
       );
