@@ -6,7 +6,6 @@ import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
 import type { HttpBackendRef, HttpRoute, HttpRouteRule } from '../apis/gateway/index.js';
 import type { ParentRef } from '../apis/gateway/references.js';
 import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../apis/groups.js';
-import { foreignPrefixOf } from '../apis/ingress/foreign-annotations.js';
 import {
   GATEWAY_NAMESPACE,
   impliedName,
@@ -146,21 +145,7 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   if (host.hasSnippetRoot === true) rules.push({ matches: [{ path: { type: 'PathPrefix', value: '/' } }] });
   if (features.appRoot !== undefined) rules.push(toAppRoot(features.appRoot));
   // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
-  return [...rules, ...chosen, ...(features.hasForeignPrefixes === true ? widenedRules(parts) : [])];
-}
-
-/**
- * Without these, `/admin.php` would pass a restricted `/admin` through another rule of the host. They have no backend,
- * because serving such a request would bypass the restrictions of that other rule.
- */
-function widenedRules(parts: RouteParts): readonly HttpRouteRule[] {
-  const asText = { ...parts, features: { ...parts.features, hasTextPrefixes: true } };
-  return parts.host.paths.flatMap(({ path, pathType, backend }) => {
-    const text = foreignPrefixOf(path);
-    if (pathType === 'Exact' || (text === path && (path === '' || path.endsWith('/')))) return [];
-    const { matches } = toRule({ path: text, pathType: 'ImplementationSpecific', backend }, asText);
-    return [{ matches }];
-  });
+  return [...rules, ...chosen];
 }
 
 function toRoute(

@@ -241,7 +241,8 @@ function withTextPrefix(
   if (!match) return [];
   const { path } = match;
   const asWritten = { converted: convert(rule), match, path };
-  if (isNginx(source) || path.type !== 'PathPrefix' || path.value === '/') return [asWritten];
+  if (isNginx(source) || source === 'own' || path.type !== 'PathPrefix' || path.value === '/')
+    return [asWritten];
   const text = source === TRAEFIK ? path.value : foreignPrefixOf(path.value);
   if (asWritten.converted.guards.length === 0 && !text.endsWith('/')) {
     const message = `no longer matches paths such as ${text}x, which Traefik matches unless strictPrefixMatching is set`;

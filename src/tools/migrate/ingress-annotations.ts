@@ -26,6 +26,7 @@ import {
 } from '../../control-plane/ingress/annotations/unapplied-annotations.js';
 import {
   classNameOf,
+  isDefaultClass,
   USUAL_CLASS,
   withMissingClasses,
 } from '../../control-plane/ingress/migrate/classes-in-files.js';
@@ -105,11 +106,14 @@ function keysOf(ingresses: readonly Ingress[]): readonly string[] {
 /** `converted` has the annotations that a converter has read. A finding that is `closed` must close all rules. */
 export function assessAnnotations(
   served: MigratedIngress,
-  source: IngressSource,
+  ofClass: IngressSource,
   converted: ReadonlySet<string>,
   { Service, IngressClass }: ClusterSnapshot,
 ): readonly Finding[] {
   const { ingress, supportsNginx, className } = served;
+  // Unless the class is the default, another controller may serve an Ingress that names none.
+  const isInClass = classNameOf(ingress) !== undefined || isDefaultClass(IngressClass.get(className));
+  const source = ofClass === 'nginx' && !isInClass ? 'likely-nginx' : ofClass;
   const ignored = ignoredPoliciesOf(ingress);
   const own = unappliedAnnotations(ingress, supportsNginx).filter(
     ([key]) => !READ.test(key) && !converted.has(key) && !isOfUnrelatedTool(key),
@@ -197,7 +201,8 @@ function assessWithoutClass(
       ? controller === F5_NGINX
       : mayConcernIngress(key);
   if (!isCandidate || (isSetting && usesNginx([ingress]))) return [];
-  const reason = `is not converted, and the input has no IngressClass ${className} to show that its controller ignores it`;
+  const missing = classNameOf(ingress) === undefined ? 'default IngressClass' : `IngressClass ${className}`;
+  const reason = `is not converted, and the input has no ${missing} to show that its controller ignores it`;
   return [
     !isSetting && !isProtected && isNamedLikeRestriction(key) ? closing(key, reason) : differing(key, reason),
   ];

@@ -170,7 +170,30 @@ describe('the converted Ingresses of other controllers', () => {
       defaultBackend: { service: { name: 'web', port: { number: 80 } } },
     });
     const ingresses = [...objects.filter((one) => one['kind'] !== 'IngressClass'), other];
-    expect((await migrate(ingresses, undefined, { check: true })).text).to.include('50 %  are not served');
+    const nginx = manifest('IngressClass networking.k8s.io/v1', 'nginx', {
+      controller: 'k8s.io/ingress-nginx',
+    });
+    for (const input of [ingresses, [...ingresses, nginx]])
+      expect((await migrate(input, undefined, { check: true })).text).to.include('50 %  are not served');
+  });
+
+  it('keep their matching in a class of this gateway', async () => {
+    const paths = [
+      { path: '/api', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
+    ];
+    const spec = { ingressClassName: 'own', rules: [{ host: 'shop.test', http: { paths } }] };
+    const annotations = { 'konghq.com/plugins': 'key-auth' };
+    const { text } = await migrate(
+      [
+        manifest('IngressClass networking.k8s.io/v1', 'own', {
+          controller: 'trickstercache.org/gateway-controller',
+        }),
+        manifest('Ingress networking.k8s.io/v1', 'shop/web', spec, { annotations }),
+      ],
+      undefined,
+      { class: 'own' },
+    );
+    expect(text).to.include('type: ExtensionRef').and.not.to.include('RegularExpression');
   });
 
   it('count as Traefik by their annotations if they have no class', async () => {

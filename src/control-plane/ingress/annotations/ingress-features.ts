@@ -134,8 +134,6 @@ export interface IngressFeatures {
   readonly appRoot?: string;
   /** The access annotations of other controllers that the owner has not acknowledged. */
   readonly foreignGuards?: readonly { readonly annotation: string; readonly service?: string }[];
-  /** Each prefix also matches what another controller may have matched with it. */
-  readonly hasForeignPrefixes?: boolean;
   readonly problems?: readonly AnnotationProblem[];
 }
 

@@ -71,9 +71,8 @@ export function readForeignAnnotations(
 }
 
 /**
- * Adds the access annotations of an Ingress's Services, and extends all restrictions to the paths that their controller may
- * have matched. A class of ingress-nginx needs neither: its matching is known, and its Services may be shared with another
- * controller.
+ * Adds the access annotations of an Ingress's Services, except in a class of ingress-nginx, whose Services may be shared
+ * with another controller.
  */
 export function withForeignRestrictions<
   Member extends IngressClaim & ServedIngress & { readonly supportsNginx: boolean },
@@ -88,10 +87,8 @@ export function withForeignRestrictions<
         .map(([annotation]) => ({ annotation, service })),
     );
     const foreignGuards = [...(features.foreignGuards ?? []), ...ofServices];
-    if (foreignGuards.length === 0) return member;
-    // Paths with applied annotations were written for this gateway.
-    const hasForeignPrefixes = (features.paths ?? features.ownPaths) === undefined;
-    return { ...member, features: { ...features, foreignGuards, hasForeignPrefixes } };
+    if (ofServices.length === 0) return member;
+    return { ...member, features: { ...features, foreignGuards } };
   });
 }
 

@@ -15,9 +15,7 @@ export function withMissingClasses(
   controllerOf: (className: string) => string = () => NGINX_CONTROLLER,
 ): ClusterSnapshot {
   const classes = new Map(cluster.IngressClass);
-  const hasDefault = [...classes.values()].some(
-    ({ metadata }) => metadata.annotations?.[DEFAULT_ANNOTATION] === 'true',
-  );
+  const hasDefault = [...classes.values()].some((one) => isDefaultClass(one));
   for (const ingress of cluster.Ingress.values()) {
     const named = classNameOf(ingress);
     if (named === undefined && hasDefault) continue;
@@ -26,6 +24,10 @@ export function withMissingClasses(
     classes.set(name, inventClass(name, classes.get(name), named === undefined, controllerOf(name)));
   }
   return { ...cluster, IngressClass: classes };
+}
+
+export function isDefaultClass(ingressClass: IngressClass | undefined): boolean {
+  return ingressClass?.metadata.annotations?.[DEFAULT_ANNOTATION] === 'true';
 }
 
 export function classNameOf({ metadata, spec }: Ingress): string | undefined {

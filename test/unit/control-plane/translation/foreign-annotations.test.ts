@@ -108,39 +108,14 @@ describe('a restriction of another controller beside an open Ingress', () => {
       admin,
     ]);
 
-  for (const [path, type, target, server] of [
-    ['/admin/*', 'ImplementationSpecific', '/admin/x', 'closed'],
-    ['/admin/*', 'ImplementationSpecific', '/other', 'shop/web'],
-    ['/admin', 'ImplementationSpecific', '/admin.php', 'closed'],
-    ['/admin', 'Prefix', '/admin.php', 'closed'],
-    ['/admin', 'Exact', '/admin.php', 'shop/web'],
-  ] as const)
-    it(`on the ${type} path ${path} leaves ${target} ${server === 'closed' ? server : 'open'}`, () => {
-      expect(site(ingress('admin', path, type, PLUGINS)).serverOf(`http://shop.test${target}`)).to.equal(
-        server,
+  for (const path of ['/admin', '/~alice'])
+    it(`closes only its own path ${path}`, () => {
+      const served = site(ingress('admin', path, 'Prefix', PLUGINS));
+      const servers = [`${path}/x`, `${path}-docs`, '/'].map((target) =>
+        served.serverOf(`http://shop.test${target}`),
       );
+      expect(servers).to.deep.equal(['closed', 'shop/web', 'shop/web']);
     });
-
-  it("has no backend for the other Ingress's paths, even under a policy of its own", () => {
-    const served = new TranslatedManifests([
-      manifest('IngressClass networking.k8s.io/v1', 'edge', { controller: CONTROLLER_NAME }),
-      ...['web', 'api'].map((name) => manifest('Service v1', `shop/${name}`, { ports: [{ port: 80 }] })),
-      ingress('web', '/', 'Prefix'),
-      ingress('api', '/api', 'Prefix', PLUGINS),
-      trafficPolicyManifest('shop/office', {
-        targetRefs: [{ group: 'networking.k8s.io', kind: 'Ingress', name: 'api' }],
-        ipACL: { allow: ['192.0.2.0/24'] },
-      }),
-    ]);
-    const api = served.translation.configuration.routes.find(({ name }) => name.includes('api'));
-    expect(served.serverOf('http://shop.test/api-admin')).to.equal('shop/api');
-    expect(api?.rules.map(({ backends }) => backends.length)).to.deep.equal([1, 0]);
-  });
-
-  it('keeps the matching of ingress-nginx in its classes', () => {
-    const served = site(ingress('admin', '/admin', 'Prefix', PLUGINS), {}, NGINX);
-    expect(served.serverOf('http://shop.test/admin.php')).to.equal('shop/web');
-  });
 
   it('closes the Ingress of a Service that has it, except in a class of ingress-nginx or if it is ignored', () => {
     const admin = ingress('admin', '/admin', 'Prefix');
