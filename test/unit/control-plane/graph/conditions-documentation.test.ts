@@ -54,6 +54,7 @@ const CAN_BE_OVERLAID: ReadonlySet<string> = new Set([
   'Listener',
   'ListenerSet',
   'TricksterCachePolicy',
+  'TricksterTrafficPolicy',
 ]);
 
 describe('docs/reference/conditions.md', () => {
