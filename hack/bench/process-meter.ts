@@ -1,5 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
+/** Where `fieldsOf` has the nice value. */
+const NICE_FIELD = 16;
+
 /** The kernel counts the time of threads in hundredths of a second. */
 const MICROS_PER_TICK = 10_000;
 
@@ -40,10 +43,23 @@ export function mostResidentBytes(pid: number): number {
 
 /** How often each thread of the given name has waited for something and gone on, in the order of their start. */
 export function wakeUps(pid: number, threadName: string): number[] {
+  return threadsNamed(pid, threadName).map((thread) =>
+    Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(read(`${thread}/status`))?.[1]),
+  );
+}
+
+/** The nice value of each thread of the given name. One that ends while they are read is left out. */
+export function niceValues(pid: number, threadName: string): number[] {
+  return threadsNamed(pid, threadName).flatMap((thread) => {
+    const value = fieldsOf(`${thread}/stat`)[NICE_FIELD];
+    return value === undefined ? [] : [Number(value)];
+  });
+}
+
+/** Their directories in /proc. */
+function threadsNamed(pid: number, name: string): string[] {
   const threads = entries(`/proc/${pid}/task`).map((thread) => `/proc/${pid}/task/${thread}`);
-  return threads
-    .filter((thread) => read(`${thread}/comm`).trim() === threadName)
-    .map((thread) => Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(read(`${thread}/status`))?.[1]));
+  return threads.filter((thread) => read(`${thread}/comm`).trim() === name);
 }
 
 /** A process and all that descend from it, ancestors first. */

@@ -1,19 +1,16 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
 import { getPriority } from 'node:os';
 
 import { expect } from 'chai';
 
+import { niceValues } from '../../../hack/bench/process-meter.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
 /** Nice values of the threads of a process that have this name, each value once. */
 function prioritiesOf(pid: number, name: string): readonly number[] {
-  const threads = readdirSync(`/proc/${pid}/task`).filter(
-    (thread) => readFileSync(`/proc/${pid}/task/${thread}/comm`, 'utf8').trim() === name,
-  );
-  return [...new Set(threads.map((thread) => getPriority(Number(thread))))];
+  return [...new Set(niceValues(pid, name))];
 }
 
 describe('Threads of a running gateway', function () {
