@@ -29,6 +29,23 @@ export interface Database {
   readonly settled?: (body: string, query: string) => string;
   /** Adds samples at some times to a series, measurement or table. They are visible when it resolves. */
   readonly write?: (port: number, name: string, seconds: readonly number[]) => Promise<void>;
+  /** The client libraries whose queries must all be accelerated. */
+  readonly clients?: readonly ClientLibrary[];
+}
+
+export interface ClientLibrary {
+  readonly name: string;
+  /** It is built from source, which takes long. `QUICK=1` leaves it out. */
+  readonly isCompiled?: boolean;
+  /** Installs the library, with `nodeClient`, `pythonClient` or `goClient`. */
+  readonly install: () => ClientProgram;
+  /** What one refresh sends, in the database's query language. */
+  readonly queries: (window: Window) => readonly string[];
+}
+
+export interface ClientProgram {
+  readonly command: readonly [program: string, ...parameters: string[]];
+  readonly environment: NodeJS.ProcessEnv;
 }
 
 /** The gateway knows the server by this name. */

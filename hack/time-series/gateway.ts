@@ -1,4 +1,4 @@
-import { type CacheReport, rangeQueriesOf } from '../../src/tools/management/api/cache.js';
+import { type CacheReport, rangeQueriesOf, type SeriesReport } from '../../src/tools/management/api/cache.js';
 import { type Product, startProduct } from '../h2spec/product.js';
 
 interface Route {
@@ -21,11 +21,23 @@ export function startGateway(
   );
 }
 
+/** Starts the built gateway for one server and any hostname, because client libraries choose their own `Host`. */
+export function startSingleGateway(directory: string, route: Route): Promise<Product> {
+  const { name, port } = route;
+  return startProduct(directory, [{ name, hostnames: [], port, kind: 'HTTPRoute' }], {
+    objects: [policyFor(route)],
+  });
+}
+
 /** The gateway's own counts. A response's headers are sent before it is known whether its body can be cached. */
-export async function printShares({ management }: Product): Promise<void> {
+export async function seriesReports({ management }: Product): Promise<readonly SeriesReport[]> {
   const response = await fetch(`http://127.0.0.1:${String(management)}/trickster/cache`);
   const { series = [] } = (await response.json()) as CacheReport;
-  for (const counts of series) {
+  return series;
+}
+
+export async function printShares(product: Product): Promise<void> {
+  for (const counts of await seriesReports(product)) {
     const share = ((100 * counts.accelerated) / rangeQueriesOf(counts)).toFixed(0);
     const reasons = counts.passed.map(({ reason, requests }) => `${String(requests)} ${reason}`);
     console.log(`${counts.route}: ${share} % accelerated; passed through: ${reasons.join(', ')}`);

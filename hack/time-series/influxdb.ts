@@ -2,6 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
+import { nodeClient } from './client-libraries.js';
 import { unpackPackages } from './packages.js';
 import { dataEnd, isReady, post, start, type Server } from './server.js';
 import type { Database, Window } from './database.js';
@@ -18,7 +19,24 @@ export const INFLUXDB: Database = {
       '/write?db=lab&precision=s',
       seconds.map((time) => `${name} v=${String(time % 97)} ${String(time)}`).join('\n'),
     ),
+  clients: [
+    {
+      name: 'influx (Node.js)',
+      install: () => nodeClient('influx.cjs', 'influx@5.12.0'),
+      queries: clientQueries,
+    },
+  ],
 };
+
+function clientQueries({ fromMs, toMs, stepMs }: Window): readonly string[] {
+  const where = `time >= ${String(fromMs)}ms and time <= ${String(toMs)}ms`;
+  const buckets = `FROM cpu WHERE ${where} GROUP BY time(${String(stepMs / 1000)}s)`;
+  return [
+    `SELECT mean(load), max(n), count(n) ${buckets}, host`,
+    `SELECT sum(load), sum(n) ${buckets}, region fill(0)`,
+    `SELECT last(state), first(up) ${buckets}, host, region fill(none)`,
+  ];
+}
 
 async function startInfluxdb(directory: string): Promise<Server> {
   const programs = unpackPackages(path.resolve('build/time-series/packages/influxdb'), ['influxdb']);

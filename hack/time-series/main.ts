@@ -6,6 +6,7 @@
 import path from 'node:path';
 
 import { CLICKHOUSE } from './clickhouse.js';
+import { compareClients } from './client-libraries.js';
 import { compareFaults } from './compare-faults.js';
 import { nameOf } from './database.js';
 import { FaultyRelay } from './faulty-relay.js';
@@ -53,6 +54,8 @@ const results: Result[] = await Promise.all([
   ...(relay ? [compareFaults({ relay, gateway, server: prometheus })] : []),
 ]);
 await printShares(product);
+for (const { database, server } of servers)
+  results.push(await compareClients(path.join(directory, 'clients'), database, server));
 results.push(await compareLateData(path.join(directory, 'late'), servers));
 await Promise.all([product.stop(), relay?.stop(), ...servers.map(({ server }) => server.stop())]);
 const { passed, failed } = sumOf(results);

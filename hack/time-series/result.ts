@@ -1,3 +1,5 @@
+import { unescape } from 'node:querystring';
+
 import type { Response, ThreadMethod } from './send-request.js';
 
 export interface Result {
@@ -20,7 +22,7 @@ export function describeDifference(
   let at = 0;
   while (at < ours.length && ours[at] === own[at]) at += 1;
   const from = Math.max(0, at - 80);
-  const query = decodeURIComponent(`${path} ${body?.toString() ?? ''}`.replaceAll('+', ' '));
+  const query = unescape(`${path} ${body?.toString() ?? ''}`.replaceAll('+', ' '));
   console.log(`FAIL ${query} (${result})`);
   console.log(`   ${ours.slice(from, at + 120)}\n ≠ ${own.slice(from, at + 120)}`);
 }

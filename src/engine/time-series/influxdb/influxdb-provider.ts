@@ -38,10 +38,10 @@ class InfluxForm {
     return this.#form?.get(name) ?? this.#address.get(name) ?? '';
   }
 
-  /** Every parameter but the query, sorted. */
+  /** Every parameter but the query and empty bound parameters, sorted. */
   get others(): readonly (readonly [name: string, value: string])[] {
     return [...(this.#form ?? []), ...this.#address]
-      .filter(([name]) => name !== 'q')
+      .filter(([name, value]) => name !== 'q' && !(name === 'params' && value === '{}'))
       .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
   }
 
