@@ -4,7 +4,7 @@ import { BehaviorSubject, EMPTY, NEVER, type Observable, Subscription } from 'rx
 import type { PassOutcome } from '../control-plane/aggregation/control-pass.js';
 import { registerGaps, registerOutcome } from '../control-plane/aggregation/outcome-metrics.js';
 import { describeGaps, isReported, type SourceGap } from '../control-plane/apis/source-gaps.js';
-import { ManagementServer } from '../tools/management/management-server.js';
+import type { ManagementServer } from '../tools/management/management-server.js';
 import { overlayStoring } from '../control-plane/status/overlay-storing.js';
 import { RolloutEvents } from '../control-plane/status/rollout-events.js';
 import { Readiness } from '../tools/management/readiness.js';
@@ -19,7 +19,7 @@ import { connectFiles } from './environment/connect-files.js';
 import { readDefaultCertificate } from '../control-plane/secrets/default-certificate.js';
 import { DemoOrigin } from '../tools/demo/demo-origin.js';
 import { failingBackendEvents } from '../control-plane/status/failing-backends.js';
-import { openManagementPort } from './management-port.js';
+import { openManagementPort, openMetricsPort } from './management-port.js';
 import { engineModule } from './modules/engine-module.js';
 import { createLibraries } from './translation/libraries.js';
 import type { OptionsState } from '../options/options-file.js';
@@ -56,6 +56,7 @@ interface Parts {
   readonly container: Container;
   readonly options$: BehaviorSubject<Options>;
   readonly reloads$: Observable<OptionsState>;
+  readonly movablePorts: RunOptions['movablePorts'];
   readonly environment: Environment;
   readonly onApplied: (outcome: PassOutcome) => void;
 }
@@ -88,6 +89,7 @@ export class GatewayProcess {
   /** Set by `start`. */
   ports: OperatorPorts = { management: 0, metrics: 0 };
   readonly #isStandalone: boolean;
+  readonly #movablePorts: RunOptions['movablePorts'];
   /** The current options. Completes with the process. */
   readonly #options$: BehaviorSubject<Options>;
   readonly #reloads$: Observable<OptionsState>;
@@ -139,15 +141,17 @@ export class GatewayProcess {
       input: run.input.type,
       options$,
       reloads$: run.reloads$ ?? NEVER,
+      movablePorts: run.movablePorts,
       onApplied,
     });
   }
 
-  private constructor({ isStandalone, container, environment, input, options$, reloads$, onApplied }: Parts) {
+  private constructor({ isStandalone, container, environment, input, options$, reloads$, ...parts }: Parts) {
     this.#isStandalone = isStandalone;
+    this.#movablePorts = parts.movablePorts;
     this.#options$ = options$;
     this.#reloads$ = reloads$;
-    this.#onApplied = onApplied;
+    this.#onApplied = parts.onApplied;
     this.#container = container;
     this.#environment = environment;
     container.load(
@@ -289,6 +293,7 @@ export class GatewayProcess {
     const statuses = this.#container.get(TOKENS.StatusStore);
     const managementPort = await openManagementPort(this.#container, management, {
       isStandalone: this.#isStandalone,
+      isPortMovable: this.#movablePorts?.management === true,
       isLeader: () => this.#isLeading,
       readiness: this.#readiness,
       outcome: () => this.#outcome,
@@ -305,17 +310,7 @@ export class GatewayProcess {
       sessionKeys: () => this.#sessionKeys,
     });
     this.#endpoints.push(managementPort);
-    const metricsPort = await ManagementServer.listen({
-      address: metrics.address,
-      port: metrics.port,
-      handlers: {
-        '/metrics': async () => ({
-          status: 200,
-          contentType: registry.registry.contentType,
-          body: await registry.text(),
-        }),
-      },
-    });
+    const metricsPort = await openMetricsPort(this.#container, metrics, this.#movablePorts?.metrics === true);
     this.#endpoints.push(metricsPort);
     this.ports = { management: managementPort.port, metrics: metricsPort.port };
   }

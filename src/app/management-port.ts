@@ -22,6 +22,7 @@ import { ManagementServer } from '../tools/management/management-server.js';
 import { purgeAction } from '../tools/management/purge-action.js';
 import { tailHandler } from '../tools/management/tail-handler.js';
 import type { ManagementOptions } from '../options/sections/management.js';
+import type { MetricsOptions } from '../options/sections/metrics.js';
 import { TOKENS } from '../control-plane/tokens.js';
 import { productVersion } from '../shared/util/version.js';
 import { Advisor } from '../tools/advice/advisor.js';
@@ -36,6 +37,7 @@ import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
 /** The state of the process that the management port shows. */
 export interface ProcessState extends Pick<ManagementView, 'readiness' | 'statuses'> {
   readonly isStandalone: boolean;
+  readonly isPortMovable: boolean;
   readonly isLeader: () => boolean;
   readonly outcome: () => PassOutcome | undefined;
   readonly configurationProblems: () => readonly Problem[];
@@ -63,6 +65,8 @@ export async function openManagementPort(
   const server = await ManagementServer.listen({
     address: options.address,
     port: options.port,
+    isMovable: state.isPortMovable,
+    advice: portAdvice('mgmt'),
     handlers: {
       ...managementHandlers({
         readiness: state.readiness,
@@ -100,6 +104,27 @@ export async function openManagementPort(
     }),
   });
   return withHistory(server, history);
+}
+
+/** Rejects with ERR_ENVIRONMENT if the port cannot be opened. */
+export function openMetricsPort(
+  container: Container,
+  { address, port }: MetricsOptions,
+  isMovable: boolean,
+): Promise<ManagementServer> {
+  const metrics = container.get(TOKENS.Metrics);
+  const { contentType } = metrics.registry;
+  return ManagementServer.listen({
+    address,
+    port,
+    isMovable,
+    advice: portAdvice('metrics'),
+    handlers: { '/metrics': async () => ({ status: 200, contentType, body: await metrics.text() }) },
+  });
+}
+
+function portAdvice(section: 'mgmt' | 'metrics'): string {
+  return `Set ${section}.listen_port or ${section}.listen_address in the configuration file, or --${section}-port of the proxy command.`;
 }
 
 function cacheHandlerOf(container: Container): ReturnType<typeof cacheHandler> {

@@ -18,6 +18,8 @@ export interface RunOptions {
   /** What holds after each change of the configuration file. */
   readonly reloads$?: Observable<OptionsState>;
   readonly version: string;
+  /** The ports that the system chooses instead if they are in use. */
+  readonly movablePorts?: { readonly management: boolean; readonly metrics: boolean };
 }
 
 /** Where `SO_REUSEPORT` spreads connections over sockets. Node refuses `reusePort` elsewhere, as on macOS and Windows. */

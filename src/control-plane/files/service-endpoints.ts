@@ -50,7 +50,7 @@ export function serviceEndpoints(service: Service): ServiceEndpoints {
 function parseEndpoint(item: string, { spec }: Service): AnnotatedEndpoint | undefined {
   const [, portName, bracketed, plain = '', port] =
     /^(?:([a-z0-9-]+)=)?(?:\[([^\]]+)\]|([^[\]:]+)):(\d{1,5})$/.exec(item) ?? [];
-  const address = bracketed ?? (plain === 'localhost' ? '127.0.0.1' : plain);
+  const address = bracketed ?? plain;
   const addressType = addressTypeOf(address);
   const number = Number(port);
   if (!addressType || !(number >= 1 && number <= 65535)) return undefined;

@@ -104,6 +104,9 @@ function preferredFamily(service: Service | undefined): Family {
   return first?.includes(':') === true ? 'IPv6' : 'IPv4';
 }
 
+/** RFC 6761 section 6.3. The hosts file is not consulted, because many list only one of the two addresses. */
+const LOCALHOST = { address: '127.0.0.1', fallbackAddresses: ['::1'] };
+
 /** Sorted by address, then port; the same endpoint may stand in two slices while they are rebalanced. */
 function distinct(
   candidates: readonly (RankedEndpoint & { readonly isOnlyForSessions?: boolean })[],
@@ -111,11 +114,12 @@ function distinct(
 ): readonly UpstreamEndpoint[] {
   const byKey = new Map(
     candidates.map(({ address, port, version, source, isOnlyForSessions = false }) => {
+      const addresses = address === 'localhost' ? LOCALHOST : { address };
       const distance = isOnlyForSessions ? 0 : distanceOf(source);
       return [
-        `${address}|${port}`,
+        `${addresses.address}|${port}`,
         {
-          address,
+          ...addresses,
           port,
           ...(isOnlyForSessions && { isLeaving: true as const }),
           ...(version !== undefined && { version }),

@@ -18,7 +18,7 @@ import { OperatorError } from '../../shared/util/errors.js';
 import { isOutputLost } from '../../shared/util/process/output-lost.js';
 import { nearest } from '../../shared/util/text/nearest.js';
 import { productVersion } from '../../shared/util/version.js';
-import { fromEnvironment, runCommandLine, toPort, withExamples } from './command-line.js';
+import { collect, fromEnvironment, runCommandLine, toPort, withExamples } from './command-line.js';
 import { EXIT } from './exit-codes.js';
 import { firewallFilesOf, firewallVersions } from '../../app/translation/firewall-rules.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
@@ -133,8 +133,15 @@ function addProxy(program: Command, exit: Exit): void {
   program
     .command('proxy')
     .description('serve one backend, without any file')
-    .requiredOption('--to <url>', 'the backend, such as http://localhost:3000')
+    .requiredOption(
+      '--to <url>',
+      'the backend, such as 3000 or http://app:3000; repeat it to balance the load',
+      (url: string, before?: readonly string[]) => collect(url, before ?? []),
+    )
     .option('--port <port>', 'port to listen on, at all addresses (default: 8080, or 8443 with TLS)', toPort)
+    .option('--mgmt-port <port>', 'management port (default: 8484, or a free port if that is in use)', toPort)
+    .option('--metrics-port <port>', 'metrics port (default: 8481, or a free port if that is in use)', toPort)
+    .option('--token-file <file>', 'tokens that permit purges; created with a random token if it is missing')
     .option('--hostname <name>', 'serve only this hostname')
     .option('--tls-cert <file>', 'serve HTTPS with this PEM certificate chain; reloaded when it changes')
     .option('--tls-key <file>', 'the private key of --tls-cert')
@@ -317,10 +324,11 @@ function addOperatorCommands(program: Command): void {
   });
   purgeDefinition(program)
     .option('--all-replicas', 'purge at every address of the hostname in --mgmt, as for a headless Service')
-    .addOption(tokenFile('the token that permits the purge'))
+    .addOption(tokenFile('the token that permits the purge; not needed for your own proxy command'))
     .addOption(mgmt())
-    .action(async (urls: string[], options: PurgeOptions) => {
-      process.stdout.write(await purgeCommand(urls, options));
+    .action(async (urls: string[], options: PurgeOptions, self: Command) => {
+      const isMgmtDefault = self.getOptionValueSource('mgmt') === 'default';
+      process.stdout.write(await purgeCommand(urls, { ...options, isMgmtDefault }));
     });
   program
     .command('version')

@@ -1,5 +1,6 @@
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { once } from 'node:events';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 
@@ -9,21 +10,28 @@ import { stringify } from 'yaml';
 import { decodeText } from '../../control-plane/files/decode-text.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { loadOptions } from '../../options/load-options.js';
+import type { OptionValues } from '../../options/option-values.js';
+import type { Options } from '../../options/options.js';
 import { fileChanges } from '../../shared/util/async/file-changes.js';
-import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { hasCode, messageOf, OperatorError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
+import { createProxyDirectory, ensureToken, recordProxy } from './local-proxies.js';
 import {
   clusterObjects,
-  parseBackendUrl,
+  parseBackendUrls,
   PROXY_NAME,
   type ProxySettings,
   standaloneObjects,
 } from './proxy-objects.js';
 import { runCommand } from './run-command.js';
+import { managementOrigin } from './welcome.js';
 
 export interface ProxyFlags {
-  readonly to: string;
+  readonly to: readonly string[];
   readonly port?: number;
+  readonly mgmtPort?: number;
+  readonly metricsPort?: number;
+  readonly tokenFile?: string;
   readonly hostname?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
@@ -37,32 +45,44 @@ export interface ProxyFlags {
 
 const POLL_MS = 1000;
 
+/** The ports of the installed Service. */
+const CLUSTER_PORTS = { http: 80, https: 443 };
+const STANDALONE_PORTS = { http: 8080, https: 8443 };
+
 const SECRET_HINT = `# Add the certificate:\n#   kubectl create secret tls ${PROXY_NAME} --cert FILE --key FILE --dry-run=client -o yaml\n`;
 
 /** `trickster-gateway proxy`: serves one backend, or prints the objects that would. Resolves with the exit status. */
 export async function proxyCommand(flags: ProxyFlags): Promise<number> {
-  const settings = settingsOf(flags);
+  const { options } = loadOptions(flags.config);
+  const settings = settingsOf(flags, options);
   const manifests = checked(
     toYaml(flags.print === 'cluster' ? clusterObjects(settings) : standaloneObjects(settings)),
   );
   if (flags.print !== undefined) {
-    process.stdout.write((settings.hasTls ? SECRET_HINT : '') + manifests);
+    process.stdout.write((settings.hasTls ? SECRET_HINT : '') + portHint(flags, settings) + manifests);
     return EXIT.fine;
   }
-  // Only this user can read the directory, which holds the private key.
-  const source = mkdtempSync(join(tmpdir(), 'trickster-proxy-'));
+  await refuseSharedPort(flags, settings, options);
+  // Only this user can read the directory, which holds the private key and the token.
+  const source = createProxyDirectory();
   let stopWatching: (() => void) | undefined;
   try {
     writeFileSync(join(source, 'proxy.yaml'), manifests);
     if (flags.tlsCert !== undefined && flags.tlsKey !== undefined)
       stopWatching = watchCertificate(flags.tlsCert, flags.tlsKey, source);
-    const cache =
-      flags.cacheDir === undefined
-        ? undefined
-        : { provider: 'filesystem', filesystem: { cache_path: resolve(flags.cacheDir) } };
+    const tokenFile = prepareToken(flags, options, source);
     return await runCommand(
       { source, warmUp: '0s', ...(flags.config !== undefined && { config: flags.config }) },
-      cache && { caches: { default: cache } },
+      valuesOf(flags, tokenFile),
+      {
+        movablePorts: {
+          management: (flags.mgmtPort ?? flags.config) === undefined,
+          metrics: (flags.metricsPort ?? flags.config) === undefined,
+        },
+        onListening: (ports) => {
+          recordProxy(source, { port: settings.port, mgmt: managementOrigin(options, ports), tokenFile });
+        },
+      },
     );
   } finally {
     stopWatching?.();
@@ -70,30 +90,74 @@ export async function proxyCommand(flags: ProxyFlags): Promise<number> {
   }
 }
 
-function settingsOf({
-  to,
-  port,
-  hostname,
-  tlsCert,
-  tlsKey,
-  cache,
-  cacheWithCookies,
-  cacheDir,
-  provider,
-  config,
-}: ProxyFlags): ProxySettings {
+/** Returns the token file. One that the configuration file names is the operator's to write. */
+function prepareToken({ tokenFile }: ProxyFlags, { management }: Options, source: string): string {
+  if (tokenFile === undefined && management.tokenFile !== undefined) return resolve(management.tokenFile);
+  const file = resolve(tokenFile ?? join(source, 'token'));
+  ensureToken(file);
+  return file;
+}
+
+/** The flags that stand for keys of the configuration file. */
+function valuesOf({ cacheDir, mgmtPort, metricsPort }: ProxyFlags, tokenFile: string): OptionValues {
+  return {
+    mgmt: { token_file: tokenFile, ...(mgmtPort !== undefined && { listen_port: mgmtPort }) },
+    ...(metricsPort !== undefined && { metrics: { listen_port: metricsPort } }),
+    ...(cacheDir !== undefined && {
+      caches: { default: { provider: 'filesystem', filesystem: { cache_path: resolve(cacheDir) } } },
+    }),
+  };
+}
+
+/** Workers listen with `SO_REUSEPORT`, so a second proxy on the same port would silently get half of the connections. */
+async function refuseSharedPort(
+  { config, mgmtPort }: ProxyFlags,
+  { port }: ProxySettings,
+  { management }: Options,
+): Promise<void> {
+  if (config !== undefined || !(await isInUse({ port }))) return;
+  // Without a sign of another gateway, the listener waits until its port is free.
+  if (mgmtPort !== undefined || (await isInUse({ host: management.address, port: management.port })))
+    throw new OperatorError(
+      'ERR_ENVIRONMENT',
+      `Port ${port} is in use (EADDRINUSE). Choose another with --port.`,
+    );
+}
+
+async function isInUse(address: { readonly host?: string; readonly port: number }): Promise<boolean> {
+  const server = createServer((socket) => socket.destroy());
+  try {
+    await once(server.listen(address), 'listening');
+    await once(server.close(), 'close');
+    return false;
+  } catch (error) {
+    return hasCode(error, 'EADDRINUSE');
+  }
+}
+
+function portHint({ print }: ProxyFlags, { port }: ProxySettings): string {
+  return print === 'cluster' && !Object.values(CLUSTER_PORTS).includes(port)
+    ? `# Add port ${port} to the gateway's Service, for example with service.extraPorts of the chart.\n`
+    : '';
+}
+
+function settingsOf(
+  { to, port, hostname, tlsCert, tlsKey, cache, cacheWithCookies, cacheDir, provider, print }: ProxyFlags,
+  { kubernetes }: Options,
+): ProxySettings {
   const hasTls = tlsCert !== undefined;
   if (hasTls !== (tlsKey !== undefined))
     throw new OperatorError('ERR_USAGE', '--tls-cert and --tls-key must be given together');
+  const ports = print === 'cluster' ? CLUSTER_PORTS : STANDALONE_PORTS;
   return {
-    to: parseBackendUrl(to),
-    port: port ?? (hasTls ? 8443 : 8080),
+    to: parseBackendUrls(to),
+    port: port ?? (hasTls ? ports.https : ports.http),
     hostname: hostname?.toLowerCase(),
     hasTls,
     isCached: (cache ?? cacheWithCookies ?? cacheDir ?? provider) !== undefined,
     cookiesRequirePublic: cacheWithCookies !== true,
     provider,
-    controllerName: loadOptions(config).options.kubernetes.controllerName,
+    controllerName: kubernetes.controllerName,
   };
 }
 

@@ -4,9 +4,13 @@ import { isIP } from 'node:net';
 import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../../control-plane/apis/groups.js';
 import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
 import { OperatorError } from '../../shared/util/errors.js';
+import { portOf } from './local-proxies.js';
+
+/** They have the same scheme and path, and with https the same hostname. */
+type Backends = readonly [URL, ...URL[]];
 
 export interface ProxySettings {
-  readonly to: URL;
+  readonly to: Backends;
   readonly port: number;
   readonly hostname?: string | undefined;
   readonly hasTls: boolean;
@@ -16,14 +20,36 @@ export interface ProxySettings {
   readonly controllerName: string;
 }
 
+interface ServicePort {
+  readonly name: string;
+  readonly port: number;
+}
+
 export const PROXY_NAME = 'proxy';
 
 const API = `${GATEWAY_GROUP}/v1`;
 
-export function parseBackendUrl(text: string): URL {
+export function parseBackendUrls([text = '', ...texts]: readonly string[]): Backends {
+  const [first, others] = [parseBackendUrl(text), texts.map(parseBackendUrl)];
+  if (others.some(({ protocol, pathname }) => protocol !== first.protocol || pathname !== first.pathname))
+    throw new OperatorError('ERR_USAGE', 'Every --to must have the same scheme and path');
+  if (first.protocol === 'https:' && others.some(({ hostname }) => hostname !== first.hostname))
+    throw new OperatorError(
+      'ERR_USAGE',
+      'Every --to with https must have the same hostname, because one name is verified and sent as Host',
+    );
+  return [first, ...others];
+}
+
+function parseBackendUrl(given: string): URL {
+  // The URL parser would read a bare number as an IPv4 address.
+  const text = given.trim().replace(/^(https?:\/\/)?:?(\d+)(?=\/|$)/, '$1localhost:$2');
   const url = URL.parse(text.includes('://') ? text : `http://${text}`);
-  if (!url || !['http:', 'https:'].includes(url.protocol))
-    throw new OperatorError('ERR_USAGE', '--to must be an http or https URL, such as http://localhost:3000');
+  if (!url || !['http:', 'https:'].includes(url.protocol) || url.port === '0')
+    throw new OperatorError(
+      'ERR_USAGE',
+      '--to must be a port, or an http or https URL such as http://localhost:3000',
+    );
   if (url.username + url.password + url.search + url.hash !== '')
     throw new OperatorError('ERR_USAGE', '--to must not have credentials, a query or a fragment');
   if (url.protocol === 'https:' && isAddress(url))
@@ -37,11 +63,11 @@ export function parseBackendUrl(text: string): URL {
 /** For `run --source`. The Secret of a TLS listener is not among them. */
 export function standaloneObjects(settings: ProxySettings): readonly object[] {
   const { to, controllerName } = settings;
-  const service = { name: 'backend', port: portOf(to) };
-  const annotations = { [ENDPOINT_ANNOTATION]: `${to.hostname}:${service.port}` };
+  const service = { name: 'backend', port: portOf(to[0]) };
+  const annotations = { [ENDPOINT_ANNOTATION]: to.map((url) => `${url.hostname}:${portOf(url)}`).join(',') };
   return [
     { apiVersion: API, kind: 'GatewayClass', metadata: { name: 'trickster' }, spec: { controllerName } },
-    ...routingObjects(settings, service, undefined),
+    ...routingObjects(settings, [service], undefined),
     {
       apiVersion: 'v1',
       kind: 'Service',
@@ -51,21 +77,32 @@ export function standaloneObjects(settings: ProxySettings): readonly object[] {
   ];
 }
 
-/** For `kubectl apply`. The host of the URL names an existing Service, and the objects join its namespace. */
+/** For `kubectl apply`. The host of each URL names an existing Service, and the objects join their namespace. */
 export function clusterObjects(settings: ProxySettings): readonly object[] {
-  const { to } = settings;
+  const namespace = serviceOf(settings.to[0]).namespace;
+  const services = settings.to.map(serviceOf);
+  if (services.some((service) => service.namespace !== namespace))
+    throw new OperatorError('ERR_USAGE', '--print cluster needs every --to in the same namespace');
+  return routingObjects(
+    settings,
+    services.map(({ name, port }) => ({ name, port })),
+    namespace,
+  );
+}
+
+function serviceOf(to: URL): ServicePort & { readonly namespace: string | undefined } {
   const [name = '', namespace, domain = 'svc'] = to.hostname.split('.');
   if (isAddress(to) || name === 'localhost' || domain !== 'svc')
     throw new OperatorError(
       'ERR_USAGE',
       '--print cluster needs --to with a Service, such as http://shop:80 or http://shop.team.svc:80',
     );
-  return routingObjects(settings, { name, port: portOf(to) }, namespace);
+  return { name, namespace, port: portOf(to) };
 }
 
 function routingObjects(
-  { to, port, hostname, hasTls, isCached, cookiesRequirePublic, provider }: ProxySettings,
-  service: { readonly name: string; readonly port: number },
+  { to: [to], port, hostname, hasTls, isCached, cookiesRequirePublic, provider }: ProxySettings,
+  services: readonly ServicePort[],
   namespace: string | undefined,
 ): readonly object[] {
   const object = (apiVersion: string, kind: string, spec: object): object => ({
@@ -78,7 +115,7 @@ function routingObjects(
     ? { name: 'https', protocol: 'HTTPS', tls: { certificateRefs: [{ name: PROXY_NAME }] } }
     : { name: 'http', protocol: 'HTTP' };
   const backendTls = {
-    targetRefs: [{ group: '', kind: 'Service', name: service.name }],
+    targetRefs: [{ group: '', kind: 'Service', name: services[0]?.name }],
     validation: { hostname: to.hostname, wellKnownCACertificates: 'System' },
   };
   const caching = {
@@ -91,7 +128,7 @@ function routingObjects(
     object(API, 'Gateway', { gatewayClassName: 'trickster', listeners: [{ ...protocol, port, hostname }] }),
     object(API, 'HTTPRoute', {
       parentRefs: [{ name: PROXY_NAME }],
-      rules: [{ filters: rewritesOf(to), backendRefs: [service] }],
+      rules: [{ filters: rewritesOf(to), backendRefs: services }],
     }),
     ...(to.protocol === 'https:' ? [object(API, 'BackendTLSPolicy', backendTls)] : []),
     ...(isCached ? [object(`${TRICKSTER_GROUP}/v1alpha1`, 'TricksterCachePolicy', caching)] : []),
@@ -105,10 +142,6 @@ function rewritesOf({ protocol, hostname, pathname }: URL): readonly object[] | 
     ...(pathname !== '/' && { path: { type: 'ReplacePrefixMatch', replacePrefixMatch: pathname } }),
   };
   return Object.keys(urlRewrite).length === 0 ? undefined : [{ type: 'URLRewrite', urlRewrite }];
-}
-
-function portOf({ port, protocol }: URL): number {
-  return Number(port) || (protocol === 'https:' ? 443 : 80);
 }
 
 function isAddress({ hostname }: URL): boolean {

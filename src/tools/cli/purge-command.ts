@@ -3,6 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { purgeProblems, type PurgeRequest } from '../../shared/ir/purge-request.js';
 import { countText } from '../management/api/format.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { findLocalProxy } from './local-proxies.js';
 import { ManagementRefusal, readToken, requestManagement } from './query-management.js';
 
 export interface PurgeFlags {
@@ -19,6 +20,7 @@ export interface PurgeFlags {
 export interface PurgeOptions extends PurgeFlags {
   /** Base URL of the management port. */
   readonly mgmt: string;
+  readonly isMgmtDefault?: boolean;
   readonly allReplicas?: boolean;
 }
 
@@ -37,8 +39,12 @@ export async function purgeCommand(urls: readonly string[], options: PurgeOption
       'ERR_USAGE',
       `--mgmt: ${options.mgmt} is not a URL such as http://127.0.0.1:8484`,
     );
-  const token = await readToken(options.tokenFile);
-  const replicas = await replicasAt(new URL(options.mgmt), options.allReplicas === true);
+  const chosen = options.isMgmtDefault === true ? undefined : new URL(options.mgmt);
+  const proxy =
+    options.tokenFile === undefined ? findLocalProxy(chosen, [...urls, ...options.prefix]) : undefined;
+  const { mgmt: origin, tokenFile } = proxy ?? options;
+  const token = await readToken(tokenFile);
+  const replicas = await replicasAt(new URL(origin), options.allReplicas === true);
   const outcomes = await Promise.all(
     replicas.map(({ host, href }) => purgeAt({ name: host, mgmt: href }, request, token)),
   );

@@ -2,7 +2,7 @@ import type { EventEmitter } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { filter, fromEvent, type Observable } from 'rxjs';
 
-import { GatewayProcess } from '../../app/gateway-process.js';
+import { GatewayProcess, type OperatorPorts } from '../../app/gateway-process.js';
 import { lowerControlPriority } from '../../app/process/control-priority.js';
 import { trimAllocator } from '../../app/process/trim-allocator.js';
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
@@ -10,7 +10,7 @@ import { optionReloads } from '../../options/option-reloads.js';
 import type { OptionValues } from '../../options/option-values.js';
 import { OptionsFile } from '../../options/options-file.js';
 import type { Options } from '../../options/options.js';
-import type { Input } from '../../options/run-options.js';
+import type { Input, RunOptions } from '../../options/run-options.js';
 import { standardOutput, standardOutputLost } from '../../shared/telemetry/standard-output.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { compactHeap } from '../../shared/util/process/heap.js';
@@ -33,18 +33,27 @@ export interface RunFlags {
   readonly warmUp?: string;
 }
 
+/** What `proxy` adds to `run`. */
+interface RunExtras extends Pick<RunOptions, 'movablePorts'> {
+  readonly onListening?: (ports: OperatorPorts) => void;
+}
+
 /** How long the cleanup after a failed start may take. */
 const FAILED_START_MS = 5000;
 
 /** `trickster-gateway run`: serves until it gets a stop signal. Resolves with the exit status. */
-export async function runCommand(flags: RunFlags, values: OptionValues = {}): Promise<number> {
+export async function runCommand(
+  flags: RunFlags,
+  values: OptionValues = {},
+  { onListening, ...extras }: RunExtras = {},
+): Promise<number> {
   const file = new OptionsFile(flags.config, { ...valuesOf(flags), ...values });
   const { options } = file;
   const input = inputOf(flags, options);
   const signals = listenToSignals();
   const reloads$ = optionReloads(file, signals.reload$);
   const gateway: GatewayProcess = await GatewayProcess.create(
-    { input, options, reloads$, version: productVersion() },
+    { input, options, reloads$, version: productVersion(), ...extras },
     firstOnly((outcome) => {
       if (input.type === 'files') sayWelcome(welcome(outcome, options, gateway.ports));
       lowerControlPriority();
@@ -54,6 +63,7 @@ export async function runCommand(flags: RunFlags, values: OptionValues = {}): Pr
   );
   try {
     await gateway.start();
+    onListening?.(gateway.ports);
   } catch (error) {
     // Threads and ports that are already open would keep the process alive.
     setTimeout(() => process.exit(exitCodeOf(error)), FAILED_START_MS).unref();

@@ -8,6 +8,7 @@ import type { List } from '../../shared/util/collections/list.js';
 import { listenerName, routeId } from '../diagnostics/object-ids.js';
 import { labelOf } from '../management/api/format.js';
 import { DASHBOARD_PATH } from '../management/dashboard-files.js';
+import { FALLBACK_ADDRESS } from '../management/management-server.js';
 
 /** The start-up banner of the standalone mode: the addresses that are bound, and what they serve. */
 export function welcome(
@@ -62,12 +63,19 @@ function hasSeries(routes: List<HttpRoute>): boolean {
   );
 }
 
-function operatorLines({ management, metrics }: Options, ports: OperatorPorts): readonly string[] {
-  const mgmt = (address: string): string => `http://${hostOf(address)}:${ports.management}`;
+/** Where a client on this machine reaches the management port. */
+export function managementOrigin({ management }: Options, ports: OperatorPorts): string {
+  return `http://${hostOf(reachable(management.address))}:${ports.management}`;
+}
+
+function operatorLines(options: Options, ports: OperatorPorts): readonly string[] {
+  const { management, metrics } = options;
+  const metricsAddress =
+    metrics.port === 0 || metrics.port === ports.metrics ? metrics.address : FALLBACK_ADDRESS;
   return [
-    `  management   ${mgmt(management.address)}${scopeOf(management.address)}`,
-    `  metrics      http://${hostOf(metrics.address)}:${ports.metrics}/metrics${scopeOf(metrics.address)}`,
-    `  dashboard    ${mgmt(reachable(management.address))}${DASHBOARD_PATH}`,
+    `  management   http://${hostOf(management.address)}:${ports.management}${scopeOf(management.address)}`,
+    `  metrics      http://${hostOf(metricsAddress)}:${ports.metrics}/metrics${scopeOf(metricsAddress)}`,
+    `  dashboard    ${managementOrigin(options, ports)}${DASHBOARD_PATH}`,
   ];
 }
 

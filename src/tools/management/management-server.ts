@@ -1,8 +1,9 @@
+import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Writable } from 'node:stream';
 
-import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { hasCode, messageOf, OperatorError } from '../../shared/util/errors.js';
 import { createServer } from '../../shared/util/process/node-http.js';
 import type { ActionGate } from './action-gate.js';
 
@@ -75,6 +76,10 @@ export interface ManagementServerOptions {
   readonly address: string;
   /** 0 lets the system choose. */
   readonly port: number;
+  /** If the port is in use, the system chooses one on {@link FALLBACK_ADDRESS}. */
+  readonly isMovable?: boolean;
+  /** The settings that change the port, for the error message. */
+  readonly advice?: string;
   readonly handlers: Readonly<Record<string, Handler>>;
   /**
    * The POST handlers. If the `namespace` parameter is present, their changes are limited to that namespace.
@@ -87,6 +92,9 @@ export interface ManagementServerOptions {
 }
 
 type Paths = Pick<ManagementServerOptions, 'handlers' | 'actions' | 'signedActions' | 'gate'>;
+
+/** No firewall rule covers a port that the system chooses, so it is not opened to the network. */
+export const FALLBACK_ADDRESS = '127.0.0.1';
 
 const OPEN_GATE: ActionGate = { admit: () => Promise.resolve({ caller: 'replica' }) };
 
@@ -105,21 +113,26 @@ export class ManagementServer {
   }
 
   /** Rejects with ERR_ENVIRONMENT when the port cannot be had. */
-  static async listen({ address, port, ...paths }: ManagementServerOptions): Promise<ManagementServer> {
+  static async listen({
+    address,
+    port,
+    isMovable,
+    advice,
+    ...paths
+  }: ManagementServerOptions): Promise<ManagementServer> {
     const server = createServer((request, response) => {
       void respond(paths, request, response);
     });
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', (error) => {
-        const location = `${address === '' ? '*' : address}:${String(port)}`;
-        reject(
-          new OperatorError('ERR_ENVIRONMENT', `cannot listen on ${location}: ${messageOf(error)}`, {
-            cause: error,
-          }),
-        );
+    try {
+      await once(server.listen({ port, ...(address !== '' && { host: address }) }), 'listening');
+    } catch (cause) {
+      if (isMovable === true && hasCode(cause, 'EADDRINUSE'))
+        return ManagementServer.listen({ ...paths, address: FALLBACK_ADDRESS, port: 0 });
+      const problem = `cannot listen on ${address === '' ? '*' : address}:${port}: ${messageOf(cause)}`;
+      throw new OperatorError('ERR_ENVIRONMENT', advice === undefined ? problem : `${problem}. ${advice}`, {
+        cause,
       });
-      server.listen({ port, ...(address !== '' && { host: address }) }, resolve);
-    });
+    }
     return new ManagementServer(server);
   }
 

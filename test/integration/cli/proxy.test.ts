@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
+import { parse, parseAllDocuments } from 'yaml';
 
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
+import { MAIN } from '../../support/app/command.js';
 import { selfSigned } from '../../support/certificates.js';
 import { freePorts } from '../../support/free-ports.js';
 import { until } from '../../support/until.js';
-
-const MAIN = ['--import', './hack/register-typescript.mjs', 'src/main.ts'];
 
 describe('the command line without files', function () {
   this.timeout(120_000);
@@ -111,6 +111,30 @@ describe('the command line without files', function () {
     expect(validateCommand([file('printed.yaml', stdout)], { strict: true })).to.include({ exitCode: 0 });
   });
 
+  it('prints objects for the class and the ports of the installation', () => {
+    const installed = parse(readFileSync('config/manager/service.yaml', 'utf8')) as {
+      spec: { ports: { name: string; targetPort: number }[] };
+    };
+    const services = ['a', 'b'].map(
+      (name) =>
+        `---\n{ apiVersion: v1, kind: Service, metadata: { name: ${name}, namespace: shop }, spec: { ports: [{ port: 80 }] } }\n`,
+    );
+    const print = (...flags: string[]): string =>
+      command('proxy', '--to', 'a.shop', '--to', 'b.shop.svc', '--print', 'cluster', ...flags).stdout;
+    const listenerOf = (text: string): unknown =>
+      parseAllDocuments(text)[0]?.getIn(['spec', 'listeners', 0, 'port']);
+    const plain = print('--cache');
+    expect([plain, print('--tls-cert', 'c', '--tls-key', 'k')].map(listenerOf)).to.deep.equal(
+      installed.spec.ports.map(({ targetPort }) => targetPort),
+    );
+    expect(plain).to.match(/name: a\n.*name: b\n/s);
+    const [gatewayClass] = parseAllDocuments(readFileSync('config/manager/gateway-class.yaml', 'utf8'));
+    const files = [file('class.yaml', String(gatewayClass)), file('cluster.yaml', plain + services.join(''))];
+    const { text, exitCode } = validateCommand(files, { strict: true });
+    expect(exitCode, text).to.equal(0);
+    expect(print('--port', '8080')).to.contain('service.extraPorts');
+  });
+
   it('requires public for requests with cookies, unless --cache-with-cookies is given', () => {
     const printed = (flag: string): string => command('proxy', '--to', 'app:3000', flag, '--print').stdout;
     expect(printed('--cache')).to.contain('requestCookies: RequirePublic');
@@ -120,7 +144,7 @@ describe('the command line without files', function () {
   it('exits with 3 if the management port is in use', () => {
     const config = file('busy.yaml', `mgmt: { listen_address: 127.0.0.1, listen_port: ${backendPort()} }`);
     const { status, stderr } = command('proxy', '--to', 'localhost:1', '--config', config);
-    expect([status, stderr]).to.match(/^3,.*EADDRINUSE/s);
+    expect([status, stderr]).to.match(/^3,.*EADDRINUSE.*mgmt\.listen_port/s);
   });
 
   it('prints help without a cluster, suggests a command, and prints its version', () => {

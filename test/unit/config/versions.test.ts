@@ -21,6 +21,7 @@ describe('versions', () => {
       'config/manager/deployment.yaml',
       'config/samples/cached-route.yaml',
       'docs/getting-started/install.md',
+      'docs/getting-started/standalone.md',
       'README.md',
     ])
       expectOnly(version, file, /trickster-gateway[:-](\d+\.\d+\.\d+)/g);

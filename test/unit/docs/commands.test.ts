@@ -16,6 +16,14 @@ function failing(pattern: RegExp, check: (found: string) => boolean): readonly s
   );
 }
 
+describe('docs/reference/commands.md', () => {
+  it('has a row for each command', () => {
+    const rows = readFileSync('docs/reference/commands.md', 'utf8').matchAll(/^\| `([a-z-]+)/gm);
+    const { commands } = createProgram(() => undefined);
+    expect([...rows].map(([, name]) => name)).to.have.members(commands.map((command) => command.name()));
+  });
+});
+
 describe('shell examples in the manual', () => {
   it('use only commands and options that trickster-gateway has', () => {
     const { commands } = createProgram(() => undefined);

@@ -337,7 +337,7 @@ describe('readFiles', () => {
       const state = read(service('127.0.0.1:9000, localhost:9001 10.0.0.1:9000,[::1]:9000'));
       expect(slices(state)).to.deep.equal([
         's IPv4 127.0.0.1,10.0.0.1 :9000',
-        's IPv4 127.0.0.1 :9001',
+        's FQDN localhost :9001',
         's IPv6 ::1 :9000',
       ]);
       expect(problems(state)).to.deep.equal([]);
