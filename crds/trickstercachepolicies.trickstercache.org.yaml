@@ -201,7 +201,7 @@ spec:
                   maxLength: 253
                   type: string
                 maxTTL:
-                  description: An alias of freshness.maxTTL.
+                  description: "For compatibility: an alias of freshness.maxTTL."
                   maxLength: 64
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
@@ -598,13 +598,14 @@ spec:
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                   type: string
                 collapsedForwarding:
-                  description: An alias of collapse.mode.
+                  description: "For compatibility: an alias of collapse.mode."
                   type: string
                   enum:
                     - basic
                     - progressive
                 cacheKeyParams:
-                  description: An alias of key.query with mode Include. An empty list means None, and "*" means All.
+                  description: 'For compatibility: an alias of key.query with mode Include. An empty list means None, and "*"
+                    means All.'
                   maxItems: 64
                   x-kubernetes-list-type: atomic
                   type: array
@@ -613,7 +614,7 @@ spec:
                     maxLength: 256
                     type: string
                 cacheKeyHeaders:
-                  description: An alias of key.headers.
+                  description: "For compatibility: an alias of key.headers."
                   maxItems: 64
                   x-kubernetes-list-type: atomic
                   type: array
@@ -622,7 +623,8 @@ spec:
                     maxLength: 256
                     type: string
                 requestHeaders:
-                  description: Modifies the headers of backend requests. Name sets, +Name appends and -Name removes.
+                  description: Modifies the headers of backend requests. Name sets, +Name appends and -Name removes. For
+                    compatibility; prefer a RequestHeaderModifier filter.
                   maxProperties: 64
                   x-kubernetes-validations:
                     - rule: self.all(k, k.matches("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$") && k.size() <= 256)
@@ -632,7 +634,8 @@ spec:
                     maxLength: 4096
                     type: string
                 responseHeaders:
-                  description: Modifies response headers before the gateway decides whether to cache the response.
+                  description: Modifies response headers before the gateway decides whether to cache the response. To change
+                    only what clients get, use a ResponseHeaderModifier filter.
                   maxProperties: 64
                   x-kubernetes-validations:
                     - rule: self.all(k, k.matches("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$") && k.size() <= 256)
@@ -642,7 +645,7 @@ spec:
                     maxLength: 4096
                     type: string
                 cors:
-                  description: CORS response headers.
+                  description: CORS response headers. For compatibility; prefer a CORS filter.
                   x-kubernetes-validations:
                     - rule: "!has(self.headers) || !has(self.mode) || self.mode in ['merge', 'replace']"
                       message: headers is only allowed for mode merge and replace
@@ -671,14 +674,14 @@ spec:
                         type: string
                 healthMode:
                   description: Whether endpoints are actively checked (probe) or their readiness comes only from EndpointSlices
-                    (provider).
+                    (provider). For compatibility; prefer backends.healthCheck of a TricksterTrafficPolicy.
                   type: string
                   enum:
                     - probe
                     - provider
                 loadBalancing:
-                  description: "The algorithm: round-robin (rr), power of two choices (p2c), least connections (lc), least time
-                    (lt) or rendezvous hashing (hrw)."
+                  description: The load-balancing algorithm. For compatibility; prefer backends.balancing of a
+                    TricksterTrafficPolicy.
                   type: string
                   enum:
                     - rr
@@ -687,12 +690,14 @@ spec:
                     - lt
                     - hrw
                 loadBalancingKey:
-                  description: "The hash key for hrw: client_ip, host, uri, header:NAME, cookie:NAME or query:NAME."
+                  description: "The hash key for loadBalancing: hrw. One of client_ip, host, uri, header:NAME, cookie:NAME or
+                    query:NAME."
                   maxLength: 256
                   pattern: ^(client_ip|host|uri|(header|cookie|query):[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+)$
                   type: string
                 sticky:
-                  description: The sticky session mode, which keeps a client on one endpoint.
+                  description: The sticky session mode, which keeps a client on one endpoint. For compatibility; prefer
+                    sessionPersistence of the rule.
                   type: string
                   enum:
                     - cookie

@@ -4,4 +4,4 @@ metadata: { name: shop-cache, namespace: shop }
 spec:
   targetRefs: [{ kind: HTTPRoute, name: shop }]
   handler: proxycache
-  maxTTL: 5m
+  freshness: { maxTTL: 5m }

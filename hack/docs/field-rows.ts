@@ -10,16 +10,32 @@ interface FieldRow {
   readonly meaning: string;
 }
 
-/** Returns a row for each field of a schema, in schema order. Fields of list items are written as `list[].field`. */
-export function fieldRows(node: SchemaNode, prefix = ''): readonly FieldRow[] {
-  return Object.entries(node.properties ?? {}).flatMap(([name, field]) => rowsOf(field, prefix + name));
+/**
+ * Returns a row for each field of a schema, in schema order. Fields of list items are written as `list[].field`.
+ * `listed` has the path under which each set of fields was first listed.
+ */
+export function fieldRows(
+  node: SchemaNode,
+  prefix = '',
+  listed = new Map<string, string>(),
+): readonly FieldRow[] {
+  return Object.entries(node.properties ?? {}).flatMap(([name, field]) =>
+    rowsOf(field, prefix + name, listed),
+  );
 }
 
-function rowsOf(field: SchemaNode, path: string): readonly FieldRow[] {
+function rowsOf(field: SchemaNode, path: string, listed: Map<string, string>): readonly FieldRow[] {
   const row = { path, value: valueOf(field), meaning: (field.description ?? '').replaceAll('|', '\\|') };
-  const children = fieldRows(field.items ?? field, field.items ? `${path}[].` : `${path}.`);
+  const parent = field.items ?? field;
+  const children = fieldRows(parent, field.items ? `${path}[].` : `${path}.`, listed);
   // The fields of a reference (name, namespace, port) need no rows of their own.
-  return children.some(({ meaning }) => meaning !== '') ? [row, ...children] : [row];
+  if (children.every(({ meaning }) => meaning === '')) return [row];
+  const content = JSON.stringify(parent.properties);
+  const earlier = listed.get(content);
+  if (earlier !== undefined)
+    return [{ ...row, meaning: `${row.meaning} Its fields are those of ${earlier}.` }];
+  listed.set(content, path);
+  return [row, ...children];
 }
 
 function valueOf(node: SchemaNode): string {

@@ -18,7 +18,7 @@ import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickst
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { fieldRows } from './field-rows.js';
-import { optionRows } from './option-rows.js';
+import { liveKeys, optionRows, withoutRepeatedSections } from './option-rows.js';
 
 interface Boundary {
   readonly does: string;
@@ -33,17 +33,19 @@ const BOUNDARIES = JSON.parse(
 /** The generated tables of the documentation, by page and by the name in their `generated:` marker. */
 export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'docs/configuration.md': {
+    'live keys': () =>
+      liveKeys(optionRows(OptionsSchema))
+        .map((key) => `\`${key}\``)
+        .join(', '),
     options: () =>
       table(
-        ['Key', 'Default', 'Meaning', 'Change applies'],
-        optionRows(OptionsSchema).map((row) => [
+        ['Key', 'Default', 'Meaning'],
+        withoutRepeatedSections(optionRows(OptionsSchema)).map((row) => [
           `\`${row.key}\``,
           row.default,
           linkedFromDocs(row.meaning),
-          row.isLive ? 'live' : 'restart',
         ]),
       ),
-    'class parameters': () => linkedFromDocs(classParameters()),
   },
   'docs/reference/class-parameters.md': { 'class parameters': classParameters },
   'docs/reference/access-log.md': {

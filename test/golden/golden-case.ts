@@ -13,6 +13,7 @@ import {
 import type { CertificatePair } from '../../src/control-plane/graph/libraries.js';
 import { translate } from '../../src/control-plane/translation/translate.js';
 import type { Translation } from '../../src/control-plane/translation/translation.js';
+import type { GeoDatabase } from '../../src/shared/ir/geoip.js';
 import { clusterFrom, objectFrom } from '../support/translation/cluster.js';
 import { fakeLibraries } from '../support/translation/fake-libraries.js';
 import { testInput, testSettings } from '../support/translation/settings.js';
@@ -24,6 +25,8 @@ interface CaseOptions {
   /** Objects are not checked as the API server would: an older CRD let them through. */
   readonly invalid?: boolean;
   readonly defaults?: Partial<ClassParameters>;
+  /** The GeoIP databases that the configuration file names. */
+  readonly geoDatabases?: readonly GeoDatabase[];
   /** A Secret, `namespace/name`. */
   readonly defaultCertificate?: string;
   /** `null`: no published Service is configured. */
@@ -70,6 +73,7 @@ export function runCase(
 ): Translation {
   const settings = testSettings({
     defaults: { ...DEFAULT_CLASS_PARAMETERS, ...options.defaults },
+    ...(options.geoDatabases && { names: { ...testSettings().names, geoDatabases: options.geoDatabases } }),
     ...(options.nginxConfigMap !== undefined && {
       ingress: { ...testSettings().ingress, nginxConfigMap: options.nginxConfigMap },
     }),

@@ -172,7 +172,8 @@ spec:
                     required:
                       - kind
                 nginx:
-                  description: nginx snippets and other behavior of ingress-nginx. The migrate command writes this field.
+                  description: "For compatibility: nginx snippets and other behavior of ingress-nginx. The migrate command
+                    writes this field."
                   type: object
                   properties:
                     httpSnippet:
@@ -1802,6 +1803,7 @@ spec:
                       - statuses
                 mirror:
                   description: Mirrors each allowed request, with the path that the client sent. Mirror responses are discarded.
+                    For a Service, prefer a RequestMirror filter.
                   x-kubernetes-validations:
                     - rule: "[has(self.backendRef), has(self.url)].filter(given, given).size() == 1"
                       message: exactly one of backendRef, url is required
@@ -1885,7 +1887,7 @@ spec:
                       type: string
                 requestRewriter:
                   description: Rewrite instructions, applied in order after access control, such as [path, replace, /old/,
-                    /new/]. The syntax is that of request_rewriters in the configuration file.
+                    /new/]. For a fixed header or a path prefix, prefer the filters of the route.
                   minItems: 1
                   maxItems: 64
                   x-kubernetes-list-type: atomic

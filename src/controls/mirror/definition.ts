@@ -26,7 +26,7 @@ const policySchema = Type.Optional(
     },
     {
       description:
-        'Mirrors each allowed request, with the path that the client sent. Mirror responses are discarded.',
+        'Mirrors each allowed request, with the path that the client sent. Mirror responses are discarded. For a Service, prefer a RequestMirror filter.',
       'x-kubernetes-validations': [oneOfFields(['backendRef', 'url'])],
     },
   ),

@@ -85,7 +85,7 @@ const policySchema = Type.Optional(
     },
     {
       description:
-        'nginx snippets and other behavior of ingress-nginx. The migrate command writes this field.',
+        'For compatibility: nginx snippets and other behavior of ingress-nginx. The migrate command writes this field.',
     },
   ),
 );

@@ -23,7 +23,7 @@ const policySchema = Type.Optional(
     minItems: 1,
     maxItems: 64,
     description:
-      'Rewrite instructions, applied in order after access control, such as [path, replace, /old/, /new/]. The syntax is that of request_rewriters in the configuration file.',
+      'Rewrite instructions, applied in order after access control, such as [path, replace, /old/, /new/]. For a fixed header or a path prefix, prefer the filters of the route.',
   }),
 );
 

@@ -82,9 +82,12 @@ export function translateOrderCase({
     specs.map((spec, index) =>
       object('TricksterTrafficPolicy', `${name}-${index}`, { targetRefs: [{ kind, name }], ...spec }),
     );
-  const rule = { filters, ...(!filters.includes(REDIRECT) && { backendRefs: [backendRef] }) };
+  const rule = {
+    filters,
+    ...(!filters.some((one) => 'requestRedirect' in one) && { backendRefs: [backendRef] }),
+  };
   const documents = [
-    { defaults: { filters: true } },
+    { defaults: { filters: true }, geoDatabases: ['country'] },
     object('GatewayClass', 'edge', { controllerName: 'trickstercache.org/gateway-controller' }),
     object('Gateway', 'gateway', {
       gatewayClassName: 'edge',

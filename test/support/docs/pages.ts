@@ -25,3 +25,11 @@ export function codeBlocks(page: string): readonly CodeBlock[] {
 export function proseOf(page: string): string {
   return readFileSync(page, 'utf8').replaceAll(FENCED, '');
 }
+
+/** Returns the text of a page from a second-level heading to the next one. */
+export function sectionOf(page: string, heading: string): string {
+  const sections = readFileSync(page, 'utf8').split(/^## /m);
+  const section = sections.find((one) => one.startsWith(`${heading}\n`));
+  if (section === undefined) throw new Error(`${page} has no section "${heading}"`);
+  return section;
+}

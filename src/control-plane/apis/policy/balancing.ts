@@ -6,13 +6,8 @@ import { oneOf } from '../schema.js';
 export const BALANCING_METHODS = ['rr', 'p2c', 'lc', 'lt', 'hrw'] as const;
 export type BalancingMethod = (typeof BALANCING_METHODS)[number];
 
-export const balancingMethod = () =>
-  Type.Optional(
-    oneOf(BALANCING_METHODS, {
-      description:
-        'The algorithm: round-robin (rr), power of two choices (p2c), least connections (lc), least time (lt) or rendezvous hashing (hrw).',
-    }),
-  );
+export const balancingMethod = (description: string) =>
+  Type.Optional(oneOf(BALANCING_METHODS, { description }));
 
 /** The key that distinguishes clients. */
 export const REQUEST_KEY_PATTERN =

@@ -31,7 +31,10 @@ export const SERIES_PARAMETERS: readonly (readonly [string, SeriesParameter])[] 
   ],
   [
     'backfill_tolerance',
-    { read: duration((volatileMs) => ({ volatileMs })), meaning: 'An alias of `volatile_window`.' },
+    {
+      read: duration((volatileMs) => ({ volatileMs })),
+      meaning: 'For compatibility: an alias of `volatile_window`.',
+    },
   ],
   [
     'timeseries_retention',

@@ -245,7 +245,9 @@ const backendsGroup = Type.Object(
     balancing: Type.Optional(
       Type.Object(
         {
-          algorithm: balancingMethod(),
+          algorithm: balancingMethod(
+            'The algorithm: round-robin (rr), power of two choices (p2c), least connections (lc), least time (lt) or rendezvous hashing (hrw).',
+          ),
           key: requestKey(
             'The hash key for hrw. The client IP is the default, and the fallback if a request lacks the key.',
           ),
