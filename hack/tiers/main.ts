@@ -1,6 +1,6 @@
 /**
  * `make measure-tiers`: the built gateway with a large disk tier, and as several replicas that share Redis. It needs Linux,
- * `redis-server` and 8 GB in the temporary directory, and prints the figures of docs/guides/persistent-cache.md.
+ * `redis-server` and 8 GB in the temporary directory, and prints the figures of docs/performance.md.
  */
 import { TestRun } from '../apps/support/test-run.js';
 import { Checklist } from '../testing/checklist.js';

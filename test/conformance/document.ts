@@ -40,40 +40,18 @@ function summary({ profiles }: Report): string[] {
   ];
 }
 
-/** Each extended feature once, with the profiles that have it. */
 function features({ profiles }: Report): string[] {
-  const supported = profiles.flatMap(({ name, extended }) =>
-    (extended?.supportedFeatures ?? []).map((feature) => ({ feature, profile: shortName(name) })),
-  );
+  const supported = profiles.flatMap(({ extended }) => extended?.supportedFeatures ?? []);
   const missing = profiles.flatMap(({ extended }) => extended?.unsupportedFeatures ?? []);
   return [
-    `Extended features that are not supported: ${missing.length === 0 ? 'none' : [...new Set(missing)].join(', ')}.`,
+    `Extended features that are not supported: ${listOf(missing)}.`,
     '',
-    '| extended feature | profiles |',
-    '|---|---|',
-    ...[...Map.groupBy(supported, ({ feature }) => feature)]
-      .sort(([a], [b]) => a.localeCompare(b))
-      .map(([feature, of]) => `| ${feature} | ${of.map(({ profile }) => profile).join(', ')} |`),
-    '',
+    `Supported extended features: ${listOf(supported)}.`,
   ];
 }
 
-function shortName(profile: string): string {
-  return profile.replace('GATEWAY-', '');
-}
-
-function tests(rows: readonly Row[]): string[] {
-  const byName = Map.groupBy(rows, (row) => row.test);
-  return [
-    '| test | profiles | result |',
-    '|---|---|---|',
-    ...[...byName]
-      .sort(([a], [b]) => a.localeCompare(b))
-      .map(([name, of]) => {
-        const results = [...new Set(of.map((row) => row.result))].join(', ');
-        return `| ${name} | ${of.map((row) => shortName(row.profile)).join(', ')} | ${results} |`;
-      }),
-  ];
+function listOf(names: readonly string[]): string {
+  return [...new Set(names)].sort((a, b) => a.localeCompare(b)).join(', ') || 'none';
 }
 
 const report = parse(await readFile(join(folder, 'report.yaml'), 'utf8')) as Report;
@@ -94,8 +72,9 @@ const text = [
   '',
   ...summary(report),
   '',
+  `Tests that did not pass: ${listOf(rows.filter(({ result }) => result !== 'passed').map(({ test }) => test))}.`,
+  '',
   ...features(report),
-  ...tests(rows),
   '',
 ];
 await writeFile(join(repository, 'docs', 'reference', 'conformance.md'), text.join('\n'));

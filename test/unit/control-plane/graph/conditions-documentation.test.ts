@@ -36,7 +36,8 @@ function constructed(file: string): string[] {
   ].flatMap(([, values = '', type = '', status = '']) =>
     [...values.matchAll(/'(\w+)'/g)].map(([, reason = '']) => `${type}=${status} ${reason}`),
   );
-  return [...fixed, ...given];
+  // The introduction of the page covers the healthy state of these three.
+  return [...fixed, ...given].filter((one) => !/^(Accepted|ResolvedRefs|Effective)=True \1$/.test(one));
 }
 
 function documented(section: string): string[] {

@@ -1,0 +1,27 @@
+import { readFileSync } from 'node:fs';
+
+import { expect } from 'chai';
+
+const read = (file: string): string => readFileSync(file, 'utf8');
+
+const matchesOf = (text: string, pattern: RegExp): readonly string[] =>
+  [...new Set(Array.from(text.matchAll(pattern), ([, found = '']) => found))].toSorted();
+
+/** The first column of a page's tables. */
+const firstColumnOf = (page: string): string => matchesOf(read(page), /^\| (.*?) \| /gm).join('\n');
+
+// The lists of commands, conditions and metrics have their own tests, and the other reference tables are generated.
+describe('the lists of the manual that claim to be complete', () => {
+  it('have every route of the management port', () => {
+    // Another test compares the snapshot with the code.
+    const routes = matchesOf(read('test/interface.snapshot.tsv'), /^route (\/trickster\/\S+)/gm);
+    const page = firstColumnOf('docs/reference/management-port.md');
+    expect(matchesOf(page, /(\/trickster\/[\w/-]+)/g)).to.deep.equal(routes);
+  });
+
+  it('have every error type of Proxy-Status', () => {
+    const source = read('src/engine/pipeline/exchange/responses/proxy-status.ts');
+    const page = firstColumnOf('docs/reference/proxy-status.md');
+    expect(matchesOf(page, /`([a-z]+_\w+)`/g)).to.deep.equal(matchesOf(source, /'([a-z]+_\w+)'/g));
+  });
+});
