@@ -48,7 +48,7 @@ const REDIRECT = { type: 'RequestRedirect', requestRedirect: { hostname: 'other.
 function orderOf(one: OrderCase): readonly string[] {
   const { routes, accessControls } = translateOrderCase(one);
   const fieldOf = (key: string): string | undefined => {
-    const type = [...(accessControls ?? [])].find((control) => control.key === key)?.type ?? '';
+    const type = [...accessControls].find((control) => control.key === key)?.type ?? '';
     return DEFINITIONS.find(({ types }) => type in types)?.policy?.field;
   };
   const names = routes
