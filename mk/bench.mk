@@ -1,7 +1,7 @@
 # Speed beside other proxies, and long runs. Needs Linux with two cores; installs its peers from Debian and PyPI.
 
 .PHONY: bench
-bench: build ## compare speed with peers; SCENARIOS=… ROUNDS=n CONTENDERS=… TRANSPORT=net
+bench: build ## compare speed with peers; SCENARIOS=… ROUNDS=n CONTENDERS=… TRANSPORT=net RATE=n
 	@npx --no-install tsx hack/bench/main.ts $(SCENARIOS)
 
 .PHONY: bench-guard

@@ -14,7 +14,7 @@ export interface BenchCertificate {
   readonly bothFile: string;
 }
 
-/** For `bench.test`, the same for every contender: ECDSA P-256, or RSA 2048. */
+/** For `bench.test` and its subdomains, the same for every contender: ECDSA P-256, or RSA 2048. */
 export function makeCertificate(directory: string, keyType: 'ec' | 'rsa' = 'ec'): BenchCertificate {
   const now = Date.now();
   const validity = { notBefore: new Date(now - DAY_MS), notAfter: new Date(now + 30 * DAY_MS) };
@@ -23,7 +23,7 @@ export function makeCertificate(directory: string, keyType: 'ec' | 'rsa' = 'ec')
     {
       ...validity,
       commonName: 'bench.test',
-      dnsNames: ['bench.test', 'localhost'],
+      dnsNames: ['bench.test', '*.bench.test', 'localhost'],
       usage: 'server',
       keyType,
     },

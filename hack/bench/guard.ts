@@ -1,6 +1,7 @@
 /**
  * `make bench-guard`: a short benchmark beside nginx. The ratio to nginx depends on the processor, so a scenario under its limit
- * is measured again beside the previous release. It fails if it is behind both. Ends with `N passed, N failed`.
+ * is measured again beside the previous release. It fails if it is behind both. `production` is compared with nginx only.
+ * Ends with `N passed, N failed`.
  */
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
@@ -14,6 +15,7 @@ import { spreadOf } from './spread.js';
 import { ratiosOfCapacity, resultOf } from './verdicts.js';
 
 const GUARDED = [
+  'production',
   'h1-1k',
   'h1-100k',
   'hit-1k',
@@ -38,6 +40,10 @@ const SITE_LIMITS: Readonly<Record<string, number>> = {
   'site-miss': 0.6,
 };
 const SITE_EFFORT = { ...EFFORT, rounds: 6, warmSeconds: 4 };
+/** The limit for `production`, as a ratio to nginx. */
+const PRODUCTION_LIMIT = 0.5;
+/** With the start and the cold load, all rounds take less than 90 s. */
+const PRODUCTION_EFFORT = { rounds: 8, seconds: 2, warmSeconds: 30 };
 const ALLOWANCE = 0.9;
 const MIN_ROUNDS = 3;
 /** Long enough for V8 to finish optimizing on a slow processor. */
@@ -46,18 +52,26 @@ const FULL_WARM_SECONDS = 15;
 /** The least ratio of capacity to each peer. */
 type Limits = Readonly<Record<string, number>>;
 
-async function guard(scenario: Scenario, effort: Effort): Promise<boolean> {
+async function guard(scenario: Scenario): Promise<boolean> {
   const { name, title, targets } = scenario;
   const must = targets.find(({ against }) => against === 'nginx')?.must ?? 1;
   console.log(`${name}: ${title}; target ${must} × nginx`);
-  const nginx = SITE_LIMITS[name] ?? must * ALLOWANCE;
   const lanes = scenario.lanes.filter((lane) => lane.name === 'trickster' || lane.name === 'nginx');
+  if (scenario.traffic === 'production') return guardProduction({ ...scenario, lanes });
+  const nginx = SITE_LIMITS[name] ?? must * ALLOWANCE;
+  const effort = scenario.traffic === 'site' ? SITE_EFFORT : EFFORT;
   if (await reachesLimit({ ...scenario, lanes }, effort, { nginx })) return true;
   process.env['BASELINE'] ??= buildPreviousRelease();
   const longer = { ...EFFORT, warmSeconds: FULL_WARM_SECONDS };
   if (await reachesLimit(withBaseline({ ...scenario, lanes }), longer, { nginx, baseline: ALLOWANCE }))
     return true;
   console.log(`FAIL   ${name} is behind nginx and the previous release`);
+  return false;
+}
+
+async function guardProduction(scenario: Scenario): Promise<boolean> {
+  if (await reachesLimit(scenario, PRODUCTION_EFFORT, { nginx: PRODUCTION_LIMIT })) return true;
+  console.log(`FAIL   ${scenario.name} is behind nginx`);
   return false;
 }
 
@@ -89,15 +103,14 @@ function buildPreviousRelease(): string {
 }
 
 async function main(): Promise<void> {
-  ensurePrograms(new Set(['nginx', 'ngx_stream_module.so', 'wrk']));
+  ensurePrograms(new Set(['nginx', 'ngx_stream_module.so', 'wrk', 'go']));
   const chosen = process.argv.slice(2);
   const names = [...GUARDED, ...Object.keys(SITE_LIMITS)].filter(
     (name) => chosen.length === 0 || chosen.includes(name),
   );
   const guarded = SCENARIOS.filter(({ name }) => names.includes(name));
   let passed = 0;
-  for (const scenario of guarded)
-    if (await guard(scenario, scenario.traffic === 'site' ? SITE_EFFORT : EFFORT)) passed++;
+  for (const scenario of guarded) if (await guard(scenario)) passed++;
   const failed = guarded.length - passed;
   console.log(`${passed} passed, ${failed} failed`);
   if (failed > 0) process.exitCode = 1;

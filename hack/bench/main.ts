@@ -3,7 +3,8 @@
  * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 when a target is missed, or a scenario
  * could not be measured: the others are still measured and reported.
  *
- * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort, CONTENDERS limits who takes part, TRANSPORT chooses the product's, and
+ * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort; `production` has its own defaults, and RATE (2000) is its
+ * requests per second. CONTENDERS limits who takes part, TRANSPORT chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
  * With INTERLEAVE=1 contenders whose CPU time is compared take short turns within each round.
  */
@@ -15,13 +16,16 @@ import { BUILD } from './paths.js';
 import { stopAll } from './pinned-process.js';
 import { ensurePrograms } from './prerequisites.js';
 import { renderReport, type Failure } from './report.js';
-import { type Scenario, withBaseline } from './scenario.js';
+import { type Durations, type Scenario, withBaseline } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
 import { evaluate, passes } from './verdicts.js';
 
-const NGINX_MODULES: Partial<Record<Scenario['traffic'], string>> = {
+const DEFAULT_EFFORT: Durations = { rounds: 4, seconds: 3, warmSeconds: 4 };
+/** What a kind of traffic needs beside the contenders. */
+const PROGRAMS: Partial<Record<Scenario['traffic'], string>> = {
   streams: 'ngx_stream_module.so',
   waf: 'ngx_http_modsecurity_module.so',
+  production: 'go',
 };
 
 function chosen(names: readonly string[]): readonly Scenario[] {
@@ -43,8 +47,17 @@ function restrict(scenario: Scenario, contenders: readonly string[]): Scenario {
   return { ...scenario, lanes, targets };
 }
 
-function mayInterleave({ measure, lanes }: Scenario): boolean {
+function mayInterleave({ measure, lanes, hasFixedRate }: Scenario): boolean {
+  if (hasFixedRate) return false;
   return measure === 'cpu' && new Set(lanes.map(({ contender }) => contender)).size === lanes.length;
+}
+
+function durationsOf({ effort = DEFAULT_EFFORT }: Scenario): Durations {
+  return {
+    rounds: Number(process.env['ROUNDS'] ?? effort.rounds),
+    seconds: Number(process.env['SECONDS_EACH'] ?? effort.seconds),
+    warmSeconds: Number(process.env['WARM_SECONDS'] ?? effort.warmSeconds),
+  };
 }
 
 function programsOf(scenarios: readonly Scenario[]): Set<string> {
@@ -53,7 +66,7 @@ function programsOf(scenarios: readonly Scenario[]): Set<string> {
     'wrk',
     'h2load',
     'openssl',
-    ...scenarios.flatMap(({ traffic }) => NGINX_MODULES[traffic] ?? []),
+    ...scenarios.flatMap(({ traffic }) => PROGRAMS[traffic] ?? []),
     ...(scenarios.some(({ hasScripts }) => hasScripts)
       ? ['ngx_http_js_module.so', 'ngx_http_lua_module.so']
       : []),
@@ -65,11 +78,6 @@ function programsOf(scenarios: readonly Scenario[]): Set<string> {
 
 async function main(): Promise<void> {
   const scenarios = chosen(process.argv.slice(2));
-  const effort = {
-    rounds: Number(process.env['ROUNDS'] ?? 4),
-    seconds: Number(process.env['SECONDS_EACH'] ?? 3),
-    warmSeconds: Number(process.env['WARM_SECONDS'] ?? 4),
-  };
   ensurePrograms(programsOf(scenarios));
   const measured: Measured[] = [];
   const failures: Failure[] = [];
@@ -77,7 +85,7 @@ async function main(): Promise<void> {
     console.log(`${scenario.name}: ${scenario.title}`);
     const isInterleaved = process.env['INTERLEAVE'] === '1' && mayInterleave(scenario);
     try {
-      measured.push(await measureScenario(scenario, { ...effort, isInterleaved }));
+      measured.push(await measureScenario(scenario, { ...durationsOf(scenario), isInterleaved }));
     } catch (error) {
       console.error(error);
       failures.push({ scenario: scenario.name, problem: messageOf(error) });

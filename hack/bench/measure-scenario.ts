@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import path from 'node:path';
 import { makeCertificate } from './bench-certificate.js';
-import type { Contender, ContenderName, Setup } from './contenders/contender.js';
+import type { Contender, ContenderName, Setup, Traffic } from './contenders/contender.js';
 import { startSeries } from './contenders/prometheus.js';
 import { CONTENDERS } from './contenders/contenders.js';
 import { messageOf } from '../../src/shared/util/errors.js';
@@ -11,7 +11,7 @@ import type { LoadResult } from './load/load-result.js';
 import { BINARIES, BUILD } from './paths.js';
 import { LOAD_CORE, PinnedProcess, stopAll } from './pinned-process.js';
 import { cpuMicros, residentBytes } from './process-meter.js';
-import type { Fact, Lane, Scenario } from './scenario.js';
+import type { Durations, Fact, Lane, Scenario } from './scenario.js';
 import { originRequests, writeSiteText } from './site-origin.js';
 import { spreadOf, type Spread } from './spread.js';
 
@@ -39,10 +39,7 @@ export interface Measured {
   readonly facts: readonly Fact[];
 }
 
-export interface Effort {
-  readonly rounds: number;
-  readonly seconds: number;
-  readonly warmSeconds: number;
+export interface Effort extends Durations {
   /** Contenders take turns within a round: ratios of CPU time get steadier, and latencies lose their meaning. */
   readonly isInterleaved?: boolean;
   /** Ends the rounds early, given the results so far. */
@@ -61,6 +58,13 @@ interface Origin {
 }
 
 const MEMORY_FILES = '/dev/shm';
+/** Enough to store the images of `production`. */
+const FILL_SECONDS = 8;
+
+/** Whether the origin serves the paths of `native/site.h`, and counts the requests for them. */
+function usesSite(traffic: Traffic): boolean {
+  return traffic === 'site' || traffic === 'production';
+}
 
 /**
  * Runs the lanes of a scenario by turns, each round in the reverse order of the one before, with everything up all
@@ -79,7 +83,7 @@ export async function measureScenario(scenario: Scenario, effort: Effort): Promi
 
 /** nginx writes a file for each miss. It gets a memory file system where one has room, so that no disk slows it down. */
 function parentDirectoryOf({ traffic, tier }: Scenario): string {
-  if (traffic !== 'site' || tier) return BUILD;
+  if (!usesSite(traffic) || tier) return BUILD;
   const { bavail, bsize } = statfsSync(MEMORY_FILES);
   return bavail * bsize > 1e9 ? MEMORY_FILES : BUILD;
 }
@@ -90,31 +94,28 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
   const origins: Origin[] = [];
   const contenders = new Map<ContenderName, Contender>();
   const certificate = makeCertificate(directory, scenario.keyType);
-  const { traffic, hosts = 0, workers = 1, hasHttp3 = false } = scenario;
   for (const name of new Set(scenario.lanes.map(({ contender }) => contender))) {
     const own = path.join(directory, name);
     mkdirSync(own);
     // The hit ratio is counted at the origin, so each cache needs its own.
-    const origin = (traffic === 'site' ? undefined : origins[0]) ?? (await startOrigin(scenario, own));
+    const origin =
+      (usesSite(scenario.traffic) ? undefined : origins[0]) ?? (await startOrigin(scenario, own));
     if (!origins.includes(origin)) origins.push(origin);
-    const setup: Setup = {
-      directory: own,
-      origin: origin.port,
-      traffic,
-      certificate,
-      hosts,
-      workers,
-      hasHttp3,
-      hasScripts: scenario.hasScripts,
-      tier: scenario.tier,
-    };
-    contenders.set(name, await CONTENDERS[name](setup));
+    const setup = { ...setupOf(scenario), directory: own, origin: origin.port, certificate };
+    const contender = await CONTENDERS[name](setup);
+    contenders.set(name, contender);
+    await scenario.onReady?.(contender);
   }
   await scenario.prepare?.(contenders);
   const results = await alternate(scenario, contenders, effortFor(scenario, effort));
   const facts = (await scenario.inspect?.(contenders)) ?? [];
   for (const { process } of [...contenders.values(), ...origins]) await process.stop();
   return { scenario, results, facts };
+}
+
+function setupOf(scenario: Scenario): Omit<Setup, 'directory' | 'origin' | 'certificate'> {
+  const { traffic, hosts = 0, workers = 1, hasHttp3 = false, hasScripts, tier } = scenario;
+  return { traffic, hosts, workers, hasHttp3, hasScripts, tier };
 }
 
 function effortFor({ leastWarmSeconds = 0, leastRounds = 0 }: Scenario, effort: Effort): Effort {
@@ -126,8 +127,12 @@ async function startOrigin({ traffic }: Scenario, directory: string): Promise<Or
   if (traffic === 'series') return startSeries('series-origin', LOAD_CORE);
   const [port = 0] = await freePorts(1);
   const name = traffic === 'grpc' ? 'grpc-origin' : 'origin';
-  const command = [path.join(BINARIES, name), String(port)];
-  const environment = traffic === 'site' ? { SITE_TEXT: writeSiteText(directory) } : {};
+  const command = [
+    path.join(BINARIES, name),
+    String(port),
+    ...(traffic === 'production' ? ['loopback'] : []),
+  ];
+  const environment = usesSite(traffic) ? { SITE_TEXT: writeSiteText(directory) } : {};
   return { port, process: await PinnedProcess.start({ name, core: LOAD_CORE, command, port, environment }) };
 }
 
@@ -157,8 +162,10 @@ async function alternate(
   return results();
 }
 
-/** nginx compiles nothing at run time, so it needs a long warm-up only to fill its cache. */
+/** nginx and Envoy compile nothing at run time, so they need a long warm-up only to fill a cache. */
 function warmSecondsOf({ traffic, hasScripts }: Scenario, { contender }: Lane, seconds: number): number {
+  if (traffic === 'production' && (contender === 'nginx' || contender === 'envoy'))
+    return Math.min(seconds, FILL_SECONDS);
   return contender === 'nginx' && traffic !== 'site' && hasScripts !== true ? Math.min(seconds, 2) : seconds;
 }
 
@@ -183,18 +190,18 @@ async function takeInterleaved(
 }
 
 async function take(
-  { traffic }: Scenario,
+  { traffic, hasFixedRate = false }: Scenario,
   lane: Lane,
   contender: Contender,
   seconds: number,
 ): Promise<Sample> {
   const { pid } = contender.process;
-  const fetched = async (): Promise<number> => (traffic === 'site' ? originRequests(contender.origin) : 0);
+  const fetched = async (): Promise<number> => (usesSite(traffic) ? originRequests(contender.origin) : 0);
   const fetchedBefore = await fetched();
   const before = cpuMicros(pid);
   const result = await load(lane, contender, seconds);
   const used = cpuMicros(pid) - before;
-  if (result.count === 0 || result.failed > result.count / 1000) {
+  if (result.count === 0 || (!hasFixedRate && result.failed > result.count / 1000)) {
     throw new Error(`${lane.name}: ${result.failed} failed, ${result.count} succeeded`);
   }
   return {
@@ -240,7 +247,7 @@ function summarise(
     p50Micros: latencies(({ p50 }) => p50),
     p99Micros: latencies(({ p99 }) => p99),
     residentBytes: spreadOf(taken.map((sample) => sample.residentBytes)),
-    hitRatio: scenario.traffic === 'site' ? hitRatioOf(taken) : null,
+    hitRatio: usesSite(scenario.traffic) ? hitRatioOf(taken) : null,
     rounds: taken.length,
   };
 }

@@ -18,6 +18,8 @@ export function proxyCores(workers = 1): Cores {
   return workers > 1 ? `${PROXY_CORE},${LOAD_CORE}` : PROXY_CORE;
 }
 
+/** How often a program that is starting is checked. */
+export const POLL_MS = 20;
 const KILL_AFTER_MS = 5_000;
 
 export interface Program {
@@ -26,7 +28,8 @@ export interface Program {
   readonly command: readonly string[];
   /** It is up when it accepts connections here. */
   readonly port: number;
-  readonly environment?: Readonly<Record<string, string>>;
+  /** Undefined removes a variable. */
+  readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly deadlineMs?: number;
 }
 
@@ -43,6 +46,8 @@ export function pinned(core: Cores, command: readonly string[]): readonly [strin
 /** A program on one core. Its output goes to `build/bench/log/NAME.log`. */
 export class PinnedProcess {
   readonly name: string;
+  /** As of `performance.now()`. */
+  readonly startedAtMs = performance.now();
   readonly #child: ChildProcess;
 
   private constructor(name: string, child: ChildProcess) {
@@ -104,7 +109,7 @@ export class PinnedProcess {
     while (!(await isOpen(port))) {
       if (this.#hasEnded) throw new Error(`${this.name} ended, see build/bench/log/${this.name}.log`);
       if (performance.now() > deadline) throw new Error(`${this.name} does not listen on port ${port}`);
-      await wait(50);
+      await wait(POLL_MS);
     }
   }
 }

@@ -28,11 +28,17 @@ export function machineCpuMicros(): number {
 
 /** Resident memory of a process and its children; what they share counts for each of them. */
 export function residentBytes(pid: number): number {
+  return bytesOfFamily(pid, 'status', /VmRSS:\s+(\d+)/);
+}
+
+/** The proportional set size (PSS) of a process and its children: a shared page is divided among its users. */
+export function proportionalBytes(pid: number): number {
+  return bytesOfFamily(pid, 'smaps_rollup', /^Pss:\s+(\d+)/m);
+}
+
+function bytesOfFamily(pid: number, file: string, field: RegExp): number {
   let kilobytes = 0;
-  for (const each of family(pid)) {
-    const match = /VmRSS:\s+(\d+)/.exec(read(`/proc/${each}/status`));
-    kilobytes += Number(match?.[1] ?? 0);
-  }
+  for (const each of family(pid)) kilobytes += Number(field.exec(read(`/proc/${each}/${file}`))?.[1] ?? 0);
   return kilobytes * 1024;
 }
 

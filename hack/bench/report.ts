@@ -1,5 +1,6 @@
 import { cpus, release } from 'node:os';
 import type { Measured, Result } from './measure-scenario.js';
+import type { Fact } from './scenario.js';
 import type { Spread } from './spread.js';
 import { evaluate, passes, reachesStretch, type Verdict } from './verdicts.js';
 
@@ -40,6 +41,7 @@ function renderVerdicts(verdicts: readonly Verdict[]): string[] {
 }
 
 function renderScenario({ scenario, results, facts }: Measured): string[] {
+  const others = facts.filter(({ contender }) => contender === undefined);
   return [
     `## ${scenario.name}: ${scenario.title}`,
     '',
@@ -47,9 +49,21 @@ function renderScenario({ scenario, results, facts }: Measured): string[] {
     '|---|---|---|---|---|---|---|',
     ...results.map(renderResult),
     '',
-    ...facts.map(({ name, value, unit }) => `- ${name}: ${value} ${unit}`),
-    ...(facts.length > 0 ? [''] : []),
+    ...renderComparison(facts.filter(({ contender }) => contender !== undefined)),
+    ...others.map(({ name, value, unit }) => `- ${name}: ${value} ${unit}`),
+    ...(others.length > 0 ? [''] : []),
   ];
+}
+
+/** One row for each contender, and one column for each fact. */
+function renderComparison(facts: readonly Fact[]): string[] {
+  if (facts.length === 0) return [];
+  const names = [...new Set(facts.map(({ name }) => name))];
+  const rows = [...Map.groupBy(facts, ({ contender }) => contender)].map(
+    ([contender = '', own]) =>
+      `| ${contender} | ${own.map(({ value, unit }) => `${value} ${unit}`).join(' | ')} |`,
+  );
+  return [`| contender | ${names.join(' | ')} |`, `|---|${'---|'.repeat(names.length)}`, ...rows, ''];
 }
 
 function renderResult(result: Result): string {

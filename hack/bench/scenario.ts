@@ -23,6 +23,15 @@ export interface Fact {
   readonly value: number;
   readonly unit: string;
   readonly limit?: number;
+  /** Set if every contender has this figure. */
+  readonly contender?: ContenderName;
+}
+
+/** How long a scenario is measured. */
+export interface Durations {
+  readonly rounds: number;
+  readonly seconds: number;
+  readonly warmSeconds: number;
 }
 
 export interface Scenario {
@@ -45,12 +54,18 @@ export interface Scenario {
   readonly leastWarmSeconds?: number;
   /** The minimum number of rounds. If fewer are configured, this many run for one second each. */
   readonly leastRounds?: number;
+  /** Replaces the usual defaults of `make bench`. */
+  readonly effort?: Durations;
+  /** The load does not wait for a contender. Contenders are therefore not interleaved, and failures are a result, not an error. */
+  readonly hasFixedRate?: boolean;
   readonly lanes: readonly Lane[];
   readonly targets: readonly Target[];
   /** Lane that the targets are for; `trickster` unless specified. */
   readonly subject?: string;
   /** Most CPU time in µs that the subject may take more than a lane. */
   readonly surcharge?: { readonly over: string; readonly micros: number };
+  /** Called as soon as a contender has started, and before the next one starts. */
+  onReady?(contender: Contender): Promise<void>;
   /** Called once, when everything is up and nothing is measured. */
   prepare?(contenders: ReadonlyMap<ContenderName, Contender>): Promise<void>;
   /** Called after the rounds. */

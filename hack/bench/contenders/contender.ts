@@ -4,7 +4,7 @@ import type { PinnedProcess } from '../pinned-process.js';
 export type ContenderName =
   'trickster' | 'baseline' | 'bare-node' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'caddy' | 'prometheus';
 
-export type Traffic = 'http' | 'grpc' | 'series' | 'streams' | 'site' | 'waf';
+export type Traffic = 'http' | 'grpc' | 'series' | 'streams' | 'site' | 'waf' | 'production';
 
 /** What a contender shall serve. */
 export interface Setup {
@@ -19,10 +19,11 @@ export interface Setup {
    * `streams`: connections and datagrams go to the origin as they are.
    * `site`: text is compressed, and everything outside of `/plain` goes through a cache of 128 MiB.
    * `waf`: like `http`, and requests for `waf.bench.test` pass the Core Rule Set.
+   * `production`: each host has its own backend, `/image` is cached, other responses get {@link HSTS}, and the access log is on.
    */
   readonly traffic: Traffic;
   readonly certificate: BenchCertificate;
-  /** Virtual hosts `h0.bench.test`, `h1.bench.test`, … with five prefixes each, beside everything else. */
+  /** Virtual hosts `h0.bench.test`, `h1.bench.test`, … with five prefixes each, beside everything else; or those of `production`. */
   readonly hosts: number;
   /** 1 by default. */
   readonly workers?: number;
@@ -58,6 +59,13 @@ export type StartContender = (setup: Setup) => Promise<Contender>;
 
 /** The prefixes of a virtual host. */
 export const PREFIXES = ['/a', '/b', '/c0', '/d', '/e'] as const;
+
+export const HSTS = { name: 'Strict-Transport-Security', value: 'max-age=31536000' } as const;
+
+/** Each host of `production` reaches the origin at its own address, so no two hosts share a connection pool. */
+export function backendAddress(index: number): string {
+  return `127.0.${1 + Math.floor(index / 250)}.${1 + (index % 250)}`;
+}
 
 export function hostName(index: number): string {
   return `h${index}.bench.test`;

@@ -1,26 +1,47 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { stringify } from 'yaml';
 import type { BenchCertificate } from '../bench-certificate.js';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { ENVOY } from '../paths.js';
 import { PinnedProcess, PROXY_CORE } from '../pinned-process.js';
-import type { Contender, Setup } from './contender.js';
+import { backendAddress, type Contender, hostName, HSTS, type Setup } from './contender.js';
 
 const EXTENSIONS = 'type.googleapis.com/envoy.extensions';
 const MANAGER = 'filters.network.http_connection_manager.v3.HttpConnectionManager';
 const MANY = 100_000;
+const START_DEADLINE_MS = 15_000;
 
-/** One worker, without access log, circuit breakers out of the way. */
+const ACCESS_LOG = {
+  name: 'stdout',
+  typed_config: { '@type': `${EXTENSIONS}.access_loggers.stream.v3.StdoutAccessLog` },
+};
+
+/** A virtual host and its cluster. */
+interface Site {
+  readonly name: string;
+  readonly domain: string;
+  readonly address: string;
+}
+
+function sitesOf({ traffic, hosts }: Setup): readonly Site[] {
+  if (traffic !== 'production') return [{ name: 'origin', domain: '*', address: '127.0.0.1' }];
+  return Array.from({ length: hosts }, (_, index) => ({
+    name: `host-${index}`,
+    domain: hostName(index),
+    address: backendAddress(index),
+  }));
+}
+
+/** One worker, circuit breakers out of the way. Only `production` has an access log. */
 export async function startEnvoy(setup: Setup): Promise<Contender> {
   const [http = 0, https = 0] = await freePorts(2);
-  const file = path.join(setup.directory, 'envoy.yaml');
+  const file = path.join(setup.directory, 'envoy.json');
   writeFileSync(
     file,
-    stringify({
+    JSON.stringify({
       static_resources: {
-        listeners: [listener(http, undefined), listener(https, setup.certificate)],
-        clusters: [cluster(setup)],
+        listeners: [listener(setup, http, undefined), listener(setup, https, setup.certificate)],
+        clusters: sitesOf(setup).map((site) => cluster(setup, site)),
       },
     }),
   );
@@ -30,25 +51,19 @@ export async function startEnvoy(setup: Setup): Promise<Contender> {
     command: [ENVOY, '-c', file, '--concurrency', '1', '--log-level', 'error', '--use-dynamic-base-id'],
     port: http,
   });
+  await process.listens(https, START_DEADLINE_MS);
   return { name: 'envoy', transport: null, origin: setup.origin, http, https, process };
 }
 
-function listener(port: number, certificate: BenchCertificate | undefined): object {
+function listener(setup: Setup, port: number, certificate: BenchCertificate | undefined): object {
   const manager = {
     '@type': `${EXTENSIONS}.${MANAGER}`,
     stat_prefix: 'bench',
     codec_type: 'AUTO',
     use_remote_address: true,
     upgrade_configs: [{ upgrade_type: 'websocket' }],
-    route_config: {
-      virtual_hosts: [
-        {
-          name: 'all',
-          domains: ['*'],
-          routes: [{ match: { prefix: '/' }, route: { cluster: 'origin', timeout: '0s' } }],
-        },
-      ],
-    },
+    route_config: { virtual_hosts: sitesOf(setup).map((site) => virtualHost(setup, site)) },
+    ...(setup.traffic === 'production' && { access_log: [ACCESS_LOG] }),
     http_filters: [
       {
         name: 'router',
@@ -68,6 +83,21 @@ function listener(port: number, certificate: BenchCertificate | undefined): obje
   };
 }
 
+function virtualHost({ traffic }: Setup, { name, domain }: Site): object {
+  const route = { cluster: name, timeout: '0s' };
+  const rest = { match: { prefix: '/' }, route };
+  if (traffic !== 'production') return { name, domains: [domain], routes: [rest] };
+  const headers = { response_headers_to_add: [{ header: { key: HSTS.name, value: HSTS.value } }] };
+  return {
+    name,
+    domains: [domain],
+    routes: [
+      { match: { prefix: '/image' }, route },
+      { ...rest, ...headers },
+    ],
+  };
+}
+
 function transportSocket({ chainFile, keyFile }: BenchCertificate): object {
   return {
     name: 'tls',
@@ -83,13 +113,13 @@ function transportSocket({ chainFile, keyFile }: BenchCertificate): object {
   };
 }
 
-function cluster({ origin, traffic }: Setup): object {
+function cluster({ origin, traffic }: Setup, { name, address }: Site): object {
   const options = {
     '@type': `${EXTENSIONS}.upstreams.http.v3.HttpProtocolOptions`,
     explicit_http_config: traffic === 'grpc' ? { http2_protocol_options: {} } : { http_protocol_options: {} },
   };
   return {
-    name: 'origin',
+    name,
     type: 'STATIC',
     connect_timeout: '5s',
     circuit_breakers: {
@@ -97,12 +127,12 @@ function cluster({ origin, traffic }: Setup): object {
     },
     typed_extension_protocol_options: { 'envoy.extensions.upstreams.http.v3.HttpProtocolOptions': options },
     load_assignment: {
-      cluster_name: 'origin',
+      cluster_name: name,
       endpoints: [
         {
           lb_endpoints: [
             {
-              endpoint: { address: { socket_address: { address: '127.0.0.1', port_value: origin } } },
+              endpoint: { address: { socket_address: { address, port_value: origin } } },
             },
           ],
         },

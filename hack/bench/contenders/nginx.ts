@@ -4,7 +4,7 @@ import { freePorts } from '../../../test/support/free-ports.js';
 import { MODSECURITY_MODULES, modSecurityDirectives } from '../../../test/support/nginx-modsecurity.js';
 import { PinnedProcess, proxyCores } from '../pinned-process.js';
 import { SITE_CACHE_MIB } from '../site-origin.js';
-import { hostName, PREFIXES, type Contender, type Setup } from './contender.js';
+import { backendAddress, hostName, HSTS, PREFIXES, type Contender, type Setup } from './contender.js';
 
 /** 10,000 server blocks take nginx several seconds. */
 const START_DEADLINE_MS = 120_000;
@@ -66,6 +66,8 @@ function sectionOf(setup: Setup, http: number, https: number): string {
       return streamSection(setup, http);
     case 'site':
       return httpSection(setup, siteServer(setup, http, https));
+    case 'production':
+      return httpSection(setup, productionServers(setup, http, https));
     case 'waf':
       return httpSection(setup, httpServers(setup, http, https) + wafServer(setup, http));
     default:
@@ -178,6 +180,42 @@ function siteServer({ directory, origin, certificate, tier }: Setup, http: numbe
     location / { proxy_pass http://origin; proxy_cache c; }
     location /plain/ { proxy_pass http://origin; }
   }`;
+}
+
+/** The access log goes to the standard output, as in a container. */
+function productionServers(setup: Setup, http: number, https: number): string {
+  const { directory, origin, certificate, hosts } = setup;
+  const servers = Array.from(
+    { length: hosts },
+    (_, index) => `
+  upstream b${index} {
+    server ${backendAddress(index)}:${origin};
+    keepalive 32;
+    keepalive_requests 100000000;
+    keepalive_timeout 300s;
+  }
+  server {
+    listen 127.0.0.1:${https} ssl http2;
+    server_name ${hostName(index)};
+    access_log /dev/stdout combined;
+    tcp_nopush off;
+    location /image { proxy_pass http://b${index}; proxy_cache c; }
+    location / { proxy_pass http://b${index}; add_header ${HSTS.name} ${HSTS.value}; }
+  }`,
+  );
+  return `
+  proxy_http_version 1.1;
+  proxy_set_header Host $host;
+  proxy_set_header Connection '';
+  proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
+  proxy_set_header X-Forwarded-Proto $scheme;
+  proxy_cache_path ${directory}/cache keys_zone=c:8m use_temp_path=off;
+  ssl_certificate ${certificate.chainFile};
+  ssl_certificate_key ${certificate.keyFile};
+  ssl_protocols TLSv1.2 TLSv1.3;
+  server_names_hash_max_size 8192;
+  server { listen 127.0.0.1:${http}; return 404; }
+${servers.join('')}`;
 }
 
 function wafServer({ directory }: Setup, http: number): string {

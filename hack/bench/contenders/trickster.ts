@@ -1,9 +1,10 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { ROOT } from '../paths.js';
-import { LOAD_CORE, PinnedProcess, proxyCores } from '../pinned-process.js';
+import { LOAD_CORE, PinnedProcess, POLL_MS, proxyCores } from '../pinned-process.js';
 import { SITE_CACHE_MIB } from '../site-origin.js';
 import {
   changingRoute,
@@ -16,25 +17,29 @@ import {
   wafRoutes,
 } from './bench-objects.js';
 import type { Contender, Setup, Traffic } from './contender.js';
+import { productionRoutes } from './production-objects.js';
 import { siteRoutes } from './site-objects.js';
 import { streamRoutes } from './stream-objects.js';
 
 const START_DEADLINE_MS = 60_000;
-const ROUTES = {
+const ROUTES: Readonly<Record<Traffic, (setup: Setup) => object[]>> = {
   http: httpRoutes,
   grpc: grpcRoute,
   series: seriesRoute,
   streams: streamRoutes,
   site: siteRoutes,
   waf: wafRoutes,
-} as const;
+  production: productionRoutes,
+};
 const SETTINGS: Partial<Record<Traffic, object>> = {
   site: { caches: { default: { provider: 'memory', memory: { max_size_bytes: `${SITE_CACHE_MIB}Mi` } } } },
+  production: { access_log: { enabled: true, format: 'combined' } },
 };
 
 /**
- * The product as shipped: built, started by its own command, configured by files, metrics on, access log off. One
- * worker, as its peers. `TRANSPORT=net`, `handle` or `epoll` forces a transport, `CPU_PROFILE=DIRECTORY` makes Node profile it.
+ * The product as shipped: built, started by its own command, configured by files, metrics on. One worker, as its peers.
+ * Only `production` has the access log and the product's own warm-up.
+ * `TRANSPORT=net`, `handle` or `epoll` forces a transport, `CPU_PROFILE=DIRECTORY` makes Node profile it.
  */
 export function startTrickster(setup: Setup): Promise<Contender> {
   return start('trickster', path.join(ROOT, 'dist'), setup);
@@ -48,9 +53,7 @@ export function startBaseline(setup: Setup): Promise<Contender> {
 async function start(name: 'trickster' | 'baseline', build: string, setup: Setup): Promise<Contender> {
   const { redis, port: redisPort } = await startRedis(setup);
   const [http = 0, https = 0, management = 0, metrics = 0] = await freePorts(4);
-  // By name, so that no fallback is measured unnoticed; another build may not know the name.
-  const transport =
-    process.env['TRANSPORT'] ?? process.env['WIRE'] ?? (name === 'baseline' ? 'auto' : 'epoll');
+  const transport = transportOf(name);
   const source = path.join(setup.directory, 'source');
   const configuration = path.join(setup.directory, 'trickster.yaml');
   mkdirSync(source, { recursive: true });
@@ -68,16 +71,20 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   );
   write(source, 'gateway.yaml', gatewayObjects({ http, https, ...setup }));
   write(source, 'routes.yaml', routesOf(setup));
-  if (setup.hosts > 0) write(source, 'hosts.yaml', hostRoutes(setup.hosts));
+  const isProduction = setup.traffic === 'production';
+  if (setup.hosts > 0 && !isProduction) write(source, 'hosts.yaml', hostRoutes(setup.hosts));
   const main = path.join(build, 'src/main.js');
   const child = await PinnedProcess.start({
     name,
     core: proxyCores(setup.workers),
     command: [process.execPath, ...profiling(), main, 'run', '--config', configuration, '--source', source],
     port: http,
+    // The Makefile turns the warm-up off.
+    environment: isProduction ? { TRICKSTER_WARM_UP: undefined } : {},
     deadlineMs: START_DEADLINE_MS,
   });
   if (setup.traffic !== 'streams') await child.listens(https, START_DEADLINE_MS);
+  if (isProduction) await untilReady(child, management);
   return {
     name,
     transport,
@@ -94,6 +101,22 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
       write(source, 'gateway.yaml', gatewayObjects({ http, https, ...setup, certificate }));
     },
   };
+}
+
+/** By name, so that no fallback is measured unnoticed; another build may not know the name. */
+function transportOf(name: 'trickster' | 'baseline'): string {
+  return process.env['TRANSPORT'] ?? process.env['WIRE'] ?? (name === 'baseline' ? 'auto' : 'epoll');
+}
+
+async function untilReady(child: PinnedProcess, management: number): Promise<void> {
+  await child.listens(management, START_DEADLINE_MS);
+  while (performance.now() - child.startedAtMs < START_DEADLINE_MS) {
+    const response = await fetch(`http://127.0.0.1:${management}/trickster/ready`);
+    await response.arrayBuffer();
+    if (response.ok) return;
+    await wait(POLL_MS);
+  }
+  throw new Error(`${child.name} did not become ready, see build/bench/log/${child.name}.log`);
 }
 
 async function startRedis({
@@ -115,8 +138,8 @@ function cacheSettings({ directory, traffic, tier }: Setup, redisPort: number): 
   return { caches: { default: { provider: 'filesystem', memory, filesystem } } };
 }
 
-function routesOf({ traffic, hasScripts }: Setup): object[] {
-  return [...ROUTES[traffic](), ...(hasScripts ? scriptRoute() : [])];
+function routesOf(setup: Setup): object[] {
+  return [...ROUTES[setup.traffic](setup), ...(setup.hasScripts ? scriptRoute() : [])];
 }
 
 function classDefaults({ hasHttp3, hasScripts }: Setup): object {

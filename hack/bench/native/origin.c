@@ -5,7 +5,7 @@
  * answered when such a load (open-loop.h) has ended, with its result, or with nothing when it cannot begin. Datagrams to
  * the same port of UDP are sent back. site.h adds the paths of a web site.
  *
- * Usage: origin PORT [any]: on the loopback address, or on all that its network has.
+ * Usage: origin PORT [any|loopback]: on 127.0.0.1, on all addresses of its network, or on all of 127.0.0.0/8.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -140,14 +140,15 @@ static void answer(struct connection *c, char *head, size_t length) {
 /* Answers 0 when the connection has failed. */
 static int serve(struct connection *c) {
   for (;;) {
-    if (!flush_output(c)) return 0;
-    if (c->out_left > 0 || c->waits) return 1;
+    /* An upload is read before its response is sent. A proxy would not reuse the connection otherwise. */
     if (c->body_left > 0) {
       size_t skipped = c->body_left < c->buffered ? c->body_left : c->buffered;
       consume(c, skipped);
       c->body_left -= skipped;
       if (c->body_left > 0) return 1;
     }
+    if (!flush_output(c)) return 0;
+    if (c->out_left > 0 || c->waits) return 1;
     if (c->echoes) {
       if (c->buffered == 0) return 1;
       ssize_t n = write(c->fd, c->input, c->buffered);
@@ -218,9 +219,14 @@ static void echo_datagrams(struct watched *self, uint32_t events) {
   }
 }
 
+static int bind_to_loopback(int fd) {
+  return setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, "lo", sizeof "lo");
+}
+
 int main(int count, char **arguments) {
-  if (count != 2 && (count != 3 || strcmp(arguments[2], "any"))) {
-    fprintf(stderr, "usage: origin PORT [any]\n");
+  int is_loopback = count == 3 && !strcmp(arguments[2], "loopback");
+  if (count != 2 && !is_loopback && (count != 3 || strcmp(arguments[2], "any"))) {
+    fprintf(stderr, "usage: origin PORT [any|loopback]\n");
     return 2;
   }
   signal(SIGPIPE, SIG_IGN);
@@ -239,12 +245,13 @@ int main(int count, char **arguments) {
   struct sockaddr_in address = {.sin_family = AF_INET,
                                 .sin_port = htons(atoi(arguments[1])),
                                 .sin_addr.s_addr = htonl(count == 3 ? INADDR_ANY : INADDR_LOOPBACK)};
-  if (bind(listener.fd, (void *)&address, sizeof address) || listen(listener.fd, BACKLOG)) {
+  if ((is_loopback && bind_to_loopback(listener.fd)) || bind(listener.fd, (void *)&address, sizeof address) ||
+      listen(listener.fd, BACKLOG)) {
     perror("origin");
     return 1;
   }
   struct listener datagrams = {.watched = {echo_datagrams}, .fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0)};
-  if (bind(datagrams.fd, (void *)&address, sizeof address)) {
+  if ((is_loopback && bind_to_loopback(datagrams.fd)) || bind(datagrams.fd, (void *)&address, sizeof address)) {
     perror("origin: UDP");
     return 1;
   }

@@ -1,15 +1,20 @@
 /*
  * The web site of the origin. /text/SIZE/… is HTML and /image/SIZE/… is an image of SIZE bytes, taken from the start of
- * the file that SITE_TEXT names. /plain/SIZE/… is the same HTML for a route without a cache. /site-requests returns the
- * number of these requests so far, from which the hit ratio of a cache follows.
+ * the file that SITE_TEXT names. /plain/SIZE/… is the same HTML for a route without a cache, and /private/SIZE/…
+ * sets a cookie and must not be cached. /site-requests returns the number of these requests so far, from which the hit
+ * ratio of a cache follows.
  */
 enum { SITE_FILES = 64, SITE_BYTES = 1 << 20 };
 
 struct site_file {
   const char *type;
+  const char *caching;
   size_t size;
   struct blob response;
 };
+
+static const char public_fields[] = "Cache-Control: max-age=3600";
+static const char private_fields[] = "Cache-Control: private\r\nSet-Cookie: seen=0123456789abcdef0123456789abcdef; Path=/; Secure";
 
 static struct site_file site_files[SITE_FILES];
 static char site_text[SITE_BYTES];
@@ -24,7 +29,7 @@ static void open_site(void) {
   fclose(file);
 }
 
-static struct blob make_site_response(size_t size, const char *type) {
+static struct blob make_site_response(size_t size, const char *type, const char *caching) {
   char head[1024], date[64];
   time_t now = time(NULL);
   strftime(date, sizeof date, "%a, %d %b %Y %H:%M:%S GMT", gmtime(&now));
@@ -36,20 +41,20 @@ static struct blob make_site_response(size_t size, const char *type) {
                         "Content-Length: %zu\r\n"
                         "Last-Modified: Sun, 29 Nov 2020 10:00:00 GMT\r\n"
                         "ETag: \"site-%zu\"\r\n"
-                        "Cache-Control: max-age=3600\r\n"
+                        "%s\r\n"
                         "Accept-Ranges: bytes\r\n\r\n",
-                        date, type, size, size);
+                        date, type, size, size, caching);
   struct blob blob = {malloc(length + size), length + size};
   memcpy(blob.bytes, head, length);
   for (size_t i = 0; i < size; i++) blob.bytes[length + i] = site_text[i % site_text_length];
   return blob;
 }
 
-static const struct blob *site_file(const char *type, size_t size) {
+static const struct blob *site_file(const char *type, const char *caching, size_t size) {
   site_requests++;
   for (struct site_file *file = site_files; file < site_files + SITE_FILES; file++) {
-    if (!file->type) *file = (struct site_file){type, size, make_site_response(size, type)};
-    if (file->size == size && !strcmp(file->type, type)) return &file->response;
+    if (!file->type) *file = (struct site_file){type, caching, size, make_site_response(size, type, caching)};
+    if (file->size == size && file->caching == caching && !strcmp(file->type, type)) return &file->response;
   }
   return NULL;
 }
@@ -64,8 +69,9 @@ static const struct blob *site_count(void) {
 /* NULL when the path is not part of the site. */
 static const struct blob *site_response(const char *path) {
   if (site_text_length == 0) return NULL;
-  if (!strncmp(path, "/text/", 6)) return site_file("text/html", strtoul(path + 6, NULL, 10));
-  if (!strncmp(path, "/plain/", 7)) return site_file("text/html", strtoul(path + 7, NULL, 10));
-  if (!strncmp(path, "/image/", 7)) return site_file("image/webp", strtoul(path + 7, NULL, 10));
+  if (!strncmp(path, "/text/", 6)) return site_file("text/html", public_fields, strtoul(path + 6, NULL, 10));
+  if (!strncmp(path, "/plain/", 7)) return site_file("text/html", public_fields, strtoul(path + 7, NULL, 10));
+  if (!strncmp(path, "/image/", 7)) return site_file("image/webp", public_fields, strtoul(path + 7, NULL, 10));
+  if (!strncmp(path, "/private/", 9)) return site_file("text/html", private_fields, strtoul(path + 9, NULL, 10));
   return strncmp(path, "/site-requests", 14) ? NULL : site_count();
 }

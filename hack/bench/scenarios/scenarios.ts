@@ -8,6 +8,7 @@ import { http2 } from './http2.js';
 import { http3 } from './http3.js';
 import { latency } from './latency.js';
 import { newConnection } from './new-connection.js';
+import { production } from './production.js';
 import { redisHits } from './redis-hits.js';
 import { relays } from './relays.js';
 import { scripts } from './scripts.js';
@@ -21,6 +22,7 @@ import { websocket } from './websocket.js';
 
 /** In the order of the report. */
 export const SCENARIOS: readonly Scenario[] = [
+  production,
   ...h1Bodies,
   newConnection,
   ...cacheHits,
