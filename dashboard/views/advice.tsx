@@ -4,7 +4,6 @@ import { useState } from 'preact/hooks';
 import {
   type Advice,
   type AdviceState,
-  cacheSizeText,
   type Obstacle,
   remedyText,
   type RouteAdvice,
@@ -37,7 +36,7 @@ const OBSTACLES: readonly Column<Obstacle>[] = [
   { title: 'Remedy', style: 'wide', cell: remedyText },
 ];
 const SIZES: readonly Column<RouteAdvice['bySize'][number]>[] = [
-  { title: 'Cache size', cell: ({ bytes }) => cacheSizeText(bytes) },
+  { title: 'Cache size', cell: ({ bytes }) => sizeText(bytes) },
   { title: 'Hit ratio', style: 'wide', cell: ({ hitRatio }) => <Meter value={hitRatio} /> },
 ];
 
@@ -123,7 +122,7 @@ function Result({
     <>
       <p class="muted">
         Observed {replica} for {ageText(observedMs / 1000)} from {new Date(startedAtMs).toLocaleTimeString()}.
-        Savings are for an empty cache of {cacheSizeText(cacheBytes)}.
+        Savings are for an empty cache of {sizeText(cacheBytes)}.
       </p>
       {routes.length === 0 && <Empty>No request reached a backend.</Empty>}
       {detailed.map((route) => (

@@ -87,7 +87,7 @@ const FIGURES: readonly Figure[] = [
     title: 'Backend bytes saved',
     headline: ({ savedBytes }) => sizeText(savedBytes),
     hint: 'served from the cache',
-    format: (bytes) => `${sizeText(bytes).replace('.0 ', ' ')}/s`,
+    format: (bytes) => `${sizeText(bytes)}/s`,
     minTop: 1000,
     series: [
       ['saved', 'ok', ({ savedBytes }, seconds) => savedBytes / seconds],

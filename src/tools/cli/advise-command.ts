@@ -1,4 +1,4 @@
-import { type Advice, cacheSizeText, remedyText, type RouteAdvice } from '../management/api/advice.js';
+import { type Advice, remedyText, type RouteAdvice } from '../management/api/advice.js';
 import { ageText, countText, labelOf, latencyText, percentText, sizeText } from '../management/api/format.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { type ManagementAccess, requestManagement } from './query-management.js';
@@ -38,7 +38,7 @@ function commentedPolicy({ summary, confirm, policy }: RouteAdvice): readonly st
 }
 
 function adviceText({ replica, observedMs, cacheBytes, routes }: Advice): string {
-  const head = `Observed ${replica} for ${ageText(observedMs / 1000)}. Savings are for an empty cache of ${cacheSizeText(cacheBytes)}.`;
+  const head = `Observed ${replica} for ${ageText(observedMs / 1000)}. Savings are for an empty cache of ${sizeText(cacheBytes)}.`;
   const body =
     routes.length === 0
       ? ['', 'No request reached a backend. Check the route, or observe for longer.']
@@ -65,7 +65,7 @@ function routeLines({
       : []),
     ...(bySize.length > 0
       ? [
-          `Hit ratio by cache size: ${bySize.map(({ bytes, hitRatio }) => `${cacheSizeText(bytes)} ${percentText(hitRatio)}`).join(', ')}`,
+          `Hit ratio by cache size: ${bySize.map(({ bytes, hitRatio }) => `${sizeText(bytes)} ${percentText(hitRatio)}`).join(', ')}`,
         ]
       : []),
     ...section(

@@ -42,7 +42,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   'tune-waf': 'shop/firewall --since 24h',
   cache: 'https://shop.example.com/products',
   'demo-origin': '--port 3000',
-  diff: 'old/ new/ --fail-on unprotected,unreachable',
+  diff: 'old/ new/ --fail-on unprotected,shared,unreachable',
   explain: 'POST https://shop.example.com/cart',
   'filter-types': '> filter.d.ts',
   migrate: '--report ingresses.yaml',

@@ -14,6 +14,7 @@ import { NO_OBJECT } from '../../control-plane/files/identify.js';
 import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
 import { lineOf } from '../../control-plane/files/tracked-object.js';
 import { OptionsSchema } from '../../options/schema.js';
+import { FILTER_HOOKS } from '../../shared/ir/filter-program.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { nearest } from '../../shared/util/text/nearest.js';
 
@@ -27,16 +28,21 @@ const ANNOTATIONS = [
   'address-of',
 ];
 
-export function likelyMistakes({ objects, files }: FilesState): readonly FileProblem[] {
+/** Only after a space or at the start of a line, because URLs and path patterns have the same characters. */
+const COMMENT = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?(?:\*\/|$(?![^])))/gm;
+
+export function likelyMistakes({ objects, files, cluster }: FilesState): readonly FileProblem[] {
   const ofObjects = [...objects.values()].flatMap(({ object, found }) =>
-    [...literalWildcards(object), ...misspelledAnnotations(object)].map(({ path, message }): FileProblem => ({
-      severity: 'warning',
-      file: found.file,
-      line: lineOf(found, path),
-      object: problemNameOf(object),
-      path,
-      message,
-    })),
+    [...literalWildcards(object), ...misspelledAnnotations(object), ...unexportedHooks(object, cluster)].map(
+      ({ path, message }): FileProblem => ({
+        severity: 'warning',
+        file: found.file,
+        line: lineOf(found, path),
+        object: problemNameOf(object),
+        path,
+        message,
+      }),
+    ),
   );
   const configurations = [...files].filter(
     ([file, reading]) =>
@@ -73,6 +79,26 @@ function* misspelledAnnotations({ kind, metadata }: AnyObject): Generator<FieldP
       yield {
         path: fieldPath('metadata.annotations', key),
         message: `is not a known annotation, did you mean "${PREFIX}${meant}"?`,
+      };
+  }
+}
+
+/** A function with the name of a hook that is mentioned only once is neither exported later nor called. */
+function* unexportedHooks(object: AnyObject, { ConfigMap }: FilesState['cluster']): Generator<FieldProblem> {
+  if (!isOfKind('TricksterFilter', object)) return;
+  const { source, sourceFrom } = object.spec;
+  const shared =
+    sourceFrom && ConfigMap.get(`${object.metadata.namespace}/${sourceFrom.name}`)?.data?.[sourceFrom.key];
+  const text = source ?? shared ?? '';
+  const code = text.replaceAll(COMMENT, '');
+  for (const hook of FILTER_HOOKS) {
+    const isDeclared = new RegExp(String.raw`(?<!\bexport\s+)\b(?:function|const|let|var)\s+${hook}\b`).test(
+      code,
+    );
+    if (isDeclared && code.split(new RegExp(String.raw`\b${hook}\b`)).length === 2)
+      yield {
+        path: source === undefined ? 'spec.sourceFrom' : 'spec.source',
+        message: `declares ${hook} without export, so it does not run`,
       };
   }
 }

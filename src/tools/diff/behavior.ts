@@ -7,6 +7,7 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { descriptionOf, titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import { FILTER_TITLES, type HttpFilter } from '../../shared/ir/http-filter.js';
 import type { HttpRule, WeightedBackend } from '../../shared/ir/http.js';
 import { withServerBlocks } from '../../shared/ir/printed-snippets.js';
@@ -15,6 +16,7 @@ import { digestOf, memoized, type Resolver, type Settings, settingsOf } from './
 import { pathsOf } from '../../shared/ir/merge-guards.js';
 import { isRequestModifier, type RuleControl } from '../../shared/ir/request-order.js';
 import type { OrderedStep } from './compare-order.js';
+import type { CachedBackends } from './compare-sharing.js';
 
 export interface Target {
   /** For people: the backends with their shares, a redirect, or the gateway's own status. */
@@ -27,7 +29,7 @@ export interface Behavior extends Target {
   readonly guards: readonly Guard[];
   /** The steps that check or change a request, in order. Backends with filters of their own have a list each. */
   readonly orders: readonly (readonly OrderedStep[])[];
-  readonly isCached: boolean;
+  readonly cached: CachedBackends;
   readonly caching: Settings;
   /** Where each backend's requests go, by the backend's name. */
   readonly destinations: ReadonlyMap<string, Settings>;
@@ -78,7 +80,7 @@ export class Behaviors {
   readonly #upstream: (key: string) => object;
   readonly #destination: (key: string) => object;
   readonly #control: (key: string) => DescribedControl;
-  readonly #policy: (key: string | undefined) => { readonly handler?: string };
+  readonly #policy: (key: string | undefined) => CachePolicy | undefined;
 
   constructor(
     { upstreams, accessControls, policies, certificates }: ProxyConfiguration,
@@ -128,10 +130,7 @@ export class Behaviors {
       });
       return { ...guardOf(titleOf(control), settings), control, protects: description.protects(control) };
     });
-    this.#policy = (key) => {
-      const policy = policyOf.get(key ?? '');
-      return policy ? { ...policy, key: undefined } : {};
-    };
+    this.#policy = (key) => policyOf.get(key ?? '');
   }
 
   /** Of a TCP, TLS or UDP route. `others` are the remaining settings of its listener. */
@@ -187,7 +186,7 @@ export class Behaviors {
     // A filter can choose a backend without a weight.
     const hasFilter = controls.some(({ control }) => control?.type === 'filter');
     const backends = own ? [] : rule.backends.filter(({ weight }) => weight > 0 || hasFilter);
-    const policyOf = ({ policy = rule.policy }: WeightedBackend): { readonly handler?: string } =>
+    const policyOf = ({ policy = rule.policy }: WeightedBackend): CachePolicy | undefined =>
       this.#policy(policy);
     return {
       ...(own ?? targetOf(backends.filter(({ weight }) => weight > 0))),
@@ -197,15 +196,12 @@ export class Behaviors {
         ...this.#backendGuards(backends),
       ],
       orders: this.#orders({ ...rule, backends }),
-      isCached: backends.some((backend) => policyOf(backend).handler === 'proxycache'),
-      caching: this.#perBackend(own ? [{ weight: 1, upstream: '', filters: [] }] : backends, policyOf),
-      destinations: new Map(
-        backends.flatMap(({ upstream }) =>
-          upstream === undefined
-            ? []
-            : [[backendName(upstream), settingsOf(this.#destination(upstream))] as const],
-        ),
-      ),
+      cached: cachedBackends(backends, policyOf),
+      caching: this.#perBackend(own ? [{ weight: 1, upstream: '', filters: [] }] : backends, (backend) => ({
+        ...policyOf(backend),
+        key: undefined,
+      })),
+      destinations: this.#destinations(backends),
       groups: {
         filters: new Map([
           ...this.#settings({ filters: filters.flatMap(withoutPathAndGuard) }),
@@ -229,6 +225,16 @@ export class Behaviors {
         ...this.#perBackend(backends, (backend) => without(backend, EXPLAINED_OF_BACKEND)),
       ]),
     };
+  }
+
+  #destinations(backends: readonly WeightedBackend[]): Behavior['destinations'] {
+    return new Map(
+      backends.flatMap(({ upstream }) =>
+        upstream === undefined
+          ? []
+          : [[backendName(upstream), settingsOf(this.#destination(upstream))] as const],
+      ),
+    );
   }
 
   #orders(rule: HttpRule): Behavior['orders'] {
@@ -281,6 +287,18 @@ export class Behaviors {
   ): Settings {
     return perBackend(backends, (backend) => this.#settings(describe(backend)));
   }
+}
+
+function cachedBackends(
+  backends: readonly WeightedBackend[],
+  policyOf: (backend: WeightedBackend) => CachePolicy | undefined,
+): CachedBackends {
+  return new Map(
+    backends.flatMap((backend) => {
+      const policy = policyOf(backend);
+      return policy?.handler === 'proxycache' ? [[backendName(backend.upstream ?? ''), policy] as const] : [];
+    }),
+  );
 }
 
 /** How a TricksterFilter is attached decides whether a later ExternalAuth sees its edits. */

@@ -3,6 +3,7 @@ import type { Behavior, Guard } from './behavior.js';
 import type { Change, Comparison, FindingKind } from './finding.js';
 import { changedValues, type Settings } from './settings.js';
 import { compareOrders } from './compare-order.js';
+import { compareSharing } from './compare-sharing.js';
 
 const NOT_FOUND = 'no route';
 
@@ -18,6 +19,7 @@ export function compareBehavior(before: Behavior | undefined, after: Behavior | 
       compareGuards(before, after),
       compareOrders(before.orders, after.orders),
       compareServed(before, after),
+      { changes: compareSharing(before.cached, after.cached), doubts: [] },
     ]);
   if (isServed(before)) return only('unreachable', `no longer served: ${from} → ${to}`);
   if (isServed(after)) return only('served', `now served by ${to}, ${describeGuards(after.guards)}`);
@@ -128,7 +130,8 @@ export function changeOf(
 }
 
 function compareCaching(before: Behavior, after: Behavior): readonly Change[] {
-  if (before.isCached === after.isCached)
+  const [wasCached, isCached] = [before.cached.size > 0, after.cached.size > 0];
+  if (wasCached === isCached)
     return changeOf('caching', 'changes its cache policy', before.caching, after.caching);
-  return [{ kind: 'caching', message: after.isCached ? 'is now cached' : 'is no longer cached' }];
+  return [{ kind: 'caching', message: isCached ? 'is now cached' : 'is no longer cached' }];
 }

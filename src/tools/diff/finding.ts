@@ -1,6 +1,7 @@
 /** In the order of the report: lost protection and lost traffic come first. */
 export const FINDING_KINDS = [
   'unprotected',
+  'shared',
   'unreachable',
   'condition',
   'access',

@@ -1,4 +1,5 @@
 import { type Diff, type ExampleRequest, type Finding, FINDING_KINDS, type FindingKind } from './finding.js';
+import { inManifestTerms } from './manifest-terms.js';
 
 export const DIFF_FORMATS = ['text', 'json', 'markdown'] as const;
 export type DiffFormat = (typeof DIFF_FORMATS)[number];
@@ -48,6 +49,7 @@ function toMarkdown(diff: Diff): string {
 }
 
 function detailsOf({
+  kind,
   paths,
   before,
   after,
@@ -59,6 +61,7 @@ function detailsOf({
   return [
     ...values
       .slice(0, MAX_VALUES)
+      .map((one) => inManifestTerms(one, kind === 'caching'))
       .map((one) => ['value', `${one.field}: ${one.before} → ${one.after}`] as const),
     ...(values.length > MAX_VALUES ? [['value', `and ${values.length - MAX_VALUES} more`] as const] : []),
     ...(paths.length > 0 ? [['paths', paths.slice(0, MAX_PATHS).join(', ') + more] as const] : []),

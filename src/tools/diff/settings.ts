@@ -34,7 +34,12 @@ const SHOWN =
   allowHeaders exposeHeaders allowedRequestHeaders allowedResponseHeaders bypassCookies bypassHeaders reloadsFrom
   keyHeaders keyCookies keyAuthenticated keys mode vary handler provider cacheName operation scheme hostname host
   protocol method backend share endpoints selector externalName targetPort serverName trustedProxies rewrite
-  collapsedForwarding resultHeader lifetime sameSite hooks`);
+  collapsedForwarding resultHeader lifetime sameSite hooks allowedMethods allowedContentTypes additionalContentTypes
+  applications partialInspection bypassExceptCookies stripQuery stripCookies seriesIgnoredHeaders tagHeaders
+  negativeCacheName corsMode stepAlignment allowFrom`);
+
+/** Nor do the exclusions of a firewall hold secrets, although other fields with their names may. */
+const SHOWN_PATH = /^exclusions\[\d+]\./;
 
 /** Limits what one finding shows. */
 const MAX_ITEMS = 8;
@@ -47,7 +52,8 @@ export function settingsOf(value: object, resolve: Resolver = (_field, same) => 
     if (part === undefined) return;
     const list: readonly unknown[] = Array.isArray(part) ? part : [part];
     if (list.every(isPlain)) {
-      if (list.length > 0) settings.set(path, settingOf(field, list));
+      if (list.length > 0)
+        settings.set(path, settingOf(field, list, SHOWN.has(field) || SHOWN_PATH.test(path)));
     } else if (Array.isArray(part)) {
       for (const [index, item] of ordered(field, list, resolve).entries()) add(`${path}[${index}]`, '', item);
     } else {
@@ -65,10 +71,10 @@ function isPlain(value: unknown): boolean {
   return value instanceof SecretBytes || !(isRecord(value) || Array.isArray(value));
 }
 
-function settingOf(field: string, list: readonly unknown[]): Setting {
+function settingOf(field: string, list: readonly unknown[], showsText: boolean): Setting {
   const items = list.map((item) => (item instanceof SecretBytes ? item.reveal() : String(item)));
   const isShown = (item: unknown): boolean =>
-    typeof item === 'string' ? SHOWN.has(field) : !(item instanceof SecretBytes);
+    typeof item === 'string' ? showsText : !(item instanceof SecretBytes);
   return { items: SETS.has(field) ? [...new Set(items)].sort() : items, isShown: list.every(isShown) };
 }
 

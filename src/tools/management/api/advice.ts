@@ -54,8 +54,3 @@ export function remedyText({ remedy, gain = 0, whyNot }: Obstacle): string {
   if (remedy !== undefined) return `${remedy} gains ${(100 * gain).toFixed(1)} points`;
   return whyNot === undefined ? 'not cached' : `no remedy is suggested: ${whyNot}`;
 }
-
-export function cacheSizeText(bytes: number): string {
-  const mebibytes = Math.round(bytes / 2 ** 20);
-  return mebibytes % 1024 === 0 ? `${mebibytes / 1024}Gi` : `${mebibytes}Mi`;
-}

@@ -16,12 +16,13 @@ export function partsOf(id: string): { readonly kind: string; readonly name: str
   };
 }
 
-const SIZES = ['B', 'kB', 'MB', 'GB', 'TB'] as const;
+/** Binary, like the sizes in manifests and in the configuration file. */
+const SIZES = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
 
 export function sizeText(bytes: number): string {
-  const power = Math.min(SIZES.length - 1, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
-  const amount = bytes / 1000 ** power;
-  return `${amount.toFixed(power === 0 || amount >= 100 ? 0 : 1)} ${SIZES[power] ?? ''}`;
+  const power = Math.min(SIZES.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  const amount = bytes / 1024 ** power;
+  return `${Number(amount.toFixed(power === 0 || amount >= 100 ? 0 : 1))} ${SIZES[power] ?? ''}`;
 }
 
 /** The two largest units: `3h20m`. */

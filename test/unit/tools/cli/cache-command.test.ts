@@ -60,7 +60,7 @@ describe('trickster-gateway cache', () => {
       ],
       misses: [{ reason: 'private', requests: 600, remedy: 'Remove it.' }],
     };
-    expect(describeSurvey(survey, NOW)).to.equal(`In memory: 12 objects, 1.2 MB, 1,000 hits
+    expect(describeSurvey(survey, NOW)).to.equal(`In memory: 12 objects, 1.2 MiB, 1,000 hits
 
 objects  size  limit  evictions  read hits  errors  tier
       -     -      -          0          3       2  default/redis  DOWN: ECONNREFUSED
@@ -71,12 +71,12 @@ hit ratio  requests  route
 requests  recent misses
      600  private: Remove it.
 
-  size  hits  objects  host
-1.2 MB   999       11  a.test
- 567 B     1        1  b.test
+   size  hits  objects  host
+1.2 MiB   999       11  a.test
+  567 B     1        1  b.test
 
-  size  hits   age  largest
-200 kB     7  1h2m  https://a.test/logo.png
+   size  hits   age  largest
+195 KiB     7  1h2m  https://a.test/logo.png
 
 size  hits   age  hottest
  9 B     8  1h2m  https://a.test/api/v1/query_range  sum( up\\x1b)
@@ -117,7 +117,7 @@ size  hits   age  hottest
     const query = 'cached incrementally: only missing points are fetched';
     const series = explained({ backends: [{ cached: true, query }] });
     expect(describeAddress({ stored: [], series: { objects: 7, bytes: 51_200 } }, series, NOW)).to.equal(
-      `Time series query: ${query}\nCached for all queries to this path: 51.2 kB in 7 blocks\n`,
+      `Time series query: ${query}\nCached for all queries to this path: 50 KiB in 7 blocks\n`,
     );
   });
 

@@ -66,6 +66,32 @@ describe('test-filter', function () {
     return runFilterTests([file]).text.replaceAll(directory.path + path.sep, '');
   }
 
+  it('reads a test file with no-break spaces and CR line ends', () => {
+    directory.write('plain.ts', 'export function onRequest() {}');
+    const lines = [
+      'filter:\u00A0plain.ts',
+      'cases:\u00A0',
+      '\u00A0 - name: a',
+      '    expect:\u00A0{ forwarded: true }',
+    ];
+    expect(runFilterTests([directory.write('saved.yaml', lines.join('\r'))]).text).to.contain(
+      '1 passed, 0 failed',
+    );
+  });
+
+  for (const [declaration, isReported] of [
+    ['function onRequest() {}', true],
+    ['// onRequest checks the key.\nconst onRequest = () => {};', true],
+    ['export function onRequest() {}', false],
+    ['function onRequest() {}\nexport { onRequest };', false],
+    ['/*\nfunction onRequest() {}\n*/', false],
+  ] as const)
+    it(`validate ${isReported ? 'reports' : 'accepts'} ${JSON.stringify(declaration)} beside another hook`, () => {
+      const manifest = manifestOf({ source: `${declaration}\nexport function onResponse() {}` });
+      const { text } = validateCommand(['-'], { standardInput: Buffer.from(manifest) });
+      expect(text.includes('spec.source declares onRequest without export'), text).to.equal(isReported);
+    });
+
   it('keeps no key part beyond the limit, also if the filter catches the error', () => {
     const source = `export function onRequest(r) {
       r.cache.addKey('a');

@@ -1,0 +1,71 @@
+import { readFileSync } from 'node:fs';
+
+import { expect } from 'chai';
+
+import { diffOf, runDiff } from '../../../support/diff.js';
+
+const OPTIONS = { common: ['examples/shop'] };
+const policy = (kind: string, settings: string): string => `
+apiVersion: trickstercache.org/v1alpha1
+kind: ${kind}
+metadata: {name: shop-cache, namespace: shop}
+spec: {targetRefs: [{kind: HTTPRoute, name: shop}], ${settings}}
+`;
+const cached = (settings: string): string =>
+  policy('TricksterCachePolicy', `handler: proxycache, ${settings}`);
+const TTL = 'freshness: {defaultTTL: 1m}';
+
+describe('diff, for policies', () => {
+  for (const [before, after, field] of [
+    [`${TTL}, bypass: {cookies: ['*']}`, TTL, 'bypass.cookies'],
+    [`${TTL}, bypass: {cookies: [a, b]}`, `${TTL}, bypass: {cookies: [a]}`, 'bypass.cookies'],
+    ["bypass: {cookies: ['a*']}", 'bypass: {cookies: [a]}', 'bypass.cookies'],
+    ["bypass: {cookies: ['*']}", "bypass: {cookies: ['*'], exceptCookies: [a]}", 'bypass.exceptCookies'],
+    ['bypass: {requestCookies: RequirePublic}', '', 'bypass.requestCookies'],
+    ['bypass: {headers: [x-user]}', '', 'bypass.headers'],
+    ['key: {headers: [x-tenant]}', '', 'key.headers'],
+    ['key: {cookies: [a]}', '', 'key.cookies'],
+    ['', 'key: {authenticated: Shared}', 'key.authenticated'],
+    ['', 'bypass: {setCookie: Ignore}', 'bypass.setCookie'],
+    ['', TTL, 'freshness.defaultTTL'],
+    [TTL, 'freshness: {defaultTTL: 2m}', undefined],
+    ['', `${TTL}, bypass: {cookies: ['*']}`, undefined],
+    ['bypass: {cookies: [a]}', "bypass: {cookies: ['*']}", undefined],
+    ['bypass: {cookies: [a]}', 'strip: {cookies: [a]}', undefined],
+    ['bypass: {headers: [x-user]}', 'key: {headers: [x-user]}', undefined],
+  ] as const)
+    it(`reports ${field ?? 'nothing'} as shared from "${before}" to "${after}"`, () => {
+      const { findings } = diffOf(cached(before), cached(after), OPTIONS);
+      const shared = findings.find(({ kind }) => kind === 'shared');
+      expect(findings.map(({ kind }) => kind)).to.include('caching');
+      if (field === undefined) expect(shared).to.equal(undefined);
+      else expect(shared?.message).to.contain(field);
+    });
+
+  it('fails the recipe of the guide when the cookie bypass is removed, and names the field of the manifest', () => {
+    const failOn =
+      /--fail-on (\S+) > comment/.exec(readFileSync('docs/guides/diff.md', 'utf8'))?.[1]?.split(',') ?? [];
+    const versions = [
+      cached(`${TTL}, bypass: {cookies: ['*']}`),
+      cached('freshness: {defaultTTL: 90s}'),
+    ] as const;
+    const { text, exitCode } = runDiff(...versions, { ...OPTIONS, failOn });
+    expect(exitCode).to.equal(1);
+    expect(text).to.contain('bypass.cookies: * → unset').and.contain('freshness.defaultTTL: 1m → 90s');
+    const fields = diffOf(...versions, OPTIONS).findings.flatMap(({ values = [] }) =>
+      values.map(({ field }) => field),
+    );
+    expect(fields).to.include.members(['bypassCookies', 'defaultTtlMs']);
+  });
+
+  it('shows the exclusions of a firewall', () => {
+    const firewall = (settings: string): string =>
+      policy('TricksterTrafficPolicy', `waf: {mode: block, ${settings}}`);
+    const { text } = runDiff(
+      firewall(''),
+      firewall("exclusions: [{path: '/api/*', arguments: [q]}]"),
+      OPTIONS,
+    );
+    expect(text).to.contain('exclusions[0].path: unset → /api/*').and.not.contain('(hidden)');
+  });
+});
