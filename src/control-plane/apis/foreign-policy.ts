@@ -1,6 +1,6 @@
 /** Reads the policies of other Gateway API implementations, as far as needed to tell what they protect. */
 
-import { isRecord } from '../../shared/util/is-record.js';
+import { isRecord, recordsOf } from '../../shared/util/is-record.js';
 import { GATEWAY_GROUP } from './groups.js';
 import type { LabelSelector } from './label-selector.js';
 import type { KubernetesObject } from './meta.js';
@@ -191,10 +191,6 @@ function toLabelSelector({ matchLabels, matchExpressions }: Fields): LabelSelect
 
 function recordOf(value: unknown): Fields {
   return isRecord(value) ? value : {};
-}
-
-function recordsOf(value: unknown): readonly Fields[] {
-  return Array.isArray(value) ? value.filter(isRecord) : [];
 }
 
 function textsOf(value: unknown): Readonly<Record<string, string>> {

@@ -1,7 +1,7 @@
 /** Which objects a gap in some namespaces affects. A restriction can come from any link between a route and its class. */
 import { someField } from '../../shared/util/some-field.js';
 import type { ClusterSnapshot } from './cluster-snapshot.js';
-import type { Ingress } from './ingress/index.js';
+import { classNameOf, type Ingress } from './ingress/index.js';
 import { keyOf, type KubernetesObject } from './meta.js';
 import type { ObjectsByKind } from './objects.js';
 import { belongsTo } from './source-gaps.js';
@@ -121,6 +121,6 @@ function isRouteKind(kind: string): kind is (typeof ROUTE_KINDS)[number] {
 /** Without a name, any class may be the default. */
 function classesOf(ingress: Ingress | undefined, { IngressClass }: ClusterSnapshot): readonly string[] {
   if (!ingress) return [];
-  const name = ingress.metadata.annotations?.['kubernetes.io/ingress.class'] ?? ingress.spec.ingressClassName;
+  const name = classNameOf(ingress);
   return name === undefined ? [...IngressClass.keys()] : [name];
 }

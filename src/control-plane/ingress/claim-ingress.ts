@@ -1,7 +1,6 @@
-import type { Ingress, IngressClass } from '../apis/ingress/index.js';
+import { type Ingress, type IngressClass, LEGACY_CLASS_ANNOTATION } from '../apis/ingress/index.js';
 import type { IngressSettings } from './settings.js';
 
-const LEGACY_ANNOTATION = 'kubernetes.io/ingress.class';
 const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
 
 /** The class of an Ingress that this controller serves. */
@@ -17,7 +16,7 @@ export function claimIngress(
   classes: ReadonlyMap<string, IngressClass>,
   settings: IngressSettings,
 ): IngressClaim | undefined {
-  const legacy = metadata.annotations?.[LEGACY_ANNOTATION];
+  const legacy = metadata.annotations?.[LEGACY_CLASS_ANNOTATION];
   // The annotation wins over the field, as in the API server's admission.
   const className = legacy ?? spec.ingressClassName ?? findDefault(classes);
   if (className === undefined) return undefined;

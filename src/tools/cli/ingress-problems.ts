@@ -5,7 +5,7 @@ import { describeMissing, isDescribed } from '../../control-plane/files/near-mis
 import { type TrackedObject, lineOf } from '../../control-plane/files/tracked-object.js';
 import type { AbsentObject } from '../../control-plane/graph/references/absence.js';
 import { claimIngress } from '../../control-plane/ingress/claim-ingress.js';
-import { classNameOf } from '../../control-plane/ingress/migrate/classes-in-files.js';
+import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import { groupBy } from '../../shared/util/collections/collections.js';

@@ -22,7 +22,7 @@ import { loadClientOf } from '../../app/environment/client-library.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
-import { isRecord } from '../../shared/util/is-record.js';
+import { isRecord, recordsOf } from '../../shared/util/is-record.js';
 import { describe, type SourceObject } from '../migrate/conversion.js';
 import { convertForeignIngresses } from '../migrate/foreign-ingresses.js';
 import { withForeignClasses } from '../migrate/ingress-annotations.js';
@@ -178,7 +178,7 @@ function withFaults(migration: Migration, cluster: ClusterSnapshot, options: Opt
 
 function targetsOf(policy: PlainObject | undefined): readonly string[] {
   const refs: unknown = isRecord(policy?.spec) && policy.spec['targetRefs'];
-  return (Array.isArray(refs) ? refs.filter(isRecord) : []).map(
+  return recordsOf(refs).map(
     ({ kind, name }) => `${String(kind)} ${policy?.metadata.namespace ?? ''}/${String(name)}`,
   );
 }

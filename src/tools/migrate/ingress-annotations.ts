@@ -15,7 +15,7 @@ import {
   TRAEFIK,
   TRAEFIK_PREFIX,
 } from '../../control-plane/apis/ingress/foreign-annotations.js';
-import { type Ingress, serviceNamesOf } from '../../control-plane/apis/ingress/ingress.js';
+import { classNameOf, type Ingress, serviceNamesOf } from '../../control-plane/apis/ingress/ingress.js';
 import {
   IGNORE_POLICIES,
   ignoredPoliciesOf,
@@ -25,7 +25,6 @@ import {
   unappliedAnnotations,
 } from '../../control-plane/ingress/annotations/unapplied-annotations.js';
 import {
-  classNameOf,
   isDefaultClass,
   USUAL_CLASS,
   withMissingClasses,

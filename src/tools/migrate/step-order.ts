@@ -4,7 +4,7 @@
  * steps are rewritten to the same effect, or the rule is closed.
  */
 
-import { isRecord } from '../../shared/util/is-record.js';
+import { isRecord, recordsOf } from '../../shared/util/is-record.js';
 import { type Fields, joinPolicies, nonEmpty, policyProblemOf } from './conversion.js';
 import { editsOf, type HeaderEdit, withoutHeader } from './rule-filters.js';
 
@@ -241,10 +241,6 @@ function includesHeader(names: readonly string[], name: string): boolean {
 function recordAt(fields: Fields, key: string): Fields {
   const value = fields[key];
   return isRecord(value) ? value : {};
-}
-
-function recordsOf(value: unknown): readonly Fields[] {
-  return Array.isArray(value) ? value.filter(isRecord) : [];
 }
 
 function textsOf(value: unknown): readonly string[] {

@@ -77,6 +77,12 @@ export function withoutToolAnnotations(ingress: Ingress): Ingress {
   return { ...ingress, metadata: { ...ingress.metadata, annotations: Object.fromEntries(kept) } };
 }
 
+export const LEGACY_CLASS_ANNOTATION = 'kubernetes.io/ingress.class';
+
+export function classNameOf({ metadata, spec }: Ingress): string | undefined {
+  return metadata.annotations?.[LEGACY_CLASS_ANNOTATION] ?? spec.ingressClassName;
+}
+
 export function serviceNamesOf({ spec }: Ingress): readonly string[] {
   const backends = (spec.rules ?? []).flatMap(({ http }) =>
     (http?.paths ?? []).map(({ backend }) => backend),

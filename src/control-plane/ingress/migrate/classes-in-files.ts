@@ -1,8 +1,7 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import type { Ingress, IngressClass } from '../../apis/ingress/index.js';
+import { classNameOf, type IngressClass } from '../../apis/ingress/index.js';
 import { NGINX_CONTROLLER } from '../settings.js';
 
-const LEGACY_ANNOTATION = 'kubernetes.io/ingress.class';
 const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
 export const USUAL_CLASS = 'nginx';
 
@@ -28,10 +27,6 @@ export function withMissingClasses(
 
 export function isDefaultClass(ingressClass: IngressClass | undefined): boolean {
   return ingressClass?.metadata.annotations?.[DEFAULT_ANNOTATION] === 'true';
-}
-
-export function classNameOf({ metadata, spec }: Ingress): string | undefined {
-  return metadata.annotations?.[LEGACY_ANNOTATION] ?? spec.ingressClassName;
 }
 
 function inventClass(

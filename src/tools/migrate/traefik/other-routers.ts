@@ -9,14 +9,13 @@ import {
   effectOfAnnotation,
   TRAEFIK,
 } from '../../../control-plane/apis/ingress/foreign-annotations.js';
-import { type Ingress, serviceNamesOf } from '../../../control-plane/apis/ingress/ingress.js';
+import { classNameOf, type Ingress, serviceNamesOf } from '../../../control-plane/apis/ingress/ingress.js';
 import { keyOf } from '../../../control-plane/apis/meta.js';
 import { ignoredPoliciesOf } from '../../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { intersectHostnames } from '../../../control-plane/graph/references/hostname.js';
-import { classNameOf } from '../../../control-plane/ingress/migrate/classes-in-files.js';
 import type { Finding } from '../../../control-plane/ingress/migrate/finding.js';
 import { textPrefixOf } from '../../../shared/formats/http/text-prefix.js';
-import { isRecord } from '../../../shared/util/is-record.js';
+import { isRecord, recordsOf } from '../../../shared/util/is-record.js';
 import type { SourceObject } from '../conversion.js';
 import { closing } from '../ingress-annotations.js';
 import type { Match } from './precedence.js';
@@ -178,8 +177,4 @@ function sharesPath(other: string, isExact: boolean, { path: { type, value } }: 
   if (own === undefined || own.includes('%')) return true;
   if (isExact ? own === other : own.startsWith(other)) return true;
   return type !== 'Exact' && other.startsWith(type === 'PathPrefix' ? own.replace(/\/?$/, '/') : own);
-}
-
-function recordsOf(value: unknown): readonly Readonly<Record<string, unknown>>[] {
-  return Array.isArray(value) ? value.filter(isRecord) : [];
 }
