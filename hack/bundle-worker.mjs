@@ -16,10 +16,10 @@ const bundle = await rollup({
     {
       name: 'compiled-modules',
       load: (file) => ({ code: readFileSync(file, 'utf8'), map: readFileSync(`${file}.map`, 'utf8') }),
-      // One character beyond Latin-1 would make each of the text take two bytes, in every worker.
+      // One character beyond ASCII would make each character of the text take two bytes, in every worker.
       renderChunk: (code) => ({
         code: code.replaceAll(
-          /[^\0-\xff]/g,
+          /[^\0-\x7f]/g,
           (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
         ),
         map: null,

@@ -13,6 +13,7 @@ import type { Options } from '../../options/options.js';
 import type { Input, RunOptions } from '../../options/run-options.js';
 import { standardOutput, standardOutputLost } from '../../shared/telemetry/standard-output.js';
 import { OperatorError } from '../../shared/util/errors.js';
+import { releaseCompileCache } from '../../shared/util/process/compile-cache.js';
 import { compactHeap } from '../../shared/util/process/heap.js';
 import { productVersion } from '../../shared/util/version.js';
 import { leaveSignals } from './early-signals.js';
@@ -58,7 +59,10 @@ export async function runCommand(
       if (input.type === 'files') sayWelcome(welcome(outcome, options, gateway.ports));
       lowerControlPriority();
       void gateway.warmUp();
-      setImmediate(compactHeap);
+      setImmediate(() => {
+        releaseCompileCache();
+        compactHeap();
+      });
     }),
   );
   try {

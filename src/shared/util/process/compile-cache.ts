@@ -1,4 +1,4 @@
-import { enableCompileCache } from 'node:module';
+import { enableCompileCache, flushCompileCache } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 /** Inside the installation, because whoever can write to the cache can run code in the gateway. */
@@ -13,4 +13,9 @@ export function useCompileCache(): void {
   if (import.meta.url.endsWith('.ts') || process.env['NODE_COMPILE_CACHE'] !== undefined) return;
   const { directory } = enableCompileCache(fileURLToPath(DIRECTORY));
   if (directory !== undefined) process.env['NODE_COMPILE_CACHE'] = fileURLToPath(DIRECTORY);
+}
+
+/** Call when this thread has loaded its modules. Until the cache is written, Node keeps a copy of it in memory. */
+export function releaseCompileCache(): void {
+  flushCompileCache();
 }

@@ -31,7 +31,7 @@ interface SeenName {
 /** A prepared run of fields in one encoder's encoding. It is valid while that encoder's table is unchanged. */
 interface EncodedBlock {
   readonly generation: number;
-  readonly bytes: Buffer;
+  readonly bytes: Uint8Array;
 }
 
 const HOST = headerName('host');
@@ -189,7 +189,8 @@ export class HeaderEncoder {
     const { flat } = block;
     for (let i = 0; i + 1 < flat.length; i += 2) this.field(flat[i] ?? '', flat[i + 1] ?? '');
     if (generation !== this.#generation) return;
-    this.#blocks.set(block, { generation, bytes: Buffer.from(scratch.subarray(start, this.length)) });
+    // A small Buffer would keep its whole slab of Node's pool alive.
+    this.#blocks.set(block, { generation, bytes: new Uint8Array(scratch.subarray(start, this.length)) });
   }
 
   /** A literal is never longer than its texts, two lengths and an index. */
