@@ -36,6 +36,7 @@ export function dataPlaneOptions(options: Options): DataPlaneOptions {
     ...liveOptions(options),
     transport: options.engine.transport,
     reusePort: workersOf(options) > 1,
+    maxQueueDelayMs: options.engine.maxQueueDelayMs,
     caches: options.caches,
     tagFields: options.purge.tagFields,
     waf: inspectorOptions(options),

@@ -4,6 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 
+import type { Overload } from '../../engine/transport/overload.js';
 import { LOOPBACK, readMessages } from './sample-origin.js';
 import { CACHED_PREFIX, SAMPLE_HOSTS } from './sample-site.js';
 
@@ -14,9 +15,16 @@ export interface SamplePorts {
 
 const VISITS_AT_ONCE = 32;
 const REQUESTS_PER_VISIT = 24;
-const STREAMS_AT_ONCE = 3;
+/** By visit. HTTP/2 visits are the even ones. */
+const STREAMS_AT_ONCE = [3, 1, 1, 1, 12, 1, 1, 1];
 /** V8's compiler threads have a lower priority, and run between the rounds. */
 const PAUSE_MS = 5;
+/**
+ * Some requests are refused, cancelled or abandoned. V8 discards compiled code when it reaches a branch that has never
+ * run, and an overloaded worker has no CPU time to compile it again.
+ */
+const REFUSED_OF_200 = 16;
+const CANCELLED_EVERY = 25;
 
 interface SampleRequest {
   readonly method: 'GET' | 'POST';
@@ -28,14 +36,21 @@ interface SampleRequest {
 /** Sends a request, and calls back with the status when the response is complete. */
 type Send = (request: SampleRequest, onResponse: (status: number) => void) => void;
 
-/** Resolves with the number of successful requests. `deadline` is a time of `performance.now`. */
+interface SampleRun {
+  readonly rounds: number;
+  /** A time of `performance.now`. */
+  readonly deadline: number;
+  readonly isNeeded: () => boolean;
+  /** That of the sample site. */
+  readonly overload: Overload;
+}
+
+/** Resolves with the number of successful requests. */
 export async function sendSampleTraffic(
   ports: SamplePorts,
-  rounds: number,
-  deadline: number,
-  isNeeded: () => boolean,
+  { rounds, deadline, isNeeded, overload }: SampleRun,
 ): Promise<number> {
-  const browsers = new Browsers(ports, await import('node:http2'), deadline);
+  const browsers = new Browsers(ports, await import('node:http2'), deadline, overload);
   for (let round = 0; round < rounds && performance.now() < deadline && isNeeded(); round++) {
     const visits = Array.from({ length: VISITS_AT_ONCE }, (_, at) => round * VISITS_AT_ONCE + at);
     await Promise.all(visits.map((visit) => browsers.visit(visit)));
@@ -51,9 +66,11 @@ class Browsers {
   readonly #deadline: number;
   /** Without `ca`, Node would load its root certificates. */
   readonly #context: SecureContext = createSecureContext({ ca: [] });
+  readonly #overload: Overload;
   #requests = 0;
 
-  constructor(ports: SamplePorts, http2: typeof Http2, deadline: number) {
+  constructor(ports: SamplePorts, http2: typeof Http2, deadline: number, overload: Overload) {
+    this.#overload = overload;
     this.#ports = ports;
     this.#http2 = http2;
     this.#deadline = deadline;
@@ -69,14 +86,18 @@ class Browsers {
     let unsent = REQUESTS_PER_VISIT;
     let unfinished = REQUESTS_PER_VISIT;
     const sendNext = (): void => {
-      if (unsent-- > 0) send(sampleRequest(++this.#requests, visit), onResponse);
+      if (unsent-- <= 0) return;
+      this.#overload.isShedding = this.#overload.isOverloaded = this.#requests % 200 < REFUSED_OF_200;
+      send(sampleRequest(++this.#requests, visit), onResponse);
+      if (unsent === 0 && visit % 3 === 0) socket.end();
     };
     const onResponse = (status: number): void => {
       if (status >= 200 && status < 300) this.successes++;
       if (--unfinished === 0) socket.end();
       else sendNext();
     };
-    for (let streams = visit % 4 === 0 ? STREAMS_AT_ONCE : 1; streams > 0; streams--) sendNext();
+    for (let streams = STREAMS_AT_ONCE[visit % STREAMS_AT_ONCE.length] ?? 1; streams > 0; streams--)
+      sendNext();
     return new Promise((resolve) => {
       socket.setNoDelay().on('error', () => socket.destroy());
       socket.on('close', () => {
@@ -104,13 +125,17 @@ class Browsers {
     return ({ method, path, headers, body }, onResponse) => {
       if (session.destroyed || session.closed) return;
       const stream = session.request({ ':method': method, ':path': path, ...headers });
+      let status = 0;
       stream.on('error', () => socket.destroy());
-      stream.on('response', ({ ':status': status = 0 }) => {
-        stream.resume().on('end', () => {
-          onResponse(status);
-        });
+      stream.on('response', (head) => (status = head[':status'] ?? 0));
+      stream.resume().on('close', () => {
+        onResponse(status);
       });
       if (method === 'POST') stream.end(body);
+      else if (this.#requests % CANCELLED_EVERY === 0)
+        setImmediate(() => {
+          stream.close(this.#http2.constants.NGHTTP2_CANCEL);
+        });
     };
   }
 }

@@ -9,6 +9,7 @@ import type { DataPlaneInit } from '../../engine/runtime/data-plane/data-plane-i
 import { DataPlane } from '../../engine/runtime/data-plane/data-plane.js';
 import { BusNode } from '../../engine/runtime/threads/message-bus.js';
 import { CounterRows } from '../../engine/runtime/workers/counter-rows.js';
+import { Overload } from '../../engine/transport/overload.js';
 import { createLogger } from '../../shared/telemetry/logger.js';
 import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import { LOOPBACK, SampleOrigin, unusedPort } from './sample-origin.js';
@@ -28,19 +29,23 @@ export async function warmUp(
   const deadline = performance.now() + limitMs;
   let requests = 0;
   for (const rounds of ROUNDS)
-    requests += await serve(real, site, (ports) => sendSampleTraffic(ports, rounds, deadline, isNeeded));
+    requests += await serve(real, site, (ports, overload) =>
+      sendSampleTraffic(ports, { rounds, deadline, isNeeded, overload }),
+    );
   return requests;
 }
 
 async function serve(
   real: DataPlaneInit,
   site: ConfigurationDelta,
-  request: (ports: SamplePorts) => Promise<number>,
+  request: (ports: SamplePorts, overload: Overload) => Promise<number>,
 ): Promise<number> {
   const origin = await SampleOrigin.listen();
   const counters = new TrafficCounters();
+  const overload = new Overload();
   const plane = new DataPlane({
     ...real,
+    overload: real.overload && overload,
     options: { ...real.options, caches: CACHES, tracers: {}, reusePort: false },
     counters,
     peers: [],
@@ -57,7 +62,7 @@ async function serve(
     // Otherwise the requests would go to whichever program has taken the port.
     for (const [, outcome] of await plane.commit(1))
       if (outcome.state === 'failed') throw new Error(outcome.message);
-    return await request(ports);
+    return await request(ports, overload);
   } finally {
     await plane.close();
     origin.close();

@@ -4,6 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 import { createLog } from '../../shared/telemetry/logger.js';
 import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
+import { releaseCompileCache } from '../../shared/util/process/compile-cache.js';
 import { collectWhenIdle, compactHeap } from '../../shared/util/process/heap.js';
 import { flushAccessLog } from '../../engine/observability/access-log/access-log-writer.js';
 import { DataPlane } from '../../engine/runtime/data-plane/data-plane.js';
@@ -56,10 +57,14 @@ const transport = await shareTransport(transportChoice, options.transport, logge
   ...factories,
   epoll: (report) => new TerminationLock(lock).hold(() => factories.epoll(report)),
 });
+const { maxQueueDelayMs = 0 } = options;
+const overload = maxQueueDelayMs > 0 ? transport.overload : undefined;
+if (overload) overload.limitMs = maxQueueDelayMs;
 const bus = new BusNode();
 const init: DataPlaneInit = {
   controls: CONTROL_REGISTRY,
   transport,
+  overload,
   options,
   counters: new TrafficCounters(counters),
   peers: peers.map((memory) => new TrafficCounters(memory)),
@@ -105,6 +110,7 @@ let hasServed = false;
 channel.respond(COMMIT, (revision) => {
   // The worker's sockets are not open yet.
   if (!hasServed) {
+    releaseCompileCache();
     compactHeap();
     collectWhenIdle();
   }

@@ -21,6 +21,7 @@
  */
 import type { SecureContext } from 'node:tls';
 import type { DatagramHandler, DatagramSocket } from './datagrams/datagram-socket.js';
+import type { Overload } from './overload.js';
 import type { ServerContext, ServerContextOptions } from './tls/server-context.js';
 import type { TransportError } from './transport-error.js';
 
@@ -51,6 +52,8 @@ export interface Transport {
   readonly name: 'net' | 'handle' | 'epoll';
   /** The transport's connections process a handshake only after {@link Connection.secure} has returned. */
   readonly defersHandshakes?: boolean;
+  /** Absent if the transport cannot tell how long clients wait. */
+  readonly overload?: Overload | undefined;
   /** Binds and listens. Rejects with the system's code (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
   listen(options: ListenOptions): Promise<Acceptor>;
   /**

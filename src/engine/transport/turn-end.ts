@@ -6,6 +6,8 @@ export interface TurnEndTask {
 
 const due: TurnEndTask[] = [];
 let isEnding = false;
+/** Something will call `endTurn`: an immediate, or the caller of `beginTurn`. */
+let isEndAssured = false;
 
 /**
  * Runs the task at the end of this event-loop iteration, after every socket that is readable now has been
@@ -13,7 +15,10 @@ let isEnding = false;
  * iteration.
  */
 export function atTurnEnd(task: TurnEndTask): void {
-  if (due.push(task) === 1) setImmediate(endTurn);
+  due.push(task);
+  if (isEndAssured) return;
+  isEndAssured = true;
+  setImmediate(endTurn);
 }
 
 /** Whether the tasks are running now. Work that is deferred at this point would be delayed by a whole iteration. */
@@ -21,10 +26,16 @@ export function isTurnEnding(): boolean {
   return isEnding;
 }
 
-function endTurn(): void {
+/** For a caller that handles sockets itself, and then calls `endTurn`. That saves an iteration of Node's event loop. */
+export function beginTurn(): void {
+  isEndAssured = true;
+}
+
+export function endTurn(): void {
   isEnding = true;
+  isEndAssured = true;
   // More may be added meanwhile.
   for (const task of due) task.atTurnEnd();
-  due.length = 0;
-  isEnding = false;
+  if (due.length > 0) due.length = 0;
+  isEnding = isEndAssured = false;
 }

@@ -20,6 +20,8 @@ export interface EngineOptions {
   readonly memoryBudgetBytes: number;
   /** 0: no warm-up. */
   readonly warmUpMs: number;
+  /** 0: no load shedding. */
+  readonly maxQueueDelayMs: number;
   readonly waf: {
     readonly library: string;
     readonly ruleSet?: string;
@@ -90,11 +92,17 @@ export const engineSection = section(
       meaning:
         'The longest time that readiness waits for the workers to warm up, at most 50s. `0s` turns the warm-up off.',
     }),
+    max_queue_delay: value(readDuration, {
+      default: '1s',
+      meaning:
+        'When requests keep waiting longer than this for a worker, it sheds load with 503 until it has caught up. `0s` turns load shedding off.',
+    }),
     waf: wafSection,
   },
-  ({ transport, wire, memory_budget_bytes, warm_up, ...same }): EngineOptions => ({
+  ({ transport, wire, memory_budget_bytes, warm_up, max_queue_delay, ...same }): EngineOptions => ({
     ...same,
     warmUpMs: Math.min(warm_up, MAX_WARM_UP_MS),
+    maxQueueDelayMs: max_queue_delay,
     memoryBudgetBytes: memory_budget_bytes ?? defaultBudgetBytes(processLimits()),
     transport: transport === 'auto' ? wire : transport,
   }),

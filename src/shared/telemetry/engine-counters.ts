@@ -24,4 +24,6 @@ export const SERIES_CHECKS = {
   sampleDifferent: 12,
   sampleFailed: 13,
 } as const;
-export const COUNTERS_LENGTH = 14;
+/** Requests that were refused because the worker was overloaded. */
+export const REQUESTS_SHED = 14;
+export const COUNTERS_LENGTH = 15;

@@ -301,6 +301,12 @@ export const METRICS = {
     [],
     'JavaScript heap in use by the worker threads',
   ),
+  requestsShed: metric(
+    'counter',
+    'engine_requests_shed_total',
+    [],
+    'Requests refused with 503 because their worker thread was overloaded',
+  ),
   workerDelay: metric(
     'gauge',
     'engine_worker_event_loop_delay_seconds',

@@ -2,6 +2,7 @@ import { DURATION_BUCKETS } from './duration-buckets.js';
 import {
   COUNTERS_LENGTH,
   QUERIES_REJECTED,
+  REQUESTS_SHED,
   SERIES_CHECKS,
   STEPS_FETCHED,
   STEPS_STORED,
@@ -73,6 +74,7 @@ const WORKER_LAYOUT = {
   stepsStored: STEPS_STORED,
   stepsFetched: STEPS_FETCHED,
   queriesRejected: QUERIES_REJECTED,
+  requestsShed: REQUESTS_SHED,
   ...SERIES_CHECKS,
   mirrorsSent: WORKER_CELLS,
   mirrorsDropped: WORKER_CELLS + 1,

@@ -138,6 +138,7 @@ function registerWorkers(registry: Registry, source: TrafficSource): void {
     ),
   ]);
   publish(METRICS.queriesRejected, () => [one(workers((block) => block.read('queriesRejected')))]);
+  publish(METRICS.requestsShed, () => [one(workers((block) => block.read('requestsShed')))]);
   publish(METRICS.workerHeapUsed, () => [one(workers((block) => block.read('heapUsedBytes')))]);
   publish(METRICS.workerDelay, () => [one(Math.max(0, ...source.blocks().map(takeDelay)))]);
   publish(METRICS.workerHeap, () => [one(workers((block) => block.read('heapBytes')))]);

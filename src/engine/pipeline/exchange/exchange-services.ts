@@ -5,6 +5,7 @@ import type { ResponseCache } from './contracts/response-cache.js';
 import type { Router } from './contracts/router.js';
 import type { BackendQueues } from './queue/backend-queues.js';
 import type { Exchange } from './exchange.js';
+import type { LoadShedder } from './load-shedder.js';
 
 /** The services that the exchanges of a worker share. */
 export interface ExchangeServices {
@@ -15,6 +16,8 @@ export interface ExchangeServices {
   readonly router: Router;
   /** The namespaces whose new requests get 503. Undefined while there are none. */
   throttled?: ReadonlySet<string> | undefined;
+  /** Undefined if no request is refused because of overload. */
+  readonly shedder?: LoadShedder | undefined;
   /** If undefined, nothing is cached. */
   readonly cache: ResponseCache | undefined;
   readonly sampler?: ExchangeSampler;

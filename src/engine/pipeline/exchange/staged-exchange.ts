@@ -32,6 +32,8 @@ const BACKEND_STEPS = 1;
 /** The cache was consulted, or does not apply. */
 const ADMITTED = 2;
 
+const RETRY_SOON = ['retry-after', '1'];
+
 /** Takes a request from its route to its backend: request steps, backend selection and the cache. */
 export abstract class StagedExchange extends TappedExchange {
   /** The endpoint that session persistence or a retry prefers. */
@@ -174,6 +176,8 @@ export abstract class StagedExchange extends TappedExchange {
     // The filters of a listener serve the routes of every namespace.
     else if (this.services.throttled?.has(rule.namespace) === true && !next)
       this.refuse(503, 'the namespace uses more than its share of open files');
+    else if (!next && this.services.shedder?.refuses(rule.namespace) === true)
+      this.refuse(503, 'the gateway is overloaded', RETRY_SOON);
     else if (this.cdnLoop !== '' && isLooping(this.cdnLoop))
       this.refuse(LOOP_DETECTED, 'the route leads back to the gateway');
     else return this.maxBodyBytes < 0 || this.#fits(this.maxBodyBytes);

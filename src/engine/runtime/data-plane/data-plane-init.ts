@@ -4,6 +4,7 @@ import type { AccessLogSink } from '../../observability/access-log/access-log-wr
 import type { CacheShare } from '../../cache/stores/open-stores.js';
 import type { MessageBus } from '../threads/message-bus.js';
 import type { EndpointTable } from '../../backends/upstream/endpoint-table.js';
+import type { Overload } from '../../transport/overload.js';
 import type { Transport } from '../../transport/transport.js';
 import type { DataPlaneOptions } from './data-plane-options.js';
 import type {
@@ -16,6 +17,8 @@ import type {
 export interface DataPlaneInit {
   readonly controls: ControlRegistry;
   readonly transport: Transport;
+  /** Says when requests are refused. Undefined turns load shedding off. */
+  readonly overload?: Overload | undefined;
   readonly options: DataPlaneOptions;
   readonly counters: TrafficCounters;
   /** The counters of the other workers. */

@@ -18,6 +18,8 @@ export interface DataPlaneOptions extends LiveOptions {
   readonly transport: 'auto' | 'epoll' | 'handle' | 'net';
   /** Several workers bind the same ports. */
   readonly reusePort: boolean;
+  /** How long clients may keep waiting for a worker before requests are refused. 0 or absent: no limit. */
+  readonly maxQueueDelayMs?: number;
   /** Named caches of the configuration file. */
   readonly caches: NamedCaches;
   /** The response headers that carry tags, in lower case. If absent, the default headers are used. */

@@ -247,7 +247,7 @@ export class DataPlane {
       servers: this.#http.protocols,
       streams: this.#streams,
       counts,
-      handshakes: new HandshakeGate(transport),
+      handshakes: new HandshakeGate(transport, undefined, this.#init.overload),
       offersHttp3: (listener) => this.#http3.isOffered(listener),
       wheel: this.#wheel,
     });

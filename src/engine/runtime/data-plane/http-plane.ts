@@ -5,6 +5,7 @@ import { AccessControls } from '../../pipeline/access/access-controls.js';
 import type { ResponseCache } from '../../pipeline/exchange/contracts/response-cache.js';
 import type { ExchangeServices } from '../../pipeline/exchange/exchange-services.js';
 import type { RuleEntry } from '../../pipeline/exchange/exchange.js';
+import { LoadShedder } from '../../pipeline/exchange/load-shedder.js';
 import { HttpExchangeRunner } from '../../pipeline/exchange/http-exchange-runner.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { BackendQueues } from '../../pipeline/exchange/queue/backend-queues.js';
@@ -174,10 +175,11 @@ export class HttpPlane {
     return services;
   }
 
-  #createRunner({ counters, bus }: DataPlaneInit): HttpExchangeRunner {
+  #createRunner({ counters, bus, overload }: DataPlaneInit): HttpExchangeRunner {
     const { observer, wheel, caches } = this.#services;
     const services = {
       router: this.#router,
+      shedder: overload && new LoadShedder(overload, counters.cells),
       // The cache uses the runner for background fetches, and the runner uses the cache, so one is assigned
       // late.
       cache: undefined as ResponseCache | undefined,

@@ -50,6 +50,7 @@ export abstract class EpollStream
   implements Watcher, BatchedWriter, JointSender, PreliminaryReader
 {
   serial = 0;
+  isClient = false;
   protected readonly reactor: Reactor;
   /** Negative before the socket is opened and after it is closed. */
   fd = -1;
@@ -100,6 +101,7 @@ export abstract class EpollStream
   /** Takes a descriptor, or the negative errno of the failed attempt to open one. */
   protected attach(fd: number, isConnected: boolean): void {
     this.fd = fd;
+    this.isClient = isConnected;
     if (isConnected) this.#state = OPEN;
     else this.#watchesRoom = true;
     const status = fd < 0 ? fd : this.#watch(isConnected);
@@ -115,6 +117,7 @@ export abstract class EpollStream
   protected handOver(successor: EpollStream): void {
     this.reactor.handOver(this.fd, successor);
     successor.fd = this.fd;
+    successor.isClient = this.isClient;
     successor.#state = OPEN;
     successor.#readable = this.#readable & ~AHEAD;
     this.fd = -1;

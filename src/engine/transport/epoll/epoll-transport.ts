@@ -6,6 +6,7 @@ import { HandleTransport } from '../handle/handle-transport.js';
 import { loadOpenSsl } from '../openssl/library.js';
 import { OpenSslContext } from '../openssl/openssl-context.js';
 import { RECORD_BYTES, RecordQueues } from '../openssl/record-queues.js';
+import type { Overload } from '../overload.js';
 import type { ServerContext, ServerContextOptions } from '../tls/server-context.js';
 import { NO_HANDLER } from '../transport-faults.js';
 import type {
@@ -57,6 +58,10 @@ export class EpollTransport implements Transport {
       queues: new RecordQueues(openssl),
       readBuffer: Buffer.allocUnsafeSlow(4 * RECORD_BYTES),
     };
+  }
+
+  get overload(): Overload {
+    return this.#reactor.overload;
   }
 
   async findProblem(): Promise<string | undefined> {

@@ -1,69 +1,18 @@
 import type { HandleBindings } from '../handle/handle-bindings.js';
+import { Overload } from '../overload.js';
 import type { FaultReport } from '../transport.js';
+import { beginTurn, endTurn } from '../turn-end.js';
 import type { WriteBatch } from '../write-batch.js';
+import { ClientQueue, CLIENTS_AT_ONCE } from './client-queue.js';
 import type { DescriptorSet } from './descriptor-set.js';
 import { JointSends } from './joint-sends.js';
+import { LateWatches } from './late-watches.js';
 import type { LibuvLoop } from './libuv-loop.js';
 import { GuestDriver, HostDriver, type LoopDriver } from './loop-driver.js';
 import { LowWaterMarks } from './low-water-marks.js';
 import { MIN_READERS, ReadAhead } from './read-ahead.js';
 import { EVENT_WORDS, type Pinned, type SystemCalls } from './system-calls.js';
 import { MAX_TRANSFERS, Transfers } from './transfers.js';
-
-/**
- * The longest time that a postponed socket is unwatched, and so the longest delay in detecting that its peer
- * has disconnected.
- */
-const POSTPONED_MS = 50;
-
-const WATCHED = 0;
-const DUE = 1;
-const POSTPONED = 2;
-
-/**
- * Accepted sockets that are not in the epoll instance yet, by descriptor. Adding and removing a socket is a
- * twentieth of the cost of a single-request connection. No event is missed, because epoll reports the
- * readiness of a socket as soon as it is added.
- */
-class LateWatches {
-  readonly #enter: (fd: number) => void;
-  readonly #states: number[] = [];
-  #postponed: number[] = [];
-
-  constructor(enter: (fd: number) => void) {
-    this.#enter = enter;
-  }
-
-  add(fd: number): void {
-    // An array with a wide gap would become a dictionary.
-    while (this.#states.length <= fd) this.#states.push(WATCHED);
-    this.#states[fd] = DUE;
-  }
-
-  /** Removes a socket that was closed, or that the caller registers itself. Returns false if it was not in the set. */
-  delete(fd: number): boolean {
-    if (fd >= this.#states.length || this.#states[fd] === WATCHED) return false;
-    this.#states[fd] = WATCHED;
-    return true;
-  }
-
-  postpone(fd: number): void {
-    if (fd >= this.#states.length || this.#states[fd] !== DUE) return;
-    this.#states[fd] = POSTPONED;
-    if (this.#postponed.push(fd) === 1) setTimeout(this.#enterPostponed, POSTPONED_MS).unref();
-  }
-
-  /** Called after the socket's first read. */
-  enterIfDue(fd: number): void {
-    if (this.#states[fd] === DUE && this.delete(fd)) this.#enter(fd);
-  }
-
-  readonly #enterPostponed = (): void => {
-    const postponed = this.#postponed;
-    this.#postponed = [];
-    for (const fd of postponed) if (this.delete(fd)) this.#enter(fd);
-  };
-}
 
 export const EPOLLIN = 0x1;
 export const EPOLLPRI = 0x2;
@@ -78,8 +27,10 @@ export const EPOLLET = 1 << 31;
 export const STREAM_EVENTS = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
 
 const MAX_EVENTS = 512;
-/** The slots after epoll's events hold the events that are synthesized for newly accepted sockets. */
-const EVENT_SLOTS = 2 * MAX_EVENTS;
+/** The slots after epoll's events hold the events that are synthesized for queued and newly accepted sockets. */
+const EVENT_SLOTS = 2 * MAX_EVENTS + CLIENTS_AT_ONCE;
+/** With more events than this in one poll, clients start to wait in a queue. */
+const MAX_UNQUEUED = 128;
 const SERIALS = 0x3fffffff;
 
 /** The callbacks through which the reactor notifies a socket. */
@@ -89,6 +40,8 @@ export interface Watcher {
    * descriptor.
    */
   serial: number;
+  /** The socket was accepted, so its input is new work. */
+  readonly isClient?: boolean;
   /** Called with the epoll events, or with 0 after {@link Reactor.defer}. */
   onEvents(events: number): void;
   /** Called before `onEvents` when many sockets are ready, so that the socket can join their batched read. */
@@ -118,6 +71,10 @@ export class Reactor {
   readonly report: FaultReport;
   readonly sends: JointSends;
   readonly marks: LowWaterMarks;
+  readonly overload = new Overload();
+  readonly #clients = new ClientQueue(this.overload);
+  /** The latest batch came from the queue of clients. */
+  #isQueueing = false;
   readonly #ahead: ReadAhead;
   readonly #loop: LibuvLoop;
   readonly #bindings: HandleBindings;
@@ -177,7 +134,7 @@ export class Reactor {
    * arrived already, so it is treated as readable after the current events, and watched only afterwards.
    */
   adopt(fd: number, watcher: Watcher): number {
-    if (this.#count === EVENT_SLOTS) return this.watch(fd, watcher, STREAM_EVENTS);
+    if (this.#count === EVENT_SLOTS || !this.#clients.isEmpty) return this.watch(fd, watcher, STREAM_EVENTS);
     this.#position(fd, watcher);
     this.#watched++;
     this.#late.add(fd);
@@ -272,6 +229,7 @@ export class Reactor {
   #stop(): void {
     this.#driver?.stop();
     this.#driver = undefined;
+    this.#clients.clear();
     this.#descriptors.closeIoContext();
   }
 
@@ -280,19 +238,48 @@ export class Reactor {
     this.#isScheduled = true;
     setImmediate(() => {
       this.#isScheduled = false;
-      this.#run(0);
+      if (this.#clients.isEmpty) this.#run(0);
+      else this.#poll(0);
     });
   }
 
   readonly #poll = (timeoutMs: number): number => {
-    const count = this.system.poll(this.#epoll, this.#pinnedEvents, timeoutMs);
+    const isBehind = !this.#clients.isEmpty;
+    let count = this.system.poll(this.#epoll, this.#pinnedEvents, isBehind ? 0 : timeoutMs);
     if (count < MAX_EVENTS) this.round = (this.round + 1) & SERIALS;
+    if (isBehind || count > MAX_UNQUEUED) count = this.#queueClients(Math.max(count, 0));
+    else if (this.#isQueueing) {
+      this.#isQueueing = false;
+      this.overload.reset();
+    }
     if (count > 0) this.#run(count);
     return count;
   };
 
+  /** Replaces the input events of clients by those of the clients that have waited longest. Returns the new count. */
+  #queueClients(count: number): number {
+    const events = this.#events;
+    const now = performance.now();
+    let kept = 0;
+    for (let at = 0; at < count * EVENT_WORDS; at += EVENT_WORDS) {
+      const watcher = this.#watcherAt(at);
+      const happened = events[at] ?? 0;
+      const input = watcher?.isClient === true ? happened & ~EPOLLOUT : 0;
+      if (input !== 0) this.#clients.add(events[at + EVENT_WORDS - 2] ?? 0, watcher?.serial ?? 0, input, now);
+      if (happened === input) continue;
+      for (let word = 1; word < EVENT_WORDS; word++)
+        events[kept * EVENT_WORDS + word] = events[at + word] ?? 0;
+      events[kept++ * EVENT_WORDS] = happened & ~input;
+    }
+    this.#isQueueing = true;
+    return this.#clients.takeInto(events, kept, now);
+  }
+
   #run(count: number): void {
     this.#isRunning = true;
+    // Under load, waiting for the end of Node's iteration lets more frames share a write.
+    const isLight = count < MIN_READERS;
+    if (isLight) beginTurn();
     this.batch.cork();
     this.#count = count;
     for (let start = 0, end; start < this.#count; start = end) {
@@ -303,9 +290,10 @@ export class Reactor {
       this.#late.enterIfDue(this.#events[(position + 1) * EVENT_WORDS - 2] ?? 0);
     this.#count = EVENT_SLOTS;
     if (this.#deferred.length > 0) this.#callDeferred();
+    if (isLight) endTurn();
     this.batch.uncork();
     this.#isRunning = false;
-    if (this.#deferred.length > 0) this.#schedule();
+    if (this.#deferred.length > 0 || !this.#clients.isEmpty) this.#schedule();
   }
 
   /** Dispatches the events in this index range. */

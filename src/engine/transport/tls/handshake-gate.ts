@@ -1,3 +1,4 @@
+import type { Overload } from '../overload.js';
 import type { Connection, ServerTlsOptions, Transport } from '../transport.js';
 
 /**
@@ -14,13 +15,19 @@ const UNTIMED_MS = 0.5;
  */
 export class HandshakeGate {
   readonly #leastMs: number;
+  readonly #overload: Pick<Overload, 'isOverloaded'> | undefined;
   readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
   /** The time spent since the last tracked iteration, which is at least the time spent in the current one. */
   #spentMs = 0;
 
-  constructor(transport: Pick<Transport, 'defersHandshakes'>, now = (): number => performance.now()) {
+  constructor(
+    transport: Pick<Transport, 'defersHandshakes'>,
+    now = (): number => performance.now(),
+    overload?: Pick<Overload, 'isOverloaded'>,
+  ) {
     this.#leastMs = transport.defersHandshakes === true ? UNTIMED_MS : 0;
+    this.#overload = overload;
     this.#now = now;
   }
 
@@ -44,7 +51,9 @@ export class HandshakeGate {
   #start(connection: Connection, options: ServerTlsOptions, hello: Buffer): void {
     const startedAt = this.#now();
     connection.secure(options, hello);
-    this.#spentMs += Math.max(this.#now() - startedAt, this.#leastMs);
+    // Clients of an overloaded worker time out and reconnect, and their handshakes would displace all requests.
+    const leastMs = this.#overload?.isOverloaded === true ? TURN_MS : this.#leastMs;
+    this.#spentMs += Math.max(this.#now() - startedAt, leastMs);
     // Iterations are tracked only once the time budget is used up.
     if (this.#spentMs >= TURN_MS) setImmediate(this.#nextTurn);
   }

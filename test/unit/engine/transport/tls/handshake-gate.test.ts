@@ -67,6 +67,16 @@ describe('HandshakeGate', () => {
       }
     });
 
+  it('starts one in a turn while the worker is overloaded', async () => {
+    const gate = new HandshakeGate({}, ticking(1 / 16), { isOverloaded: true });
+    const log: string[] = [];
+    for (let index = 0; index < 3; index++) gate.secure(fake(log, index), options, Buffer.alloc(1));
+    for (const turns of [1, 2, 3]) {
+      expect(log.filter((line) => line.startsWith('secure'))).to.have.length(turns);
+      await nextTurn();
+    }
+  });
+
   it('lets real handshakes through, and forgets connections that went meanwhile', async () => {
     const gate = new HandshakeGate({}, ticking(2));
     const connections: Connection[] = [];

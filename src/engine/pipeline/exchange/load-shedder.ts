@@ -1,0 +1,41 @@
+import { type Counters, REQUESTS_SHED } from '../../../shared/telemetry/engine-counters.js';
+import type { Overload } from '../../transport/overload.js';
+
+/** Shares are judged by up to this many requests, which also bounds the number of namespaces that are counted. */
+const WINDOW_REQUESTS = 4096;
+
+/** Chooses the requests that an overloaded worker refuses. */
+export class LoadShedder {
+  readonly #overload: Pick<Overload, 'isShedding'>;
+  readonly #counters: Counters;
+  readonly #byNamespace = new Map<string, number>();
+  #total = 0;
+
+  constructor(overload: Pick<Overload, 'isShedding'>, counters: Counters) {
+    this.#overload = overload;
+    this.#counters = counters;
+  }
+
+  refuses(namespace: string): boolean {
+    return this.#overload.isShedding && this.#refusesLate(namespace);
+  }
+
+  /** Spares a namespace with less than half the average share. All of those together send less than half the requests. */
+  #refusesLate(namespace: string): boolean {
+    if (this.#total >= WINDOW_REQUESTS) this.#halveCounts();
+    const count = (this.#byNamespace.get(namespace) ?? 0) + 1;
+    this.#byNamespace.set(namespace, count);
+    if (2 * count * this.#byNamespace.size < ++this.#total) return false;
+    this.#counters[REQUESTS_SHED] = (this.#counters[REQUESTS_SHED] ?? 0) + 1;
+    return true;
+  }
+
+  #halveCounts(): void {
+    this.#total = 0;
+    for (const [namespace, count] of this.#byNamespace) {
+      this.#total += count >> 1;
+      if (count > 1) this.#byNamespace.set(namespace, count >> 1);
+      else this.#byNamespace.delete(namespace);
+    }
+  }
+}

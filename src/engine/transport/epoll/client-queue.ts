@@ -1,0 +1,88 @@
+import type { Overload } from '../overload.js';
+import { EVENT_WORDS } from './system-calls.js';
+
+/** The clients that are read between two polls. */
+export const CLIENTS_AT_ONCE = 32;
+
+interface WaitingClient {
+  readonly fd: number;
+  readonly serial: number;
+  readonly arrivedAt: number;
+  events: number;
+  previous: WaitingClient | undefined;
+  next: WaitingClient | undefined;
+}
+
+/**
+ * The readable client sockets of a worker that is behind, in arrival order, each at most once. Reading a few at a time
+ * lets the requests in progress finish first. Reading all at once would open a backend connection for every waiting
+ * request, and each step of a request would wait for all others.
+ */
+export class ClientQueue {
+  readonly #overload: Overload;
+  readonly #bySocket = new Map<number, WaitingClient>();
+  #first: WaitingClient | undefined = undefined;
+  #last: WaitingClient | undefined = undefined;
+
+  constructor(overload: Overload) {
+    this.#overload = overload;
+  }
+
+  get isEmpty(): boolean {
+    return this.#first === undefined;
+  }
+
+  /** A socket that is waiting already keeps its place. */
+  add(fd: number, serial: number, events: number, now: number): void {
+    const waiting = this.#bySocket.get(fd);
+    if (waiting?.serial === serial) {
+      waiting.events |= events;
+      return;
+    }
+    // Its descriptor was closed, and has been reused.
+    if (waiting) this.#remove(waiting);
+    const client: WaitingClient = {
+      fd,
+      serial,
+      arrivedAt: now,
+      events,
+      previous: this.#last,
+      next: undefined,
+    };
+    this.#bySocket.set(fd, client);
+    if (this.#last) this.#last.next = client;
+    else this.#first = client;
+    this.#last = client;
+  }
+
+  /** Appends the events of the next clients to the first `count` events. Returns the new count. */
+  takeInto(events: Int32Array, count: number, now: number): number {
+    if (!this.#first) return count;
+    const next = this.#overload.planBatch(this.#first.arrivedAt, now);
+    let end = count;
+    while (end < count + CLIENTS_AT_ONCE) {
+      const client = next === 'oldest' ? this.#first : this.#last;
+      if (!client) break;
+      this.#remove(client);
+      const at = end++ * EVENT_WORDS;
+      events[at] = client.events;
+      events[at + EVENT_WORDS - 2] = client.fd;
+      events[at + EVENT_WORDS - 1] = client.serial;
+    }
+    return end;
+  }
+
+  #remove(client: WaitingClient): void {
+    const { previous, next } = client;
+    if (previous) previous.next = next;
+    else this.#first = next;
+    if (next) next.previous = previous;
+    else this.#last = previous;
+    this.#bySocket.delete(client.fd);
+  }
+
+  clear(): void {
+    this.#bySocket.clear();
+    this.#first = this.#last = undefined;
+  }
+}

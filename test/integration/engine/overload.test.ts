@@ -1,0 +1,130 @@
+import { expect } from 'chai';
+
+import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
+import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
+import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
+import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
+import { hasEpoll } from '../../../src/engine/transport/epoll/system-calls.js';
+import { transportFactories } from '../../../src/engine/transport/select-transport.js';
+import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.js';
+import { descriptorLimit } from '../../../src/shared/util/process/process-limits.js';
+import { RawClient } from '../../support/engine/raw-client.js';
+import { ok, RawOrigin } from '../../support/engine/raw-origin.js';
+import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
+import { STREAM_OPTIONS } from '../../support/engine/stream-fixture.js';
+import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
+
+/** Fewer than the backlog of the origin, which accepts slowly. */
+const CLIENTS = 500;
+const FIRST_WAVE = 400;
+
+// The clients share the gateway's thread, so all requests of a wave arrive between two of its polls.
+describe('A worker that is behind', function () {
+  this.timeout(120_000);
+
+  let clients: RawClient[];
+  let counters: TrafficCounters;
+  let plane: DataPlane;
+  let origin: RawOrigin;
+  let forwarded: number;
+  let onForward: (() => void) | undefined;
+
+  before(function () {
+    if (!hasEpoll() || descriptorLimit() < 5 * CLIENTS) this.skip();
+  });
+
+  async function start(sheds: boolean): Promise<void> {
+    forwarded = 0;
+    origin = await RawOrigin.start((connection) => {
+      connection.onRequest((head) => {
+        forwarded++;
+        onForward?.();
+        connection.send(ok(head.split(' ')[1]!));
+      });
+    });
+    const port = await freePort();
+    const transport = transportFactories().epoll(() => undefined);
+    // Every request that waits at all is late.
+    if (sheds) transport.overload!.limitMs = 0.001;
+    counters = new TrafficCounters();
+    plane = new DataPlane({
+      controls: CONTROL_REGISTRY,
+      transport,
+      overload: sheds ? transport.overload : undefined,
+      options: STREAM_OPTIONS,
+      counters,
+      logger: createLogger('silent'),
+      bus: new BusNode(),
+    });
+    const configuration = simpleConfiguration({
+      port,
+      origins: [{ address: '127.0.0.1', port: origin.port }],
+    });
+    await plane.prepare(1, [configurationDelta(EMPTY_CONFIGURATION, configuration)], []);
+    await plane.commit(1);
+    clients = [];
+    while (clients.length < CLIENTS) {
+      clients.push(await RawClient.open(port));
+      await clients.at(-1)!.get('/');
+    }
+    forwarded = 0;
+  }
+
+  afterEach(async () => {
+    for (const client of clients) client.destroy();
+    await plane.close();
+    await origin.stop();
+  });
+
+  const wave = (from: number, to: number) =>
+    Promise.all(clients.slice(from, to).map((client, at) => client.get(`/${from + at}`)));
+
+  /** The second wave arrives while most of the first still waits. */
+  async function twoWaves() {
+    const { promise: second, resolve } = Promise.withResolvers<Awaited<ReturnType<typeof wave>>>();
+    onForward = () => {
+      onForward = undefined;
+      resolve(wave(FIRST_WAVE, CLIENTS));
+    };
+    return [...(await wave(0, FIRST_WAVE)), ...(await second)];
+  }
+
+  const ownPaths = (count: number) => Array.from({ length: count }, (_, at) => `/${at}`);
+
+  it('serves a burst completely, however long it waits', async () => {
+    await start(true);
+    const responses = await wave(0, CLIENTS);
+    expect(responses.map(({ body }) => body)).to.deep.equal(ownPaths(CLIENTS));
+    expect(counters.read('requestsShed')).to.equal(0);
+  });
+
+  it('refuses requests that keep arriving behind late ones, without forwarding them, and then recovers', async () => {
+    await start(true);
+    const responses = await twoWaves();
+    const refused = responses.filter(({ status }) => status === 503);
+    expect(refused.length).to.be.within(1, CLIENTS - 1);
+    for (const [at, { status, body }] of responses.entries())
+      if (status !== 503) expect(body).to.equal(`/${at}`);
+    expect(refused[0]!.head.toLowerCase()).to.include('retry-after: 1');
+    expect(counters.read('requestsShed')).to.equal(refused.length);
+    expect(forwarded).to.equal(CLIENTS - refused.length);
+    for (const client of clients.slice(-50)) expect((await client.get('/')).status).to.equal(200);
+  });
+
+  it('refuses nothing while load shedding is off', async () => {
+    await start(false);
+    expect((await twoWaves()).map(({ body }) => body)).to.deep.equal(ownPaths(CLIENTS));
+  });
+
+  it('keeps serving when waiting clients leave', async () => {
+    await start(false);
+    const staying = wave(0, 200);
+    for (const client of clients.slice(200))
+      client.send('GET /gone HTTP/1.1\r\nHost: app.test\r\n\r\n').destroy();
+    expect((await staying).map(({ body }) => body)).to.deep.equal(ownPaths(200));
+    await until(() => plane.connections === 200, 10, 60_000);
+  });
+});

@@ -1,0 +1,112 @@
+import { expect } from 'chai';
+
+import { LoadShedder } from '../../../../src/engine/pipeline/exchange/load-shedder.js';
+import { ClientQueue, CLIENTS_AT_ONCE } from '../../../../src/engine/transport/epoll/client-queue.js';
+import { EVENT_WORDS } from '../../../../src/engine/transport/epoll/system-calls.js';
+import { Overload } from '../../../../src/engine/transport/overload.js';
+import { COUNTERS_LENGTH, REQUESTS_SHED } from '../../../../src/shared/telemetry/engine-counters.js';
+
+/** A worker that takes 0.1 ms to serve a request and 0.02 ms to refuse one. Each request has a connection of its own. */
+function simulate(limitMs: number, arrivals: readonly number[]) {
+  const overload = new Overload();
+  overload.limitMs = limitMs;
+  const queue = new ClientQueue(overload);
+  const events = new Int32Array(CLIENTS_AT_ONCE * EVENT_WORDS);
+  const outcomes: { arrivedAt: number; waitedMs: number; isRefused: boolean }[] = [];
+  for (let now = 0, next = 0; outcomes.length < arrivals.length;) {
+    if (queue.isEmpty) {
+      overload.reset();
+      now = Math.max(now, arrivals[next]!);
+    }
+    for (; arrivals[next]! <= now; next++) queue.add(next, 1, 1, now);
+    const count = queue.takeInto(events, 0, now);
+    for (let at = 1; at <= count; at++) {
+      const arrivedAt = arrivals[events[at * EVENT_WORDS - 2]!]!;
+      now += overload.isShedding ? 0.02 : 0.1;
+      outcomes.push({ arrivedAt, waitedMs: now - arrivedAt, isRefused: overload.isShedding });
+    }
+  }
+  return outcomes;
+}
+
+const steady = (perSecond: number, fromSecond: number, seconds: number) =>
+  Array.from({ length: perSecond * seconds }, (_, at) => 1000 * (fromSecond + at / perSecond));
+
+describe('Overload', () => {
+  it('refuses nothing of a burst that takes several times the limit', () => {
+    const outcomes = simulate(1000, Array<number>(50_000).fill(0));
+    expect(outcomes.at(-1)!.waitedMs).to.be.above(4000);
+    expect(outcomes.some(({ isRefused }) => isRefused)).to.equal(false);
+  });
+
+  it('refuses nothing while requests wait for less than the limit, or without a limit', () => {
+    const backlog = [...Array<number>(9000).fill(0), ...steady(10_000, 0, 5)];
+    expect(simulate(1000, backlog).some(({ isRefused }) => isRefused)).to.equal(false);
+    expect(simulate(0, steady(20_000, 0, 5)).some(({ isRefused }) => isRefused)).to.equal(false);
+  });
+
+  it('keeps the wait short at twice the capacity, and stops refusing when the load falls', () => {
+    const outcomes = simulate(1000, [...steady(20_000, 0, 10), ...steady(5000, 10, 3)]);
+    const settled = outcomes.filter(({ arrivedAt }) => arrivedAt >= 7000 && arrivedAt < 10_000);
+    expect(settled.every(({ waitedMs }) => waitedMs < 500)).to.equal(true);
+    expect(settled.filter(({ isRefused }) => !isRefused).length).to.be.above(3 * 7000);
+    expect(outcomes.some(({ arrivedAt, isRefused }) => arrivedAt > 10_500 && isRefused)).to.equal(false);
+  });
+
+  it('serves new requests promptly even when it cannot refuse the others fast enough', () => {
+    const outcomes = simulate(100, steady(100_000, 0, 2)).filter(({ arrivedAt }) => arrivedAt > 1000);
+    expect(outcomes.filter(({ isRefused, waitedMs }) => !isRefused && waitedMs < 20).length).to.be.above(
+      3000,
+    );
+  });
+});
+
+describe('ClientQueue', () => {
+  const take = (queue: ClientQueue) => {
+    const events = new Int32Array(CLIENTS_AT_ONCE * EVENT_WORDS);
+    return Array.from({ length: queue.takeInto(events, 0, 0) }, (_, at) =>
+      [0, EVENT_WORDS - 2, EVENT_WORDS - 1].map((word) => events[at * EVENT_WORDS + word]),
+    );
+  };
+
+  it('joins the events of a socket, and drops those of an earlier socket with its descriptor', () => {
+    const queue = new ClientQueue(new Overload());
+    for (const [fd, serial, events] of [
+      [5, 1, 1],
+      [6, 2, 1],
+      [7, 3, 1],
+      [5, 1, 16],
+      [6, 4, 2],
+    ] as const)
+      queue.add(fd, serial, events, 0);
+    expect(take(queue)).to.deep.equal([
+      [17, 5, 1],
+      [1, 7, 3],
+      [2, 6, 4],
+    ]);
+    expect(queue.isEmpty).to.equal(true);
+  });
+});
+
+describe('LoadShedder', () => {
+  function refusedOf(namespaceOf: (request: number) => string) {
+    const counters = new Float64Array(COUNTERS_LENGTH);
+    const shedder = new LoadShedder({ isShedding: true }, counters);
+    const refused = Array.from({ length: 20_000 }, (_, at) => namespaceOf(at)).filter((name) =>
+      shedder.refuses(name),
+    );
+    expect(counters[REQUESTS_SHED]).to.equal(refused.length);
+    return refused;
+  }
+
+  it('spares a namespace that sends little', () => {
+    const refused = refusedOf((at) => (at % 10 === 9 ? 'quiet' : 'busy'));
+    expect(new Set(refused)).to.deep.equal(new Set(['busy']));
+    expect(refused).to.have.length(18_000);
+  });
+
+  it('refuses most requests however they are spread', () => {
+    for (const count of [1, 2, 200, 10_000])
+      expect(refusedOf((at) => `team-${at % count}`).length, `${count} namespaces`).to.be.above(15_000);
+  });
+});
