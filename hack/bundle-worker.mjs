@@ -34,6 +34,8 @@ const bundle = await rollup({
 });
 await bundle.write({
   file: path.join(DIRECTORY, 'worker.bundle.js'),
+  // These globals are getters, which V8 would call at each use.
+  intro: 'const { Buffer, performance } = globalThis;',
   sourcemap: true,
   sourcemapExcludeSources: true,
 });
