@@ -1,6 +1,6 @@
 /**
  * The command line: it takes arguments and the environment, and produces text and an exit status. This file
- * only declares the commands. Each is implemented in its own file.
+ * only declares the commands. Each is implemented in its own file, and the large ones are loaded when they run.
  */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -20,16 +20,15 @@ import { nearest } from '../../shared/util/text/nearest.js';
 import { productVersion } from '../../shared/util/version.js';
 import { collect, fromEnvironment, runCommandLine, toPort, withExamples } from './command-line.js';
 import { EXIT } from './exit-codes.js';
-import { firewallFilesOf, firewallVersions } from '../../app/translation/firewall-rules.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
 import { readToken } from './query-management.js';
 import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
-import { migrateCommand, type MigrateOptions } from './migrate-command.js';
-import { proxyCommand, type ProxyFlags } from './proxy-command.js';
+import type { MigrateOptions } from './migrate-command.js';
+import type { ProxyFlags } from './proxy-command.js';
 import { purgeCommand, type PurgeOptions } from './purge-command.js';
-import { runCommand, type RunFlags } from './run-command.js';
-import { translateCommand, type TranslateOptions } from './translate-command.js';
-import { validateCommand, type ValidateOptions } from './validate-command.js';
+import type { RunFlags } from './run-command.js';
+import type { TranslateOptions } from './translate-command.js';
+import type { ValidateOptions } from './validate-command.js';
 import type { DiffOptions } from './diff-command.js';
 import { withDiffFlags } from './diff-flags.js';
 import { FILTER_DECLARATIONS } from '../filters/declarations.js';
@@ -125,6 +124,7 @@ function addRun(program: Command, exit: Exit): void {
       ),
     )
     .action(async (flags: RunFlags) => {
+      const { runCommand } = await import('./run-command.js');
       exit(await runCommand(flags));
     });
 }
@@ -166,6 +166,7 @@ function addProxy(program: Command, exit: Exit): void {
     )
     .addOption(config())
     .action(async (flags: ProxyFlags) => {
+      const { proxyCommand } = await import('./proxy-command.js');
       exit(await proxyCommand(flags));
     });
 }
@@ -187,6 +188,7 @@ function addOffline(program: Command, exit: Exit): void {
     .option('--strict', 'also exit 1 on warnings, such as missing references and unfilled templates')
     .addOption(config())
     .action(async (paths: string[], options: ValidateOptions) => {
+      const { validateCommand } = await import('./validate-command.js');
       const report = validateCommand(paths, { ...options, ...(await standardInputFor(paths)) });
       process.stdout.write(report.text);
       exit(report.exitCode);
@@ -202,6 +204,7 @@ function addOffline(program: Command, exit: Exit): void {
     )
     .addOption(config())
     .action(async (paths: string[], options: TranslateOptions) => {
+      const { translateCommand } = await import('./translate-command.js');
       const { text, problems, exitCode } = translateCommand(paths, {
         ...options,
         ...(await standardInputFor(paths)),
@@ -286,6 +289,7 @@ function addMigrate(program: Command, exit: Exit): void {
     .addOption(config())
     .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to read'))
     .action(async (paths: string[], options: MigrateOptions, command: Command) => {
+      const { migrateCommand } = await import('./migrate-command.js');
       const { text, report, exitCode } = await migrateCommand(paths, {
         ...options,
         ...(command.getOptionValueSource('gatewayClass') !== 'default' && {
@@ -334,7 +338,8 @@ function addOperatorCommands(program: Command): void {
     .command('version')
     .description('print the versions of the gateway, ModSecurity and the Core Rule Set')
     .addOption(config())
-    .action(({ config: file }: { readonly config?: string }) => {
+    .action(async ({ config: file }: { readonly config?: string }) => {
+      const { firewallFilesOf, firewallVersions } = await import('../../app/translation/firewall-rules.js');
       process.stdout.write(`${versionText()}\n`);
       process.stdout.write(`${firewallVersions(firewallFilesOf(file))}\n`);
     });
