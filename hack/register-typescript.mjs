@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { threadId } from 'node:worker_threads';
+import { isMainThread, threadId } from 'node:worker_threads';
 
 const require = createRequire(import.meta.url);
 const CACHE = fileURLToPath(new URL('../node_modules/.cache/typescript/', import.meta.url));
@@ -42,7 +42,8 @@ function store(path, code) {
   }
 }
 
-process.setSourceMapsEnabled(true);
+// Reading the maps is a fifth of a thread's start. `NODE_OPTIONS=--enable-source-maps` also maps the stacks of threads.
+if (isMainThread) process.setSourceMapsEnabled(true);
 registerHooks({
   resolve(specifier, context, nextResolve) {
     if (specifier.startsWith('.') && specifier.endsWith('.js') && context.parentURL?.endsWith('.ts')) {

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 
-import { batchesOf, runMocha, summarize } from './testing/run-mocha.js';
+import { batchesOf, printSlowest, runMocha, summarize } from './testing/run-mocha.js';
 import { runTool, runTools, TYPES } from './testing/run-tool.js';
 
 const tools = await runTools([
@@ -42,4 +42,8 @@ if (process.env['COVERAGE'] === '1') {
     isShown: true,
   });
   summarize([...tools, coverage, ...tests]);
-} else summarize([...tools, ...(await runMocha(batches))]);
+} else {
+  const tests = await runMocha(batches);
+  printSlowest(20);
+  summarize([...tools, ...tests]);
+}

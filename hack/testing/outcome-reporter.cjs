@@ -1,6 +1,6 @@
 /**
  * Prints dots, and keeps the outcome so far in the file that OUTCOME_FILE names. The file is written before each test, so
- * it names the test during which the process crashed.
+ * it names the test during which the process crashed. It also has the duration of each test file.
  */
 const { writeFileSync } = require('node:fs');
 const path = require('node:path');
@@ -14,8 +14,18 @@ module.exports = class OutcomeReporter extends reporters.Dot {
     const file = process.env.OUTCOME_FILE;
     if (!file) return;
     const failures = [];
+    const seconds = {};
+    let startedAt = 0;
+    runner.on('suite', ({ parent }) => {
+      if (parent?.root) startedAt = performance.now();
+    });
+    runner.on('suite end', (suite) => {
+      if (!suite.parent?.root) return;
+      const name = path.relative('', suite.file);
+      seconds[name] = (seconds[name] ?? 0) + (performance.now() - startedAt) / 1000;
+    });
     const write = (running) =>
-      writeFileSync(file, JSON.stringify({ passed: this.stats.passes, failures, running }));
+      writeFileSync(file, JSON.stringify({ passed: this.stats.passes, failures, running, seconds }));
     for (const event of ['suite', 'test']) runner.on(event, (started) => write(nameOf(started)));
     for (const event of ['fail', 'pending']) runner.on(event, (test) => failures.push(nameOf(test)));
     runner.once('end', () => write());
