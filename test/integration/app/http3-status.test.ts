@@ -2,17 +2,15 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import type { Condition } from '../../../src/control-plane/apis/meta.js';
-import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { HTTP3_CONDITION } from '../../../src/control-plane/graph/conditions/http3.js';
-import { parseOptions } from '../../../src/options/parse-options.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { canServeHttp3 } from '../../support/client-protocols.js';
 import { freePort } from '../../support/free-port.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
+import { createGateway, testOptions } from '../../support/app/standalone-gateway.js';
 
 describe('the HTTP/3 condition of a running listener', function () {
   this.timeout(60_000);
@@ -21,17 +19,10 @@ describe('the HTTP/3 condition of a running listener', function () {
   async function conditionOn(port: number, engine: object): Promise<Condition | undefined> {
     const directory = new TemporaryDirectory();
     directory.write('objects/all.yaml', siteOn(port, port, 'HTTP/3'));
-    const file = stringify({
-      kubernetes: { defaults: { addressing: 'pool' } },
-      mgmt: { listen_port: 0 },
-      metrics: { listen_address: '127.0.0.1', listen_port: 0 },
-      logging: { log_level: 'silent' },
-      engine: { workers: 1, ...engine },
-    });
-    const input = { type: 'files', directory: directory.at('objects') } as const;
     let conditions: readonly Condition[] = [];
-    const gateway = await GatewayProcess.create(
-      { input, options: parseOptions(file, 'test'), version: '1.2.3' },
+    const gateway = await createGateway(
+      directory.at('objects'),
+      testOptions({ engine: { workers: 1, ...engine } }),
       ({ statuses }) => {
         conditions = statuses
           .flatMap(({ status }) => (status.shape === 'gateway' ? status.listeners : []))

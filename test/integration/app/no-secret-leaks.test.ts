@@ -11,6 +11,7 @@ import { TestAuthority } from '../../support/certificates.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
+import { MAIN } from '../../support/app/command.js';
 
 /** Secrets that nobody may see again, each with where it is given. */
 const SECRETS = {
@@ -164,16 +165,7 @@ describe('invariant 9: no secret appears', function () {
     // Nobody listens there: what is queried over the network fails, and is written about.
     const written = objects(port ?? 0, tlsPort ?? 0, closed ?? 0).map((object) => stringify(object));
     writeFileSync(join(source, 'all.yaml'), written.join('---\n'));
-    const flags = [
-      '--import',
-      './hack/register-typescript.mjs',
-      'src/main.ts',
-      'run',
-      '--config',
-      file,
-      '--source',
-      source,
-    ];
+    const flags = [...MAIN, 'run', '--config', file, '--source', source];
     gateway = spawn(process.execPath, flags, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },

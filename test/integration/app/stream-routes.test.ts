@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
-import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { parseOptions } from '../../../src/options/parse-options.js';
+import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
+import { createGateway, startUntilReady, testOptions } from '../../support/app/standalone-gateway.js';
 
 const authority = new TestAuthority();
 const behind = authority.server(['through.example.test']);
@@ -24,7 +24,7 @@ describe('GatewayProcess on files with TCPRoute, TLSRoute and UDPRoute, two work
 
   let directory: string;
   let gatewayProcess: GatewayProcess;
-  let ports: { readonly stream: number; readonly tls: number; readonly mgmt: number };
+  let ports: { readonly stream: number; readonly tls: number };
   const origins: { stop?: () => Promise<void>; close?: () => Promise<void> }[] = [];
   const clients: StreamPeer[] = [];
 
@@ -36,27 +36,11 @@ describe('GatewayProcess on files with TCPRoute, TLSRoute and UDPRoute, two work
     ];
     const udp = await UdpPeer.responding((datagram) => Buffer.concat([Buffer.from('udp '), datagram]));
     origins.push(plain, secret, udp);
-    ports = { stream: await freePort(), tls: await freePort(), mgmt: await freePort() };
+    ports = { stream: await freePort(), tls: await freePort() };
     const endpoints = { plain: plain.port, secret: secret.port, udp: udp.port };
     writeFileSync(join(directory, 'all.yaml'), objects(ports, endpoints));
-    const options = parseOptions(
-      stringify({
-        kubernetes: { defaults: { addressing: 'pool' } },
-        mgmt: { listen_port: ports.mgmt },
-        metrics: { listen_address: '127.0.0.1', listen_port: 0 },
-        logging: { log_level: 'silent' },
-        engine: { workers: 2 },
-      }),
-      'test',
-    );
-    gatewayProcess = await GatewayProcess.create(
-      { input: { type: 'files', directory }, options, version: '1.2.3' },
-      () => undefined,
-    );
-    await gatewayProcess.start();
-    const isReady = async (): Promise<boolean> =>
-      (await fetch(`http://127.0.0.1:${String(ports.mgmt)}/trickster/ready`)).status === 200;
-    while (!(await isReady())) await new Promise((resolve) => setTimeout(resolve, 5));
+    gatewayProcess = await createGateway(directory, testOptions({ engine: { workers: 2 } }));
+    await startUntilReady(gatewayProcess);
   });
 
   after(async () => {

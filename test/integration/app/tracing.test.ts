@@ -6,16 +6,15 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
-import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { parseOptions } from '../../../src/options/parse-options.js';
+import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { listAt, textAt } from '../../../src/control-plane/kube/client/json.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { getStatus } from '../../support/site-client.js';
 import { until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import { createGateway, startUntilReady, testOptions } from '../../support/app/standalone-gateway.js';
 
 const TRACE = '4bf92f3577b34da6a3ce929d0e0e4736';
 const PARENT = '00f067aa0ba902b7';
@@ -81,28 +80,12 @@ describeOverProtocols('tracing', function (protocol) {
     port = await freePort();
     directory = mkdtempSync(join(tmpdir(), 'tracing-'));
     writeFileSync(join(directory, 'all.yaml'), siteOn(port, portOf(origin), protocol));
-    const options = parseOptions(
-      stringify({
-        kubernetes: { defaults: { addressing: 'pool', tracing_name: 'otel' } },
-        tracing: { otel: { provider: 'otlp', endpoint: `127.0.0.1:${String(portOf(collector))}` } },
-        mgmt: { listen_port: 0 },
-        metrics: { listen_address: '127.0.0.1', listen_port: 0 },
-        logging: { log_level: 'silent' },
-        engine: { workers: 1 },
-      }),
-      'test',
-    );
-    const input = { type: 'files', directory } as const;
-    await new Promise<void>((resolve, reject) => {
-      GatewayProcess.create({ input, options, version: '1.2.3' }, () => {
-        resolve();
-      })
-        .then((created) => {
-          gatewayProcess = created;
-          return created.start();
-        })
-        .catch(reject);
+    const options = testOptions({
+      kubernetes: { defaults: { addressing: 'pool', tracing_name: 'otel' } },
+      tracing: { otel: { provider: 'otlp', endpoint: `127.0.0.1:${String(portOf(collector))}` } },
     });
+    gatewayProcess = await createGateway(directory, options);
+    await startUntilReady(gatewayProcess);
   });
 
   after(async () => {

@@ -9,6 +9,7 @@ import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { getStatus } from '../../support/site-client.js';
 import { until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import { MAIN } from '../../support/app/command.js';
 
 describeOverProtocols('The access log at the end of the process', function (protocol) {
   this.timeout(60_000);
@@ -28,10 +29,7 @@ describeOverProtocols('The access log at the end of the process', function (prot
     );
     const gateway = spawn(
       process.execPath,
-      [
-        ...['--import', './hack/register-typescript.mjs', 'src/main.ts', 'run'],
-        ...['--config', config, '--source', source],
-      ],
+      [...[...MAIN, 'run'], ...['--config', config, '--source', source]],
       { stdio: ['ignore', 'pipe', 'inherit'], env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' } },
     );
     const ended = once(gateway, 'close');

@@ -7,6 +7,7 @@ import { parseAllDocuments } from 'yaml';
 import { type Fields, migrate, siteRoute } from '../../support/app/migrated-site.js';
 import { yamlOf } from '../../support/diff.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
+import { MAIN } from '../../support/app/command.js';
 import { configFor } from '../../support/kube/connect.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import {
@@ -221,7 +222,7 @@ describe('migrate --gateways', () => {
     const run = () => {
       const kubeconfig = directory.write('kubeconfig', configFor(api.url).exportConfig());
       const command = [
-        'src/main.ts',
+        ...MAIN,
         'migrate',
         '--gateways',
         '--gateway-class',
@@ -230,11 +231,7 @@ describe('migrate --gateways', () => {
         kubeconfig,
       ];
       const env = { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' };
-      return promisify(execFile)(
-        process.execPath,
-        ['--import', './hack/register-typescript.mjs', ...command],
-        { env },
-      );
+      return promisify(execFile)(process.execPath, command, { env });
     };
     try {
       api.plan(({ path }) => path.endsWith('/securitypolicies'), { status: 403 });

@@ -11,6 +11,7 @@ import { migrateCommand, type MigrateOptions } from '../../../src/tools/cli/migr
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { configFor } from '../../support/kube/connect.js';
+import { MAIN } from '../../support/app/command.js';
 
 const OPTIONS: MigrateOptions = { gatewayClass: 'trickster', gatewayNamespace: 'infra', output: 'yaml' };
 
@@ -44,7 +45,7 @@ spec: {controller: traefik.io/ingress-controller}
 async function migrateFrom(kubeconfig: string): Promise<{ readonly text: string; readonly report: string }> {
   const { stdout, stderr } = await promisify(execFile)(
     process.execPath,
-    ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'migrate', '--kubeconfig', kubeconfig],
+    [...MAIN, 'migrate', '--kubeconfig', kubeconfig],
     { env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' } },
   );
   return { text: stdout, report: stderr };

@@ -9,6 +9,7 @@ import { sendRequest } from '../../support/ingress/send-request.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
+import { MAIN } from '../../support/app/command.js';
 
 const TRACE = 'a'.repeat(32);
 const PARENT = `00-${TRACE}-${'b'.repeat(16)}-01`;
@@ -64,14 +65,10 @@ describe('An Ingress that wants no access log and no traces', function () {
         '--source',
         source,
       ];
-      const gateway = spawn(
-        process.execPath,
-        ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'run', ...flags],
-        {
-          stdio: ['ignore', 'pipe', 'inherit'],
-          env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },
-        },
-      );
+      const gateway = spawn(process.execPath, [...MAIN, 'run', ...flags], {
+        stdio: ['ignore', 'pipe', 'inherit'],
+        env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },
+      });
       const ended = once(gateway, 'close');
       let log = '';
       gateway.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { expect } from 'chai';
+import { MAIN } from '../../support/app/command.js';
 
 /** Runs the command line as a user does. */
 function run(...argv: readonly string[]): { status: number | null; out: string; error: string } {
@@ -14,15 +15,11 @@ function runWith(
   environment: Readonly<Record<string, string>>,
   ...argv: readonly string[]
 ): { status: number | null; out: string; error: string } {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    ['--import', './hack/register-typescript.mjs', 'src/main.ts', ...argv],
-    {
-      encoding: 'utf8',
-      // What another loader makes of the same files cannot be merged into the coverage of this process.
-      env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '', ...environment },
-    },
-  );
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...MAIN, ...argv], {
+    encoding: 'utf8',
+    // What another loader makes of the same files cannot be merged into the coverage of this process.
+    env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '', ...environment },
+  });
   return { status, out: stdout, error: stderr };
 }
 
@@ -49,15 +46,11 @@ describe('trickster-gateway', function () {
   it('reads standard input, in the encoding of PowerShell too', () => {
     const manifest =
       '\uFEFFapiVersion: v1\r\nkind: Service\r\nmetadata: {name: a}\r\nspec: {ports: [{port: 80}]}\r\n';
-    const { status, stdout } = spawnSync(
-      process.execPath,
-      ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'validate', '-'],
-      {
-        input: Buffer.from(manifest, 'utf16le'),
-        encoding: 'utf8',
-        env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },
-      },
-    );
+    const { status, stdout } = spawnSync(process.execPath, [...MAIN, 'validate', '-'], {
+      input: Buffer.from(manifest, 'utf16le'),
+      encoding: 'utf8',
+      env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },
+    });
     expect({ status, stdout }).to.deep.equal({ status: 0, stdout: '1 object, no problem\n' });
   });
 

@@ -8,6 +8,7 @@ import { freePort } from '../../support/free-port.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { getStatus } from '../../support/site-client.js';
 import { until } from '../../support/until.js';
+import { MAIN } from '../../support/app/command.js';
 
 /** Together they exceed the queue, and each line exceeds what a pipe takes atomically. */
 const REQUESTS = 800;
@@ -33,10 +34,7 @@ describe('A gateway whose standard output is not read', function () {
     );
     const gateway = spawn(
       process.execPath,
-      [
-        ...['--import', './hack/register-typescript.mjs', 'src/main.ts', 'run'],
-        ...['--config', config, '--source', source],
-      ],
+      [...[...MAIN, 'run'], ...['--config', config, '--source', source]],
       { stdio: ['ignore', 'pipe', 'inherit'], env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' } },
     );
     const exited = once(gateway, 'exit');

@@ -7,6 +7,7 @@ import { expect } from 'chai';
 import { niceValues } from '../../../hack/bench/process-meter.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
+import { MAIN } from '../../support/app/command.js';
 
 /** Nice values of the threads of a process that have this name, each value once. */
 function prioritiesOf(pid: number, name: string): readonly number[] {
@@ -27,15 +28,7 @@ describe('Threads of a running gateway', function () {
   it('give way to workers, from the priority that the process was started with', async () => {
     const config = directory.write('config.yaml', '{mgmt: {listen_port: 0}, metrics: {listen_port: 0}}');
     const source = directory.write('site.yaml', '{apiVersion: v1, kind: Namespace, metadata: {name: shop}}');
-    const command = [
-      process.execPath,
-      '--import',
-      './hack/register-typescript.mjs',
-      'src/main.ts',
-      'run',
-      '--workers',
-      '2',
-    ];
+    const command = [process.execPath, ...MAIN, 'run', '--workers', '2'];
     const gateway = spawn('nice', ['-n', '1', ...command, '--config', config, '--source', source], {
       stdio: ['ignore', 'ignore', 'inherit'],
       env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },

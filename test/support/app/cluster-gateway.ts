@@ -13,6 +13,7 @@ import { configFor } from '../kube/connect.js';
 import { FakeApiServer } from '../fake-api-server.js';
 import { BASICS } from '../basic-objects.js';
 import { freePort } from '../free-port.js';
+import { MAIN } from './command.js';
 
 const NAMESPACE = `---
 apiVersion: v1
@@ -94,15 +95,11 @@ class Replica {
 
   constructor({ port, name }: { readonly port: number; readonly name: string }, flags: readonly string[]) {
     this.#port = port;
-    this.#process = spawn(
-      process.execPath,
-      ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'run', ...flags],
-      {
-        stdio: ['ignore', 'inherit', 'inherit'],
-        // What another loader makes of the same files cannot be merged into the coverage of this process.
-        env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '', POD_NAME: name },
-      },
-    );
+    this.#process = spawn(process.execPath, [...MAIN, 'run', ...flags], {
+      stdio: ['ignore', 'inherit', 'inherit'],
+      // What another loader makes of the same files cannot be merged into the coverage of this process.
+      env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '', POD_NAME: name },
+    });
   }
 
   /** The response to a readiness probe, such as `503 draining`. */

@@ -3,6 +3,8 @@ import { renameSync } from 'node:fs';
 import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
+import type { PassOutcome } from '../../../src/control-plane/aggregation/control-pass.js';
+import type { Options } from '../../../src/options/options.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
 import { until } from '../until.js';
@@ -19,22 +21,51 @@ export interface StandaloneGateway {
 
 export const MANAGEMENT_TOKEN = 'management-token';
 
+/** A silent gateway with one worker, on loopback ports that the system chooses. `sections` replace whole sections. */
+export function testOptions(sections: object = {}): Options {
+  const file = {
+    kubernetes: { defaults: { addressing: 'pool' } },
+    mgmt: { listen_port: 0 },
+    metrics: { listen_address: '127.0.0.1', listen_port: 0 },
+    logging: { log_level: 'silent' },
+    engine: { workers: 1 },
+    ...sections,
+  };
+  return parseOptions(stringify(file), 'test');
+}
+
+/** A gateway in this process that serves a directory once it is started. */
+export function createGateway(
+  directory: string,
+  options: Options,
+  onApplied?: (outcome: PassOutcome) => void,
+): Promise<GatewayProcess> {
+  return GatewayProcess.create({ input: { type: 'files', directory }, options, version: '1.2.3' }, onApplied);
+}
+
+export async function startUntilReady(gateway: GatewayProcess): Promise<void> {
+  await gateway.start();
+  const url = `http://127.0.0.1:${gateway.ports.management}/trickster/ready`;
+  await until(
+    () =>
+      fetch(url).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    20,
+    50_000,
+  );
+}
+
 /** A gateway in this process, on loopback. Resolves when it serves the objects. `options` are more sections of its configuration file. */
 export async function startStandalone(objects: string, options: object = {}): Promise<StandaloneGateway> {
   const directory = new TemporaryDirectory();
   directory.write('objects/all.yaml', objects);
-  const file = stringify({
-    kubernetes: { defaults: { addressing: 'pool' } },
-    mgmt: { listen_port: 0, token_file: directory.write('token', MANAGEMENT_TOKEN) },
-    metrics: { listen_address: '127.0.0.1', listen_port: 0 },
-    logging: { log_level: 'silent' },
-    engine: { workers: 1 },
-    ...options,
-  });
-  const input = { type: 'files', directory: directory.at('objects') } as const;
+  const mgmt = { listen_port: 0, token_file: directory.write('token', MANAGEMENT_TOKEN) };
   let isServing = false;
-  const gateway = await GatewayProcess.create(
-    { input, options: parseOptions(file, 'test'), version: '1.2.3' },
+  const gateway = await createGateway(
+    directory.at('objects'),
+    testOptions({ mgmt, ...options }),
     () => (isServing = true),
   );
   await gateway.start();

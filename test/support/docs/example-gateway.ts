@@ -2,12 +2,13 @@ import { renameSync } from 'node:fs';
 
 import { isSeq, stringify, type Document } from 'yaml';
 
-import { GatewayProcess } from '../../../src/app/gateway-process.js';
+import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import { freePort } from '../free-port.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
 import { until } from '../until.js';
 import { manifestOf, merged, type ExampleState } from './example-state.js';
+import { createGateway } from '../app/standalone-gateway.js';
 
 type Ports = Readonly<Record<'http' | 'https' | 'management' | 'metrics' | 'origin', number>>;
 
@@ -75,9 +76,8 @@ export class ExampleGateway {
   }
 
   async #start(configuration: string): Promise<void> {
-    const input = { type: 'files', directory: this.#directory.at('objects') } as const;
     const options = parseOptions(configuration, 'the examples');
-    this.#process = await GatewayProcess.create({ input, options, version: '0.0.0' }, () => {
+    this.#process = await createGateway(this.#directory.at('objects'), options, () => {
       this.#passes += 1;
     });
     await this.#process.start();

@@ -2,9 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { stringify } from 'yaml';
-
-import { GatewayProcess } from '../../../src/app/gateway-process.js';
+import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
 import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
@@ -15,12 +13,12 @@ import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/share
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.js';
 import { TRANSPORT_NAMES } from '../transports.js';
-import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedEvent } from '../../../src/control-plane/planning/events.js';
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';
 import type { GatewayPorts } from './send-request.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
+import { createGateway, startUntilReady, testOptions } from '../app/standalone-gateway.js';
 
 interface Served {
   readonly options: Options;
@@ -67,40 +65,29 @@ export class FixtureGateway {
     const ports = { http, https, mgmt, metrics };
     const directory = mkdtempSync(join(tmpdir(), 'ingress-lab-'));
     writeFileSync(join(directory, 'all.yaml'), await manifests(ports));
-    const options = parseOptions(
-      stringify({
-        kubernetes: {
-          ...kubernetes,
-          defaults: { addressing: 'pool', ...defaults },
-          ingress: {
-            controllers: ['k8s.io/ingress-nginx'],
-            http_port: http,
-            https_port: https,
-            ...ingress,
-          },
+    const options = testOptions({
+      kubernetes: {
+        ...kubernetes,
+        defaults: { addressing: 'pool', ...defaults },
+        ingress: {
+          controllers: ['k8s.io/ingress-nginx'],
+          http_port: http,
+          https_port: https,
+          ...ingress,
         },
-        mgmt: { listen_port: mgmt },
-        metrics: { listen_address: '127.0.0.1', listen_port: metrics },
-        logging: { log_level: 'silent' },
-        engine: { workers: 1 },
-        ...configuration,
-      }),
-      'test',
-    );
+      },
+      mgmt: { listen_port: mgmt },
+      metrics: { listen_address: '127.0.0.1', listen_port: metrics },
+      ...configuration,
+    });
     const served: Served = { options, events: [], configuration: EMPTY_CONFIGURATION };
-    const input = { type: 'files', directory } as const;
-    const process = await GatewayProcess.create({ input, options, version: '1.2.3' }, (outcome) => {
+    const process = await createGateway(directory, options, (outcome) => {
       served.events = outcome.events;
       served.configuration = outcome.configuration;
     });
     const gateway = new FixtureGateway(ports, directory, process, served);
     try {
-      await process.start();
-      await until(
-        async () => (await fetch(`http://127.0.0.1:${String(mgmt)}/trickster/ready`)).ok,
-        20,
-        50_000,
-      );
+      await startUntilReady(process);
     } catch (error) {
       await gateway.stop();
       throw error;

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 
 import { parse, stringify } from 'yaml';
 
-import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { parseOptions } from '../../../src/options/parse-options.js';
+import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import type { PlannedStatus } from '../../../src/control-plane/planning/status-plan.js';
 import { PASSWORD } from '../access/access-fixture.js';
 import { versionSliceOf } from '../app/endpoint-sites.js';
@@ -14,10 +13,10 @@ import { BASICS, gatewayOn } from '../basic-objects.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
 import { freePort } from '../free-port.js';
-import { until } from '../until.js';
 import { Backend } from './backend.js';
 import type { FieldRow } from './field-row.js';
 import { type FixturePorts, TOKEN, Visitor } from './visitor.js';
+import { createGateway, startUntilReady, testOptions } from '../app/standalone-gateway.js';
 
 /** What rows may name. */
 const CONFIGURATION = {
@@ -56,23 +55,15 @@ export class PolicyFixture {
       if (row.isAuthenticated) objects.push(...sides.flatMap(passwordsFor));
     writeFileSync(join(this.#directory, 'basics.yaml'), BASICS);
     writeFileSync(join(this.#directory, 'rows.yaml'), objects.map((one) => stringify(one)).join('---\n'));
-    const options = parseOptions(
-      stringify({
-        kubernetes: { defaults: { addressing: 'pool' } },
-        mgmt: { listen_port: mgmt, token_file: tokens },
-        metrics: { listen_address: '127.0.0.1', listen_port: metrics },
-        logging: { log_level: 'silent' },
-        engine: { workers: 1 },
-        ...CONFIGURATION,
-      }),
-      'test',
-    );
-    const input = { type: 'files', directory: this.#directory } as const;
-    this.#process = await GatewayProcess.create({ input, options, version: '1.2.3' }, ({ statuses }) => {
+    const options = testOptions({
+      mgmt: { listen_port: mgmt, token_file: tokens },
+      metrics: { listen_address: '127.0.0.1', listen_port: metrics },
+      ...CONFIGURATION,
+    });
+    this.#process = await createGateway(this.#directory, options, ({ statuses }) => {
       this.faults = statuses.flatMap(faultsOf);
     });
-    await this.#process.start();
-    await until(async () => (await fetch(`http://127.0.0.1:${String(mgmt)}/trickster/ready`)).ok, 20, 50_000);
+    await startUntilReady(this.#process);
   }
 
   /** A visitor under the row's policy, and one under the other. */

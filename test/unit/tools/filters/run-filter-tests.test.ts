@@ -9,6 +9,7 @@ import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
 import { FILTER_DECLARATIONS } from '../../../../src/tools/filters/declarations.js';
 import { runFilterTests } from '../../../../src/tools/filters/run-filter-tests.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
+import { MAIN } from '../../../support/app/command.js';
 
 const EXAMPLES = globSync('examples/filters/*.ts');
 const manifestOf = (spec: object): string =>
@@ -40,7 +41,7 @@ describe('the example filters', function () {
 
   it('pass their test cases in test-filter', () => {
     const files = EXAMPLES.map((file) => file.replace(/\.ts$/, '.test.yaml'));
-    const main = ['--import', './hack/register-typescript.mjs', 'src/main.ts', 'test-filter'];
+    const main = [...MAIN, 'test-filter'];
     const { status, stdout, stderr } = spawnSync(process.execPath, [...main, ...files], { encoding: 'utf8' });
     expect([status, stderr], stdout).to.deep.equal([0, '']);
     expect(stdout).to.contain('13 passed, 0 failed');
