@@ -8,6 +8,7 @@ import { runCommand, RunningCommand } from '../../support/app/command.js';
 import { codeBlocks } from '../../support/docs/pages.js';
 import { freePorts } from '../../support/free-ports.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
 
 describe('two proxy commands on one machine', function () {
   this.timeout(120_000);
@@ -60,9 +61,9 @@ describe('two proxy commands on one machine', function () {
   });
 
   it('balance over every --to, and reach localhost at either of its addresses', async () => {
-    const bodies: string[] = [];
-    for (let count = 0; count < 4; count++) bodies.push(await get(balancedPort, '/'));
-    expect(bodies.map((body) => body.split(' ')[0])).to.include.members(['127.0.0.1', '::1']);
+    const addresses = new Set<string | undefined>();
+    await until(async () => addresses.add((await get(balancedPort, '/')).split(' ')[0]).size > 1);
+    expect([...addresses]).to.have.members(['127.0.0.1', '::1']);
   });
 
   it('do not share a port for clients', async () => {
