@@ -192,7 +192,10 @@ export class DeltaCache {
     body: Buffer | undefined,
   ): CacheVerdict {
     const { exchange } = client;
-    const requested = queries.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
+    const requested = queries.map(({ key, ...query }) => ({
+      ...query,
+      identity: identityOf(client, key).key,
+    }));
     const remembered = this.#ahead.find(requested);
     if (remembered) return this.#follow(client, { ...known, reading: then(remembered) }, body);
     this.#ahead.request(client, requested, (responses) => {

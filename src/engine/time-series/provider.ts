@@ -59,6 +59,8 @@ export interface PreliminaryQuery {
   /** Everything that the response depends on, except the caller. */
   readonly key: string;
   readonly query: SubQuery;
+  /** The response is valid only for the request that needs it, so it is neither remembered nor shared. */
+  readonly isVolatile?: true;
 }
 
 /** A query whose value at each step is independent of the requested window. */

@@ -1,12 +1,15 @@
 import { NotSplittable, type Token, TokenReader, tokensOf } from '../syntax/statement-tokens.js';
-import { type Expression, plainName, readColumn, readExpression } from './sql-expression.js';
+import { clauseSettings, type Setting, type Settings } from './settings.js';
+import { type Expression, plainName, readExpression } from './sql-expression.js';
+import { CLAUSES, readList, readSelect, type Select, type Span } from './sql-select.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 import { type TimeBucket, timeBucketOf } from './time-bucket.js';
 import { type TimeEnd, timeEndsOf } from './time-range.js';
+import { type Fill, readFill } from './with-fill.js';
 
 /**
  * A query of the form `SELECT … FROM … WHERE … GROUP BY bucket, … ORDER BY bucket, …`, whose rows are ordered by
- * bucket.
+ * bucket. Its source may be a subquery that has the window, and groups by the bucket or by the time column.
  */
 export interface BucketQuery {
   readonly bucket: TimeBucket;
@@ -14,16 +17,23 @@ export interface BucketQuery {
   readonly bucketName: string;
   /** The text from SELECT to the last expression. */
   readonly selection: string;
-  /** The table, with FINAL. */
+  /** The text between FROM and the WHERE that has the window. */
   readonly source: string;
-  /** All conditions, as they were written. */
+  /** All conditions of that WHERE, as they were written. */
   readonly where: string;
   readonly ends: readonly TimeEnd[];
   /** The conditions that do not concern the window. */
   readonly others: readonly string[];
-  /** The text from GROUP BY to the last ORDER BY term. */
+  /** The text from the first GROUP BY to the last ORDER BY term, or to WITH FILL. */
   readonly grouping: string;
+  readonly isDescending: boolean;
+  readonly fill: Fill | undefined;
+  /** The ORDER BY terms after WITH FILL, with their leading comma. */
+  readonly afterFill: string;
+  /** The GROUP BY terms that ORDER BY lacks. Without them, the rows of a bucket come in an arbitrary order. */
+  readonly unordered: readonly string[];
   readonly limit: number | undefined;
+  readonly settings: Settings;
   /** The format as written, or undefined if the query names none. */
   readonly format: string | undefined;
 }
@@ -35,53 +45,77 @@ export interface BucketQuery {
  */
 export function readBucketQuery(query: string): BucketQuery {
   const reader = new TokenReader(query, CLICKHOUSE_SQL);
-  const start = reader.position;
-  if (!reader.accept('select')) throw new NotSplittable('statement');
-  if (reader.is('distinct')) throw new NotSplittable('distinct');
-  const expressions = readList(reader, ['from']);
-  const selection = query.slice(start, reader.lastEnd);
-  const source = readSource(reader);
-  if (!reader.accept('where')) throw new NotSplittable('no-window');
-  const where = readExpression(reader, ['group']).text;
-  const [expression, bucket] = findBucket(expressions);
+  const textOf = ({ start, end }: Span): string => query.slice(start, end);
+  const select = readSelect(reader);
+  const { where: span, source, groupStart } = select.inner ?? select;
+  if (!span) throw new NotSplittable('no-window');
+  const [expression, bucket] = findTime(select, query);
   requireColumn(query, bucket.column);
-  const grouping = readGrouping(reader, expression);
+  const { end, ...order } = readOrder(reader, select, expression, bucket);
+  const where = textOf(span);
   const conditions = conjunctionOf(where).map((text) => ({ text, ends: timeEndsOf(text, bucket.column) }));
+  const limit = readLimit(reader);
+  if (order.fill && limit !== undefined) throw new NotSplittable('fill-with-limit');
   return {
     bucket,
     bucketName: expression.alias ?? expression.text,
-    selection,
-    source,
+    selection: textOf(select.selection),
+    source: query.slice(select.source.start, source.end),
     where,
     ends: conditions.flatMap(({ ends }) => ends ?? []),
     others: conditions.filter(({ ends }) => !ends).map(({ text }) => text),
-    grouping,
-    limit: readLimit(reader),
+    grouping: query.slice(groupStart, end),
+    ...order,
+    limit,
+    settings: clauseSettings(readSettings(reader)),
     format: readFormat(reader),
   };
 }
 
-function readList(reader: TokenReader, ends: readonly string[]): readonly Expression[] {
-  const expressions = [readExpression(reader, ends)];
-  while (reader.accept(',')) expressions.push(readExpression(reader, ends));
-  return expressions;
-}
-
-function readSource(reader: TokenReader): string {
-  if (!reader.accept('from')) throw new NotSplittable('no-table');
-  if (reader.is('(')) throw new NotSplittable('subquery');
-  const start = reader.position;
-  readColumn(reader);
-  reader.accept('final');
-  return reader.statement.slice(start, reader.lastEnd);
-}
-
-function findBucket(expressions: readonly Expression[]): readonly [Expression, TimeBucket] {
-  for (const expression of expressions) {
-    const bucket = timeBucketOf(expression.text);
-    if (bucket) return [expression, bucket];
+/** The outer expression that holds each row's bucket. Every grouping must keep the buckets apart. */
+function findTime(select: Select, query: string): readonly [Expression, TimeBucket] {
+  const { inner } = select;
+  const innerBucket = inner && findBucket(inner);
+  if (!inner || !innerBucket) {
+    const found = findBucket(select);
+    if (!found) throw new NotSplittable('no-buckets');
+    if (inner) requireGrouped(inner, found[1].column);
+    return found;
   }
-  throw new NotSplittable('no-buckets');
+  const [{ alias = '' }, bucket] = innerBucket;
+  // The outer query must not give that name to another value.
+  requireColumn(`${query.slice(0, select.source.start)} _ ${query.slice(select.source.end)}`, alias);
+  return [requireGrouped(select, alias), bucket];
+}
+
+/** The bucket that a SELECT returns and groups by. */
+function findBucket(select: Select): readonly [Expression, TimeBucket] | undefined {
+  for (const expression of select.expressions) {
+    const bucket = timeBucketOf(expression.text);
+    if (bucket) return isGrouped(select, expression) ? [expression, bucket] : undefined;
+  }
+  return undefined;
+}
+
+/** Requires a SELECT to return a column under its own name, and to group by it. */
+function requireGrouped(select: Select, name: string): Expression {
+  const column = select.expressions.find(
+    ({ text, alias }) => alias === undefined && plainName(text) === plainName(name),
+  );
+  if (!column || !isGrouped(select, column)) throw new NotSplittable('subquery');
+  return column;
+}
+
+function isGrouped(select: Select, expression: Expression): boolean {
+  return select.groups.some(({ text }) => isAll(text) || refersTo(text, expression, select));
+}
+
+/** Whether a term of GROUP BY or ORDER BY repeats an expression, or has its alias or its position. */
+function refersTo(term: string, expression: Expression, { expressions }: Select): boolean {
+  const { alias, text } = expression;
+  if (term === text || (alias !== undefined && plainName(term) === plainName(alias))) return true;
+  const isCounted = !expressions.some((other) => other.text.endsWith('*'));
+  return isCounted && term === String(expressions.indexOf(expression) + 1);
 }
 
 /** Keywords after which a name is not an alias. */
@@ -101,22 +135,46 @@ function requireColumn(query: string, column: string): void {
   }
 }
 
-/** Requires the grouping to include the bucket, and the rows to be ordered by bucket. */
-function readGrouping(reader: TokenReader, bucket: Expression): string {
-  const start = reader.position;
-  if (!reader.accept('group', 'by')) throw new NotSplittable('no-buckets');
-  const groups = readList(reader, ['having', 'order', 'limit', 'format', 'settings', 'union']);
-  if (!groups.some((group) => isSame(group.text, bucket))) throw new NotSplittable('no-buckets');
-  if (reader.accept('having')) readExpression(reader, ['order']);
-  if (!reader.accept('order', 'by')) throw new NotSplittable('no-order');
-  const [first] = readList(reader, ['limit', 'format', 'settings', 'union']);
-  if (!first || !isSame(first.text.replace(/\sasc$/i, '').trimEnd(), bucket))
-    throw new NotSplittable('order');
-  return reader.statement.slice(start, reader.lastEnd);
+interface Order extends Pick<BucketQuery, 'isDescending' | 'fill' | 'afterFill' | 'unordered'> {
+  /** Where the terms end, or the first one if it has WITH FILL. */
+  readonly end: number;
 }
 
-function isSame(text: string, { alias, text: expression }: Expression): boolean {
-  return text === expression || (alias !== undefined && plainName(text) === plainName(alias));
+/** Requires the rows to be ordered by bucket. */
+function readOrder(reader: TokenReader, select: Select, expression: Expression, bucket: TimeBucket): Order {
+  if (!reader.accept('order', 'by')) throw new NotSplittable('no-order');
+  const first = readExpression(reader, [...CLAUSES, 'with', 'asc', 'desc']);
+  if (!refersTo(first.text, expression, select)) throw new NotSplittable('order');
+  const isDescending = !reader.accept('asc') && reader.accept('desc');
+  const firstEnd = reader.lastEnd;
+  const fill = !isDescending && reader.accept('with', 'fill') ? readFill(reader, bucket) : undefined;
+  const restStart = reader.lastEnd;
+  const rest = reader.accept(',') ? readList(reader, [...CLAUSES, 'interpolate']) : [];
+  const ordered = new Set(rest.map(({ text }) => text.replace(/\s(?:asc|desc)$/i, '').trimEnd()));
+  return {
+    isDescending,
+    fill,
+    end: fill ? firstEnd : reader.lastEnd,
+    afterFill: fill ? reader.statement.slice(restStart, reader.lastEnd) : '',
+    unordered: select.groups
+      .map(({ text }) => text)
+      .filter((term) => !ordered.has(term) && !isAll(term) && !refersTo(term, expression, select)),
+  };
+}
+
+function isAll(term: string): boolean {
+  return term.toLowerCase() === 'all';
+}
+
+function readSettings(reader: TokenReader): readonly Setting[] {
+  const settings: Setting[] = [];
+  if (!reader.accept('settings')) return settings;
+  do {
+    const name = reader.expectType('name').text;
+    reader.expect('=');
+    settings.push([name, reader.expectType('number', 'text', 'name').text]);
+  } while (reader.accept(','));
+  return settings;
 }
 
 function readLimit(reader: TokenReader): number | undefined {
@@ -175,11 +233,14 @@ function nest(tokens: readonly Token[]): readonly Item[] {
 function splitAtAnd(items: readonly Item[]): readonly (readonly Item[])[] {
   const parts: Item[][] = [[]];
   let isBetween = false;
+  // The conditions between CASE and END need not hold.
+  let cases = 0;
   for (const item of items) {
     const word = item.text.toLowerCase();
-    if (word === 'or') return [items];
+    if (word === 'or' && cases === 0) return [items];
+    cases = Math.max(0, cases + Number(word === 'case') - Number(word === 'end'));
     // `BETWEEN a AND b` has an AND of its own.
-    if (word === 'and' && !isBetween) parts.push([]);
+    if (word === 'and' && !isBetween && cases === 0) parts.push([]);
     else parts.at(-1)?.push(item);
     if (word === 'between' || word === 'and') isBetween = word === 'between';
   }

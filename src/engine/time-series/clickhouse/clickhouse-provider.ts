@@ -1,5 +1,5 @@
 import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
-import type { Provider, RangeQuery, SubQuery } from '../provider.js';
+import type { Provider, RangeQuery, Reading, SubQuery } from '../provider.js';
 import type { QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
 import { ROW_BUDGET, type SeriesResponse, UncacheableResponse } from '../series.js';
@@ -8,11 +8,14 @@ import { alignBuckets, type AlignedWindow } from '../store/bucket-ends.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
 import { type BucketQuery, readBucketQuery } from './bucket-query.js';
 import { FORMATS } from './formats.js';
-import type { ResponseFormat } from './response-format.js';
+import { nativeFormat } from './native-format.js';
+import type { ParsedRows, ResponseFormat } from './response-format.js';
+import { SESSION_PARAMETERS, type Setting, urlSettings } from './settings.js';
 import { sizeOfSql, wholeSql } from './sql-outline.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
-import { rowsOf, seriesOf, STAMP, STAMPED_ROWS } from './stamped-rows.js';
+import { rowsOf, seriesOf, STAMP, STAMPED_ROWS, type StoredRow } from './stamped-rows.js';
 import type { TimeEnd } from './time-range.js';
+import { fillClause, markFilled, requireFillWithin, trimFilled } from './with-fill.js';
 
 /** The window of a query in buckets. */
 interface QueryWindow extends AlignedWindow {
@@ -24,9 +27,14 @@ const MAX_STEPS = 50_000;
 
 /** @throws NotSplittable */
 function queryWindow(
-  { ends, bucket: { seconds } }: Pick<BucketQuery, 'ends' | 'bucket'>,
+  { ends: written, bucket: { seconds, floatExpression } }: Pick<BucketQuery, 'ends' | 'bucket'>,
   alignment: StepAlignment,
 ): QueryWindow {
+  // With floats, a bucket may begin slightly before its time.
+  const ends =
+    floatExpression === undefined
+      ? written
+      : written.map((end) => ({ ...end, isIncluded: end.side === 'to' }));
   const from = latest(ends.filter(({ side }) => side === 'from'));
   const to = earliest(ends.filter(({ side }) => side === 'to'));
   if (!from || !to) throw new NotSplittable('no-window');
@@ -59,36 +67,51 @@ function earliest(ends: readonly TimeEnd[]): TimeEnd | undefined {
 export const CLICKHOUSE: Provider = {
   concerns: (method, path) => (method === 'GET' || method === 'POST') && path.endsWith('/'),
   isTimeless: true,
-  read: (request) => ({ type: 'range', seriesQuery: queryOf(request) }),
+  read: readRequest,
   sizeOf: sizeOfSql,
   asWhole: wholeSql,
 };
 
-/** The supported parameters. Others are settings that may change the contents of a response. */
-const KNOWN = new Set(
-  `add_http_cors_header database default_format enable_http_compression max_execution_time
-  output_format_json_quote_64bit_integers output_format_json_quote_denormals password query readonly user
-  wait_end_of_query`.split(/\s+/),
-);
+/** Everything that a session can change. The last value counts its temporary tables. */
+const SESSION_STATE = `SELECT currentUser(), currentDatabase(), currentRoles(),
+  (SELECT groupArray((name, value)) FROM system.settings WHERE changed),
+  (SELECT count() FROM system.tables WHERE database = '') FORMAT TSV`;
+
+/**
+ * Subqueries run outside the client's session, so that session must be in the same state as a new connection. Any worker
+ * or replica may have forwarded a `SET`, so only the database knows.
+ * @throws NotSplittable
+ */
+function readRequest(request: QueryRequest): Reading {
+  const parameters = new URLSearchParams(request.search);
+  const reading: Reading = { type: 'range', seriesQuery: queryOf(request, parameters) };
+  if (!parameters.has('session_id')) return reading;
+  const { keyed } = urlSettings(parameters);
+  const session = [...parameters].filter(([name]) => SESSION_PARAMETERS.has(name));
+  const key = JSON.stringify(['session-state', keyed]);
+  return {
+    type: 'ahead',
+    questions: [
+      { key, query: subQueryFor(request, keyed, SESSION_STATE) },
+      { key, query: subQueryFor(request, [...keyed, ...session], SESSION_STATE), isVolatile: true },
+    ],
+    then: ([initial, current]) =>
+      current && initial?.equals(current) === true ? reading : { type: 'backend', reason: 'session-state' },
+  };
+}
 
 /** @throws NotSplittable */
-function queryOf(request: QueryRequest): RangeQuery {
-  const parameters = new URLSearchParams(request.search);
-  const others = [...parameters].filter(([name]) => name !== 'query');
-  const unknown = others.find(([name]) => !KNOWN.has(name));
-  if (unknown) throw new NotSplittable(`parameter-${unknown[0]}`);
-  const inAddress = parameters.get('query') ?? '';
-  const inBody = request.body?.toString() ?? '';
-  if (inAddress !== '' && inBody !== '') throw new NotSplittable('query-in-two-parts');
-  const statement = inAddress === '' ? inBody : inAddress;
+function queryOf(request: QueryRequest, parameters: URLSearchParams): RangeQuery {
+  const { keyed, sent } = urlSettings(parameters);
+  const statement = statementOf(request, parameters);
   const query = readBucketQuery(statement);
   const hints = statementHints(statement, CLICKHOUSE_SQL);
   const formatName = (query.format ?? parameters.get('default_format') ?? 'tsv').toLowerCase();
-  const format = FORMATS.get(formatName);
-  if (!format) throw new NotSplittable(`format-${formatName}`);
+  const format = formatOf(formatName, parameters);
   const window = queryWindow(query, alignmentOf(hints, request));
+  if (query.fill) requireFillWithin(query.fill, window.grid, window.steps);
   return {
-    key: JSON.stringify([window.grid, formatName, others.sort(), textOf(query)]),
+    key: JSON.stringify([window.grid, formatName, keyed, textOf(query)]),
     text: statement,
     ...window,
     // A bucket's timestamp is its start.
@@ -98,16 +121,34 @@ function queryOf(request: QueryRequest): RangeQuery {
     isRewritten: true,
     hints,
     contentType: format.contentType,
-    toSubQuery: (steps) => subQueryFor(request, parameters, queryFor(query, window, steps)),
-    parse: (body) => readResponse(body, format, window, rowBudget(query)),
+    toSubQuery: (steps) => subQueryFor(request, sent, queryFor(query, window, steps)),
+    parse: (body, steps) => responseOf(format.read(body), query, steps),
     compare: () => 0,
     write: (frame, series) => {
-      const rows = rowsOf(series, rowBudget(query));
-      if (!rows) return undefined;
+      const stored = rowsOf(series, rowBudget(query));
+      if (!stored) return undefined;
       const { limit } = query;
-      return format.write(frame, rows.slice(0, limit), limit === undefined ? undefined : rows.length);
+      const rows = clientRows(stored, query).map(({ text }) => text);
+      return format.write(frame, rows.slice(0, limit), {
+        found: limit === undefined ? undefined : rows.length,
+        columns: rows.length > 0 ? series[0]?.metric : undefined,
+      });
     },
   };
+}
+
+function statementOf({ body }: QueryRequest, parameters: URLSearchParams): string {
+  const inAddress = parameters.get('query') ?? '';
+  const inBody = body?.toString() ?? '';
+  if (inAddress !== '' && inBody !== '') throw new NotSplittable('query-in-two-parts');
+  return inAddress === '' ? inBody : inAddress;
+}
+
+function formatOf(name: string, parameters: URLSearchParams): ResponseFormat {
+  const format =
+    name === 'native' ? nativeFormat(parameters.get('client_protocol_version') ?? '0') : FORMATS.get(name);
+  if (!format) throw new NotSplittable(`format-${name}`);
+  return format;
 }
 
 /** The most rows that are fetched or assembled in order to return the first `limit` of them. */
@@ -121,7 +162,8 @@ const DATE_OF_SECONDS = /\btoDate\((\d{9,10})\)/gi;
 const ZONE_SECONDS = 900;
 
 /** Returns the query text without its window. */
-function textOf({ selection, source, others, grouping, limit }: BucketQuery): readonly unknown[] {
+function textOf(query: BucketQuery): readonly unknown[] {
+  const { selection, source, others, grouping, limit, fill, afterFill, settings } = query;
   const conditions = others.map((condition) =>
     condition.includes("'")
       ? condition
@@ -130,61 +172,96 @@ function textOf({ selection, source, others, grouping, limit }: BucketQuery): re
           (_, seconds) => `day:${String(Math.floor(Number(seconds) / ZONE_SECONDS))}`,
         ),
   );
-  return [selection, source, conditions, grouping, limit];
+  // Optional clauses add nothing if they are absent, which keeps the keys of stored series valid.
+  const filling = fill ? [{ rounding: fill.rounding, afterFill }] : [];
+  return [selection, source, conditions, grouping, limit, ...filling, ...settings.keyed];
+}
+
+function queryFor(query: BucketQuery, window: QueryWindow, steps: StepRange): string {
+  const { bucket, bucketName, selection, source, grouping, fill, afterFill, settings, format } = query;
+  const seconds = {
+    date: `toUnixTimestamp(${bucketName})`,
+    s: `toUInt32(${bucketName})`,
+    ms: `toUInt32(intDiv(${bucketName}, 1000))`,
+  }[bucket.unit];
+  // A filled row gets the time 0, whether ClickHouse evaluates this before or after filling.
+  const stamp = fill ? `if(count() > 0, ${seconds}, 0)` : seconds;
+  return [
+    `${selection}, ${stamp} AS ${STAMP} FROM ${source}`,
+    `WHERE ${conditionsFor(query, window, steps).join(' AND ')} ${grouping}`,
+    fill && fillClause(fill, bucket, steps) + afterFill,
+    // The self-check would take another order of the same rows for a difference.
+    ...query.unordered.map((term) => `, ${term}`),
+    query.limit !== undefined && `LIMIT ${String(rowBudget(query) + 1)}`,
+    settings.sent.length > 0 && `SETTINGS ${settings.sent.map((pair) => pair.join(' = ')).join(', ')}`,
+    format !== undefined && `FORMAT ${format}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 /**
  * The client's own conditions are kept, because they match every row of a whole bucket. The exception is a first bucket
  * that begins before them.
  */
-function queryFor(
-  query: BucketQuery,
+function conditionsFor(
+  { bucket: { column, unit, floatExpression }, where, others }: BucketQuery,
   { grid, steps, isRealigned, isWidened }: QueryWindow,
   { from, to }: StepRange,
-): string {
-  const { bucket, bucketName, selection, source, where, others, grouping, format } = query;
-  const seconds = {
-    date: `toUnixTimestamp(${bucketName})`,
-    s: `toUInt32(${bucketName})`,
-    ms: `toUInt32(intDiv(${bucketName}, 1000))`,
+): readonly string[] {
+  const bounds = (operator: '>=' | '<', step: number): readonly string[] => {
+    const ms = timeOf(grid, step);
+    if (floatExpression === undefined) return [`${column} ${operator} ${dateOf(ms)}`];
+    // The condition on the column only lets ClickHouse use its index.
+    const indexed = `${column} ${operator} ${dateOf(operator === '<' ? ms : ms - 1000)}`;
+    const value = { date: dateOf(ms), s: String(ms / 1000), ms: String(ms) }[unit];
+    return [indexed, `${floatExpression} ${operator} ${value}`];
   };
-  const conditions = (isWidened ? others : [where]).map((condition) => `(${condition})`);
-  if (isRealigned || from > steps.from) conditions.push(`${bucket.column} >= ${dateOf(timeOf(grid, from))}`);
-  if (isRealigned || to < steps.to) conditions.push(`${bucket.column} < ${dateOf(timeOf(grid, to + 1))}`);
-  const limit = query.limit === undefined ? '' : ` LIMIT ${String(rowBudget(query) + 1)}`;
-  const text = `${selection}, ${seconds[bucket.unit]} AS ${STAMP} FROM ${source} WHERE ${conditions.join(' AND ')} ${grouping}${limit}`;
-  return format === undefined ? text : `${text} FORMAT ${format}`;
+  return [
+    ...(isWidened ? others : [where]).map((condition) => `(${condition})`),
+    ...(isRealigned || from > steps.from ? bounds('>=', from) : []),
+    ...(isRealigned || to < steps.to ? bounds('<', to + 1) : []),
+  ];
 }
 
 function dateOf(ms: number): string {
   return `toDateTime(${String(ms / 1000)})`;
 }
 
+/** The statement is sent where the client sent its own. */
 function subQueryFor(
-  { path, search, body }: QueryRequest,
-  parameters: URLSearchParams,
-  query: string,
+  { path, body }: QueryRequest,
+  settings: readonly Setting[],
+  statement: string,
 ): SubQuery {
-  if (!parameters.get('query'))
-    return { path: search === '' ? path : `${path}?${search}`, body: Buffer.from(query) };
-  const requested = new URLSearchParams(parameters);
-  requested.set('query', query);
-  return { path: `${path}?${requested.toString()}`, body };
+  const parameters = new URLSearchParams(settings.map(([name, value]): [string, string] => [name, value]));
+  const isInBody = body !== undefined && body.length > 0;
+  if (!isInBody) parameters.set('query', statement);
+  return {
+    path: parameters.size === 0 ? path : `${path}?${parameters.toString()}`,
+    body: isInBody ? Buffer.from(statement) : body,
+  };
 }
 
-function readResponse(
-  body: Buffer,
-  format: ResponseFormat,
-  { grid }: QueryWindow,
-  budget: number,
+/** @throws UncacheableResponse */
+function responseOf(
+  { frame, rows, columns }: ParsedRows,
+  query: BucketQuery,
+  steps: StepRange,
 ): SeriesResponse {
-  const text = body.toString();
-  // String columns may contain arbitrary bytes.
-  if (!Buffer.from(text).equals(body)) throw new UncacheableResponse('no-text');
-  const { frame, rows } = format.read(text);
-  if (rows.length > budget) throw new UncacheableResponse(ROW_BUDGET);
+  const { bucket, fill } = query;
+  if (rows.length > rowBudget(query)) throw new UncacheableResponse(ROW_BUDGET);
   // Hourly buckets are shifted if the server's time zone is not a whole number of hours from UTC.
-  if (rows.some(({ seconds }) => (Number(seconds) * 1000) % grid.stepMs !== 0))
+  if (rows.some(({ seconds }) => Number(seconds) % bucket.seconds !== 0))
     throw new UncacheableResponse('buckets-of-another-time-zone');
-  return { frame, series: seriesOf(rows) };
+  // Rows are stored in ascending order of buckets. The sort is stable, so each bucket keeps its own order.
+  const ordered = fill
+    ? markFilled(rows, bucket, steps)
+    : rows.toSorted((a, b) => Number(a.seconds) - Number(b.seconds));
+  return { frame, series: seriesOf(ordered, columns) };
+}
+
+function clientRows(stored: readonly StoredRow[], { fill, isDescending }: BucketQuery): readonly StoredRow[] {
+  if (fill) return trimFilled(stored, fill);
+  return isDescending ? stored.toSorted((a, b) => b.ms - a.ms) : stored;
 }

@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer';
+
 import { UncacheableResponse } from '../series.js';
 import type { ResponseFormat } from './response-format.js';
 import { STAMP, type StampedRow } from './stamped-rows.js';
@@ -8,14 +10,22 @@ interface LinesOptions {
   /** The endings of the column name and column type lines when the last column is the bucket time. */
   readonly headings: readonly string[];
   readonly lastCell: RegExp;
+  /** What closes a row after its last cell. */
+  readonly rowEnd?: string;
+}
+
+function textOf(body: Buffer): string {
+  // String columns may contain arbitrary bytes.
+  if (!isUtf8(body)) throw new UncacheableResponse('no-text');
+  return body.toString();
 }
 
 /** One row on each line. */
-function linesFormat({ contentType, comma, headings, lastCell }: LinesOptions): ResponseFormat {
+function linesFormat({ contentType, comma, headings, lastCell, rowEnd = '' }: LinesOptions): ResponseFormat {
   return {
     contentType,
     read: (body) => {
-      const lines = body.split('\n');
+      const lines = textOf(body).split('\n');
       // A truncated response ends within a line, or with an error message.
       if (lines.pop() !== '') throw new UncacheableResponse('line-without-an-end');
       const head = headings.map((heading) => {
@@ -25,11 +35,11 @@ function linesFormat({ contentType, comma, headings, lastCell }: LinesOptions): 
       });
       const rows = lines.map((line) => {
         const [matched, seconds] = lastCell.exec(line) ?? [];
-        // A quoted string may continue on the next line. Tab-separated formats have no such strings.
-        const isOpen = comma === ',' && line.split('"').length % 2 === 0;
+        // A quoted string may continue on the next line. Only CSV has such strings.
+        const isOpen = contentType.startsWith('text/csv') && line.split('"').length % 2 === 0;
         if (matched === undefined || seconds === undefined || isOpen)
           throw new UncacheableResponse('row-without-its-time');
-        return { seconds, text: line.slice(0, -matched.length) };
+        return { seconds, text: line.slice(0, -matched.length) + rowEnd };
       });
       return { frame: { head: head.join(''), tail: '' }, rows };
     },
@@ -67,7 +77,8 @@ const META = `,\n\t\t{\n\t\t\t"name": "${STAMP}",\n\t\t\t"type": "UInt32"\n\t\t}
 function jsonFormat(rowEnd: string, lastCell: RegExp): ResponseFormat {
   return {
     contentType: 'application/json; charset=UTF-8',
-    read: (body) => {
+    read: (bytes) => {
+      const body = textOf(bytes);
       const dataAt = body.indexOf(DATA) + DATA.length;
       const endAt = body.lastIndexOf('\n\t],\n\n\t"rows": ');
       const head = body.slice(0, dataAt);
@@ -79,7 +90,7 @@ function jsonFormat(rowEnd: string, lastCell: RegExp): ResponseFormat {
       if (rows.length !== Number(count)) throw new UncacheableResponse('another-number-of-rows');
       return { frame: { head: head.replace(META, '\n\t],\n'), tail }, rows };
     },
-    write: ({ head, tail }, rows, found) => {
+    write: ({ head, tail }, rows, { found }) => {
       const parts = rows.flatMap((row, index) => (index > 0 ? [Buffer.from(BETWEEN), row] : [row]));
       const before = found === undefined ? '' : `,\n\n\t"rows_before_limit_at_least": ${String(found)}`;
       const end = tail.replace(/"rows": \d+/, `"rows": ${String(rows.length)}${before}`);
@@ -101,10 +112,19 @@ function readRows(data: string, rowEnd: string, lastCell: RegExp): readonly Stam
 const JSON_OBJECTS = jsonFormat('\n\t\t}', /,\n\t\t\t"trickster_bucket": (\d+)\n\t\t\}$/);
 const JSON_ARRAYS = jsonFormat(']', /, (\d+)\]$/);
 
-/** The formats by their names in queries, in lower case. */
+const JSON_LINES = linesFormat({
+  contentType: 'application/x-ndjson; charset=UTF-8',
+  comma: ',',
+  headings: [],
+  lastCell: /,"trickster_bucket":(\d+)\}$/,
+  rowEnd: '}',
+});
+
+/** The text formats by their names in queries, in lower case. */
 export const FORMATS: ReadonlyMap<string, ResponseFormat> = new Map([
   ['json', JSON_OBJECTS],
   ['jsoncompact', JSON_ARRAYS],
+  ['jsoneachrow', JSON_LINES],
   ['tsv', TABS],
   ['tabseparated', TABS],
   ['tsvwithnames', TABS_WITH_NAMES],

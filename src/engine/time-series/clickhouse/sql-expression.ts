@@ -1,4 +1,5 @@
-import { NotSplittable, type Token, type TokenReader } from '../syntax/statement-tokens.js';
+import { NotSplittable, type Token, TokenReader, tokensOf } from '../syntax/statement-tokens.js';
+import { CLICKHOUSE_SQL } from './sql-tokens.js';
 
 export interface Expression {
   /** The expression as written, without its alias. */
@@ -25,6 +26,16 @@ export function readExpression(reader: TokenReader, ends: readonly string[]): Ex
   return { text, alias: reader.accept('as') ? reader.expectType('name', 'quoted').text : undefined };
 }
 
+/** Separates an alias that follows a bracket or a number without AS, as in `count() c`. */
+export function withBareAlias(expression: Expression): Expression {
+  const [before, last] = tokensOf(expression.text, CLICKHOUSE_SQL).slice(-2);
+  const isAlias =
+    (before?.text === ')' || before?.type === 'number') && (last?.type === 'name' || last?.type === 'quoted');
+  return isAlias && expression.alias === undefined
+    ? { text: expression.text.slice(0, before.end), alias: last.text }
+    : expression;
+}
+
 function isEnd(reader: TokenReader, ends: readonly string[]): boolean {
   return [',', ';', 'as', ...ends].some((end) => reader.is(end));
 }
@@ -44,6 +55,18 @@ function isList(reader: TokenReader): boolean {
   return reader.is('(') && (first === 'text' || first === 'number' || reader.is('-', 1) || reader.is('(', 1));
 }
 
+/** What `read` makes of a text. Undefined if it fails, or leaves something unread. */
+export function parseWhole<T>(text: string, read: (reader: TokenReader) => T): T | undefined {
+  try {
+    const reader = new TokenReader(text, CLICKHOUSE_SQL);
+    const value = read(reader);
+    return reader.peek() ? undefined : value;
+  } catch (error) {
+    if (error instanceof NotSplittable) return undefined;
+    throw error;
+  }
+}
+
 /** A name without its quotes, to compare with others. */
 export function plainName(name: string): string {
   return name.replace(/["`]/g, '');
@@ -57,22 +80,35 @@ export function readColumn(reader: TokenReader): string {
   return reader.statement.slice(start, reader.lastEnd);
 }
 
+const words = (list: string): ReadonlySet<string> => new Set(list.split(/\s+/));
+
+/** The aggregates that read only the rows of their own group. */
+const AGGREGATES = words(
+  `any anyheavy anylast argmax argmin avg avgweighted corr count covarpop covarsamp grouparray groupbitand groupbitor
+  groupuniqarray max median medianexact min quantile quantilebfloat16 quantileexact quantileexactweighted quantiles
+  quantilesexact quantilestdigest quantilestiming quantiletdigest quantiletdigestweighted quantiletiming
+  quantiletimingweighted skewpop stddevpop stddevsamp sum sumkahan topk uniq uniqcombined uniqcombined64 uniqexact
+  uniqhll12 varpop varsamp`,
+);
+/** The suffixes that make another aggregate of an aggregate, as in `sumIf` and `uniqMerge`. */
+const COMBINATORS = /(?:array|distinct|foreach|if|map|merge|ordefault|ornull){1,3}$/;
+
 /**
- * The functions, and keywords that may precede a bracket, whose value for a group depends only on the rows of that
- * group, and not on the time, other rows, dictionaries or randomness.
+ * The functions, and keywords that may precede a bracket, whose value depends only on their arguments, and not on the
+ * time, other rows, dictionaries or randomness.
  */
-const KNOWN = new Set(
-  `abs and any anyheavy anylast argmax argmin as assumenotnull avg avgif avgweighted between case ceil coalesce concat corr
-  count countif covarpop covarsamp else endswith exp floor greatest if ifnull in intdiv isfinite isinfinite isnan isnotnull
-  isnull least length like ln log log10 log2 lower match max maxif median medianexact min minif modulo multiif not notempty
-  nullif empty or position pow quantile quantileexact quantiles quantiletdigest quantiletiming round skewpop sqrt startswith
-  stddevpop stddevsamp substring sum sumif then tofloat32 tofloat64 toint16 toint32 toint64 toint8 tostring touint16 touint32
-  touint64 touint8 trunc uniq uniqcombined uniqexact uniqhll12 upper varpop varsamp when
+const KNOWN = words(
+  `abs and as assumenotnull between case ceil coalesce concat divide else endswith exp floor greatest if ifnull in intdiv
+  isfinite isinfinite isnan isnotnull isnull least length like ln log log10 log2 lower match minus modulo multiif multiply
+  not notempty nullif empty or plus position pow round sqrt startswith substring then trunc upper when
+  arrayelement arraysort arraystringconcat cityhash64 domain extract has hasall hasany hastoken ilike ipv4numtostring
+  ipv6numtostring jsonextractfloat jsonextractint jsonextractstring jsonextractuint mapcontains normalizequery path
+  positioncaseinsensitive replaceall replaceone replaceregexpall replaceregexpone siphash64 splitbychar tuple
+  todecimal32 todecimal64 tofloat32 tofloat64 tofloat64ornull tofloat64orzero toint16 toint32 toint64 toint64orzero toint8
+  tolowcardinality tonullable tostring touint16 touint32 touint64 touint64orzero touint8
   todate todatetime todatetime64 todayofweek tohour tominute tosecond tounixtimestamp fromunixtimestamp64milli interval
   tostartofminute tostartoffiveminute tostartoffiveminutes tostartoftenminutes tostartoffifteenminutes tostartofhour
-  tostartofinterval tointervalsecond tointervalminute tointervalhour`
-    .trim()
-    .split(/\s+/),
+  tostartofday tostartofinterval tointervalmillisecond tointervalsecond tointervalminute tointervalhour`,
 );
 
 /** Keywords that yield a value without brackets, or begin a clause that only a complete query has. */
@@ -80,7 +116,10 @@ const FORBIDDEN =
   /^(?:current_\w*|localtime\w*|now|today|yesterday|select|join|over|with|global|offset|any_value)$/;
 
 function isKnownFunction(name: string): boolean {
-  return KNOWN.has(name.toLowerCase());
+  const word = name.toLowerCase();
+  const aggregate = word.replace(COMBINATORS, '');
+  // The name of `groupArray` ends like a combinator.
+  return KNOWN.has(word) || AGGREGATES.has(aggregate) || AGGREGATES.has(`${aggregate}array`);
 }
 
 function isForbiddenWord(name: string): boolean {

@@ -30,18 +30,31 @@ export const STAMPED_ROWS: PointFormat = delimitedPoints({
   },
 });
 
-/** All rows form one series, because the rows of a bucket have their own order. */
-export function seriesOf(rows: readonly StampedRow[]): readonly Series[] {
+/**
+ * All rows form one series, because the rows of a bucket have their own order.
+ * @param columns names the series, so that rows with other columns form another.
+ */
+export function seriesOf(rows: readonly StampedRow[], columns = ''): readonly Series[] {
   if (rows.length === 0) return [];
   const text = rows.map(({ seconds, text: row }) => `${seconds}:${row}`).join(SEPARATOR.toString('latin1'));
-  return [{ metric: '', points: Buffer.from(text) }];
+  return [{ metric: columns, points: Buffer.from(text) }];
 }
 
-/** The rows without their times, or undefined if there are more than `most`. */
-export function rowsOf(series: readonly JoinedSeries[], most: number): readonly Buffer[] | undefined {
-  const rows: Buffer[] = [];
+export interface StoredRow {
+  /** The start of its bucket. */
+  readonly ms: number;
+  readonly text: Buffer;
+}
+
+/** Returns undefined if there are more than `most` rows, or their columns differ. */
+export function rowsOf(series: readonly JoinedSeries[], most: number): readonly StoredRow[] | undefined {
+  if (series.length > 1) return undefined;
+  const rows: StoredRow[] = [];
   for (const chunk of series.flatMap(({ chunks }) => chunks)) {
-    for (const row of splitPoints(chunk, SEPARATOR)) rows.push(row.subarray(row.indexOf(COLON) + 1));
+    for (const row of splitPoints(chunk, SEPARATOR)) {
+      const colon = row.indexOf(COLON);
+      rows.push({ ms: Number(row.toString('latin1', 0, colon)) * 1000, text: row.subarray(colon + 1) });
+    }
     if (rows.length > most) return undefined;
   }
   return rows;

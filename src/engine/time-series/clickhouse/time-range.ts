@@ -1,6 +1,5 @@
-import { NotSplittable, TokenReader } from '../syntax/statement-tokens.js';
-import { plainName, readColumn } from './sql-expression.js';
-import { CLICKHOUSE_SQL } from './sql-tokens.js';
+import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
+import { parseWhole, plainName, readColumn } from './sql-expression.js';
 
 /** One end of a window, in ms since 1970. */
 export interface TimeEnd {
@@ -18,15 +17,9 @@ const OPERATORS: ReadonlyMap<string, Omit<TimeEnd, 'ms'>> = new Map([
 
 /** Returns the window bounds that a condition sets for a column, or undefined for any other kind of condition. */
 export function timeEndsOf(condition: string, column: string): readonly TimeEnd[] | undefined {
-  try {
-    const reader = new TokenReader(condition, CLICKHOUSE_SQL);
-    if (plainName(readColumn(reader)) !== plainName(column)) return undefined;
-    const ends = readEnds(reader);
-    return reader.peek() ? undefined : ends;
-  } catch (error) {
-    if (error instanceof NotSplittable) return undefined;
-    throw error;
-  }
+  return parseWhole(condition, (reader) =>
+    plainName(readColumn(reader)) === plainName(column) ? readEnds(reader) : undefined,
+  );
 }
 
 function readEnds(reader: TokenReader): readonly TimeEnd[] {
@@ -43,19 +36,30 @@ function readEnds(reader: TokenReader): readonly TimeEnd[] {
 /** Reads a point in time that is independent of the time zone. Date strings do not qualify. */
 function readMoment(reader: TokenReader): number {
   if (reader.accept('fromunixtimestamp64milli', '(')) return readClosing(reader, readNumber(reader));
-  if (reader.accept('todatetime', '(')) return readClosing(reader, readSeconds(reader));
-  return readSeconds(reader);
+  if (reader.accept('todatetime', '('))
+    return readClosing(reader, Math.floor(readSeconds(reader) / 1000) * 1000);
+  if (!reader.accept('todatetime64', '(')) return readSeconds(reader);
+  const ms = readSeconds(reader);
+  reader.expect(',');
+  if (readNumber(reader) < 3) throw new NotSplittable('time-condition');
+  return readClosing(reader, ms);
 }
 
 function readClosing(reader: TokenReader, ms: number): number {
+  // A time zone affects only how a time is shown.
+  if (reader.accept(',')) reader.expectType('text');
   reader.expect(')');
   return ms;
 }
 
+/** `1700000000` or `1700000000123/1000`, in ms. */
 function readSeconds(reader: TokenReader): number {
-  const seconds = readNumber(reader);
-  if (seconds >= 2 ** 32) throw new NotSplittable('time-condition');
-  return seconds * 1000;
+  const number = readNumber(reader);
+  const isMs = reader.accept('/');
+  const ms = isMs ? number : number * 1000;
+  if ((isMs && readNumber(reader) !== 1000) || ms >= 2 ** 32 * 1000)
+    throw new NotSplittable('time-condition');
+  return ms;
 }
 
 function readNumber(reader: TokenReader): number {

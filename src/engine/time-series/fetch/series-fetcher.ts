@@ -9,7 +9,7 @@ import type { RangeQuery } from '../provider.js';
 import type { ClientQuery, SeriesIdentity } from '../query/client-query.js';
 import type { ConfirmedAccess } from '../query/confirmed-access.js';
 import { subRequestHead } from '../query/query-request.js';
-import { crossOriginFields } from '../respond/cross-origin-fields.js';
+import { describingFields } from '../respond/describing-fields.js';
 import { OVERLAP_DIFFERS, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { commonSteps, lengthOf, overlapOf, type StepRange, timeOf } from '../step-grid.js';
 import { cropPart, type SeriesPart } from '../store/series-part.js';
@@ -271,7 +271,7 @@ function partOf(
   if (status !== 200) throw new UncacheableResponse(`status-${String(status)}`);
   const response = seriesQuery.parse(body, { from, to });
   if (!isOnGrid(response, { from, to }, seriesQuery)) throw new UncacheableResponse('other-times');
-  const backendFields = crossOriginFields(fields);
+  const backendFields = describingFields(fields);
   const frame = backendFields.length > 0 ? { ...response.frame, fields: backendFields } : response.frame;
   return { from, to, fetchedAtMs, series: response.series, frame };
 }

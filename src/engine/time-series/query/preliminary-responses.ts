@@ -19,7 +19,7 @@ const MAX_BYTES = 1024 * 1024;
 const MAX_TOTAL_BYTES = 8 * MAX_BYTES;
 const MAX_RESPONSES = 1000;
 
-interface RequestedPreliminary extends Pick<PreliminaryQuery, 'query'> {
+interface RequestedPreliminary extends Omit<PreliminaryQuery, 'key'> {
   /** Identifies the query and the caller. */
   readonly identity: string;
 }
@@ -36,6 +36,7 @@ export class PreliminaryResponses {
   readonly #remembered = new Map<string, Remembered>();
   readonly #fetches = new Map<string, CollapsedFetch<Recorded>>();
   #bytes = 0;
+  #volatileCount = 0;
 
   constructor(background: BackgroundFetcher, services: RecordingServices) {
     this.#background = background;
@@ -44,6 +45,10 @@ export class PreliminaryResponses {
 
   /** All responses, if all are remembered. */
   find(queries: readonly RequestedPreliminary[]): readonly Buffer[] | undefined {
+    return queries.some(({ isVolatile }) => isVolatile) ? undefined : this.#findAll(queries);
+  }
+
+  #findAll(queries: readonly RequestedPreliminary[]): readonly Buffer[] | undefined {
     const found = queries.flatMap(({ identity }) => {
       const remembered = this.#remembered.get(identity);
       return remembered && remembered.endMs > this.#services.now() ? [remembered.response] : [];
@@ -63,12 +68,22 @@ export class PreliminaryResponses {
       });
       return;
     }
-    let open = queries.length;
+    const own = queries.map((query) =>
+      query.isVolatile ? { ...query, identity: `${query.identity}:${String(++this.#volatileCount)}` } : query,
+    );
+    // A volatile query is sent for every request, which must not also repeat the remembered ones.
+    const sent = own.some(({ isVolatile }) => isVolatile)
+      ? own.filter((query) => !this.#findAll([query]))
+      : own;
+    let open = sent.length;
     const settle = (): void => {
       open -= 1;
-      if (open === 0) done(this.find(queries));
+      if (open > 0) return;
+      const responses = this.#findAll(own);
+      for (const { identity, isVolatile } of own) if (isVolatile) this.#forget(identity);
+      done(responses);
     };
-    for (const query of queries) {
+    for (const query of sent) {
       const known = this.#fetches.get(query.identity);
       if (known) known.follow(client.exchange, settle);
       else this.#fetch(client, query, settle);

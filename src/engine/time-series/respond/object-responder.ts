@@ -43,7 +43,7 @@ import { stripConditionalHeaders, subRequestHead } from '../query/query-request.
 import { blockKey } from '../store/block-store.js';
 import { loadFromTier } from '../store/load-from-tier.js';
 import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
-import { crossOriginFields } from './cross-origin-fields.js';
+import { describingFields } from './describing-fields.js';
 import { sendChunks } from './send-response.js';
 
 interface RequestedObject extends ClientQuery {
@@ -267,19 +267,11 @@ export class ObjectResponder {
       dateMs: nowMs,
       terms: resultTerms(response, lifetimeOf(requested, nowMs)),
       query: seriesQuery.text,
-      fields: [
-        'content-type',
-        fields.get('content-type') ?? 'application/json',
-        ...crossOriginFields(fields),
-        ...DESCRIBING_FIELDS.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value])),
-      ],
+      fields: ['content-type', fields.get('content-type') ?? 'application/json', ...describingFields(fields)],
     });
     if (writer.commit(description)) plan.record.recordStored();
   }
 }
-
-/** Clients need these headers to decode a body. */
-const DESCRIBING_FIELDS = ['content-disposition', 'x-clickhouse-format', 'x-clickhouse-timezone'];
 
 /** A response that was fetched after its data had become final lasts as long as stored points. */
 function lifetimeOf(requested: RequestedObject, arrivedAtMs: number): number {

@@ -36,7 +36,12 @@ describe('readBucketQuery', () => {
       ],
       others: ['d >= toDate(1700000000)', `a = 'x AND y' OR b BETWEEN 1 AND 2`, 'c BETWEEN 3 AND 4'],
       grouping: 'GROUP BY t, host HAVING count() > 2 ORDER BY t ASC, host DESC',
+      isDescending: false,
+      fill: undefined,
+      afterFill: '',
+      unordered: [],
       limit: 100,
+      settings: { keyed: [], sent: [] },
       format: 'JSON',
     });
   });
@@ -48,6 +53,11 @@ describe('readBucketQuery', () => {
     ['toUnixTimestamp(toStartOfInterval(ts, INTERVAL 5 minutes)) * 1000', 300, 'ms'],
     ['toDateTime(intDiv(toUInt32(ts), (120)) * 120)', 120, 'date'],
     ['intDiv(toUnixTimestamp(ts), 30) * 30', 30, 's'],
+    ['toStartOfInterval(toDateTime(ts), INTERVAL 20 second)', 20, 'date'],
+    ['toStartOfInterval(toDateTime64(ts, 3), INTERVAL 2000 millisecond)', 2, 'date'],
+    ['(intDiv(toUInt32(ts) * 1000, 30000) * 30000)', 30, 'ms'],
+    ['(intDiv(toFloat64(ts) * 1000, (30 * 1000)) * (30 * 1000))', 30, 'ms'],
+    ['(intDiv(ts, 30) * 30) * 1000', 30, 'ms'],
   ] as const) {
     it(`knows the buckets of ${expression}`, () => {
       const query = `SELECT ${expression}, count() FROM m WHERE ts < 5 GROUP BY ${expression} ORDER BY ${expression}`;
@@ -64,11 +74,43 @@ describe('readBucketQuery', () => {
     expect(either).to.deep.include({ ends: [], others: [`host = 'a' OR ${W}`] });
   });
 
+  it('does not take the conditions of a CASE for the window', () => {
+    const where = `CASE WHEN a AND ${W} AND b THEN 0 ELSE 1 END`;
+    expect(readBucketQuery(`${SELECT} FROM m WHERE ${where} ${GROUPED}`).ends).to.deep.equal([]);
+  });
+
+  it('finds the window in a subquery that keeps the buckets apart', () => {
+    const inner = `(${SELECT}, host, countIf(v > 1) c FROM cluster(default, merge('db', '^m'))`;
+    const grouping = `GROUP BY t, host ORDER BY t, host) ${GROUPED}`;
+    const columns = readBucketQuery(`SELECT t, groupArray((host, c)) FROM ${inner} WHERE ${W} ${grouping}`);
+    expect(columns).to.include({ source: inner, where: W, grouping, bucketName: 't' });
+    const totals = `${SELECT}, avg(s) FROM (SELECT ts, sumMerge(v) s FROM m WHERE ${W} GROUP BY ts) ${GROUPED}`;
+    expect(readBucketQuery(totals).ends).to.have.length(2);
+  });
+
+  const INNER = `${SELECT}, count() c FROM m WHERE ${W} GROUP BY t`;
+
   for (const [query, reason] of [
+    [`SELECT t, sum(c) FROM (${INNER} LIMIT 5) ${GROUPED}`, 'subquery'],
+    [`SELECT max(c) AS t FROM (${INNER}) ${GROUPED}`, 'alias'],
+    [`SELECT t, runningDifference(c) FROM (${INNER})`, 'function-runningdifference'],
+    [`SELECT t, c FROM (SELECT t, c FROM (${INNER}) GROUP BY t, c) ${GROUPED}`, 'subquery'],
+    [`${SELECT} FROM (SELECT max(ts), host FROM m WHERE ${W} GROUP BY host) ${GROUPED}`, 'subquery'],
+    [`SELECT TOP 5 count(), toStartOfMinute(ts) AS t FROM m WHERE ${W} ${GROUPED}`, 'limit'],
+    [`${INNER} ORDER BY t, c FETCH FIRST 5 ROWS ONLY`, 'clause-fetch'],
+    [`${INNER} ORDER BY t WITH FILL STEP 60, c INTERPOLATE`, 'clause-interpolate'],
+    [`${INNER} ORDER BY t WITH FILL STEP 60 LIMIT 5`, 'fill-with-limit'],
+    [`${INNER} ORDER BY t WITH FILL FROM toDateTime(1700000000) STEP 60`, 'fill-range'],
+    [`${INNER} ORDER BY t DESC WITH FILL STEP -60`, 'clause-with'],
+    [`${SELECT}, deltaSumIf(v, a) FROM m WHERE ${W} ${GROUPED}`, 'function-deltasumif'],
+    [
+      `SELECT toStartOfInterval(ts, INTERVAL 500 millisecond) AS t FROM m WHERE ${W} ${GROUPED}`,
+      'no-buckets',
+    ],
     ['INSERT INTO m VALUES (1)', 'statement'],
     [`SELECT DISTINCT toStartOfMinute(ts) AS t FROM m WHERE ${W} ${GROUPED}`, 'distinct'],
     [`SELECT ts FROM m WHERE ${W} ORDER BY ts`, 'no-buckets'],
-    [`SELECT toStartOfDay(ts) AS t FROM m WHERE ${W} ${GROUPED}`, 'function-tostartofday'],
+    [`SELECT toStartOfWeek(ts) AS t FROM m WHERE ${W} ${GROUPED}`, 'function-tostartofweek'],
     [`SELECT toStartOfInterval(ts, INTERVAL 7 minute) AS t FROM m WHERE ${W} ${GROUPED}`, 'no-buckets'],
     [`SELECT intDiv(toUInt32(ts), 60) * 61 AS t FROM m WHERE ${W} ${GROUPED}`, 'no-buckets'],
     [`SELECT toStartOfMinute(ts + 5) AS t FROM m WHERE ${W} ${GROUPED}`, 'no-buckets'],
@@ -86,14 +128,12 @@ describe('readBucketQuery', () => {
     [`${SELECT}, sum(max(v)) OVER (ORDER BY t) FROM m WHERE ${W} ${GROUPED}`, 'word-over'],
     [`${SELECT}, "now"() FROM m WHERE ${W} ${GROUPED}`, 'function'],
     [`${SELECT} FROM m WHERE ${W} GROUP BY t WITH TOTALS ORDER BY t`, 'word-with'],
-    [`${SELECT} FROM m WHERE ${W} GROUP BY t ORDER BY t WITH FILL`, 'word-with'],
+    [`${SELECT} FROM m WHERE ${W} GROUP BY t ORDER BY t WITH FILL`, 'fill-step'],
     [`${SELECT} FROM m WHERE ${W} GROUP BY host ORDER BY t`, 'no-buckets'],
     [`${SELECT} FROM m WHERE ${W} GROUP BY t`, 'no-order'],
     [`${SELECT}, host FROM m WHERE ${W} GROUP BY t, host ORDER BY host, t`, 'order'],
-    [`${SELECT} FROM m WHERE ${W} GROUP BY t ORDER BY t DESC`, 'order'],
     [`${SELECT} FROM m WHERE ${W} ${GROUPED} LIMIT 5 OFFSET 5`, 'clause-offset'],
     [`${SELECT} FROM m WHERE ${W} ${GROUPED} LIMIT 5 BY t`, 'clause-by'],
-    [`${SELECT} FROM m WHERE ${W} ${GROUPED} SETTINGS max_threads = 1`, 'clause-settings'],
     [`${SELECT} FROM m WHERE ${W} ${GROUPED}; DROP TABLE m`, 'clause-drop'],
     [`SELECT toStartOfMinute(ts) AS ts FROM m WHERE ${W} GROUP BY ts ORDER BY ts`, 'alias'],
     [`${SELECT}, max(v) ts FROM m WHERE ${W} ${GROUPED}`, 'alias'],

@@ -35,15 +35,19 @@ const RESPONSES: readonly (readonly [format: string, stamped: string, plain: str
   ['tsvwithnamesandtypes', 't\ttrickster_bucket\nUInt32\tUInt32\n60\t60\n', 't\nUInt32\n60\n'],
   ['csvwithnames', '"t","trickster_bucket"\n"a,""b""",60\n', '"t"\n"a,""b"""\n'],
   ['csv', '', ''],
+  ['jsoneachrow', '{"a":"\\"","trickster_bucket":60}\n', '{"a":"\\""}\n'],
 ];
 
 describe('formats of ClickHouse', () => {
   for (const [name, stamped, plain] of RESPONSES) {
     it(`takes the time of the bucket out of ${JSON.stringify(stamped.slice(0, 60))} as ${name}`, () => {
       const format = FORMATS.get(name);
-      const { frame, rows } = format?.read(stamped) ?? { frame: { head: '', tail: '' }, rows: [] };
+      const { frame, rows } = format?.read(Buffer.from(stamped)) ?? {
+        frame: { head: '', tail: '' },
+        rows: [],
+      };
       const texts = rows.map(({ text }) => Buffer.from(text));
-      expect(Buffer.concat([...(format?.write(frame, texts, undefined) ?? [])]).toString()).to.equal(plain);
+      expect(Buffer.concat([...(format?.write(frame, texts, {}) ?? [])]).toString()).to.equal(plain);
     });
   }
 
@@ -61,7 +65,7 @@ describe('formats of ClickHouse', () => {
     ['tsvwithnames', ''],
   ] as const) {
     it(`does not read ${JSON.stringify(response.slice(-60))} as ${name}`, () => {
-      expect(() => FORMATS.get(name)?.read(response)).to.throw(UncacheableResponse);
+      expect(() => FORMATS.get(name)?.read(Buffer.from(response))).to.throw(UncacheableResponse);
     });
   }
 });

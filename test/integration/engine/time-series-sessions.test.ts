@@ -1,0 +1,53 @@
+import { text } from 'node:stream/consumers';
+
+import { expect } from 'chai';
+
+import { CachingPool } from '../../support/engine/caching-pool.js';
+
+const START = Math.floor(Date.now() / 3_600_000 - 3) * 3600;
+const QUERY = `SELECT toStartOfMinute(ts) AS t, count() FROM m
+  WHERE ts >= toDateTime(${START}) AND ts < toDateTime(${START + 600}) GROUP BY t ORDER BY t`;
+
+describe('ClickHouse sessions', function () {
+  this.timeout(60_000);
+  const changed = new Set<string | null>();
+  let received: string[] = [];
+  const pool = new CachingPool({
+    workers: 1,
+    policy: { provider: 'clickhouse', selfCheckPercent: 0 },
+    origin: (request, response) => {
+      void text(request).then((statement) => {
+        const session = new URL(request.url ?? '', 'http://db').searchParams.get('session_id');
+        const kind = statement === QUERY ? 'own' : statement.includes('system.settings') ? 'state' : 'rows';
+        received.push(`${kind} ${String(session)}`);
+        const bodies = { own: 'own\n', state: String(changed.has(session)), rows: `cached\t${START}\n` };
+        response.writeHead(200, { 'x-clickhouse-timezone': 'Asia/Kolkata' }).end(bodies[kind]);
+      });
+    },
+  });
+  const send = (session: string) => {
+    received = [];
+    return pool.sendRequest(`/?session_id=${session}&query_id=${Math.random()}`, {
+      method: 'POST',
+      body: QUERY,
+    });
+  };
+  before(() => pool.start());
+  after(() => pool.close());
+
+  it('share cached rows until the database reports that a session has changed', async () => {
+    expect((await send('a')).body).to.equal('cached\n');
+    expect(received).to.have.members(['state null', 'state a', 'rows null']);
+
+    const hit = await send('b');
+    expect(hit.body).to.equal('cached\n');
+    expect(hit.headers['x-clickhouse-timezone']).to.equal('Asia/Kolkata');
+    expect(received).to.deep.equal(['state b']);
+
+    changed.add('b');
+    const passed = await send('b');
+    expect(passed.body).to.equal('own\n');
+    expect(passed.headers['cache-status']).to.include('session-state');
+    expect(received).to.deep.equal(['state b', 'own b']);
+  });
+});
