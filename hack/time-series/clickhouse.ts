@@ -2,6 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
+import { nodeClient } from './client-libraries.js';
 import { unpackPackages } from './packages.js';
 import { dataEnd, isReady, post, start, type Server } from './server.js';
 import type { Database, Window } from './database.js';
@@ -22,6 +23,16 @@ export const CLICKHOUSE: Database = {
       `INSERT INTO ${name} VALUES ${seconds.map((time) => `(${String(time)}, ${String(time % 97)})`).join()}`,
     );
   },
+  clients: [
+    {
+      name: '@clickhouse/client with ClickHouse 18',
+      install: () => nodeClient('clickhouse.cjs', '@clickhouse/client@1.25.0'),
+      queries: ({ fromMs, toMs, stepMs }) => {
+        const where = `ts BETWEEN ${String(fromMs / 1000)} AND ${String(toMs / 1000)}`;
+        return PANELS.slice(0, 3).map(({ queryOf }) => queryOf(where, stepMs / 1000));
+      },
+    },
+  ],
 };
 
 async function startClickhouse(directory: string): Promise<Server> {

@@ -1,4 +1,5 @@
 import type { ProviderName } from '../../src/shared/ir/cache-policy.js';
+import type { Dice } from '../../test/support/seeded-random.js';
 import type { ThreadMethod } from './send-request.js';
 import type { Server } from './server.js';
 
@@ -18,11 +19,13 @@ export interface Database {
   readonly provider: ProviderName;
   /** Absent: that of the provider. */
   readonly name?: string;
-  /** Its server is built from source, which takes minutes. `QUICK=1` leaves it out. */
+  /** Its server is built from source or is a large download. `QUICK=1` leaves it out. */
   readonly isCompiled?: boolean;
   start(directory: string): Promise<Server>;
   /** What one refresh of a dashboard requests. */
   sendRequest(window: Window): readonly DatabaseQuery[];
+  /** Generates a panel. Default: the grammar of the provider. */
+  readonly grammar?: (dice: Dice) => (window: Window) => readonly DatabaseQuery[];
   /** The generated queries that are known to differ, as the manual says. They are not sent. */
   readonly knownToDiffer?: RegExp;
   /** A response without what differs from one time to the next. */

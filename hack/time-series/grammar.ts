@@ -1,14 +1,15 @@
 /** Generates the panels of dashboards: functions × fills × time zones, on series that begin, pause and end. */
 import type { ProviderName } from '../../src/shared/ir/cache-policy.js';
 import { Dice } from '../../test/support/seeded-random.js';
-import type { DatabaseQuery, Window } from './database.js';
+import type { Database, DatabaseQuery, Window } from './database.js';
 import { queryPanels } from './prometheus.js';
 
 type Panel = (window: Window) => readonly DatabaseQuery[];
 
-export function generatePanels(provider: ProviderName, count: number, seed: number): readonly Panel[] {
+export function generatePanels(database: Database, count: number, seed: number): readonly Panel[] {
   const dice = new Dice(seed);
-  return Array.from({ length: count }, () => GRAMMARS[provider](dice));
+  const { grammar = GRAMMARS[database.provider] } = database;
+  return Array.from({ length: count }, () => grammar(dice));
 }
 
 const get = (path: string, parameters: Record<string, string>): readonly DatabaseQuery[] => [
@@ -110,7 +111,7 @@ function sql(dice: Dice): Panel {
   const keys = dice.pick('t', 't, host');
   const having = dice.pick('', '', ' HAVING count() > 2');
   const limit = dice.pick('', '', ' LIMIT 10', ' LIMIT 10000');
-  const format = dice.pick('JSON', 'JSONCompact', 'TSV', 'CSVWithNames');
+  const format = dice.pick('JSON', 'JSONCompact', 'TSV', 'CSVWithNames', 'Native');
   const before = dice.pick('<', '<=');
   return ({ fromMs, toMs, stepMs }) => {
     const where = `ts >= toDateTime(${secondsOf(fromMs)}) AND ts ${before} toDateTime(${secondsOf(toMs)})`;

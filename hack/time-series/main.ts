@@ -6,6 +6,7 @@
 import path from 'node:path';
 
 import { CLICKHOUSE } from './clickhouse.js';
+import { CLICKHOUSE_26 } from './clickhouse-26.js';
 import { compareClients } from './client-libraries.js';
 import { compareFaults } from './compare-faults.js';
 import { nameOf } from './database.js';
@@ -25,7 +26,7 @@ const rounds = Number(process.env['ROUNDS'] ?? 6);
 const only = process.env['DATABASES'] ?? '';
 const panels = Number(process.env['PANELS'] ?? 10 * rounds);
 const seed = Number(process.env['SEED'] ?? 1);
-const databases = [PROMETHEUS, PROMETHEUS_3, VICTORIA_METRICS, INFLUXDB, CLICKHOUSE, GRAPHITE]
+const databases = [PROMETHEUS, PROMETHEUS_3, VICTORIA_METRICS, INFLUXDB, CLICKHOUSE, CLICKHOUSE_26, GRAPHITE]
   .filter(({ isCompiled }) => !isCompiled || process.env['QUICK'] !== '1')
   .filter((database) => only === '' || only.split(',').includes(nameOf(database)));
 

@@ -34,10 +34,11 @@ export function sendRequest(
       response.on('data', (chunk: Buffer) => chunks.push(chunk));
       response.on('error', reject);
       response.on('end', () => {
+        const contentType = response.headers['content-type'] ?? '';
         resolve({
           status: response.statusCode ?? 0,
-          contentType: response.headers['content-type'] ?? '',
-          body: Buffer.concat(chunks).toString(),
+          contentType,
+          body: Buffer.concat(chunks).toString(contentType.includes('octet-stream') ? 'latin1' : 'utf8'),
           result: String(response.headers['x-trickster-result'] ?? ''),
         });
       });

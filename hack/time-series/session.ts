@@ -50,7 +50,7 @@ export async function compareSession(
   const result = { passed: 0, failed: 0 };
   const points = new FetchedPoints();
   const host = hostOf(database);
-  const generated = generatePanels(database.provider, panels, seed);
+  const generated = generatePanels(database, panels, seed);
   // Each round has its own share of the generated panels.
   const queries = [...windows(server.end * 1000, rounds)].flatMap((window, index, { length }) => [
     ...database.sendRequest(window),
