@@ -81,7 +81,7 @@ class Browsers {
     const host = SAMPLE_HOSTS[(visit + (visit >> 3)) % SAMPLE_HOSTS.length] ?? '';
     const isHttp2 = visit % 2 === 0;
     const socket = visit % 8 === 1 ? connectTcp(this.#ports.http, LOOPBACK) : this.#connectTls(host, isHttp2);
-    const timer = setTimeout(() => socket.destroy(), this.#deadline - performance.now());
+    const timer = setTimeout(() => socket.destroy(), Math.max(this.#deadline - performance.now(), 1));
     const send = isHttp2 ? this.#overHttp2(socket, host) : overHttp1(socket, host);
     let unsent = REQUESTS_PER_VISIT;
     let unfinished = REQUESTS_PER_VISIT;
