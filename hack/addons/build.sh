@@ -1,16 +1,16 @@
 #!/bin/sh
 # Builds the programs that test/e2e/addons runs next to the gateway into build/addons, unless they are there for this
-# state of the sources: cert-manager, the ACME test server pebble, and the health checks of Flux and Argo CD.
+# state of the sources: cert-manager, and the health checks of Flux and Argo CD. pebble goes to build/pebble.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 out=$(cd "$here/../.." && pwd)/build/addons
 cluster=$here/../cluster
 cert_manager=github.com/cert-manager/cert-manager@v1.21.3
-pebble=github.com/letsencrypt/pebble/v2@v2.10.1
 kstatus=sigs.k8s.io/cli-utils@v0.37.2
 lua=github.com/yuin/gopher-lua@v1.1.1
 GOTOOLCHAIN=$(sed -n 's/^toolchain //p' "$cluster/go.mod")
 export GOTOOLCHAIN
+"$here/build-pebble.sh"
 key=$(cat "$cluster/go.mod" "$here/build.sh" "$here"/*/*.go | sha256sum | cut -c1-32)
 [ "$(cat "$out/key" 2>/dev/null)" = "$key" ] && exit 0
 
@@ -25,12 +25,11 @@ cp -r --no-preserve=mode "${upstream:?cannot download $cert_manager}" upstream
 rm upstream/pkg/issuer/acme/dns/*.go
 cp "$here/dns-stub/dns.go" upstream/pkg/issuer/acme/dns/
 cp -r "$cluster/go.mod" "$cluster/go.sum" "$here/cert-manager" "$here/health" .
-go mod edit -require "$cert_manager" -require "$pebble" -require "$kstatus" -require "$lua" \
+go mod edit -require "$cert_manager" -require "$kstatus" -require "$lua" \
     -replace "${cert_manager%@*}=./upstream"
 go build -trimpath -ldflags '-s -w' '-gcflags=all=-l -dwarf=false' -o "$out/bin/" \
-    ./cert-manager ./health "${pebble%@*}/cmd/pebble" "${pebble%@*}/cmd/pebble-challtestsrv"
+    ./cert-manager ./health
 cp upstream/deploy/crds/*.yaml "$out/crds/"
-cp -r --no-preserve=mode "$(download "$pebble")/test/certs" "$out/"
 cd "$out"
 rm -rf source
 echo "$key" >key
