@@ -8,7 +8,7 @@ import { useJson } from '../data/use-polling.js';
 const MAX_ROWS = 500;
 
 const COLUMNS: readonly Column<InventoryEntry>[] = [
-  { title: 'Expires', cell: ({ validTo }) => <Expiry leftMs={Date.parse(validTo) - Date.now()} /> },
+  { title: 'Expires', cell: (entry) => <Expiry {...entry} /> },
   { title: 'Date (UTC)', cell: ({ validTo }) => validTo.slice(0, 16).replace('T', ' ') },
   { title: 'Secret', style: 'text', cell: ({ secret }) => <b>{secret}</b> },
   {
@@ -32,11 +32,14 @@ function userText(user: string): string {
   return ingressClass ? `IngressClass ${ingressClass}` : `${kind} ${namespace}/${name}, listener ${listener}`;
 }
 
-function Expiry({ leftMs }: { leftMs: number }): VNode {
+function Expiry({ validTo, isAutomatic }: InventoryEntry): VNode {
+  const leftMs = Date.parse(validTo) - Date.now();
   if (leftMs <= 0) return <span class="badge error">expired</span>;
   const days = Math.floor(leftMs / 86_400_000);
   const text = days > 1 ? countText(days, 'day') : ageText(leftMs / 1000);
-  return <span class={`badge ${leftMs < EXPIRY_WARNING_MS ? 'warning' : 'ok'}`}>in {text}</span>;
+  return (
+    <span class={`badge ${leftMs < EXPIRY_WARNING_MS && !isAutomatic ? 'warning' : 'ok'}`}>in {text}</span>
+  );
 }
 
 export function CertificatesView(): VNode {

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+
 import { Container } from 'inversify';
 import { BehaviorSubject, EMPTY, NEVER, type Observable, Subscription } from 'rxjs';
 
@@ -41,6 +43,7 @@ import { telemetryModule } from './modules/telemetry-module.js';
 import { spanConsumer, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../control-plane/secrets/served-certificates.js';
 import { overlayFilterFailures } from '../control-plane/status/overlay-filter-failures.js';
+import { AutomaticCertificates } from './automatic-certificates.js';
 import { GeoDatabases } from './geo-databases.js';
 import { warmUpWorkers } from './warm-up/warm-up-workers.js';
 
@@ -102,6 +105,7 @@ export class GatewayProcess {
   readonly #container: Container;
   readonly #diskCatchUp: DiskCatchUp;
   readonly #geoDatabases: GeoDatabases;
+  readonly #acme: AutomaticCertificates | undefined;
   readonly #environment: Environment;
   readonly #logger: Logger;
   readonly #readiness = new Readiness(
@@ -154,6 +158,7 @@ export class GatewayProcess {
     this.#onApplied = parts.onApplied;
     this.#container = container;
     this.#environment = environment;
+    this.#acme = isStandalone ? new AutomaticCertificates(options$.value.acme, container) : undefined;
     container.load(
       engineModule(options$),
       pipelineModule({
@@ -161,6 +166,7 @@ export class GatewayProcess {
         input,
         sources: environment.sources,
         libraries: this.#libraries,
+        issued$: this.#acme?.certificates$,
         logger: container.get(TOKENS.Logger),
         spanConsumer: spanConsumer(container, options$),
       }),
@@ -229,6 +235,7 @@ export class GatewayProcess {
       this.#environment.sources.gaps$.subscribe({ next: (gaps) => (this.#gaps = gaps), error }),
     );
     await this.#environment.checkInput?.();
+    await this.#acme?.load();
     this.#subscriptions.add(this.#watchLeadership(error));
     this.#subscriptions.add(this.#publishKeys(error));
     this.#subscriptions.add(await this.#geoDatabases.watch(error));
@@ -266,18 +273,19 @@ export class GatewayProcess {
     const engine = this.#container.get(TOKENS.Engine);
     this.#readiness.draining();
     this.#diskCatchUp.stop();
+    const acmeStopped = this.#acme?.stop();
     this.#logger.info({}, 'draining');
     const clock = this.#container.get(TOKENS.Clock);
     await clock.sleep(shutdownDelayMs, immediately);
     if (!immediately.aborted) {
-      await Promise.race([engine.drain(drainTimeoutMs), aborted(immediately)]);
+      await Promise.race([engine.drain(drainTimeoutMs), once(immediately, 'abort')]);
     }
     await engine.close();
     this.#subscriptions.unsubscribe();
     this.#options$.complete();
     this.#firewallCheck.close();
     this.#purges.stop();
-    await this.#environment.writers.stop();
+    await Promise.all([this.#environment.writers.stop(), acmeStopped]);
     await this.#environment.close();
     await this.#origin?.close();
     await Promise.all(this.#endpoints.map((endpoint) => endpoint.close()));
@@ -302,6 +310,7 @@ export class GatewayProcess {
         ...this.#reloadReport.problems,
         ...controlProblems(this.#options$.value),
         ...this.#geoDatabases.problems,
+        ...(this.#acme?.problems ?? []),
       ],
       sourceProblems: () => [...this.#problems, ...describeGaps(this.#gaps.filter(isReported))],
       purger: this.#diskCatchUp,
@@ -371,6 +380,7 @@ export class GatewayProcess {
       this.#diskCatchUp.publish(outcome.configuration);
     }
     this.#firewallCheck.update(outcome.configuration);
+    this.#acme?.update(outcome);
     this.#publishStatuses(outcome);
     this.#classKeys.update(outcome.cluster, kubernetes.controllerName);
 
@@ -415,14 +425,4 @@ function controlProblems(options: Options): readonly Problem[] {
     cause,
     fix,
   }));
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else
-      signal.addEventListener('abort', () => {
-        resolve();
-      });
-  });
 }

@@ -4,6 +4,7 @@ import { sectionSchemas } from '../controls/control-definition.js';
 import { CONTROLS } from '../controls/definitions.js';
 import { section } from '../shared/formats/options/fields.js';
 import { accessLogSection } from './sections/access-log.js';
+import { acmeSection } from './sections/acme.js';
 import { cachesSection, negativeCachesSection } from './sections/caches.js';
 import { demoOriginSection } from './sections/demo-origin.js';
 import { engineSection } from './sections/engine.js';
@@ -35,6 +36,7 @@ export const OptionsSchema = section(
     healthchecks: healthChecksSection,
     listeners: listenersSection,
     tls: tlsSection,
+    acme: acmeSection,
     engine: engineSection,
     mgmt: managementSection,
     metrics: metricsSection,

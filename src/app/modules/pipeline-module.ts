@@ -1,5 +1,5 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
-import type { BehaviorSubject } from 'rxjs';
+import type { BehaviorSubject, Observable } from 'rxjs';
 
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
 import { Aggregator } from '../../control-plane/aggregation/aggregator.js';
@@ -34,13 +34,15 @@ import type { Options } from '../../options/options.js';
 import type { Input } from '../../options/run-options.js';
 import { resolvingExternalNames } from '../external-names/with-external-names.js';
 import { publishedService } from '../translation/published-service.js';
-import { translationSettings$ } from '../translation/translation-settings.js';
+import { type AcmeCertificates, translationSettings$ } from '../translation/translation-settings.js';
 
 interface PipelineParts {
   readonly options$: BehaviorSubject<Options>;
   readonly input: Input['type'];
   readonly sources: ObjectSources;
   readonly libraries: Libraries;
+  /** Absent in a cluster. */
+  readonly issued$?: Observable<AcmeCertificates> | undefined;
   readonly logger: Logger;
   readonly spanConsumer: SpanConsumer;
 }
@@ -51,7 +53,7 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
   const { kubernetes } = options$.value;
   const { controllerName } = kubernetes;
   const input = resolvingExternalNames(parts.sources, kubernetes, parts.input, parts.logger);
-  const settings$ = translationSettings$(options$, parts.logger, parts.input);
+  const settings$ = translationSettings$(options$, parts.logger, parts.input, parts.issued$);
   const accessControls$ = watchControls(options$, parts.logger);
   const [translate, steps] = [createTranslate(parts), createAsyncSteps(parts)];
   return new ContainerModule(({ bind }) => {

@@ -1,8 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import { concatMap, distinctUntilChanged, EMPTY, map, type Observable, startWith, switchMap } from 'rxjs';
+import {
+  combineLatestWith,
+  concatMap,
+  distinctUntilChanged,
+  EMPTY,
+  map,
+  type Observable,
+  of,
+  startWith,
+  switchMap,
+} from 'rxjs';
 
-import type { ReservedPort } from '../../control-plane/graph/settings.js';
+import type { PemPair, ReservedPort } from '../../control-plane/graph/settings.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../shared/ir/listener.js';
 import type { Input } from '../../options/run-options.js';
@@ -18,6 +28,9 @@ import { readDefaultCertificate, watchedFile } from '../../control-plane/secrets
 import { configuredNames } from '../../options/configured-names.js';
 import type { Options } from '../../options/options.js';
 
+/** The certificates that ACME has issued, by hostname. */
+export type AcmeCertificates = ReadonlyMap<string, PemPair>;
+
 const POLL_MS = 1_000;
 const NGINX_BODY_BYTES = 10 * 1024 * 1024;
 
@@ -29,6 +42,7 @@ export function translationSettings$(
   options$: Observable<Options>,
   logger: Pick<Logger, 'error'>,
   input: Input['type'],
+  issued$: Observable<AcmeCertificates> = of(new Map()),
 ): Observable<TranslationSettings> {
   const known = (options: Options): unknown => [
     options.classDefaults,
@@ -58,7 +72,13 @@ export function translationSettings$(
         return [];
       }
     }),
+    combineLatestWith(issued$),
+    map(([settings, issued]) => (issued.size === 0 ? settings : { ...settings, ...servingIssued(issued) })),
   );
+}
+
+function servingIssued(issued?: AcmeCertificates): Pick<TranslationSettings, 'automaticCertificate'> {
+  return { automaticCertificate: (hostname) => issued?.get(hostname) ?? fallbackCertificate() };
 }
 
 /** The options that translation needs. Throws ERR_CONFIG_INVALID if a file that they name cannot be read. */
@@ -74,7 +94,7 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     // Files have one author, the operator.
     ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
     ...(input === 'cluster' && !kubernetes.isReadOnly && { recordsAddresses: true }),
-    ...(input === 'files' && { reassignsAddresses: true }),
+    ...(input === 'files' && { reassignsAddresses: true, ...servingIssued() }),
     replica: replicaOf(kubernetes),
     sharedServices: kubernetes.sharedServices,
     allowsExternalNames: kubernetes.allowsExternalNames,

@@ -1,3 +1,4 @@
+import type { SecretBytes } from '../../shared/util/secret-bytes.js';
 import type { ClassParameters, ConfiguredNames } from './nodes/class-parameters.js';
 
 /** What the operator was started with, as far as it decides about objects. One object per start. */
@@ -29,6 +30,13 @@ export interface GraphSettings {
   readonly sharedServices?: readonly string[];
   /** Whether Services of type ExternalName can be backends. */
   readonly allowsExternalNames?: boolean;
+  /** The certificate of a listener that uses ACME, self-signed until one is issued. Absent in a cluster. */
+  readonly automaticCertificate?: (hostname: string) => PemPair;
+}
+
+export interface PemPair {
+  readonly chain: string;
+  readonly privateKey: SecretBytes;
 }
 
 export interface ReservedPort {

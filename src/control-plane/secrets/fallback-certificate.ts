@@ -4,10 +4,12 @@ import { SecretBytes } from '../../shared/util/secret-bytes.js';
 
 const DAY_MS = 86_400_000;
 
-let issued: DefaultCertificate | undefined;
+type FileCertificate = Extract<DefaultCertificate, { file: string }>;
+
+let issued: FileCertificate | undefined;
 
 /** A self-signed certificate for hosts that have none, as ingress-nginx has one. It lasts as long as the process. */
-export function fallbackCertificate(): DefaultCertificate {
+export function fallbackCertificate(): FileCertificate {
   if (issued) return issued;
   const { certificate, privateKey } = issueCertificate({
     commonName: 'trickster-gateway fallback certificate',
@@ -25,5 +27,5 @@ export function fallbackCertificate(): DefaultCertificate {
 
 /** Whether a PEM text is that certificate, which differs in each process. */
 export function isFallbackCertificate(chain: unknown): boolean {
-  return issued !== undefined && 'chain' in issued && issued.chain === chain;
+  return issued !== undefined && issued.chain === chain;
 }

@@ -55,3 +55,6 @@ export interface SubjectAltName {
   readonly type: 'hostname' | 'uri';
   readonly value: string;
 }
+
+/** The key of an automatic certificate is this prefix and its hostname. */
+export const ACME_KEY_PREFIX = 'ACME/';

@@ -264,6 +264,24 @@ export const METRICS = {
     ['certificate'],
     'Unix time at which a served certificate expires',
   ),
+  acmeCertificateValid: metric(
+    'gauge',
+    'acme_certificate_valid',
+    ['hostname'],
+    '1 if the hostname has an automatic certificate that has not expired',
+  ),
+  acmeRenewalTime: metric(
+    'gauge',
+    'acme_renewal_time_seconds',
+    ['hostname'],
+    'Unix time at which an automatic certificate is due for renewal',
+  ),
+  acmeOrders: metric(
+    'counter',
+    'acme_orders_total',
+    ['hostname', 'result'],
+    'ACME orders, by success or failure',
+  ),
 
   memoryBudgetLimit: metric(
     'gauge',

@@ -145,6 +145,11 @@ function addProxy(program: Command, exit: Exit): void {
     .option('--hostname <name>', 'serve only this hostname')
     .option('--tls-cert <file>', 'serve HTTPS with this PEM certificate chain; reloaded when it changes')
     .option('--tls-key <file>', 'the private key of --tls-cert')
+    .option('--acme', "serve HTTPS on port 443 with a certificate from Let's Encrypt; accepts its terms")
+    .option('--acme-directory <url>', 'the ACME directory of another CA; implies --acme')
+    .option('--acme-email <address>', 'the contact of the ACME account; implies --acme')
+    .option('--acme-storage <dir>', 'where keys and certificates are kept; implies --acme')
+    .option('--http-port <port>', 'with --acme, the port for challenges and redirects (default: 80)', toPort)
     .option('--cache', 'cache responses as their Cache-Control allows')
     .option(
       '--cache-with-cookies',

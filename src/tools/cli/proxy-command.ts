@@ -16,6 +16,7 @@ import { fileChanges } from '../../shared/util/async/file-changes.js';
 import { hasCode, messageOf, OperatorError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { createProxyDirectory, ensureToken, recordProxy } from './local-proxies.js';
+import { type AcmeFlags, acmeHint, acmePortsOf, acmeValuesOf } from './proxy-acme.js';
 import {
   clusterObjects,
   parseBackendUrls,
@@ -26,7 +27,7 @@ import {
 import { runCommand } from './run-command.js';
 import { managementOrigin } from './welcome.js';
 
-export interface ProxyFlags {
+export interface ProxyFlags extends AcmeFlags {
   readonly to: readonly string[];
   readonly port?: number;
   readonly mgmtPort?: number;
@@ -54,15 +55,19 @@ const SECRET_HINT = `# Add the certificate:\n#   kubectl create secret tls ${PRO
 /** `trickster-gateway proxy`: serves one backend, or prints the objects that would. Resolves with the exit status. */
 export async function proxyCommand(flags: ProxyFlags): Promise<number> {
   const { options } = loadOptions(flags.config);
-  const settings = settingsOf(flags, options);
+  const settings = { ...settingsOf(flags, options), ...acmePortsOf(flags) };
   const manifests = checked(
     toYaml(flags.print === 'cluster' ? clusterObjects(settings) : standaloneObjects(settings)),
   );
   if (flags.print !== undefined) {
-    process.stdout.write((settings.hasTls ? SECRET_HINT : '') + portHint(flags, settings) + manifests);
+    process.stdout.write(
+      (settings.hasTls ? SECRET_HINT : '') + portHint(flags, settings) + acmeHint(flags) + manifests,
+    );
     return EXIT.fine;
   }
-  await refuseSharedPort(flags, settings, options);
+  await refuseSharedPort(flags, ['--port', settings.port], options);
+  if (settings.httpPort !== undefined)
+    await refuseSharedPort(flags, ['--http-port', settings.httpPort], options);
   // Only this user can read the directory, which holds the private key and the token.
   const source = createProxyDirectory();
   let stopWatching: (() => void) | undefined;
@@ -73,7 +78,7 @@ export async function proxyCommand(flags: ProxyFlags): Promise<number> {
     const tokenFile = prepareToken(flags, options, source);
     return await runCommand(
       { source, warmUp: '0s', ...(flags.config !== undefined && { config: flags.config }) },
-      valuesOf(flags, tokenFile),
+      { ...valuesOf(flags, tokenFile), acme: acmeValuesOf(flags) },
       {
         movablePorts: {
           management: (flags.mgmtPort ?? flags.config) === undefined,
@@ -112,7 +117,7 @@ function valuesOf({ cacheDir, mgmtPort, metricsPort }: ProxyFlags, tokenFile: st
 /** Workers listen with `SO_REUSEPORT`, so a second proxy on the same port would silently get half of the connections. */
 async function refuseSharedPort(
   { config, mgmtPort }: ProxyFlags,
-  { port }: ProxySettings,
+  [flag, port]: readonly [string, number],
   { management }: Options,
 ): Promise<void> {
   if (config !== undefined || !(await isInUse({ port }))) return;
@@ -120,7 +125,7 @@ async function refuseSharedPort(
   if (mgmtPort !== undefined || (await isInUse({ host: management.address, port: management.port })))
     throw new OperatorError(
       'ERR_ENVIRONMENT',
-      `Port ${port} is in use (EADDRINUSE). Choose another with --port.`,
+      `Port ${port} is in use (EADDRINUSE). Choose another with ${flag}.`,
     );
 }
 

@@ -5,6 +5,7 @@ import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../../control-plane/apis/groups.
 import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { portOf } from './local-proxies.js';
+import { acmeSpecs } from './proxy-acme.js';
 
 /** They have the same scheme and path, and with https the same hostname. */
 type Backends = readonly [URL, ...URL[]];
@@ -12,6 +13,8 @@ type Backends = readonly [URL, ...URL[]];
 export interface ProxySettings {
   readonly to: Backends;
   readonly port: number;
+  /** Set with ACME: the port for challenges and redirects. */
+  readonly httpPort?: number;
   readonly hostname?: string | undefined;
   readonly hasTls: boolean;
   readonly isCached: boolean;
@@ -101,14 +104,14 @@ function serviceOf(to: URL): ServicePort & { readonly namespace: string | undefi
 }
 
 function routingObjects(
-  { to: [to], port, hostname, hasTls, isCached, cookiesRequirePublic, provider }: ProxySettings,
+  { to: [to], port, httpPort, hostname, hasTls, isCached, cookiesRequirePublic, provider }: ProxySettings,
   services: readonly ServicePort[],
   namespace: string | undefined,
 ): readonly object[] {
-  const object = (apiVersion: string, kind: string, spec: object): object => ({
+  const object = (apiVersion: string, kind: string, spec: object, name = PROXY_NAME): object => ({
     apiVersion,
     kind,
-    metadata: { name: PROXY_NAME, namespace },
+    metadata: { name, namespace },
     spec,
   });
   const protocol = hasTls
@@ -124,10 +127,13 @@ function routingObjects(
     provider,
     bypass: cookiesRequirePublic ? { requestCookies: 'RequirePublic' } : undefined,
   };
+  const acme = httpPort === undefined ? undefined : acmeSpecs(PROXY_NAME, hostname, { port, httpPort });
+  const listeners = acme?.listeners ?? [{ ...protocol, port, hostname }];
   return [
-    object(API, 'Gateway', { gatewayClassName: 'trickster', listeners: [{ ...protocol, port, hostname }] }),
+    object(API, 'Gateway', { gatewayClassName: 'trickster', listeners }),
+    ...(acme ? [object(API, 'HTTPRoute', acme.redirect, 'https-redirect')] : []),
     object(API, 'HTTPRoute', {
-      parentRefs: [{ name: PROXY_NAME }],
+      parentRefs: [{ name: PROXY_NAME, ...(acme && { sectionName: 'https' }) }],
       rules: [{ filters: rewritesOf(to), backendRefs: services }],
     }),
     ...(to.protocol === 'https:' ? [object(API, 'BackendTLSPolicy', backendTls)] : []),

@@ -28,6 +28,7 @@ import {
   unrestrictedClaims,
 } from '../../shared/formats/credentials/claim-checks.js';
 import { withDefaultAge } from '../diff/apply-objects.js';
+import { acmeHints } from './acme-hints.js';
 import { EXIT } from './exit-codes.js';
 import { firewallProblems } from '../../app/translation/firewall-rules.js';
 import { servingControllers } from './ingress-faults.js';
@@ -84,6 +85,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...ineffectiveControls(loaded, options.config),
     ...firewallProblems(state, configuration, loaded.engine.waf, options.config),
     ...likelyMistakes(state),
+    ...acmeHints(state),
     ...unsafeCaching(state, configuration),
     ...stepOrderWarnings(state, configuration),
     ...reorderedRules(state, configuration),

@@ -223,9 +223,9 @@ function tierProblems({ cache, provider, problem }: TierReport): readonly Proble
   return [{ severity: 'error', subject: `Cache ${cache}, ${provider} tier`, cause: problem, fix }];
 }
 
-function expiryProblems({ secret, validTo }: InventoryEntry, nowMs: number): readonly Problem[] {
+function expiryProblems({ secret, validTo, isAutomatic }: InventoryEntry, nowMs: number): readonly Problem[] {
   const leftMs = Date.parse(validTo) - nowMs;
-  if (leftMs > EXPIRY_WARNING_MS) return [];
+  if (leftMs > EXPIRY_WARNING_MS || isAutomatic) return [];
   return [
     {
       severity: leftMs > 0 ? 'warning' : 'error',

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 
+import { ACME_KEY_PREFIX } from '../../shared/ir/tls.js';
 import type { ListenerTable } from '../../engine/pipeline/routing/routing-tables.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
@@ -130,9 +131,9 @@ const leafOf = memoized((chain: string) => new X509Certificate(chain));
 
 /** Clients get a certificate for their name if there is one, and else the first. */
 function describeCertificates({ side, server }: Reached, hostname: string): string {
-  const leaves = (server?.server.tls?.certificates ?? [])
-    .flatMap((key) => side.chains.get(key) ?? [])
-    .map(leafOf);
+  const keys = server?.server.tls?.certificates ?? [];
+  if (keys.some((key) => key.startsWith(ACME_KEY_PREFIX))) return 'an automatic certificate';
+  const leaves = keys.flatMap((key) => side.chains.get(key) ?? []).map(leafOf);
   const matching = leaves.filter((leaf) => leaf.checkHost(hostname) !== undefined);
   const describe = ({ fingerprint256, validToDate }: X509Certificate): string =>
     `certificate ${fingerprint256.slice(0, 23)} (expires ${validToDate.toISOString().slice(0, 10)})`;

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
-import type { Certificate } from '../../shared/ir/tls.js';
+import { ACME_KEY_PREFIX, type Certificate } from '../../shared/ir/tls.js';
 import type { InventoryEntry } from './api/certificates.js';
 
 /** All certificates that are served, those first that expire first. */
@@ -18,6 +18,7 @@ function describe({ key, chain }: Certificate, users: ReadonlySet<string>): read
   return [
     {
       secret: key.replace(/^Secret\//, ''),
+      ...(key.startsWith(ACME_KEY_PREFIX) && { isAutomatic: true as const }),
       names: leaf.subjectAltName ?? '',
       issuer: leaf.issuer,
       serialNumber: leaf.serialNumber,

@@ -8,6 +8,7 @@ import type { ListenerCheck } from '../checks/listeners.js';
 import { http3Conditions } from '../conditions/http3.js';
 import { listenerConditions } from '../conditions/listener.js';
 import type { Scope } from '../context.js';
+import { automaticCertificateOf, automaticCertificateProblem } from '../references/automatic-certificate.js';
 import { resolveBackend } from '../references/backend-ref.js';
 import type { CertificateNode } from '../references/certificate-node.js';
 import { resolveCertificates } from '../references/certificate.js';
@@ -92,10 +93,13 @@ function describe(listener: Listener, owner: ListenerOwner, gateway: Gateway) {
 }
 
 function refusalOf(
-  { listener: { port }, unsupported, invalidTls }: ListenerCheck,
+  { listener, unsupported, invalidTls }: ListenerCheck,
   scope: GatewayScope,
 ): Condition | undefined {
-  return unsupported ?? (isReserved(port, scope) ? listenerConditions.portUnavailable(port) : invalidTls);
+  if (unsupported) return unsupported;
+  if (isReserved(listener.port, scope)) return listenerConditions.portUnavailable(listener.port);
+  const problem = automaticCertificateProblem(listener, scope.settings);
+  return invalidTls ?? (problem === undefined ? undefined : listenerConditions.unsupportedValue(problem));
 }
 
 const EVERYWHERE: ReadonlySet<string | undefined> = new Set([undefined, '0.0.0.0', '::']);
@@ -150,6 +154,8 @@ function resolveListenerCertificates(
   owner: ListenerOwner,
   scope: GatewayScope,
 ): { certificates: readonly CertificateNode[]; problem?: Condition } {
+  const automatic = automaticCertificateOf(listener, scope.settings);
+  if (automatic) return { certificates: [automatic] };
   const refs = listener.tls?.certificateRefs ?? [];
   if (refs.length === 0) {
     const problem = listenerConditions.invalidCertificateRef(

@@ -2,7 +2,7 @@ import type { SecretBytes } from '../../../shared/util/secret-bytes.js';
 
 /** What a Secret gives as a certificate. A pair beside a problem is the last good one, which stays in service. */
 export interface CertificateNode {
-  /** `Secret/namespace/name`. */
+  /** `Secret/namespace/name`, or `ACME/hostname`. */
   readonly key: string;
   readonly pair?: {
     readonly chain: string;

@@ -8,6 +8,7 @@ export const MAX_VERSION = 'trickstercache.org/max-version';
 export const PREFER_SERVER_CIPHERS = 'trickstercache.org/prefer-server-ciphers';
 export const SESSION_RESUMPTION = 'trickstercache.org/session-resumption';
 export const ALPN = 'trickstercache.org/alpn';
+export const ACME = 'trickstercache.org/acme';
 
 export type TlsOptions = Readonly<Record<string, string>>;
 
@@ -41,6 +42,8 @@ const OF_SERVERS = new Map([
   [PREFER_SERVER_CIPHERS, flag('honorCipherOrder')],
   [SESSION_RESUMPTION, flag('resumesSessions')],
   [ALPN, protocols],
+  // It selects the certificate, and changes no parameter.
+  [ACME, (value) => (value === 'true' || value === 'false' ? {} : '"true" or "false"')],
 ]);
 
 /**

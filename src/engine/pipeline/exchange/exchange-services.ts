@@ -18,6 +18,8 @@ export interface ExchangeServices {
   throttled?: ReadonlySet<string> | undefined;
   /** Undefined if no request is refused because of overload. */
   readonly shedder?: LoadShedder | undefined;
+  /** The responses to ACME challenges, by path. Undefined while there are none. */
+  challenges?: ReadonlyMap<string, string> | undefined;
   /** If undefined, nothing is cached. */
   readonly cache: ResponseCache | undefined;
   readonly sampler?: ExchangeSampler;

@@ -21,6 +21,7 @@ import { FieldList } from './message/fields.js';
 import { PlainRequestHead, PlainResponseHead, type ResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
 import { BodyChunk } from './body/body-chunk.js';
+import { challengeHead } from './responses/challenge-head.js';
 import { TappedExchange } from './tapped-exchange.js';
 import { CONTINUE, SUSPENDED, type StepOutcome } from './contracts/step-outcome.js';
 import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from './message/cdn-loop.js';
@@ -59,7 +60,10 @@ export abstract class StagedExchange extends TappedExchange {
   }
 
   protected findRoute(): void {
-    this.#runMetered(false);
+    // A CA has no credentials and connects from unknown addresses, so its challenges precede all rules.
+    const proof = this.services.challenges?.get(this.request.path);
+    if (proof === undefined) this.#runMetered(false);
+    else this.sendResponse(challengeHead(proof), Buffer.from(proof, 'latin1'));
   }
 
   proceed(): void {

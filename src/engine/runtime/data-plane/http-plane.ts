@@ -28,6 +28,7 @@ import type { SecureContexts } from '../../transport/tls/secure-contexts.js';
 import type { EndpointStates } from '../../backends/upstream/endpoint-states.js';
 import { SessionTable } from '../../backends/upstream/session-table.js';
 import { type UpstreamChanges, UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
+import { ACME_CHALLENGES } from './acme-challenges.js';
 import { ConfigurationTables } from './configuration-tables.js';
 import type { ControlRuntime, DataPlaneInit } from './data-plane-init.js';
 import { httpConnectors } from './http-connectors.js';
@@ -185,6 +186,7 @@ export class HttpPlane {
       cache: undefined as ResponseCache | undefined,
       sampler: new TrafficSampler(bus),
       queues: this.#queues,
+      challenges: undefined as ExchangeServices['challenges'],
       observer,
       counters: counters.cells,
       deadlines: new DeadlineTimers(wheel),
@@ -193,6 +195,9 @@ export class HttpPlane {
     services.cache = caches.responses(runner, wheel, ({ context, originalAuthority }) =>
       this.#router.entryPointOf(context, hostnameOf(originalAuthority)),
     );
+    bus.subscribe(ACME_CHALLENGES, (challenges) => {
+      services.challenges = challenges.size > 0 ? challenges : undefined;
+    });
     this.#exchangeServices = services;
     return runner;
   }

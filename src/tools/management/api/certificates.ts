@@ -1,7 +1,9 @@
 /** One element of `/trickster/certificates`: a certificate in service, never its key. */
 export interface InventoryEntry {
-  /** `namespace/name` of the Secret. */
+  /** `namespace/name` of the Secret, or `ACME/hostname`. */
   readonly secret: string;
+  /** The gateway renews it by itself, and reports if that fails. */
+  readonly isAutomatic?: true;
   /** The subject alternative names. */
   readonly names: string;
   readonly issuer: string;

@@ -1,0 +1,95 @@
+/** The flags of `trickster-gateway proxy` for automatic certificates, and what they add to its objects. */
+import { isIP } from 'node:net';
+import { resolve } from 'node:path';
+
+import { stringify } from 'yaml';
+
+import { ACME } from '../../control-plane/graph/references/tls-options.js';
+import { readDirectoryUrl, readEmail } from '../../options/sections/acme.js';
+import type { Reader } from '../../shared/formats/options/readers.js';
+import { OperatorError } from '../../shared/util/errors.js';
+
+export interface AcmeFlags {
+  readonly acme?: boolean;
+  readonly acmeDirectory?: string;
+  readonly acmeEmail?: string;
+  readonly acmeStorage?: string;
+  readonly httpPort?: number;
+  readonly port?: number;
+  readonly hostname?: string;
+  readonly tlsCert?: string;
+  readonly print?: 'standalone' | 'cluster';
+}
+
+export interface AcmePorts {
+  readonly port: number;
+  readonly httpPort: number;
+}
+
+const HTTPS_PORT = 443;
+
+/** The settings that the flags override. Undefined without ACME. Throws ERR_USAGE. */
+export function acmePortsOf(flags: AcmeFlags): AcmePorts | undefined {
+  if (Object.keys(acmeValuesOf(flags)).length === 0 && flags.acme !== true) {
+    if (flags.httpPort === undefined) return undefined;
+    throw new OperatorError('ERR_USAGE', '--http-port needs --acme');
+  }
+  const ports = { port: flags.port ?? HTTPS_PORT, httpPort: flags.httpPort ?? 80 };
+  const problem = ports.port === ports.httpPort ? '--port and --http-port must differ' : conflictOf(flags);
+  if (problem !== undefined) throw new OperatorError('ERR_USAGE', problem);
+  return ports;
+}
+
+function conflictOf({ print, tlsCert, hostname = '' }: AcmeFlags): string | undefined {
+  if (print === 'cluster') return '--acme works only without a cluster. In a cluster, use cert-manager.';
+  if (tlsCert !== undefined) return '--acme and --tls-cert are mutually exclusive';
+  return ['', 'localhost'].includes(hostname.toLowerCase()) ||
+    hostname.startsWith('*') ||
+    isIP(hostname) !== 0
+    ? '--acme needs --hostname with a public DNS name that is not a wildcard'
+    : undefined;
+}
+
+/** The keys of the configuration file's `acme` section that the flags set. */
+export function acmeValuesOf({ acmeDirectory, acmeEmail, acmeStorage }: AcmeFlags): Record<string, string> {
+  return {
+    ...(acmeDirectory !== undefined && {
+      directory: checked('--acme-directory', acmeDirectory, readDirectoryUrl),
+    }),
+    ...(acmeEmail !== undefined && { email: checked('--acme-email', acmeEmail, readEmail) }),
+    ...(acmeStorage !== undefined && { storage: resolve(acmeStorage) }),
+  };
+}
+
+function checked(flag: string, given: string, read: Reader<string>): string {
+  const reading = read(given);
+  if ('problem' in reading) throw new OperatorError('ERR_USAGE', `${flag} ${reading.problem}`);
+  return reading.value;
+}
+
+/** For `--print`: manifests cannot hold these settings, and would use the default CA without them. */
+export function acmeHint(flags: AcmeFlags): string {
+  const acme = acmeValuesOf(flags);
+  if (Object.keys(acme).length === 0) return '';
+  return `# Add to the configuration file:\n${stringify({ acme }).replaceAll(/^(?=.)/gm, '#   ')}`;
+}
+
+/** The `spec` of the Gateway's listeners, and of the HTTPRoute that redirects HTTP. */
+export function acmeSpecs(
+  gateway: string,
+  hostname: string | undefined,
+  { port, httpPort }: AcmePorts,
+): { readonly listeners: readonly object[]; readonly redirect: object } {
+  // 308 keeps the method and the body.
+  const requestRedirect = { scheme: 'https', statusCode: 308, ...(port !== HTTPS_PORT && { port }) };
+  return {
+    listeners: [
+      { name: 'https', protocol: 'HTTPS', tls: { options: { [ACME]: 'true' } }, port, hostname },
+      { name: 'http', protocol: 'HTTP', port: httpPort, hostname },
+    ],
+    redirect: {
+      parentRefs: [{ name: gateway, sectionName: 'http' }],
+      rules: [{ filters: [{ type: 'RequestRedirect', requestRedirect }] }],
+    },
+  };
+}
