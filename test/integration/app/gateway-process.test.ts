@@ -282,6 +282,8 @@ spec:
       ...(['statusWriteConflicts', 'gatewayApiAvailable', 'sourcesOutOfSync'] as const),
       // no TLS, no route that caches and nothing below memory,
       ...(['certificateExpiration', 'cacheRequests', 'cacheOperations', 'cacheOperationBytes'] as const),
+      // no automatic certificate,
+      ...(['acmeCertificateValid', 'acmeRenewalTime', 'acmeOrders'] as const),
       // no backend that is probed, or balanced by load,
       ...(['memberInFlight', 'memberAvailable', 'memberEjections'] as const),
       ...(['poolAdmitsFailing', 'probeLatency'] as const),
