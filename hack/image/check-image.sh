@@ -57,7 +57,7 @@ else
     --build-arg "CORE_RULE_SET=${CORE_RULE_SET:-}" --tag trickster-gateway:check .
 fi
 
-container=$(buildah from --pull-never --security-opt seccomp=/usr/share/containers/seccomp.json localhost/trickster-gateway:check)
+container=$(buildah from --pull-never --add-host app:127.0.0.1 --security-opt seccomp=/usr/share/containers/seccomp.json localhost/trickster-gateway:check)
 root=$(buildah mount "$container")
 read -ra entrypoint <<<"$(buildah inspect --format '{{range .OCIv1.Config.Entrypoint}}{{.}} {{end}}' "$container")"
 
@@ -73,10 +73,11 @@ chmod -R a+rX "$work/examples"
 
 inside() { nsenter --net="/run/netns/$network" "$@"; }
 inside ip link set lo up
-gateway() {
+in_container() {
   inside buildah --root "$work/storage" --runroot "$work/run" run --cap-drop ALL --volume "$work/examples:/examples:ro" \
-    "$container" -- "${entrypoint[@]}" "$@"
+    "$container" -- "$@"
 }
+gateway() { in_container "${entrypoint[@]}" "$@"; }
 get() { inside curl --silent --show-error --fail --noproxy '*' --max-time 20 "$@"; }
 
 gateway run --config /examples/standalone.yaml --source /examples/standalone >"$work/log" 2>&1 &
@@ -129,13 +130,26 @@ dependencies() {
     for (const name of Object.keys(dependencies)) if (name !== '@kubernetes/client-node') await import(name);"
 }
 filters() { gateway test-filter /examples/filters/signed-url.test.yaml; }
+# The services of the manual's Compose file. They share one network here, in which `app` is the loopback address.
+compose() {
+  local page=docs/getting-started/standalone.md words purge url
+  [ "$(sed -n 's/^    image: //p' $page | sort -u)" = "trickster-gateway:$(sed -n 's/^  "version": "\(.*\)",$/\1/p' package.json)" ] || return
+  while read -ra words; do
+    gateway "${words[@]}" </dev/null &
+  done < <(sed -n "s/^    command: \[\(.*\)\]$/\1/p" $page | tr -d ",'")
+  url=http://127.0.0.1:$(sed -n "s/^    ports: \['80:\(.*\)'\]$/\1/p" $page)/cached/compose
+  read -ra purge <<<"$(sed -n 's/^docker compose exec gateway //p' $page)"
+  get --retry 90 --retry-delay 1 --retry-all-errors "$url" &&
+    get --include "$url" | grep -i 'x-trickster-result:.*status=hit' &&
+    in_container "${purge[@]}" | grep '1 cached response removed'
+}
 size() { [ "$megabytes" -le "$MAX_APPLICATION_MB" ]; }
 shutdown() { kill -TERM "$(gateway_pid)" && wait "$started"; }
 
 megabytes=$(du -sm "$root/app" | cut -f1)
 echo "/app takes $megabytes MB"
 passed=0 failed=0
-for name in ready unprivileged cache_hit tls http3 dashboard firewall firewall_library shutdown kubernetes_client filters dependencies size; do
+for name in ready unprivileged cache_hit tls http3 dashboard firewall firewall_library shutdown kubernetes_client filters dependencies size compose; do
   if "$name" >"$work/output" 2>&1; then
     passed=$((passed + 1)); echo "ok   $name"
   else
