@@ -33,16 +33,19 @@ const COMMENT = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?(?:\*\/|$(?![^])))/gm;
 
 export function likelyMistakes({ objects, files, cluster }: FilesState): readonly FileProblem[] {
   const ofObjects = [...objects.values()].flatMap(({ object, found }) =>
-    [...literalWildcards(object), ...misspelledAnnotations(object), ...unexportedHooks(object, cluster)].map(
-      ({ path, message }): FileProblem => ({
-        severity: 'warning',
-        file: found.file,
-        line: lineOf(found, path),
-        object: problemNameOf(object),
-        path,
-        message,
-      }),
-    ),
+    [
+      ...literalWildcards(object),
+      ...partialWildcards(object),
+      ...misspelledAnnotations(object),
+      ...unexportedHooks(object, cluster),
+    ].map(({ path, message }): FileProblem => ({
+      severity: 'warning',
+      file: found.file,
+      line: lineOf(found, path),
+      object: problemNameOf(object),
+      path,
+      message,
+    })),
   );
   const configurations = [...files].filter(
     ([file, reading]) =>
@@ -67,6 +70,17 @@ function* literalWildcards(object: AnyObject): Generator<FieldProblem> {
         'contains *, which is not a wildcard here. PathPrefix /a already matches everything below /a; for patterns, use RegularExpression';
       yield { path: `spec.rules[${rule}].matches[${match}].path.value`, message };
     }
+}
+
+function* partialWildcards(object: AnyObject): Generator<FieldProblem> {
+  if (!isOfKind('TricksterTrafficPolicy', object)) return;
+  for (const [index, { path = '' }] of (object.spec.waf?.exclusions ?? []).entries())
+    if (path.split('/').some((segment) => segment !== '*' && segment.includes('*')))
+      yield {
+        path: `spec.waf.exclusions[${index}].path`,
+        message:
+          'contains *, which is a wildcard only as a whole segment. A path already covers everything below it',
+      };
 }
 
 function* misspelledAnnotations({ kind, metadata }: AnyObject): Generator<FieldProblem> {

@@ -164,12 +164,21 @@ spec: { ports: [{ port: 80 }] }
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata: { name: app }
-spec: { rules: [{ matches: [{ path: { value: /admin/* } }] }] }`,
+spec: { rules: [{ matches: [{ path: { value: /admin/* } }] }] }
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: { name: app }
+spec:
+  targetRefs: [{ kind: HTTPRoute, name: app }]
+  waf: { exclusions: [{ path: /api/* }, { path: /api* }] }`,
     );
     const { text } = validateCommand([objects, file('config.yaml', 'access_log: { enable: true }')]);
     expect(text)
       .to.contain('not a wildcard')
       .and.contain('did you mean "trickstercache.org/endpoint"')
-      .and.contain('--config');
+      .and.contain('exclusions[1].path contains *')
+      .and.contain('--config')
+      .and.not.contain('exclusions[0]');
   });
 });
