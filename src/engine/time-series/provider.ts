@@ -76,6 +76,8 @@ export interface RangeQuery {
    * fetched each time. Empty (`to` before `from`) if there is none. Default: all steps.
    */
   readonly whole?: StepRange;
+  /** How many of the first steps precede the client's window. They count towards no limit. Default: 0. */
+  readonly leadingSteps?: number;
   /** How far into the future of its own time a step reads, in ms. */
   readonly lookaheadMs: number;
   /** The latest time that every step reads (`@ 1700000000`), in ms since 1970. */
@@ -95,7 +97,7 @@ export interface RangeQuery {
   /**
    * Writes a response as the backend would have, in consecutive chunks. Returns undefined if the parts do not determine
    * the whole response.
-   * @throws UncacheableResponse with `FILL_EMPTY_COLUMN`, where a fetch of the whole window would not determine it either.
+   * @throws UncacheableResponse with `FILL_EMPTY_COLUMN` or `DERIVATIVE_TYPE`, where a fetch of the whole window would not determine it either.
    */
   write(frame: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] | undefined;
   /**

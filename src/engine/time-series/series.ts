@@ -25,6 +25,9 @@ export const ROW_BUDGET = 'row-budget';
 /** The reason of a query with a numeric `fill` for a column whose type the response does not show. */
 export const FILL_EMPTY_COLUMN = 'fill-empty-column';
 
+/** The reason of a derivative whose result depends on a type that the response does not show. */
+export const DERIVATIVE_TYPE = 'derivative-type';
+
 /** The reason of a query that depends on the window if VictoriaMetrics evaluates it. */
 export const METRICSQL = 'metricsql';
 /** The reason of a query whose fetched steps do not continue its stored ones. */

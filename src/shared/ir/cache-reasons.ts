@@ -64,6 +64,11 @@ const SERIES_REASONS = {
   'fill-in-expression': 'InfluxDB fills each function before the arithmetic; use fill(null) or fill(none)',
   'fill-empty-column':
     'a column has no value in the window, so its fill is unknown; remove it or use fill(null)',
+  'derivative-in-expression':
+    'every column must be one derivative or difference of an aggregate, at most multiplied or divided by numbers',
+  'derivative-type':
+    'the result depends on whether the field is a float, an integer or unsigned; use mean() or non_negative_difference()',
+  'msgpack-size': 'the MessagePack response is larger than 16 MiB; request JSON or a shorter range',
   'changing-series': 'the cached parts of the window do not determine the whole response',
   metricsql: 'VictoriaMetrics evaluates an operator or function of the query over the whole window',
   'overlap-differs':

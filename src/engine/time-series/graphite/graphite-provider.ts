@@ -18,11 +18,15 @@ const HOUR = 3600;
 /**
  * The age of the window's start decides which archive is read, and thus the interval between points. These
  * queries request one stored point at a slightly smaller age and one at a slightly greater age.
+ *
+ * A moving window starts earlier than its input. If that reaches another archive, Graphite shifts the points by an amount
+ * that its response does not show, so the input must have the same interval.
  */
 function intervalQueries(
-  { targets, from, until, now }: RenderRequest,
+  { targets: shown, movingInputs, from, until, now }: RenderRequest,
   toSubQuery: (parameters: URLSearchParams) => SubQuery,
 ): readonly PreliminaryQuery[] {
+  const targets = [...shown, ...new Set(movingInputs)];
   const age = now - from;
   const ages = new Set([
     Math.floor(age / AGE_SECONDS) * AGE_SECONDS,

@@ -11,6 +11,8 @@ export interface RenderRequest {
   readonly maxDataPoints: number | undefined;
   /** A point may need the one before it. */
   readonly looksBack: boolean;
+  /** The series that moving windows are applied to. */
+  readonly movingInputs: readonly string[];
 }
 
 const FORM = 'application/x-www-form-urlencoded';
@@ -34,6 +36,7 @@ export function readRenderRequest(request: QueryRequest): RenderRequest {
     now,
     maxDataPoints,
     looksBack: targets.map(looksBack).includes(true),
+    movingInputs: targets.flatMap(movingInputs),
   };
 }
 
@@ -89,6 +92,10 @@ const LOCAL = new Set(
 );
 /** These functions also read the previous point, so the first point of a window has no value. */
 const OF_NEIGHBOURS = new Set(['derivative', 'nonnegativederivative', 'persecond']);
+/** Graphite reads the points that these functions need before the window, so their first point is like any other. */
+const MOVING = new Set('movingaverage movingmax movingmedian movingmin movingsum movingwindow'.split(' '));
+/** Each moving window is queried once more for its interval. */
+const MAX_MOVING_WINDOWS = 16;
 
 /** Only function calls matter here. Metric paths are split into names and other characters. */
 const TARGET: TokenRules = [
@@ -108,12 +115,37 @@ export function looksBack(target: string): boolean {
   const called = tokens
     .filter(({ type }, index) => type === 'name' && tokens[index + 1]?.text === '(')
     .map(({ text }) => text.toLowerCase());
-  const unknown = called.find((name) => !LOCAL.has(name) && !OF_NEIGHBOURS.has(name));
+  const unknown = called.find((name) => !LOCAL.has(name) && !OF_NEIGHBOURS.has(name) && !MOVING.has(name));
   if (unknown !== undefined) throw new NotSplittable(`function-${unknown.slice(0, 40)}`);
   // Each further such function would need one more point. Calls may be nested or follow each other in a pipe.
   if (neighbourDepth(tokens) > 1) throw new NotSplittable('function-derivative');
   requireLocalCallbacks(tokens);
   return called.some((name) => OF_NEIGHBOURS.has(name));
+}
+
+/** @throws NotSplittable */
+function movingInputs(target: string): readonly string[] {
+  const tokens = tokensOf(target, TARGET);
+  const calls = tokens.flatMap(({ text }, index) =>
+    MOVING.has(text.toLowerCase()) && tokens[index + 1]?.text === '(' ? [index] : [],
+  );
+  return calls.map((index) => {
+    // In a pipe, the input precedes the call.
+    if (tokens[index - 1]?.text === '|' || calls.length > MAX_MOVING_WINDOWS)
+      throw new NotSplittable(`function-${tokens[index]?.text.toLowerCase() ?? ''}`);
+    return target.slice(tokens[index + 1]?.end, endOfArgument(tokens.slice(index + 2))).trim();
+  });
+}
+
+function endOfArgument(tokens: readonly Token[]): number {
+  let depth = 0;
+  for (const { text, start } of tokens) {
+    if (depth === 0 && text === ',') return start;
+    if (text === '(' || text === '{') depth += 1;
+    if (text === ')' || text === '}') depth -= 1;
+    if (depth < 0) break;
+  }
+  throw new NotSplittable('query-not-understood');
 }
 
 /** The most functions of neighbours that one point passes through. */

@@ -1,4 +1,5 @@
-import { type Series, type SeriesResponse, UncacheableResponse } from '../series.js';
+import type { JoinedSeries } from '../provider.js';
+import { type Series, type SeriesFrame, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { JsonReader, OPEN_ARRAY } from '../syntax/json-reader.js';
 
 /** Between the rows of a series: `[[1700000000,1],[1700000060,2]]`. */
@@ -77,4 +78,29 @@ function readMembers(
 
 function notPlain(): UncacheableResponse {
   return new UncacheableResponse('no-plain-answer');
+}
+
+/** The number of the statement that a series belongs to. */
+export function statementOf(metric: string): number {
+  return Number(metric.slice(0, metric.indexOf('{')));
+}
+
+/** @param results the series of each statement. */
+export function writeInfluxResponse(
+  { tail }: SeriesFrame,
+  results: readonly { readonly series: readonly JoinedSeries[] }[],
+): readonly Buffer[] {
+  const parts: Buffer[] = [Buffer.from('{"results":[')];
+  for (const [statement, { series }] of results.entries()) {
+    parts.push(Buffer.from(`${statement > 0 ? ',' : ''}{"statement_id":${String(statement)}`));
+    for (const [index, { metric, chunks }] of series.entries()) {
+      const head = metric.slice(metric.indexOf('{'));
+      parts.push(Buffer.from(`${index > 0 ? ',' : ',"series":['}${head},"values":[[`));
+      for (const [at, chunk] of chunks.entries()) parts.push(...(at > 0 ? [ROW_SEPARATOR, chunk] : [chunk]));
+      parts.push(Buffer.from(']]}'));
+    }
+    parts.push(Buffer.from(series.length > 0 ? ']}' : '}'));
+  }
+  parts.push(Buffer.from(`]}${tail}`));
+  return parts;
 }

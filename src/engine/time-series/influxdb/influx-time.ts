@@ -21,7 +21,7 @@ const shorter = (zeros: string): TimeText => ({
   write: (ms) => `${String(ms)}${zeros}`,
 });
 
-const DATES: TimeText = {
+export const DATES: TimeText = {
   unitMs: 1,
   read: (text) => {
     const ms = /^"[-\d]+T[:.\d]+Z"$/.test(text) ? Date.parse(text.slice(1, -1)) : NaN;

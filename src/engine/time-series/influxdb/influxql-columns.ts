@@ -65,7 +65,7 @@ function readOperand(reader: TokenReader): InfluxColumn {
   return readCall(reader);
 }
 
-function readCall(reader: TokenReader): InfluxColumn {
+export function readCall(reader: TokenReader): InfluxColumn {
   const name = reader.next();
   if (name.type !== 'name' || !reader.accept('(')) throw new NotSplittable('field-without-function');
   const called = name.text.toLowerCase();

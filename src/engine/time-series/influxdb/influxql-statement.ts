@@ -1,5 +1,6 @@
 import { NotSplittable, TokenReader } from '../syntax/statement-tokens.js';
 import { type InfluxColumn, readColumns, requireFillableColumns } from './influxql-columns.js';
+import { type Derivative, readDerivatives } from './influxql-derivatives.js';
 import { type Grouping, readGrouping } from './influxql-grouping.js';
 import { intersect, readTimeBound, type TimeBounds } from './influxql-time.js';
 import { INFLUXQL } from './influxql-tokens.js';
@@ -12,6 +13,8 @@ export interface BucketStatement extends Grouping {
   /** The conditions other than the window. */
   readonly conditions: readonly string[];
   readonly bounds: TimeBounds;
+  /** What the client's statement derives from each column. The other members then describe the aggregates that this needs. */
+  readonly derivatives?: readonly Derivative[];
 }
 
 /**
@@ -31,10 +34,14 @@ export function readStatements(query: string, nowMs: number): readonly BucketSta
 function readStatement(reader: TokenReader, nowMs: number): BucketStatement {
   const start = reader.position;
   if (!reader.accept('select')) throw new NotSplittable('statement');
-  const columns = readColumns(reader);
+  const derived = readDerivatives(reader);
+  const columns = derived?.columns ?? readColumns(reader);
+  const sourceStart = reader.position;
   reader.expect('from');
   readMeasurements(reader);
-  const selection = reader.statement.slice(start, reader.lastEnd);
+  const selection = derived
+    ? `SELECT ${derived.aggregates} ${reader.statement.slice(sourceStart, reader.lastEnd)}`
+    : reader.statement.slice(start, reader.lastEnd);
   if (!reader.accept('where')) throw new NotSplittable('no-window');
   const whereStart = reader.position;
   const { bounds, others } = readConditions(reader, nowMs);
@@ -43,7 +50,16 @@ function readStatement(reader: TokenReader, nowMs: number): BucketStatement {
   requireFillableColumns(columns, grouping.fill);
   // Dates without a zone are interpreted in the zone that the statement names.
   if (grouping.zone !== '' && /'\d{4}-/.test(where)) throw new NotSplittable('time-zone');
-  return { columns, selection, bounds, conditions: others, ...grouping };
+  const statement = { columns, selection, bounds, conditions: others, ...grouping };
+  return derived ? { ...statement, derivatives: derived.derivatives, bounds: widened(statement) } : statement;
+}
+
+/** For a derivative, InfluxDB starts to read one interval before the window. */
+function widened({ bounds, intervalMs }: BucketStatement): TimeBounds {
+  const { lower, upper } = bounds;
+  if (lower === undefined) return bounds;
+  if (upper !== undefined && upper < lower) throw new NotSplittable('window');
+  return { ...bounds, lower: lower - BigInt(intervalMs) * 1_000_000n };
 }
 
 /** `"db"."policy"."measurement"`, `db..measurement`, or several. */

@@ -9,6 +9,8 @@ export interface QueryRequest {
   readonly search: string;
   /** In lower case; '' when there is none. */
   readonly contentType: string;
+  /** The `Accept` header. */
+  readonly accept?: string | undefined;
   readonly body: Buffer | undefined;
   /** The policy's handling of windows that are not aligned to the steps. */
   readonly stepAlignment?: StepAlignment;

@@ -39,7 +39,7 @@ function mayExceed({ isUnbounded, atMostMs = 0 }: Partial<QuerySize>, rangeMs: n
   return isUnbounded === true || atMostMs > rangeMs;
 }
 
-function sizeOfSteps({ steps, grid }: RangeQuery): QuerySize {
-  const points = lengthOf(steps);
+function sizeOfSteps({ steps, grid, leadingSteps = 0 }: RangeQuery): QuerySize {
+  const points = lengthOf(steps) - leadingSteps;
   return { points, rangeMs: (points - 1) * grid.stepMs };
 }

@@ -15,6 +15,7 @@ export function queryRequestOf(
     path: path.slice(0, queryStart),
     search: path.slice(queryStart + 1),
     contentType: (fields.get('content-type') ?? '').toLowerCase(),
+    accept: fields.get('accept'),
     body,
     stepAlignment: backend?.policy?.stepAlignment ?? 'off',
     requestedAtMs,

@@ -25,6 +25,7 @@ import type { KnownQuery } from '../query/known-queries.js';
 import { stripConditionalHeaders } from '../query/query-request.js';
 import { UncacheableQueries } from '../query/uncacheable-queries.js';
 import {
+  DERIVATIVE_TYPE,
   FILL_EMPTY_COLUMN,
   METRICSQL,
   OVERLAP_DIFFERS,
@@ -304,7 +305,8 @@ function writeParts(
     );
     return chunks ? { frame, chunks } : CHANGING_SERIES;
   } catch (error) {
-    return error instanceof UncacheableResponse && error.message === FILL_EMPTY_COLUMN
+    return error instanceof UncacheableResponse &&
+      [FILL_EMPTY_COLUMN, DERIVATIVE_TYPE].includes(error.message)
       ? error.message
       : CHANGING_SERIES;
   }

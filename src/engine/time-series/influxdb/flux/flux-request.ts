@@ -15,9 +15,13 @@ const USUAL = new Map<string, readonly unknown[]>([
   ['type', ['flux']],
   ['header', [true]],
   ['delimiter', [',']],
+  ['quoteChar', ['"']],
   ['commentPrefix', ['#']],
   ['dateTimeFormat', ['RFC3339', 'RFC3339Nano']],
 ]);
+
+/** The syntax tree of a file without statements, as JSON. */
+const EMPTY_FILE = new Map(Object.entries({ type: '"File"', imports: '[]', body: '[]' }));
 
 export interface FluxRequest {
   readonly script: string;
@@ -35,10 +39,19 @@ export function readFluxRequest({ contentType, body }: QueryRequest): FluxReques
   const { annotations = [], ...form } = dialect;
   const unusual = [others, form]
     .flatMap((part) => Object.entries(part))
-    .find(([name, value]) => !USUAL.get(name)?.includes(value));
+    .find(([name, value]) => !USUAL.get(name)?.includes(value) && !isEmptyOption(name, value));
   if (unusual) throw new NotSplittable(`parameter-${unusual[0]}`);
   if (!areAnnotations(annotations)) throw new NotSplittable('parameter-annotations');
   return { script: query, annotations };
+}
+
+/** Clients send these members even if they declare nothing. */
+function isEmptyOption(name: string, value: unknown): boolean {
+  if (name !== 'extern' && name !== 'params') return false;
+  if (!isRecord(value)) return value === null;
+  return Object.entries(value).every(
+    ([member, content]) => name === 'extern' && EMPTY_FILE.get(member) === JSON.stringify(content),
+  );
 }
 
 /** The same request with another script. */

@@ -44,7 +44,8 @@ describe('looksBack', () => {
   });
 
   for (const [target, reason] of [
-    ['movingAverage(a.b, 5)', 'function-movingaverage'],
+    ['exponentialMovingAverage(a.b, 5)', 'function-exponentialmovingaverage'],
+    ["groupByNode(a.*, 1, 'movingAverage')", 'function-movingaverage'],
     ["summarize(a.b, '1h')", 'function-summarize'],
     ['a.b | highestMax(3)', 'function-highestmax'],
     ['removeEmptySeries (a.*)', 'function-removeemptyseries'],
@@ -63,6 +64,15 @@ describe('looksBack', () => {
 });
 
 describe('readRenderRequest', () => {
+  it('finds the input of each moving window', () => {
+    const target = "alias(movingAverage(sum(a.{b,c}, movingMax( d, '5min')), 4), 'movingSum(e, 1)')";
+    expect(read(`target=${target}&format=json`).movingInputs).to.deep.equal([
+      "sum(a.{b,c}, movingMax( d, '5min'))",
+      'd',
+    ]);
+    expect(reasonOf('target=a|movingAverage(5,0.5)&format=json')).to.equal('function-movingaverage');
+  });
+
   it('reads windows as dashboards write them', () => {
     expect(read('target=a&target=b&from=-6h&until=now&format=json&maxDataPoints=500')).to.deep.equal({
       targets: ['a', 'b'],
@@ -71,6 +81,7 @@ describe('readRenderRequest', () => {
       now: NOW,
       maxDataPoints: 500,
       looksBack: false,
+      movingInputs: [],
     });
     expect(read('target=a&from=1699990000&until=-5min&format=json')).to.include({
       from: 1_699_990_000,

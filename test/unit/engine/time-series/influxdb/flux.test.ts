@@ -60,10 +60,26 @@ describe('a script of Flux', () => {
       expect(read(query)).to.deep.equal({ type: 'backend', reason });
     });
 
+  it('has the same key with the empty and default values of client libraries', () => {
+    for (const more of [
+      { type: 'flux', dialect: { header: true, delimiter: ',', quoteChar: '"', commentPrefix: '#' } },
+      { extern: { imports: [], body: [] }, dialect: { dateTimeFormat: 'RFC3339' } },
+      { extern: null, params: {} },
+    ])
+      expect(read(`${FROM} ${MEAN}`, more)).to.have.nested.property(
+        'seriesQuery.key',
+        queryOf(`${FROM} ${MEAN}`).key,
+      );
+  });
+
   it('is passed to the database when the request contains other queries too', () => {
     for (const more of [
       { now: '2020-01-01T00:00:00Z' },
-      { extern: {} },
+      { extern: { imports: [], body: [{ type: 'OptionStatement' }] } },
+      { extern: { unknown: [] } },
+      { params: { type: 'File' } },
+      { unknown: {} },
+      { dialect: { quoteChar: "'" } },
       { dialect: { header: false } },
       { dialect: { annotations: ['x'] } },
     ])
