@@ -77,7 +77,18 @@ function influxql(dice: Dice): Panel {
           `sqrt(${call()})`,
           `non_negative_derivative(${call()}, 1s)`,
         );
-  const columns = dice.chance(30) ? `${column()}, ${column()}` : column();
+  const derivative = (): string => {
+    const derived = dice.pick(
+      `derivative(${call()})`,
+      `derivative(${call()}, 7s)`,
+      `non_negative_derivative(${call()}, 1s)`,
+      `difference(${call()})`,
+      `non_negative_difference(${call()})`,
+    );
+    return dice.pick('', '', '8 * ') + derived + dice.pick('', '', ' * 8', ' / 1000 * 0.3', ' * -1', ' AS d');
+  };
+  const next = dice.chance(40) ? derivative : column;
+  const columns = dice.chance(30) ? `${next()}, ${next()}` : next();
   const tags = dice.pick('', ', host', ', host', ', region');
   const fill = dice.pick('null', 'null', 'none', 'none', '0', '0', '-1', 'previous', 'linear');
   const zone = dice.chance(70)
@@ -132,7 +143,9 @@ function render(dice: Dice): Panel {
       `perSecond(${inner})`,
       `transformNull(${inner},0)`,
       `groupByNode(${inner},0,'${dice.pick('sum', 'max', 'keepLastValue')}')`,
-      dice.pick(`keepLastValue(${inner})`, `movingAverage(${inner},4)`),
+      `keepLastValue(${inner})`,
+      `movingAverage(${inner},${dice.pick('4', '30', "'5min'", "'100s'", '10,0.5')})`,
+      `${dice.pick('movingAverage', 'movingMedian', 'movingSum', 'movingMax')}(${inner},${dice.pick('7', "'1h'")})`,
     );
   const target = wrap(wrap(dice.pick('lab.*', 'lab.gaps', 'lab.requests', 'other.{running,ended}')));
   const limit = dice.chance(50) ? { maxDataPoints: '100' } : {};

@@ -88,9 +88,11 @@ const PANELS: readonly (readonly string[])[] = [
   [`alias(sumSeries(lab.*), 'all "of" (them)')`, 'aliasByNode(scale(lab.load, 2), 1)'],
   ['perSecond(lab.requests)'],
   ['other.{running,ended}'],
+  ['movingAverage(lab.{load,gaps}, 5)'],
   // For the server alone.
   ['other.*'],
-  ['movingAverage(lab.load, 5)'],
+  // In some windows, its first points are in the older archive.
+  ['movingAverage(lab.load, 240)'],
   ['nothing.at.all'],
 ];
 

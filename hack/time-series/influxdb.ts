@@ -2,7 +2,8 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
-import { nodeClient } from './client-libraries.js';
+import { goProgram } from './go-programs.js';
+import { FLUX_CLIENTS, INFLUXQL_CLIENTS } from './influxdb-clients.js';
 import { unpackPackages } from './packages.js';
 import { dataEnd, isReady, post, start, type Server } from './server.js';
 import type { Database, Window } from './database.js';
@@ -11,7 +12,10 @@ const HOURS = 6;
 
 export const INFLUXDB: Database = {
   provider: 'influxdb',
-  start: startInfluxdb,
+  start: (directory) => {
+    const programs = unpackPackages(path.resolve('build/time-series/packages/influxdb'), ['influxdb']);
+    return startInfluxdb(directory, programs.find('usr/bin/influxd'));
+  },
   sendRequest,
   write: (port, name, seconds) =>
     post(
@@ -19,36 +23,33 @@ export const INFLUXDB: Database = {
       '/write?db=lab&precision=s',
       seconds.map((time) => `${name} v=${String(time % 97)} ${String(time)}`).join('\n'),
     ),
-  clients: [
-    {
-      name: 'influx (Node.js)',
-      install: () => nodeClient('influx.cjs', 'influx@5.12.0'),
-      queries: clientQueries,
-    },
-  ],
+  clients: INFLUXQL_CLIENTS,
 };
 
-function clientQueries({ fromMs, toMs, stepMs }: Window): readonly string[] {
-  const where = `time >= ${String(fromMs)}ms and time <= ${String(toMs)}ms`;
-  const buckets = `FROM cpu WHERE ${where} GROUP BY time(${String(stepMs / 1000)}s)`;
-  return [
-    `SELECT mean(load), max(n), count(n) ${buckets}, host`,
-    `SELECT sum(load), sum(n) ${buckets}, region fill(0)`,
-    `SELECT last(state), first(up) ${buckets}, host, region fill(none)`,
-  ];
-}
+/** The last release whose Flux builds without Rust. */
+export const INFLUXDB_1_8: Database = {
+  ...INFLUXDB,
+  name: 'influxdb-1-8',
+  isCompiled: true,
+  start: async (directory) => {
+    const name = 'github.com/influxdata/influxdb/cmd/influxd';
+    return startInfluxdb(directory, await goProgram({ name, version: 'v1.8.10', variable: 'INFLUXDB_1_8' }));
+  },
+  clients: [...INFLUXQL_CLIENTS, ...FLUX_CLIENTS],
+};
 
-async function startInfluxdb(directory: string): Promise<Server> {
-  const programs = unpackPackages(path.resolve('build/time-series/packages/influxdb'), ['influxdb']);
+async function startInfluxdb(directory: string, program: string): Promise<Server> {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const [port, rpc] = [await freePort(), await freePort()];
   const config = path.join(directory, 'influxdb.conf');
   writeFileSync(config, configuration(directory, port, rpc));
-  const stop = start(programs.find('usr/bin/influxd'), ['-config', config], { stdio: 'ignore' });
+  const stop = start(program, ['-config', config], { stdio: 'ignore' });
   const url = `http://127.0.0.1:${String(port)}`;
   await isReady(`${url}/ping`);
-  await fetch(`${url}/query`, { method: 'POST', body: new URLSearchParams({ q: 'CREATE DATABASE lab' }) });
+  // Windows cross shards, and not every shard has every field.
+  const q = 'CREATE DATABASE lab WITH SHARD DURATION 1h';
+  await fetch(`${url}/query`, { method: 'POST', body: new URLSearchParams({ q }) });
   const end = dataEnd();
   const { status } = await fetch(`${url}/write?db=lab&precision=s`, { method: 'POST', body: lines(end) });
   if (status !== 204) throw new Error(`InfluxDB did not take the data: ${String(status)}`);
@@ -67,6 +68,7 @@ bind-address = "127.0.0.1:${String(rpc)}"
   store-enabled = false
 [http]
   bind-address = "127.0.0.1:${String(port)}"
+  flux-enabled = true
 `;
 }
 
@@ -80,10 +82,20 @@ function lines(end: number): string {
     if (index < HOURS * 160)
       all.push(`cpu,host=b,region=us load=${String(index % 5)},up=${String(index % 3 > 0)} ${time}`);
     if (index > HOURS * 140)
-      all.push(`cpu,host=B\\ ä,region=us n=${String(index % 9)}i,state="s${String(index % 3)}" ${time}`);
+      all.push(
+        `cpu,host=B\\ ä,region=us n=${String(index % 9)}i,state="s, ä\\"${String(index % 3)}" ${time}`,
+      );
+    if (index % 20 === 0)
+      all.push(
+        `cpu,host=c,region=eu load=${String(Math.sin(index) * 1e-5)},big=${String(2n ** 62n + BigInt(index))}i ${time}`,
+      );
     if (index % 3 === 0) all.push(`mem,host=a load=${String(index)} ${time}`);
   }
-  return all.join('\n');
+  // Flux of InfluxDB 1.8 adds a row for a sample that lies exactly at the end of a range.
+  const shifted = all
+    .filter((line) => line.startsWith('cpu'))
+    .map((line) => line.replace('cpu', 'shifted').replace(/\d{10}$/, (time) => String(Number(time) + 3)));
+  return [...all, ...shifted].join('\n');
 }
 
 const PANELS: readonly ((where: string, step: string) => string)[] = [
@@ -98,9 +110,9 @@ const PANELS: readonly ((where: string, step: string) => string)[] = [
     `SELECT last(state) FROM cpu WHERE ${where} GROUP BY time(${step}), host fill(none) tz('Asia/Kathmandu')`,
   (where, step) =>
     `SELECT max(load) FROM cpu WHERE ${where} GROUP BY time(${step}); SELECT min(load) FROM mem WHERE ${where} GROUP BY time(${step})`,
-  // For the server alone.
   (where, step) =>
-    `SELECT non_negative_derivative(mean(load), 1s) FROM cpu WHERE ${where} GROUP BY time(${step})`,
+    `SELECT non_negative_derivative(mean(load), 1s) FROM cpu WHERE ${where} GROUP BY time(${step}), host`,
+  // For the server alone.
   (where, step) => `SELECT mean(load) FROM cpu WHERE ${where} GROUP BY time(${step}) fill(previous) LIMIT 7`,
   (where, step) => `SELECT mean(load) FROM cpu WHERE ${where} GROUP BY time(${step}) ORDER BY time DESC`,
   (where) => `SELECT nothing( FROM cpu WHERE ${where}`,

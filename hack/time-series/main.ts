@@ -13,7 +13,7 @@ import { nameOf } from './database.js';
 import { FaultyRelay } from './faulty-relay.js';
 import { printShares, startGateway } from './gateway.js';
 import { GRAPHITE } from './graphite.js';
-import { INFLUXDB } from './influxdb.js';
+import { INFLUXDB, INFLUXDB_1_8 } from './influxdb.js';
 import { compareLateData } from './late-data.js';
 import { PROMETHEUS } from './prometheus.js';
 import { PROMETHEUS_3 } from './prometheus-3.js';
@@ -26,7 +26,16 @@ const rounds = Number(process.env['ROUNDS'] ?? 6);
 const only = process.env['DATABASES'] ?? '';
 const panels = Number(process.env['PANELS'] ?? 10 * rounds);
 const seed = Number(process.env['SEED'] ?? 1);
-const databases = [PROMETHEUS, PROMETHEUS_3, VICTORIA_METRICS, INFLUXDB, CLICKHOUSE, CLICKHOUSE_26, GRAPHITE]
+const databases = [
+  PROMETHEUS,
+  PROMETHEUS_3,
+  VICTORIA_METRICS,
+  INFLUXDB,
+  INFLUXDB_1_8,
+  CLICKHOUSE,
+  CLICKHOUSE_26,
+  GRAPHITE,
+]
   .filter(({ isCompiled }) => !isCompiled || process.env['QUICK'] !== '1')
   .filter((database) => only === '' || only.split(',').includes(nameOf(database)));
 

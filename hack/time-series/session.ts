@@ -27,6 +27,9 @@ function* windows(endMs: number, rounds: number): Generator<Window> {
       toMs: Math.floor(toMs / 300_000) * 300_000 - 1,
       stepMs,
     };
+    // From the start of an hour, where a shard begins.
+    const hourMs = Math.floor(toMs / 3_600_000) * 3_600_000;
+    yield { fromMs: hourMs + (round % 2) * 7000, toMs: hourMs + 2_400_000, stepMs };
     // Beyond the end of all data.
     yield { fromMs: endMs - 1_200_000, toMs: endMs + 600_000, stepMs };
   }
