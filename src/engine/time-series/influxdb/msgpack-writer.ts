@@ -24,9 +24,8 @@ const FLOAT = /^-?\d+[.e]/;
 /** The columns in which a stored cell is a float. A column has one type in all series of a statement. */
 export function floatColumns(series: readonly JoinedSeries[]): Set<number> {
   const floats = new Set<number>();
-  for (const { chunks } of series)
-    for (const row of rowsOf(chunks))
-      for (const [index, cell] of cellsOf(row).entries()) if (FLOAT.test(cell)) floats.add(index - 1);
+  for (const row of series.flatMap(({ chunks }) => rowsOf(chunks)))
+    for (const [index, cell] of cellsOf(row).entries()) if (FLOAT.test(cell)) floats.add(index - 1);
   return floats;
 }
 
