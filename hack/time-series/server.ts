@@ -28,11 +28,11 @@ export function start(
 
 /** Resolves when an address responds well. */
 export async function isReady(url: string): Promise<void> {
-  const deadline = performance.now() + 60_000;
-  for (;;) {
+  // Attempts are counted instead of time, because the setup of other servers blocks this thread.
+  for (let attempt = 0; ; attempt++) {
     const response = await fetch(url).catch(() => undefined);
     if (response?.ok) return;
-    if (performance.now() > deadline) throw new Error(`${url} is not ready after a minute`);
+    if (attempt === 600) throw new Error(`${url} is not ready after a minute`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
