@@ -17,6 +17,7 @@ const PANELS = [
   'lab_requests_total if lab_requests_total > 500',
   'limitk(1, lab_requests_total{pod!="p0"})',
   'scalar(lab_requests_total{pod!="p0"})',
+  '(max(lab_requests_total{pod="p3"}), max(lab_gauge))',
   'sort_desc(lab_gauge)',
   'running_sum(lab_sparse)',
 ];

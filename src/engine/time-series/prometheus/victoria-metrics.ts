@@ -24,8 +24,23 @@ const KEYWORDS = new Set(['default', 'if', 'ifnot', 'limit']);
 /** Whether a query that Prometheus would evaluate step by step depends on the window in MetricsQL. */
 export function dependsInMetricsql(words: readonly Word[]): boolean {
   let isInSelector = false;
-  return words.some(({ text }, index) => {
+  const hasWord = words.some(({ text }, index) => {
     if (text === '{' || text === '}') isInSelector = text === '{';
     return !isInSelector && (KEYWORDS.has(text) || (FUNCTIONS.test(text) && words[index + 1]?.text === '('));
+  });
+  return hasWord || hasUnion(words);
+}
+
+/** What precedes a bracket that holds an operand, as opposed to arguments or labels. */
+const BEFORE_OPERAND = /^(?:[-+*/%^=<>(,]|and|or|unless|bool)$/;
+
+/** Of the series with the same labels, `(a, b)` keeps the first that has a point in the window. */
+function hasUnion(words: readonly Word[]): boolean {
+  const holdsOperand: boolean[] = [];
+  return words.some(({ text }, index) => {
+    if (text === '(' || text === '{')
+      holdsOperand.push(text === '(' && BEFORE_OPERAND.test(words[index - 1]?.text ?? '('));
+    if (text === ')' || text === '}') holdsOperand.pop();
+    return text === ',' && holdsOperand.at(-1) === true;
   });
 }

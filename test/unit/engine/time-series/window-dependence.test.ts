@@ -39,6 +39,13 @@ describe('windowDependence', () => {
     });
   }
 
+  it('knows what depends on the window only in MetricsQL', () => {
+    for (const query of ['x DEFAULT 0', 'limitk(1, x)', '(x, y)', 'sum((x{a="b"}, y))', 'z or (x, y)'])
+      expect(windowDependence(query), query).to.include({ dependsInMetricsql: true });
+    for (const query of ['(x{a="b", if="c"})', 'topk by (a, b) (1, x)', '(x / on (a, b) clamp(y, 1, 2))'])
+      expect(windowDependence(query), query).to.have.all.keys('splittable', 'lookaheadMs', 'pinnedMs');
+  });
+
   it('reports which data after its own time a step may read', () => {
     expect(windowDependence('rate(x[5m] offset -10m) - (y offset -1h30m)')).to.include({
       lookaheadMs: 6_000_000,
