@@ -130,8 +130,9 @@ export class DiskIndex {
 
   find(key: string): IndexedObject | undefined {
     // A purge finds an object through the index by URL. An object that a damaged index does not list may have escaped one.
+    // Without the unary plus, SQLite plans this query again for each key, which costs several times as much as the search.
     const row = this.#database.get(
-      `SELECT * FROM objects WHERE key = ? AND EXISTS (SELECT 1 FROM objects AS listed INDEXED BY objects_by_uri
+      `SELECT * FROM objects WHERE key = +? AND EXISTS (SELECT 1 FROM objects AS listed INDEXED BY objects_by_uri
        WHERE listed.uri = objects.uri AND listed.id = objects.id)`,
       key,
     );
