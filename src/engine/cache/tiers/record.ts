@@ -87,9 +87,10 @@ function describe(response: StoredResponse) {
   };
 }
 
-function responseOf({ etag, lastModified, selectors, terms, ...rest }: Description): StoredResponse {
+function responseOf(description: Description): StoredResponse {
+  const { etag, lastModified, selectors, terms } = description;
   return {
-    ...rest,
+    ...description,
     etag: etag ?? undefined,
     lastModified: lastModified ?? undefined,
     selectors: selectors.map((selector) => ({ ...selector, value: selector.value })),

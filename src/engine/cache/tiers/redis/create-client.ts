@@ -49,6 +49,16 @@ export function dropConnection(client: RedisClient): void {
   if (client instanceof Redis) client.stream.destroy();
 }
 
+/** The commands of this event loop iteration share one system call, and keep their order. Has no effect on a cluster. */
+export function combineCommands(client: RedisClient): void {
+  if (!(client instanceof Redis) || client.status !== 'ready' || client.stream.writableCorked > 0) return;
+  const { stream } = client;
+  stream.cork();
+  setImmediate(() => {
+    stream.uncork();
+  });
+}
+
 /** For log lines. */
 export function describeEndpoints({ endpoints }: RedisOptions): string {
   return endpoints

@@ -9,7 +9,7 @@ import { isSeriesKey } from '../../stores/series-key.js';
 import type { TierAddress } from '../lower-tier.js';
 import { peekRecord } from '../record.js';
 import type { TierRecord } from '../tier-backing.js';
-import type { RedisClient } from './create-client.js';
+import { combineCommands, type RedisClient } from './create-client.js';
 import { digestOf, type RedisKeys } from './redis-keys.js';
 
 /** The field of a URL's hash that holds its generation. Digests have no colon. */
@@ -45,6 +45,7 @@ export class RedisRecords {
   async read({ key, uri }: TierAddress): Promise<Buffer | undefined> {
     const hash = this.#hashOf(uri);
     const isSeries = isSeriesKey(key);
+    combineCommands(this.#client);
     const [value, generation] = await Promise.all([
       isSeries ? this.#client.getBuffer(this.#keyOf(key)) : this.#client.hgetBuffer(hash, digestOf(key)),
       this.#client.hget(hash, GENERATION),
