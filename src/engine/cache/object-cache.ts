@@ -136,8 +136,8 @@ export class ObjectCache implements ResponseCache {
     return this.#respond(request, key === uriKey ? under : store.lookup(key));
   }
 
-  /** `found` holds the objects under the key, if they were already looked up. */
-  #respond(request: CacheRequest, found?: readonly StoredObject[]): CacheVerdict {
+  /** `found` holds the objects under the key. */
+  #respond(request: CacheRequest, found: readonly StoredObject[]): CacheVerdict {
     const { exchange } = request;
     const nowMs = this.#now();
     const candidate = candidateOf(request, found);
@@ -218,8 +218,11 @@ export class ObjectCache implements ResponseCache {
 
   /** After waiting, restarts the request as if it had just arrived. */
   readonly #respondAgain = (request: CacheRequest): void => {
-    const key = this.#variants.keyNowOf(request);
-    if (this.#respond({ ...request, key }) === FETCH) request.exchange.forward();
+    const { exchange, store, uriKey } = request;
+    const under = store.lookup(uriKey);
+    const key = this.#variants.keyOf(store, uriKey, exchange.request.fields, under);
+    if (this.#respond({ ...request, key }, key === uriKey ? under : store.lookup(key)) === FETCH)
+      exchange.forward();
   };
 
   /** After a second lost body, the request bypasses the cache, so that a failing disk cannot keep it in a loop. */

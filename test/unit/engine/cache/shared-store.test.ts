@@ -296,6 +296,22 @@ describe('SharedStore', () => {
   });
 });
 
+describe('an object that was loaded from the second tier', () => {
+  it('is kept on the heap only from its second hit', () => {
+    const [key, memory] = [cacheKeyOf('k'), memoryOf(300_000, 2)];
+    const worker = new SharedStore({ memory, thread: 0, maxObjectBytes: MAX_OBJECT });
+    const tier = new SharedStore({ memory, thread: 1, maxObjectBytes: MAX_OBJECT });
+    const writer = tier.begin(key, { ...expected(4), isCold: true });
+    writer?.write(Buffer.from('body'));
+    writer?.commit(storedOf('k', 4));
+    const [first] = worker.lookup(key);
+    expect([first?.isTransient, bodyOf(worker, first)]).to.deep.equal([true, 'body']);
+    const kept = worker.lookup(key);
+    expect(kept[0]?.isTransient).to.equal(false);
+    expect(worker.lookup(key)).to.equal(kept);
+  });
+});
+
 describe('a body that moves to disk', () => {
   const KEY = cacheKeyOf('k');
   const REFERENCE = Buffer.alloc(REFERENCE_BYTES, 'r');

@@ -38,8 +38,13 @@ export interface SharedStoreOptions {
 const FIRST_BYTES = 16 * 1024;
 /** If more objects than this have a tag, scanning all objects is as fast as using the tag index. */
 const MAX_BY_TAG = 16_384;
-/** Objects on disk are many and rarely hot, so the view of one is kept only if its key recurs within about this many lookups. */
-const DISK_KEYS = 16;
+/**
+ * Objects on disk, and those just loaded from the second tier, are many and rarely hot. The view of one is kept only if its key
+ * recurs within about this many lookups.
+ */
+const RARE_KEYS = 16;
+/** The uses of an object that was loaded for a request, until that request leases it. */
+const COLD = -1;
 const NOTHING: readonly SharedObject[] = [];
 
 /** Stores responses in memory that all threads of the process share. Each thread has its own instance. */
@@ -50,7 +55,7 @@ export class SharedStore implements CacheStore {
   readonly #index: GuardedIndex;
   readonly #purges: PurgeLog;
   readonly #views = new RecentViews();
-  readonly #diskKeys = new RecentKeys(DISK_KEYS);
+  readonly #rareKeys = new RecentKeys(RARE_KEYS);
   /** The number of leases that this thread currently holds on each slot. */
   readonly #readers: Uint32Array;
   /**
@@ -277,7 +282,7 @@ export class SharedStore implements CacheStore {
       else index.close(slot, bytesOf(description), text.bytes);
       return isOutdated ? 0 : slot;
     });
-    if (object && isCold) this.#memory.uses.set(slot, -1);
+    if (object && isCold) this.#memory.uses.set(slot, COLD);
     return object;
   }
 
@@ -305,7 +310,8 @@ export class SharedStore implements CacheStore {
     if (known.length > 0) this.#views.delete(key);
     const first = objects[0];
     if (!first) return objects;
-    first.isTransient = first.placement === 'disk' && !this.#diskKeys.isRepeated(key);
+    const isRare = first.placement === 'disk' || this.#memory.uses.get(first.slot) === COLD;
+    first.isTransient = isRare && !this.#rareKeys.isRepeated(key);
     if (!first.isTransient) this.#views.set(key, { key: key.text, version, objects });
     return objects;
   }
