@@ -191,6 +191,8 @@ export interface Connection {
   expectNothing?(): void;
   /** For a connection that has been silent for some seconds. Returns false if the peer has stopped acknowledging data. */
   probePeer?(): boolean;
+  /** Whether bytes have arrived that the transport has not read yet. */
+  hasInput?(): boolean;
   /** `more` is sent after `bytes`. Together they cost one system call, and one TLS record if they fit. */
   write(bytes: Buffer, more?: Buffer): WriteOutcome;
   /**

@@ -47,13 +47,13 @@ describe('A worker that is behind', function () {
     });
     const port = await freePort();
     const transport = transportFactories().epoll(() => undefined);
-    // Every request that waits at all is late.
-    if (sheds) transport.overload!.limitMs = 0.001;
+    // Every request that waits at all is late, or none is.
+    Object.assign(transport.overload!, { limitMs: sheds ? 0.001 : 1e9, maxRequestMs: 1e9 });
     counters = new TrafficCounters();
     plane = new DataPlane({
       controls: CONTROL_REGISTRY,
       transport,
-      overload: sheds ? transport.overload : undefined,
+      overload: transport.overload,
       options: STREAM_OPTIONS,
       counters,
       logger: createLogger('silent'),
@@ -114,9 +114,16 @@ describe('A worker that is behind', function () {
     for (const client of clients.slice(-50)) expect((await client.get('/')).status).to.equal(200);
   });
 
-  it('refuses nothing while load shedding is off', async () => {
+  it('refuses nothing while no request is late', async () => {
     await start(false);
     expect((await twoWaves()).map(({ body }) => body)).to.deep.equal(ownPaths(CLIENTS));
+  });
+
+  it('serves the waiting requests when it shuts down', async () => {
+    await start(false);
+    const responses = wave(0, CLIENTS);
+    await plane.drain(60_000);
+    expect((await responses).map(({ body }) => body)).to.deep.equal(ownPaths(CLIENTS));
   });
 
   it('keeps serving when waiting clients leave', async () => {

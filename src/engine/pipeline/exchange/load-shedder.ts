@@ -6,17 +6,18 @@ const WINDOW_REQUESTS = 4096;
 
 /** Chooses the requests that an overloaded worker refuses. */
 export class LoadShedder {
-  readonly #overload: Pick<Overload, 'isShedding'>;
+  readonly #overload: Pick<Overload, 'isShedding' | 'countRequest'>;
   readonly #counters: Counters;
   readonly #byNamespace = new Map<string, number>();
   #total = 0;
 
-  constructor(overload: Pick<Overload, 'isShedding'>, counters: Counters) {
+  constructor(overload: Pick<Overload, 'isShedding' | 'countRequest'>, counters: Counters) {
     this.#overload = overload;
     this.#counters = counters;
   }
 
   refuses(namespace: string): boolean {
+    this.#overload.countRequest();
     return this.#overload.isShedding && this.#refusesLate(namespace);
   }
 

@@ -78,7 +78,8 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   /** Closes now when no request is in progress, else after its response. */
   drain(): void {
     const { phase, buffer } = this.#requests;
-    if (phase === AWAITING_HEAD && !buffer.ahead && !this.#response.pending) this.#finish();
+    const isIdle = phase === AWAITING_HEAD && !buffer.ahead && !this.#response.pending;
+    if (isIdle && this.#transport.hasInput?.() !== true) this.#finish();
   }
 
   /** Closes the connection immediately. */

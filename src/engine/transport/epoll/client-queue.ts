@@ -1,7 +1,7 @@
 import type { Overload } from '../overload.js';
 import { EVENT_WORDS } from './system-calls.js';
 
-/** The clients that are read between two polls. */
+/** The clients that are read in one batch. */
 export const CLIENTS_AT_ONCE = 32;
 
 interface WaitingClient {
@@ -55,12 +55,12 @@ export class ClientQueue {
     this.#last = client;
   }
 
-  /** Appends the events of the next clients to the first `count` events. Returns the new count. */
-  takeInto(events: Int32Array, count: number, now: number): number {
-    if (!this.#first) return count;
-    const next = this.#overload.planBatch(this.#first.arrivedAt, now);
-    let end = count;
-    while (end < count + CLIENTS_AT_ONCE) {
+  /** Writes the events of the next clients, and returns their number. `cpuMs` is the CPU time of the thread. */
+  takeInto(events: Int32Array, now: number, cpuMs: number): number {
+    if (!this.#first) return 0;
+    const next = this.#overload.planBatch(this.#first.arrivedAt, now, cpuMs);
+    let end = 0;
+    while (end < CLIENTS_AT_ONCE) {
       const client = next === 'oldest' ? this.#first : this.#last;
       if (!client) break;
       this.#remove(client);

@@ -75,6 +75,11 @@ export class EpollConnection extends EpollStream implements Connection {
     return probePeer(this.fd);
   }
 
+  hasInput(): boolean {
+    const { fd } = this.#secured?.socket ?? this;
+    return fd >= 0 && this.reactor.system.hasInput(fd);
+  }
+
   get alpn(): string {
     return this.#secured?.alpn ?? '';
   }

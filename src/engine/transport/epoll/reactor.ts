@@ -1,9 +1,10 @@
+import { threadCpuMs } from '../../../shared/util/process/thread-cpu.js';
 import type { HandleBindings } from '../handle/handle-bindings.js';
 import { Overload } from '../overload.js';
 import type { FaultReport } from '../transport.js';
 import { beginTurn, endTurn } from '../turn-end.js';
 import type { WriteBatch } from '../write-batch.js';
-import { ClientQueue, CLIENTS_AT_ONCE } from './client-queue.js';
+import { ClientQueue } from './client-queue.js';
 import type { DescriptorSet } from './descriptor-set.js';
 import { JointSends } from './joint-sends.js';
 import { LateWatches } from './late-watches.js';
@@ -27,10 +28,12 @@ export const EPOLLET = 1 << 31;
 export const STREAM_EVENTS = EPOLLIN | EPOLLPRI | EPOLLRDHUP | EPOLLET;
 
 const MAX_EVENTS = 512;
-/** The slots after epoll's events hold the events that are synthesized for queued and newly accepted sockets. */
-const EVENT_SLOTS = 2 * MAX_EVENTS + CLIENTS_AT_ONCE;
+/** The slots after epoll's events hold the events that are synthesized for newly accepted sockets. */
+const EVENT_SLOTS = 2 * MAX_EVENTS;
 /** With more events than this in one poll, clients start to wait in a queue. */
 const MAX_UNQUEUED = 128;
+/** Waiting clients get at least this share of the time that work in progress takes, so that downloads cannot starve them. */
+const CLIENT_SHARE = 0.4;
 const SERIALS = 0x3fffffff;
 
 /** The callbacks through which the reactor notifies a socket. */
@@ -73,8 +76,8 @@ export class Reactor {
   readonly marks: LowWaterMarks;
   readonly overload = new Overload();
   readonly #clients = new ClientQueue(this.overload);
-  /** The latest batch came from the queue of clients. */
-  #isQueueing = false;
+  /** The latest poll used the queue of clients. */
+  #wasBehind = false;
   readonly #ahead: ReadAhead;
   readonly #loop: LibuvLoop;
   readonly #bindings: HandleBindings;
@@ -245,18 +248,32 @@ export class Reactor {
 
   readonly #poll = (timeoutMs: number): number => {
     const isBehind = !this.#clients.isEmpty;
-    let count = this.system.poll(this.#epoll, this.#pinnedEvents, isBehind ? 0 : timeoutMs);
+    const count = this.system.poll(this.#epoll, this.#pinnedEvents, isBehind ? 0 : timeoutMs);
     if (count < MAX_EVENTS) this.round = (this.round + 1) & SERIALS;
-    if (isBehind || count > MAX_UNQUEUED) count = this.#queueClients(Math.max(count, 0));
-    else if (this.#isQueueing) {
-      this.#isQueueing = false;
-      this.overload.reset();
-    }
+    if (isBehind || (count > MAX_UNQUEUED && this.overload.limitMs > 0)) return this.#runBehind(count);
+    if (this.#wasBehind) this.overload.reset();
+    this.#wasBehind = false;
     if (count > 0) this.#run(count);
     return count;
   };
 
-  /** Replaces the input events of clients by those of the clients that have waited longest. Returns the new count. */
+  /** Continues the work in progress, and then reads some of the waiting clients. Returns the number of events. */
+  #runBehind(polled: number): number {
+    this.#wasBehind = true;
+    let handled = this.#queueClients(polled);
+    const began = threadCpuMs();
+    this.#run(handled);
+    let cpuMs = threadCpuMs();
+    const until = cpuMs + (cpuMs - began) * CLIENT_SHARE;
+    do {
+      const count = this.#clients.takeInto(this.#events, performance.now(), cpuMs);
+      this.#run(count, false);
+      handled += count;
+    } while (!this.#clients.isEmpty && (cpuMs = threadCpuMs()) < until);
+    return handled;
+  }
+
+  /** Moves the input events of clients to their queue. Returns the number of the other events. */
   #queueClients(count: number): number {
     const events = this.#events;
     const now = performance.now();
@@ -271,11 +288,10 @@ export class Reactor {
         events[kept * EVENT_WORDS + word] = events[at + word] ?? 0;
       events[kept++ * EVENT_WORDS] = happened & ~input;
     }
-    this.#isQueueing = true;
-    return this.#clients.takeInto(events, kept, now);
+    return kept;
   }
 
-  #run(count: number): void {
+  #run(count: number, callsDeferred = true): void {
     this.#isRunning = true;
     // Under load, waiting for the end of Node's iteration lets more frames share a write.
     const isLight = count < MIN_READERS;
@@ -289,7 +305,7 @@ export class Reactor {
     for (let position = count; position < this.#count; position++)
       this.#late.enterIfDue(this.#events[(position + 1) * EVENT_WORDS - 2] ?? 0);
     this.#count = EVENT_SLOTS;
-    if (this.#deferred.length > 0) this.#callDeferred();
+    if (callsDeferred && this.#deferred.length > 0) this.#callDeferred();
     if (isLight) endTurn();
     this.batch.uncork();
     this.#isRunning = false;

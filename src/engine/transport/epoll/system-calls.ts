@@ -40,6 +40,7 @@ const OPTIONS = {
 
 const CLOEXEC = 0x80000;
 const NONBLOCK = 0x800;
+const MSG_PEEK = 0x2;
 const MSG_NOSIGNAL = 0x4000;
 const MSG_MORE = 0x8000;
 const SHUT_WR = 1;
@@ -201,6 +202,11 @@ export class SystemCalls {
 
   receive(fd: number, buffer: Buffer): number {
     return this.#result(this.#c.recv(fd, buffer, buffer.length, 0));
+  }
+
+  /** Whether bytes wait to be received. */
+  hasInput(fd: number): boolean {
+    return this.#result(this.#c.recv(fd, Buffer.alloc(1), 1, MSG_PEEK)) > 0;
   }
 
   receiveFrom(fd: number, buffer: Buffer, peer: Buffer): number {

@@ -2,6 +2,8 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
+import { threadCpuMs } from './thread-cpu.js';
+
 export const HEAP_FLAGS = [
   // By default V8 collects the old generation when the heap has grown up to fourfold since the last
   // collection. This limits the growth to 30 %. V8 marks concurrently, so more frequent collections cause no
@@ -67,11 +69,6 @@ export function collectWhenIdle(checkMs = IDLE_CHECK_MS): void {
 function heapBytes(): number {
   const { used_heap_size: used, external_memory: external } = getHeapStatistics();
   return used + external;
-}
-
-function threadCpuMs(): number {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1000;
 }
 
 function collect(flavor: 'regular' | 'last-resort'): void {

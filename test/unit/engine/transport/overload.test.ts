@@ -7,7 +7,7 @@ import { Overload } from '../../../../src/engine/transport/overload.js';
 import { COUNTERS_LENGTH, REQUESTS_SHED } from '../../../../src/shared/telemetry/engine-counters.js';
 
 /** A worker that takes 0.1 ms to serve a request and 0.02 ms to refuse one. Each request has a connection of its own. */
-function simulate(limitMs: number, arrivals: readonly number[]) {
+function simulate(limitMs: number, arrivals: readonly number[], isRequest = (_client: number) => true) {
   const overload = new Overload();
   overload.limitMs = limitMs;
   const queue = new ClientQueue(overload);
@@ -19,11 +19,14 @@ function simulate(limitMs: number, arrivals: readonly number[]) {
       now = Math.max(now, arrivals[next]!);
     }
     for (; arrivals[next]! <= now; next++) queue.add(next, 1, 1, now);
-    const count = queue.takeInto(events, 0, now);
+    const count = queue.takeInto(events, now, now);
     for (let at = 1; at <= count; at++) {
-      const arrivedAt = arrivals[events[at * EVENT_WORDS - 2]!]!;
-      now += overload.isShedding ? 0.02 : 0.1;
-      outcomes.push({ arrivedAt, waitedMs: now - arrivedAt, isRefused: overload.isShedding });
+      const client = events[at * EVENT_WORDS - 2]!;
+      const arrivedAt = arrivals[client]!;
+      const isRefused = isRequest(client) && overload.isShedding;
+      if (isRequest(client)) overload.countRequest();
+      now += isRefused ? 0.02 : 0.1;
+      outcomes.push({ arrivedAt, waitedMs: now - arrivedAt, isRefused });
     }
   }
   return outcomes;
@@ -43,6 +46,12 @@ describe('Overload', () => {
     const backlog = [...Array<number>(9000).fill(0), ...steady(10_000, 0, 5)];
     expect(simulate(1000, backlog).some(({ isRefused }) => isRefused)).to.equal(false);
     expect(simulate(0, steady(20_000, 0, 5)).some(({ isRefused }) => isRefused)).to.equal(false);
+  });
+
+  it('refuses nothing when the input of relays keeps the requests waiting', () => {
+    const outcomes = simulate(1000, steady(20_000, 0, 6), (client) => client % 20 === 0);
+    expect(outcomes.at(-1)!.waitedMs).to.be.above(4000);
+    expect(outcomes.some(({ isRefused }) => isRefused)).to.equal(false);
   });
 
   it('keeps the wait short at twice the capacity, and stops refusing when the load falls', () => {
@@ -91,7 +100,7 @@ describe('ClientQueue', () => {
 describe('LoadShedder', () => {
   function refusedOf(namespaceOf: (request: number) => string) {
     const counters = new Float64Array(COUNTERS_LENGTH);
-    const shedder = new LoadShedder({ isShedding: true }, counters);
+    const shedder = new LoadShedder({ isShedding: true, countRequest: () => undefined }, counters);
     const refused = Array.from({ length: 20_000 }, (_, at) => namespaceOf(at)).filter((name) =>
       shedder.refuses(name),
     );
