@@ -90,7 +90,7 @@ function selectOf(dice: Dice, { bucket, where, order }: Parts): string {
     `SELECT ${bucket} AS t, ${key}, ${value} FROM ${table} WHERE ${where} GROUP BY ${dice.pick('ALL', '1, 2')} ${rest}, 2 DESC`,
     `SELECT t, groupArray((host, x)) AS groupArr FROM ( SELECT ${bucket} AS t, host, ${value} x FROM ${table} WHERE ${where} GROUP BY t, host${having} ORDER BY t, host) GROUP BY t ${rest}`,
     `SELECT ${bucket} AS t, max(total) FROM (SELECT @, sum(v) AS total FROM ${table} WHERE ${where} GROUP BY @) GROUP BY t ${rest}`,
-    `SELECT ${bucket} AS t, avgMerge(mean), uniqExactMerge(users) FROM rollup WHERE ${where} GROUP BY t ${rest}`,
+    `SELECT ${bucket} AS t, avgMerge(mean), uniqExactMerge(users) /* trickster-volatile-window:90 */ FROM rollup WHERE ${where} GROUP BY t ${rest}`,
   );
   return select + limit + settings;
 }

@@ -16,6 +16,8 @@ export interface Provider {
   concerns(method: string, path: string): boolean;
   /** Readings do not depend on the time of the request, so the reading of a repeated request is reused. */
   readonly isTimeless?: true;
+  /** The body is not percent-encoded, even if its content type is that of a form. */
+  readonly hasRawBody?: true;
   /** Formats an error the way the database does. Default: `{"error": …}`. */
   describeProblem?(message: string): object;
   /**

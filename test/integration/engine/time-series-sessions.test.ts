@@ -21,7 +21,8 @@ describe('ClickHouse sessions', function () {
         const kind = statement === QUERY ? 'own' : statement.includes('system.settings') ? 'state' : 'rows';
         received.push(`${kind} ${String(session)}`);
         const bodies = { own: 'own\n', state: String(changed.has(session)), rows: `cached\t${START}\n` };
-        response.writeHead(200, { 'x-clickhouse-timezone': 'Asia/Kolkata' }).end(bodies[kind]);
+        const status = kind === 'state' && request.url?.includes('user=limited') ? 500 : 200;
+        response.writeHead(status, { 'x-clickhouse-timezone': 'Asia/Kolkata' }).end(bodies[kind]);
       });
     },
   });
@@ -49,5 +50,12 @@ describe('ClickHouse sessions', function () {
     expect(passed.body).to.equal('own\n');
     expect(passed.headers['cache-status']).to.include('session-state');
     expect(received).to.deep.equal(['state b', 'own b']);
+  });
+
+  it('are proxied without further checks if the database cannot report their state', async () => {
+    expect((await send('c&user=limited')).body).to.equal('own\n');
+    expect((await send('d&user=limited')).body).to.equal('own\n');
+    expect(received).to.deep.equal(['own d']);
+    expect((await send('e')).body).to.equal('cached\n');
   });
 });

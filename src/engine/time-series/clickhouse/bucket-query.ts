@@ -1,6 +1,6 @@
 import { NotSplittable, type Token, TokenReader, tokensOf } from '../syntax/statement-tokens.js';
 import { clauseSettings, type Setting, type Settings } from './settings.js';
-import { type Expression, plainName, readExpression } from './sql-expression.js';
+import { aggregatesOf, type Expression, plainName, readExpression } from './sql-expression.js';
 import { CLAUSES, readList, readSelect, type Select, type Span } from './sql-select.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 import { type TimeBucket, timeBucketOf } from './time-bucket.js';
@@ -157,9 +157,16 @@ function readOrder(reader: TokenReader, select: Select, expression: Expression, 
     end: fill ? firstEnd : reader.lastEnd,
     afterFill: fill ? reader.statement.slice(restStart, reader.lastEnd) : '',
     unordered: select.groups
-      .map(({ text }) => text)
-      .filter((term) => !ordered.has(term) && !isAll(term) && !refersTo(term, expression, select)),
+      .flatMap(({ text }) => (isAll(text) ? keyPositions(select, expression) : [text]))
+      .filter((term) => !ordered.has(term) && !refersTo(term, expression, select)),
   };
+}
+
+/** The positions of the columns that `GROUP BY ALL` stands for, except the bucket. */
+function keyPositions({ expressions }: Select, bucket: Expression): readonly string[] {
+  return expressions.flatMap((expression, index) =>
+    expression === bucket || aggregatesOf(expression.text).length > 0 ? [] : [String(index + 1)],
+  );
 }
 
 function isAll(term: string): boolean {

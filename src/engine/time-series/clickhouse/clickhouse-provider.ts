@@ -11,6 +11,7 @@ import { FORMATS } from './formats.js';
 import { nativeFormat } from './native-format.js';
 import type { ParsedRows, ResponseFormat } from './response-format.js';
 import { SESSION_PARAMETERS, type Setting, urlSettings } from './settings.js';
+import { aggregatesOf } from './sql-expression.js';
 import { sizeOfSql, wholeSql } from './sql-outline.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 import { rowsOf, seriesOf, STAMP, STAMPED_ROWS, type StoredRow } from './stamped-rows.js';
@@ -67,6 +68,7 @@ function earliest(ends: readonly TimeEnd[]): TimeEnd | undefined {
 export const CLICKHOUSE: Provider = {
   concerns: (method, path) => (method === 'GET' || method === 'POST') && path.endsWith('/'),
   isTimeless: true,
+  hasRawBody: true,
   read: readRequest,
   sizeOf: sizeOfSql,
   asWhole: wholeSql,
@@ -106,6 +108,9 @@ function queryOf(request: QueryRequest, parameters: URLSearchParams): RangeQuery
   const statement = statementOf(request, parameters);
   const query = readBucketQuery(statement);
   const hints = statementHints(statement, CLICKHOUSE_SQL);
+  // A row of a rollup table changes until its own period ends, and the query does not show that period.
+  if (hints.volatileMs === undefined && aggregatesOf(statement).some((name) => name.includes('merge')))
+    throw new NotSplittable('rollup');
   const formatName = (query.format ?? parameters.get('default_format') ?? 'tsv').toLowerCase();
   const format = formatOf(formatName, parameters);
   const window = queryWindow(query, alignmentOf(hints, request));

@@ -50,9 +50,17 @@ function requireKnown(reader: TokenReader, token: Token): void {
   if (token.text.toLowerCase() === 'in' && !isList(reader)) throw new NotSplittable('in-table');
 }
 
+/** Whether a list of constants follows. A name in it may be a table, as in `IN ((t))` and `in(1, t)`. */
 function isList(reader: TokenReader): boolean {
-  const first = reader.peek(1)?.type;
-  return reader.is('(') && (first === 'text' || first === 'number' || reader.is('-', 1) || reader.is('(', 1));
+  if (!reader.is('(')) return false;
+  for (let ahead = 1, depth = 1; depth > 0; ahead++) {
+    const token = reader.peek(ahead);
+    if (!token || token.type === 'quoted') return false;
+    if (token.type === 'name' && !reader.is('(', ahead + 1) && !/^(?:null|true|false)$/i.test(token.text))
+      return false;
+    depth += Number(token.text === '(') - Number(token.text === ')');
+  }
+  return true;
 }
 
 /** What `read` makes of a text. Undefined if it fails, or leaves something unread. */
@@ -117,9 +125,19 @@ const FORBIDDEN =
 
 function isKnownFunction(name: string): boolean {
   const word = name.toLowerCase();
+  return KNOWN.has(word) || isAggregate(word);
+}
+
+function isAggregate(word: string): boolean {
   const aggregate = word.replace(COMBINATORS, '');
   // The name of `groupArray` ends like a combinator.
-  return KNOWN.has(word) || AGGREGATES.has(aggregate) || AGGREGATES.has(`${aggregate}array`);
+  return AGGREGATES.has(aggregate) || AGGREGATES.has(`${aggregate}array`);
+}
+
+/** The aggregates that a text calls, in lower case. */
+export function aggregatesOf(text: string): readonly string[] {
+  const texts = tokensOf(text, CLICKHOUSE_SQL).map((token) => token.text.toLowerCase());
+  return texts.filter((word, at) => texts[at + 1] === '(' && isAggregate(word));
 }
 
 function isForbiddenWord(name: string): boolean {

@@ -3,23 +3,8 @@ import type { WholeQuery } from '../provider.js';
 import type { QueryRequest } from '../query/database-request.js';
 import { type QuerySize, UNKNOWN_SIZE } from '../query/query-size.js';
 import { conditionRange, dateMs, type Moment } from '../syntax/condition-range.js';
-import { lineComment, matching } from '../syntax/scanners.js';
-import {
-  leadingTokens,
-  type Token,
-  type TokenReader,
-  type TokenRules,
-  tokensOf,
-} from '../syntax/statement-tokens.js';
-import { CLICKHOUSE_SQL } from './sql-tokens.js';
-
-/** `$` begins strings that the tokenizer does not know. */
-const ANY_SQL: TokenRules = [
-  ...CLICKHOUSE_SQL,
-  ['skipped', lineComment('# ')],
-  ['skipped', lineComment('#!')],
-  ['sign', matching(/\w+|[^\s#$]/y)],
-];
+import { leadingTokens, type Token, type TokenReader, tokensOf } from '../syntax/statement-tokens.js';
+import { ANY_SQL, UNAMBIGUOUS_SQL } from './sql-tokens.js';
 
 /** ClickHouse appends the body to the query in the URL. */
 function statementOf({ search, body }: QueryRequest): string {
@@ -150,7 +135,7 @@ export function wholeSql(request: QueryRequest): WholeQuery | undefined {
   if (parameters.has('session_id') || request.contentType.startsWith('multipart/')) return undefined;
   const statement = statementOf(request);
   if (kindOf(statement) === 'other') return undefined;
-  const words = tokensOf(statement, ANY_SQL).map(({ text }) => text.toLowerCase());
+  const words = tokensOf(statement, UNAMBIGUOUS_SQL).map(({ text }) => text.toLowerCase());
   if (words.at(-1) === ';') words.pop();
   const isUnshared = (word: string, at: number): boolean =>
     word === ';' || (NOT_SHARED.test(word) && (word.startsWith('in') || words[at + 1] === '('));

@@ -38,11 +38,20 @@ function readMoment(reader: TokenReader): number {
   if (reader.accept('fromunixtimestamp64milli', '(')) return readClosing(reader, readNumber(reader));
   if (reader.accept('todatetime', '('))
     return readClosing(reader, Math.floor(readSeconds(reader) / 1000) * 1000);
-  if (!reader.accept('todatetime64', '(')) return readSeconds(reader);
+  if (!reader.accept('todatetime64', '(')) return readPlainTime(reader);
   const ms = readSeconds(reader);
   reader.expect(',');
   if (readNumber(reader) < 3) throw new NotSplittable('time-condition');
   return readClosing(reader, ms);
+}
+
+/** September 2001. A smaller plain number is more likely a quantity, such as a latency in a histogram, or a count of days. */
+const EARLIEST_PLAIN_MS = 1e12;
+
+function readPlainTime(reader: TokenReader): number {
+  const ms = readSeconds(reader);
+  if (ms < EARLIEST_PLAIN_MS) throw new NotSplittable('time-condition');
+  return ms;
 }
 
 function readClosing(reader: TokenReader, ms: number): number {

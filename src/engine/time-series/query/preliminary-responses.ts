@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { FAILED, OWN_TABLE } from '../../cache/flights/flight-table.js';
 import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
@@ -14,6 +15,8 @@ import type { ClientQuery } from './client-query.js';
 import { subRequestHead } from './query-request.js';
 
 const LIFETIME_MS = 600_000;
+/** How long a failed query that accompanies a volatile one is not sent again. */
+const FAILURE_MS = 60_000;
 /** The size limits for one response, and for all responses that a thread caches. */
 const MAX_BYTES = 1024 * 1024;
 const MAX_TOTAL_BYTES = 8 * MAX_BYTES;
@@ -35,6 +38,8 @@ export class PreliminaryResponses {
   readonly #services: RecordingServices;
   readonly #remembered = new Map<string, Remembered>();
   readonly #fetches = new Map<string, CollapsedFetch<Recorded>>();
+  /** When each failed query may be sent again. */
+  readonly #retryAtMs = new BoundedMap<number>(MAX_RESPONSES);
   #bytes = 0;
   #volatileCount = 0;
 
@@ -62,7 +67,7 @@ export class PreliminaryResponses {
     queries: readonly RequestedPreliminary[],
     done: (responses: readonly Buffer[] | undefined) => void,
   ): void {
-    if (queries.some(({ identity }) => this.#services.refusals.find(identity) !== undefined)) {
+    if (queries.some(({ identity }) => this.#isSuspended(identity))) {
       queueMicrotask(() => {
         done(undefined);
       });
@@ -72,15 +77,18 @@ export class PreliminaryResponses {
       query.isVolatile ? { ...query, identity: `${query.identity}:${String(++this.#volatileCount)}` } : query,
     );
     // A volatile query is sent for every request, which must not also repeat the remembered ones.
-    const sent = own.some(({ isVolatile }) => isVolatile)
-      ? own.filter((query) => !this.#findAll([query]))
-      : own;
+    const hasVolatile = own.some(({ isVolatile }) => isVolatile);
+    const sent = hasVolatile ? own.filter((query) => !this.#findAll([query])) : own;
     let open = sent.length;
     const settle = (): void => {
       open -= 1;
       if (open > 0) return;
       const responses = this.#findAll(own);
-      for (const { identity, isVolatile } of own) if (isVolatile) this.#forget(identity);
+      for (const query of sent) {
+        if (query.isVolatile) this.#forget(query.identity);
+        else if (hasVolatile && !this.#findAll([query]))
+          this.#retryAtMs.set(query.identity, this.#services.now() + FAILURE_MS);
+      }
       done(responses);
     };
     for (const query of sent) {
@@ -88,6 +96,11 @@ export class PreliminaryResponses {
       if (known) known.follow(client.exchange, settle);
       else this.#fetch(client, query, settle);
     }
+  }
+
+  #isSuspended(identity: string): boolean {
+    const { refusals, now } = this.#services;
+    return refusals.find(identity) !== undefined || (this.#retryAtMs.get(identity) ?? 0) > now();
   }
 
   #fetch(client: ClientQuery, { query, identity }: RequestedPreliminary, settle: () => void): void {

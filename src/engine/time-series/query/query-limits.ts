@@ -17,8 +17,20 @@ export function exceededLimit(
   measure: () => QuerySize | undefined,
 ): string | undefined {
   if (!hasLimits(policy)) return undefined;
-  const size = reading?.type === 'range' ? sizeOfSteps(reading.seriesQuery) : measure();
-  return size && problemOf(size, policy);
+  if (reading?.type !== 'range') {
+    const size = measure();
+    return size && problemOf(size, policy);
+  }
+  const size = sizeOfSteps(reading.seriesQuery);
+  if (problemOf(size, policy) === undefined) return undefined;
+  return problemOf(narrowed(size, reading.seriesQuery.grid.stepMs, measure()), policy);
+}
+
+/** The first bucket may begin up to one step before the window, so the range as it was written can be that much shorter. */
+function narrowed(size: QuerySize, stepMs: number, written: QuerySize | undefined): QuerySize {
+  if (!written || written.isUnbounded === true) return size;
+  const writtenMs = Math.max(written.rangeMs, written.atMostMs ?? 0);
+  return writtenMs > size.rangeMs - stepMs ? { ...size, rangeMs: Math.min(size.rangeMs, writtenMs) } : size;
 }
 
 function problemOf(

@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer';
+
 import type { Provider, RangeQuery, Reading, WholeQuery } from '../provider.js';
 import type { QueryRequest } from './database-request.js';
 import { type QuerySize, UNKNOWN_SIZE } from './query-size.js';
@@ -9,7 +11,26 @@ const MAX_TIME_MS = 8.64e15;
 
 /** Reads a request with its provider. Never throws: a query that cannot be read is passed to the backend uncached. */
 export function readQuery(provider: Provider, request: QueryRequest): Reading {
-  return guarded(() => provider.read(request));
+  const reading = guarded(() => provider.read(request));
+  return reading.type === 'backend' || isText(provider, request)
+    ? reading
+    : { type: 'backend', reason: 'query-encoding' };
+}
+
+/**
+ * Whether a request can be decoded without loss. Databases compare bytes, but decoding replaces those that are not UTF-8,
+ * which would change a rewritten query and give different queries the same key.
+ */
+function isText({ hasRawBody }: Provider, { search, body, contentType }: QueryRequest): boolean {
+  if (/[^ -~]/.test(search) || (body && !isUtf8(body))) return false;
+  try {
+    decodeURIComponent(search);
+    if (body && !hasRawBody && contentType.startsWith('application/x-www-form-urlencoded'))
+      decodeURIComponent(body.toString());
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Undefined if the request reads no range of data. Never throws. */
@@ -30,7 +51,7 @@ export function measureTruncated(provider: Provider, request: QueryRequest): Que
 /** Undefined unless the query certainly only reads. Never throws. */
 export function wholeQuery(provider: Provider, request: QueryRequest): WholeQuery | undefined {
   try {
-    return provider.asWhole(request);
+    return isText(provider, request) ? provider.asWhole(request) : undefined;
   } catch {
     return undefined;
   }

@@ -80,6 +80,53 @@ describe('the ClickHouse provider', () => {
     expect(query.toSubQuery(query.steps).body?.toString()).to.match(/ORDER BY t, b DESC , a LIMIT 1001$/);
   });
 
+  it('orders the rows of a bucket by the columns that GROUP BY ALL stands for', () => {
+    const query = rangeOf(
+      QUERY.replace('count()', 'a, 2 * sumIf(v, b), lower(c) d').replace('P BY t', 'P BY ALL'),
+    );
+    expect(query.toSubQuery(query.steps).body?.toString()).to.match(/ORDER BY t , 2 , 4$/);
+  });
+
+  it('does not take the buckets of a histogram for times', () => {
+    const histogram = (bucket: string, from: number): string =>
+      `SELECT ${bucket} b, count() FROM m WHERE v >= ${from} AND v < ${from + 300} GROUP BY b ORDER BY b`;
+    for (const bucket of [
+      'intDiv(v, 100) * 100',
+      'intDiv(toUInt32(v), 60) * 60',
+      'toStartOfMinute(toDateTime(v))',
+    ]) {
+      expect(read(histogram(bucket, 0))).to.deep.equal({ type: 'backend', reason: 'no-window' });
+      expect(read(histogram(bucket, 1_700_000_000)).type).to.equal('range');
+    }
+  });
+
+  it('splits a query of a rollup only if a comment sets the volatile window', () => {
+    for (const aggregate of ['countMerge(c)', 'sumMergeIf(c, d)', 'quantileMerge(0.5)(c)']) {
+      const query = QUERY.replace('count()', aggregate);
+      expect(read(query)).to.deep.equal({ type: 'backend', reason: 'rollup' });
+      expect(rangeOf(`${query} // trickster-volatile-window:3600`).hints).to.deep.equal({
+        volatileMs: 3_600_000,
+      });
+    }
+    expect(read(QUERY.replace('FROM m', "FROM merge('^m')")).type).to.equal('range');
+  });
+
+  it('reads no clause from a comment', () => {
+    const { key } = rangeOf(QUERY);
+    for (const comment of ['// LIMIT 5', '// a\rLIMIT 5', '/*/ LIMIT 5 */', '/* // */'])
+      expect(rangeOf(`${QUERY}\n${comment}`).key, comment).to.equal(key);
+    expect(rangeOf(QUERY.replace(' GROUP', ' // AND ts < toDateTime(700)\nGROUP')).steps.to).to.equal(19);
+    expect(read(`${QUERY} /* /* */ LIMIT 5 -- */`).type).to.equal('backend');
+  });
+
+  it('splits a query with IN only if a list of constants follows', () => {
+    const filtered = (condition: string) => read(QUERY.replace(' GROUP', ` AND ${condition} GROUP`));
+    for (const condition of ['h IN ((allow))', 'h IN (((`allow`)))', 'h NOT IN (db.allow)', "in('a', allow)"])
+      expect(filtered(condition), condition).to.deep.equal({ type: 'backend', reason: 'in-table' });
+    for (const condition of ["h IN ('a', NULL)", "(h, v) IN (('a', -1), ('b', toUInt8(2)))"])
+      expect(filtered(condition).type, condition).to.equal('range');
+  });
+
   it('reverses the buckets for DESC, but not the rows of a bucket', () => {
     const query = rangeOf(`${QUERY} DESC, host LIMIT 3`);
     expect(assemble(query, 'b\t660\nc\t660\nd\t600\n', 'a\t900\n')).to.equal('a\nb\nc\n');

@@ -28,7 +28,7 @@ const influxql = (comment: string): QueryHints | undefined =>
   });
 const sql = (comment: string): QueryHints | undefined =>
   hintsOf('clickhouse', '/', {
-    query: `SELECT toStartOfMinute(ts) AS t, count() FROM m ${comment} WHERE ts > 60 AND ts < 6000 GROUP BY t ORDER BY t`,
+    query: `SELECT toStartOfMinute(ts) AS t, count() FROM m ${comment} WHERE ts > 1700000060 AND ts < 1700006000 GROUP BY t ORDER BY t`,
   });
 
 describe('comments in queries', () => {
