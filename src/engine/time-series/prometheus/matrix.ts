@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer';
+
 import { type Series, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { JsonReader, OPEN_ARRAY, OPEN_OBJECT } from '../syntax/json-reader.js';
 import { MAX_TIME_LENGTH } from './points.js';
@@ -87,11 +89,17 @@ function readAround(
   return { head, tail: `${tail}}` };
 }
 
+/** Decoding would replace bytes that are not UTF-8, and so join different series. */
+function labelsOf(bytes: Buffer): string {
+  if (!isUtf8(bytes)) throw new UncacheableResponse('no-text');
+  return bytes.toString();
+}
+
 function readSeries(reader: JsonReader): readonly Series[] {
   const found: { metric?: string; values?: Buffer; histograms?: Buffer } = {};
   reader.members((name) => {
     if (name in found) throw new UncacheableResponse('no-plain-matrix');
-    if (name === 'metric' && reader.peek() === OPEN_OBJECT) found.metric = reader.raw().toString();
+    if (name === 'metric' && reader.peek() === OPEN_OBJECT) found.metric = labelsOf(reader.raw());
     else if (name === 'values' || name === 'histograms') found[name] = readPoints(reader, name);
     else throw new UncacheableResponse('more-than-a-matrix');
   });

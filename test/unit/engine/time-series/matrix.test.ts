@@ -29,6 +29,11 @@ function merged(...responses: readonly string[]): string {
 }
 
 describe('matrix', () => {
+  it('is not stored if a label is not UTF-8', () => {
+    const body = Buffer.from(response(series({ host: 'café' }, '[1,"2"]')), 'latin1');
+    expect(() => readMatrix(body)).to.throw(UncacheableResponse, 'no-text');
+  });
+
   it('comes out as it went in', () => {
     for (const text of [
       response(),
