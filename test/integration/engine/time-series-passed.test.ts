@@ -77,7 +77,7 @@ describe('queries that cannot be split', function () {
 
     it('include one whose LIMIT leaves out too many rows, after one bounded attempt', async () => {
       const query =
-        'SELECT toStartOfMinute(ts) AS t, url FROM m WHERE ts >= 60 AND ts < 120 GROUP BY t, url ORDER BY t, url LIMIT 10';
+        'SELECT toStartOfMinute(ts) AS t, url FROM m WHERE ts >= toDateTime(60) AND ts < toDateTime(120) GROUP BY t, url ORDER BY t, url LIMIT 10';
       state.body = 'a\t60\n'.repeat(1001);
       await send(query);
       expect((await send(query)).headers['cache-status']).to.include('detail=row-budget');

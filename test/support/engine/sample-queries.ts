@@ -34,7 +34,7 @@ const promql = (start: number, response: string): SampleQuery => ({
 
 const sql = (format: string, response: string): SampleQuery => ({
   provider: 'clickhouse',
-  text: `SELECT toStartOfMinute(ts) AS t, sum(v) FROM m WHERE (a = 'b') AND ts >= 60 AND ts < 180 GROUP BY t ORDER BY t asc FORMAT ${format}`,
+  text: `SELECT toStartOfMinute(ts) AS t, sum(v) FROM m WHERE (a = 'b') AND ts >= toDateTime(60) AND ts < toDateTime(180) GROUP BY t ORDER BY t asc FORMAT ${format}`,
   request: (query) => ({ path: '/', search: search({ query }) }),
   response,
 });
