@@ -11,8 +11,13 @@ export interface RenderRequest {
   readonly maxDataPoints: number | undefined;
   /** A point may need the one before it. */
   readonly looksBack: boolean;
-  /** The series that moving windows are applied to. */
-  readonly movingInputs: readonly string[];
+  readonly movingWindows: readonly MovingWindow[];
+}
+
+interface MovingWindow {
+  readonly call: string;
+  /** The series that the window is applied to. */
+  readonly input: string;
 }
 
 const FORM = 'application/x-www-form-urlencoded';
@@ -36,7 +41,7 @@ export function readRenderRequest(request: QueryRequest): RenderRequest {
     now,
     maxDataPoints,
     looksBack: targets.map(looksBack).includes(true),
-    movingInputs: targets.flatMap(movingInputs),
+    movingWindows: targets.flatMap(movingWindows),
   };
 }
 
@@ -124,7 +129,7 @@ export function looksBack(target: string): boolean {
 }
 
 /** @throws NotSplittable */
-function movingInputs(target: string): readonly string[] {
+function movingWindows(target: string): readonly MovingWindow[] {
   const tokens = tokensOf(target, TARGET);
   const calls = tokens.flatMap(({ text }, index) =>
     MOVING.has(text.toLowerCase()) && tokens[index + 1]?.text === '(' ? [index] : [],
@@ -133,14 +138,19 @@ function movingInputs(target: string): readonly string[] {
     // In a pipe, the input precedes the call.
     if (tokens[index - 1]?.text === '|' || calls.length > MAX_MOVING_WINDOWS)
       throw new NotSplittable(`function-${tokens[index]?.text.toLowerCase() ?? ''}`);
-    return target.slice(tokens[index + 1]?.end, endOfArgument(tokens.slice(index + 2))).trim();
+    const rest = tokens.slice(index + 2);
+    return {
+      call: target.slice(tokens[index]?.start, positionOf(')', rest) + 1),
+      input: target.slice(tokens[index + 1]?.end, positionOf(',', rest)).trim(),
+    };
   });
 }
 
-function endOfArgument(tokens: readonly Token[]): number {
+/** The position of the first such sign outside brackets. */
+function positionOf(sign: string, tokens: readonly Token[]): number {
   let depth = 0;
   for (const { text, start } of tokens) {
-    if (depth === 0 && text === ',') return start;
+    if (depth === 0 && text === sign) return start;
     if (text === '(' || text === '{') depth += 1;
     if (text === ')' || text === '}') depth -= 1;
     if (depth < 0) break;

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { GRAPHITE } from '../../../../../src/engine/time-series/graphite/graphite-provider.js';
 import {
   looksBack,
   readRenderRequest,
@@ -64,11 +65,14 @@ describe('looksBack', () => {
 });
 
 describe('readRenderRequest', () => {
-  it('finds the input of each moving window', () => {
+  it('finds each moving window and its input', () => {
     const target = "alias(movingAverage(sum(a.{b,c}, movingMax( d, '5min')), 4), 'movingSum(e, 1)')";
-    expect(read(`target=${target}&format=json`).movingInputs).to.deep.equal([
-      "sum(a.{b,c}, movingMax( d, '5min'))",
-      'd',
+    expect(read(`target=${target}&format=json`).movingWindows).to.deep.equal([
+      {
+        call: "movingAverage(sum(a.{b,c}, movingMax( d, '5min')), 4)",
+        input: "sum(a.{b,c}, movingMax( d, '5min'))",
+      },
+      { call: "movingMax( d, '5min')", input: 'd' },
     ]);
     expect(reasonOf('target=a|movingAverage(5,0.5)&format=json')).to.equal('function-movingaverage');
   });
@@ -81,7 +85,7 @@ describe('readRenderRequest', () => {
       now: NOW,
       maxDataPoints: 500,
       looksBack: false,
-      movingInputs: [],
+      movingWindows: [],
     });
     expect(read('target=a&from=1699990000&until=-5min&format=json')).to.include({
       from: 1_699_990_000,
@@ -107,6 +111,31 @@ describe('readRenderRequest', () => {
       expect(reasonOf(search)).to.equal(reason);
     });
   }
+});
+
+describe('a moving window inside another function', () => {
+  /** Responds as Graphite does: only the moving window by itself shows the shift. */
+  function readWithShift(shift: number): unknown {
+    const search = "target=diffSeries(a,movingAverage(a,'1h'))&from=-24h&format=json";
+    const request = { method: 'GET', path: '/render', search, contentType: '', body: undefined };
+    const reading = GRAPHITE.read({ ...request, requestedAtMs: NOW * 1000 });
+    if (reading.type !== 'ahead') throw new Error(reading.type);
+    const responses = reading.questions.map(({ query }) => {
+      const parameters = new URLSearchParams(query.path.split('?')[1]);
+      // The responses were cached the day before.
+      const start = Math.floor(Number(parameters.get('from')) / 60) * 60 + 60 - 86_400;
+      const lines = parameters
+        .getAll('target')
+        .map((name) => `${name},${start + (name.startsWith('moving') ? shift : 0)},${start + 60},60|1`);
+      return Buffer.from(lines.join('\n'));
+    });
+    return reading.then(responses);
+  }
+
+  it('is split unless the retention shifts it', () => {
+    expect(readWithShift(0)).to.include({ type: 'range' });
+    for (const shift of [60, 3600]) expect(() => readWithShift(shift)).to.throw('archives');
+  });
 });
 
 describe('renderWindow', () => {
