@@ -17,8 +17,11 @@ export function overlapSteps(frame: SeriesFrame, { stepMs }: StepGrid): number {
   return isVictoriaMetrics(frame) ? Math.ceil(OVERLAP_MS / stepMs) : 0;
 }
 
-/** In MetricsQL, these select, order or match series by their points in the whole window. */
-const FUNCTIONS = /^(?:limitk|limit_ratio|scalar|sort\w*)$/;
+/**
+ * In MetricsQL, these select, order or match series by their points in the whole window. Histogram functions apply every
+ * bucket bound of the window to every step.
+ */
+const FUNCTIONS = /^(?:histogram_\w+|limitk|limit_ratio|scalar|sort\w*)$/;
 const KEYWORDS = new Set(['default', 'if', 'ifnot', 'limit']);
 
 /** Whether a query that Prometheus would evaluate step by step depends on the window in MetricsQL. */

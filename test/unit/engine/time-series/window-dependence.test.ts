@@ -42,6 +42,8 @@ describe('windowDependence', () => {
   it('knows what depends on the window only in MetricsQL', () => {
     for (const query of ['x DEFAULT 0', 'limitk(1, x)', '(x, y)', 'sum((x{a="b"}, y))', 'z or (x, y)'])
       expect(windowDependence(query), query).to.include({ dependsInMetricsql: true });
+    for (const query of ['histogram_quantile(0.7, x)', 'histogram_fraction(0, 5, x)', 'histogram_avg(x)'])
+      expect(windowDependence(query), query).to.include({ dependsInMetricsql: true });
     for (const query of ['(x{a="b", if="c"})', 'topk by (a, b) (1, x)', '(x / on (a, b) clamp(y, 1, 2))'])
       expect(windowDependence(query), query).to.have.all.keys('splittable', 'lookaheadMs', 'pinnedMs');
   });
