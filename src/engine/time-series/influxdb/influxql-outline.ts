@@ -34,6 +34,7 @@ export function sizeOfInfluxql(request: QueryRequest): QuerySize | undefined {
       return conditionRange(query.slice(tokens[0]?.start, tokens.at(-1)?.end), {
         rules: ANY_INFLUXQL,
         nowMs,
+        narrowsSubqueries: true,
         stepMs: step && msOf(step.text),
         readMoment: (reader, column) =>
           column.toLowerCase() === 'time' ? readMoment(reader, nowMs) : undefined,

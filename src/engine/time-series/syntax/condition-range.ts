@@ -24,6 +24,8 @@ export interface TimeSyntax {
   readonly rules: TokenRules;
   readonly nowMs: number;
   readonly stepMs?: number | undefined;
+  /** Every subquery supplies rows, and reads only the time range of the query around it. */
+  readonly narrowsSubqueries?: boolean;
   /** Reads what a column is compared with. Returns undefined if that is no time. */
   readonly readMoment: (reader: TokenReader, column: string) => Moment | undefined;
   /** Whether a token shows that its condition is about time, whatever the column. */
@@ -66,11 +68,16 @@ function sizeOfSelect(select: readonly Term[], statement: Statement): QuerySize 
   const subqueries = new Map<Term, QuerySize>(
     subqueriesOf(select).map((bracket) => [bracket, sizeOfQuery(bracket.terms, statement)]),
   );
+  const filters = filtersOf(select).flatMap((terms) => conditionsOf(terms, statement));
+  if (statement.narrowsSubqueries && subqueries.size > 0)
+    return sizeOf(
+      [{ terms: [...subqueries.keys()], size: largestSize([...subqueries.values()]) }, ...filters],
+      statement,
+    );
   const sources = select.flatMap((term, at) => {
     const size = subqueries.get(term);
     return size && (at === 0 || BEFORE_SOURCE.has(wordOf(select[at - 1]))) ? { terms: [term], size } : [];
   });
-  const filters = filtersOf(select).flatMap((terms) => conditionsOf(terms, statement));
   return largestSize([
     sizeOf([...sources, ...filters], statement),
     ...[...subqueries.values()].map(({ rangeMs, points }) => ({ rangeMs, points })),

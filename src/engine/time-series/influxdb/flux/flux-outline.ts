@@ -6,29 +6,44 @@ import { largestSize, type QuerySize, sizeBetween, UNKNOWN_SIZE } from '../../qu
 import { dateMs } from '../../syntax/condition-range.js';
 import { nanosecondsOf } from '../influxql-tokens.js';
 
-/** Returns the script, and the JSON of the statements that precede it. */
-function scriptOf({ contentType, body }: QueryRequest): { readonly script: string; readonly extern: string } {
+interface FluxRequest {
+  readonly script: string;
+  /** The JSON of the statements that precede the script. */
+  readonly extern: string;
+  readonly hasNow: boolean;
+}
+
+function scriptOf({ contentType, body }: QueryRequest): FluxRequest {
   const text = body?.toString() ?? '';
-  if (contentType.startsWith('application/vnd.flux')) return { script: text, extern: '' };
+  if (contentType.startsWith('application/vnd.flux')) return { script: text, extern: '', hasNow: false };
   const parsed: unknown = JSON.parse(text);
-  const { query, extern = '' } = isRecord(parsed) ? parsed : {};
-  return { script: typeof query === 'string' ? query : '', extern: JSON.stringify(extern) };
+  const { query, now, extern = '' } = isRecord(parsed) ? parsed : {};
+  return {
+    script: typeof query === 'string' ? query : '',
+    extern: JSON.stringify(extern),
+    hasNow: typeof now === 'string',
+  };
 }
 
 const RANGE = /\brange\s{0,32}\(((?:[^()]|\([^()]{0,64}\)){0,256})\)/g;
 const ARGUMENT = /\b(start|stop|every)\s{0,32}:\s{0,32}(now\(\)|[^\s,)]{1,64})/g;
 const WRITE = /\b(?:to|wideTo)\s{0,32}\(\s{0,32}\w{1,32}\s{0,32}:/;
+/** Comments, strings and regular expressions. A slash after an operand divides. */
+const NOT_CODE = /\/\/.*|"(?:[^"\\]|\\[^])*"?|\/(?<=[~:=,([]\s{0,32}\/)(?:[^/\\\n]|\\.)*\/?/g;
+const METADATA = /\b(?:buckets|(?:schema|v1)\.\w{1,32})\s{0,32}\(/;
 const DAY_MS = 86_400_000;
 
 export function sizeOfFlux(request: QueryRequest): QuerySize | undefined {
-  const script = scriptOf(request).script.replaceAll(/^[ \t]*\/\/.*/gm, '');
-  if (WRITE.test(script)) return undefined;
+  const { script: written, extern, hasNow } = scriptOf(request);
+  const script = written.replaceAll(NOT_CODE, (text) => (text.startsWith('//') ? '' : '""'));
+  if (WRITE.test(script) || (METADATA.test(script) && !/\b(?:from|range)\b/.test(script))) return undefined;
+  const setsNow = hasNow || /\boption\s+now\b/.test(script) || extern.includes('"name":"now"');
   const stepMs = durationMs(argumentOf(script, 'every') ?? '');
   const sizes = [...script.matchAll(RANGE)].map(([, text = '']) => {
-    const [fromMs, toMs] = [argumentOf(text, 'start') ?? '', argumentOf(text, 'stop') ?? 'now()'].map(
-      (moment) => momentMs(moment, request.requestedAtMs),
-    );
-    return sizeBetween(fromMs, toMs, stepMs);
+    const [start, stop] = [argumentOf(text, 'start') ?? '', argumentOf(text, 'stop') ?? 'now()'];
+    if (setsNow && (absoluteMs(start) === undefined) !== (absoluteMs(stop) === undefined))
+      return UNKNOWN_SIZE;
+    return sizeBetween(momentMs(start, request.requestedAtMs), momentMs(stop, request.requestedAtMs), stepMs);
   });
   return sizes.length > 0 ? largestSize(sizes) : UNKNOWN_SIZE;
 }
@@ -37,10 +52,13 @@ function argumentOf(text: string, name: string): string | undefined {
   return [...text.matchAll(ARGUMENT)].find(([, given]) => given === name)?.[2];
 }
 
+function absoluteMs(text: string): number | undefined {
+  return /^\d+$/.test(text) ? Number(text) * 1000 : dateMs(text);
+}
+
 function momentMs(text: string, nowMs: number): number | undefined {
   if (text === 'now()') return nowMs;
-  if (/^\d+$/.test(text)) return Number(text) * 1000;
-  return dateMs(text) ?? nowMs + (text.startsWith('-') ? -durationMs(text.slice(1)) : durationMs(text));
+  return absoluteMs(text) ?? nowMs + (text.startsWith('-') ? -durationMs(text.slice(1)) : durationMs(text));
 }
 
 /** NaN if the text is no duration. */
