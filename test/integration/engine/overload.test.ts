@@ -126,6 +126,14 @@ describe('A worker that is behind', function () {
     expect((await responses).map(({ body }) => body)).to.deep.equal(ownPaths(CLIENTS));
   });
 
+  it('closes a connection at shutdown whose waiting input is no request', async () => {
+    await start(false);
+    for (const client of clients) client.send('\r\n');
+    const drained = plane.drain(600_000);
+    await Promise.all(clients.map((client) => client.closed()));
+    await drained;
+  });
+
   it('keeps serving when waiting clients leave', async () => {
     await start(false);
     const staying = wave(0, 200);

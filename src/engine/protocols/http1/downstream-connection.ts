@@ -30,6 +30,9 @@ import { ResponseWriter } from './response-writer.js';
 import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../../runtime/time/idle-connections.js';
 import { expireBytes } from '../../transport/pool.js';
 
+/** At a shutdown, input that waits for the worker has this long to turn out to be a request. */
+const UNREAD_INPUT_MS = 4_000;
+
 /**
  * A client's HTTP/1.1 connection. Requests are handled one after the other (RFC 9112 section 9.3.2), and each is handed
  * to the runner.
@@ -78,8 +81,9 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   /** Closes now when no request is in progress, else after its response. */
   drain(): void {
     const { phase, buffer } = this.#requests;
-    const isIdle = phase === AWAITING_HEAD && !buffer.ahead && !this.#response.pending;
-    if (isIdle && this.#transport.hasInput?.() !== true) this.#finish();
+    if (phase !== AWAITING_HEAD || buffer.ahead || this.#response.pending) return;
+    if (this.#transport.hasInput?.() === true) this.#worker.wheel.arm(this, UNREAD_INPUT_MS);
+    else this.#finish();
   }
 
   /** Closes the connection immediately. */
