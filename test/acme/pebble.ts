@@ -47,7 +47,7 @@ export class Pebble {
   });
   #ports = { relay: 0, acme: 0, management: 0, dnsManagement: 0 };
   #isDown = false;
-  #failure: { readonly afterOrders: number; readonly kind: 'down' | 'stalled' } | undefined;
+  #failure: { readonly isDue: () => boolean; readonly kind: 'down' | 'stalled' } | undefined;
   /** Where challenges are validated. */
   httpPort = 0;
   /** The root of the certificates that it issues. */
@@ -115,7 +115,13 @@ export class Pebble {
 
   /** An outage begins once the next order exists. Each order needs several more requests. */
   failAtNextOrder(kind: 'down' | 'stalled'): void {
-    this.#failure = { afterOrders: this.orders, kind };
+    const { orders } = this;
+    this.#failure = { isDue: () => this.orders > orders, kind };
+  }
+
+  /** An outage begins once the first certificate is issued, before it is downloaded. */
+  failAtIssuance(): void {
+    this.#failure = { isDue: () => this.log.includes('Issued certificate serial'), kind: 'down' };
   }
 
   setDown(isDown: boolean): void {
@@ -145,7 +151,7 @@ export class Pebble {
       from.on('error', () => to.destroy()).on('close', () => this.#sockets.delete(from));
       from.on('end', () => to.end());
       from.on('data', (chunk: Buffer) => {
-        if (!this.#failure || this.orders <= this.#failure.afterOrders) to.write(chunk);
+        if (this.#failure?.isDue() !== true) to.write(chunk);
         else if (this.#failure.kind === 'down') this.setDown(true);
       });
     }

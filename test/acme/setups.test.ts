@@ -137,4 +137,16 @@ describe('automatic certificates in different setups', function () {
     await site.trusted(gateway, next);
     expect(gateway.output).to.not.include(key);
   });
+
+  it('downloads the issued certificate after an outage, without another order', async () => {
+    const site = current();
+    const pebble = await site.startPebble();
+    await pebble.addRecord('shop.test');
+    pebble.failAtIssuance();
+    const gateway = await site.proxy(pebble);
+    await gateway.logs(/cannot obtain certificate/);
+    pebble.setDown(false);
+    await site.trusted(gateway, pebble);
+    expect(pebble.log.match(/Issued certificate serial/g)).to.have.length(1);
+  });
 });

@@ -1,3 +1,4 @@
+import type { KeyObject } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 
 import { AsnConvert } from '@peculiar/asn1-schema';
@@ -22,6 +23,27 @@ const MAX_WAIT_MS = 300_000;
 /** Section 8.3. The token becomes a path and a file name. */
 const TOKEN = /^[\w-]{16,128}$/;
 
+/** An order that stays unfinished for this long is given up. */
+const MAX_RESUME_MS = 86_400_000;
+/** The errors that say nothing about an order. */
+const TEMPORARY = new Set([
+  'local:unreachable',
+  'local:untrusted',
+  'serverInternal',
+  'rateLimited',
+  'badNonce',
+]);
+
+/** An order for which the CA may have issued a certificate, which counts against its rate limit. */
+interface UnfinishedOrder {
+  readonly url: unknown;
+  readonly finalizeUrl: unknown;
+  readonly key: KeyObject;
+  /** The chain that was in service. Once another process has replaced it, the order is outdated. */
+  readonly replaces: string | undefined;
+  readonly resumeUntil: number;
+}
+
 export interface ClientParts {
   readonly settings: AcmeSettings;
   readonly userAgent: string;
@@ -33,6 +55,7 @@ export interface ClientParts {
 /** Orders certificates with HTTP-01 challenges (RFC 8555), and reads their renewal information (RFC 9773). */
 export class AcmeClient implements CertificateAuthority {
   readonly #parts: ClientParts;
+  readonly #unfinished = new Map<string, UnfinishedOrder>();
   #opening: Promise<unknown> = Promise.resolve();
 
   constructor(parts: ClientParts) {
@@ -42,20 +65,59 @@ export class AcmeClient implements CertificateAuthority {
   async order(request: OrderRequest): Promise<IssuedCertificate> {
     const { hostname } = request;
     const session = await this.#open(request);
+    const resumed = await this.#resume(session, request);
+    if (resumed) return resumed;
     const { headers, json: order } = await this.#newOrder(session, request);
     // An order for one hostname has one authorization.
     const authorization: unknown = Array.isArray(order['authorizations']) && order['authorizations'][0];
     if (order['status'] === 'pending') await this.#authorize(session, authorization, request);
     await this.#poll(session, headers.location, 'ready');
-    const key = generateKey();
-    const csr = signingRequest(hostname, key).toString('base64url');
-    const finalized = await session.post(order['finalize'], { csr });
-    const { certificate: url } = await this.#poll(session, headers.location, 'valid', finalized);
-    const { text } = await session.post(url);
+    const unfinished = {
+      url: headers.location,
+      finalizeUrl: order['finalize'],
+      key: generateKey(),
+      replaces: request.replaces?.chain,
+      resumeUntil: this.#parts.clock.now() + MAX_RESUME_MS,
+    };
+    this.#unfinished.set(hostname, unfinished);
+    return this.#finish(session, hostname, unfinished);
+  }
+
+  /** Continues the order of an attempt that failed. Undefined if a new order is needed. */
+  async #resume(
+    session: AcmeSession,
+    { hostname, replaces }: OrderRequest,
+  ): Promise<IssuedCertificate | undefined> {
+    const order = this.#unfinished.get(hostname);
+    try {
+      if (order && order.replaces === replaces?.chain && this.#parts.clock.now() < order.resumeUntil)
+        return await this.#finish(session, hostname, order, await session.post(order.url));
+    } catch (error) {
+      if (!(error instanceof AcmeError) || TEMPORARY.has(error.type)) throw error;
+    }
+    this.#unfinished.delete(hostname);
+    return undefined;
+  }
+
+  /** Finalizes the order unless `state` shows that this has happened, and downloads the certificate. */
+  async #finish(
+    session: AcmeSession,
+    hostname: string,
+    { url, finalizeUrl, key }: UnfinishedOrder,
+    state?: AcmeResponse,
+  ): Promise<IssuedCertificate> {
+    const finalized =
+      state && state.json['status'] !== 'ready'
+        ? state
+        : await session.post(finalizeUrl, { csr: signingRequest(hostname, key).toString('base64url') });
+    const order = await this.#poll(session, url, 'valid', finalized);
+    const { text } = await session.post(order['certificate']);
     try {
       const certificate = toIssuedCertificate(hostname, text, key);
-      if (certificate.notAfter > this.#parts.clock.now()) return certificate;
-      throw new Error('it has expired, or the clock of this machine is wrong');
+      if (certificate.notAfter <= this.#parts.clock.now())
+        throw new Error('it has expired, or the clock of this machine is wrong');
+      this.#unfinished.delete(hostname);
+      return certificate;
     } catch (error) {
       throw new AcmeError('local:protocol', `the CA sent an unusable certificate: ${messageOf(error)}`);
     }

@@ -27,9 +27,10 @@ export function successful(response: AcmeResponse): AcmeResponse {
   const { status, json, retryAfterMs } = response;
   if (status >= 200 && status < 300) return response;
   const otherwise = `the CA responded with status ${status}`;
-  if (json['type'] === undefined && (status >= 500 || status === 429))
+  const error = AcmeError.of(json, otherwise, retryAfterMs);
+  if (error.type === 'local:protocol' && (status >= 500 || status === 429))
     throw new AcmeError(status === 429 ? 'rateLimited' : 'serverInternal', otherwise, retryAfterMs);
-  throw AcmeError.of(json, otherwise, retryAfterMs);
+  throw error;
 }
 
 /** The signed requests of one account (RFC 8555 section 6), one at a time. */

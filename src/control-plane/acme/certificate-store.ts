@@ -1,12 +1,20 @@
 import { createHash, createPrivateKey, type KeyObject } from 'node:crypto';
 import { rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { AcmeError } from './acme-error.js';
 import { generateKey, type IssuedCertificate, pemOf, toIssuedCertificate } from './issued-certificate.js';
-import { namesIn, readIfPresent, removeLeftovers, tryLocked, writeAtomically } from './private-files.js';
+import {
+  checkFolder,
+  makePrivate,
+  namesIn,
+  readIfPresent,
+  removeLeftovers,
+  tryLocked,
+  writeAtomically,
+} from './private-files.js';
 
 const STORE_VERSION = 'v1';
 const MAX_CHALLENGES = 256;
@@ -22,12 +30,14 @@ const MAX_CHALLENGES = 256;
  *       challenges/<token>                         the response, during a validation
  */
 export class CertificateStore {
+  readonly #storage: string;
   readonly #root: string;
   readonly #folder: string;
   readonly #logger: Pick<Logger, 'warn'>;
 
   constructor(storage: string, directory: string, logger: Pick<Logger, 'warn'>) {
     const hash = createHash('sha256').update(directory).digest('hex').slice(0, 12);
+    this.#storage = storage;
     this.#root = join(storage, STORE_VERSION);
     this.#folder = join(this.#root, `${new URL(directory).hostname.slice(0, 100)}-${hash}`);
     this.#logger = logger;
@@ -44,7 +54,7 @@ export class CertificateStore {
       for (const hostname of await namesIn(join(folder, 'certificates'))) {
         const known = best.get(hostname);
         if (known && known.notAfter > nowMs) continue;
-        const found = await readIfPresent(certificateFile(folder, hostname))
+        const found = await this.#read(certificateFile(folder, hostname))
           .then((pem = '') => toIssuedCertificate(hostname, pem))
           .catch(() => undefined); // `read` reports it if the hostname is in use
         if (found && found.notAfter > (known?.notAfter ?? 0)) best.set(hostname, found);
@@ -59,7 +69,7 @@ export class CertificateStore {
   }
 
   write(hostname: string, { privateKey, chain }: IssuedCertificate): Promise<void> {
-    return guarded(writeAtomically(certificateFile(this.#folder, hostname), privateKey.reveal() + chain));
+    return guarded(this.#write(certificateFile(this.#folder, hostname), privateKey.reveal() + chain));
   }
 
   /** Creates the key if there is none. Processes that do so at the same time get the same key. */
@@ -67,24 +77,24 @@ export class CertificateStore {
     const file = join(this.#folder, 'account.pem');
     const stored = await guarded(this.#parse(file, toAccountKey));
     if (stored) return stored;
-    await guarded(writeAtomically(file, pemOf(generateKey()), 'keep'));
-    return guarded(readIfPresent(file).then((pem = '') => toAccountKey(pem)));
+    await guarded(this.#write(file, pemOf(generateKey()), 'keep'));
+    return guarded(this.#read(file).then((pem = '') => toAccountKey(pem)));
   }
 
   /** In ms since 1970; 0 if there is none. */
   async readRetryAfter(hostname: string): Promise<number> {
-    const text = await guarded(readIfPresent(this.#fileOf(hostname, 'retry-after')));
+    const text = await guarded(this.#read(this.#fileOf(hostname, 'retry-after')));
     return Date.parse(text?.trim() ?? '') || 0;
   }
 
   writeRetryAfter(hostname: string, atMs: number): Promise<void> {
-    return guarded(
-      writeAtomically(this.#fileOf(hostname, 'retry-after'), `${new Date(atMs).toISOString()}\n`),
-    );
+    return guarded(this.#write(this.#fileOf(hostname, 'retry-after'), `${new Date(atMs).toISOString()}\n`));
   }
 
   /** Runs `work` unless another process orders for the hostname. Returns whether it ran. */
-  tryLocked(hostname: string, work: () => Promise<void>): Promise<boolean> {
+  async tryLocked(hostname: string, work: () => Promise<void>): Promise<boolean> {
+    for (const folder of [this.#fileOf(hostname, ''), join(this.#folder, 'challenges')])
+      await guarded(checkFolder(this.#storage, folder, 'create'));
     return guarded(
       tryLocked(this.#fileOf(hostname, 'lock'), async () => {
         await removeLeftovers(this.#folder);
@@ -100,18 +110,31 @@ export class CertificateStore {
     const folder = join(this.#folder, 'challenges');
     const challenges = new Map<string, string>();
     for (const token of (await namesIn(folder)).slice(0, MAX_CHALLENGES)) {
-      const response = await readIfPresent(join(folder, token)).catch(() => undefined);
+      const response = await this.#read(join(folder, token)).catch(() => undefined);
       if (response?.startsWith(`${token}.`) === true) challenges.set(token, response);
     }
     return challenges;
   }
 
   writeChallenge(token: string, response: string): Promise<void> {
-    return guarded(writeAtomically(join(this.#folder, 'challenges', token), response));
+    return guarded(this.#write(join(this.#folder, 'challenges', token), response));
   }
 
   removeChallenge(token: string): Promise<void> {
-    return guarded(rm(join(this.#folder, 'challenges', token), { force: true }));
+    const folder = join(this.#folder, 'challenges');
+    return guarded(
+      checkFolder(this.#storage, folder, 'allow').then(() => rm(join(folder, token), { force: true })),
+    );
+  }
+
+  async #read(file: string): Promise<string | undefined> {
+    await checkFolder(this.#storage, dirname(file), 'allow');
+    return readIfPresent(file);
+  }
+
+  async #write(file: string, text: string, existing?: 'keep'): Promise<void> {
+    await checkFolder(this.#storage, dirname(file), 'create');
+    await writeAtomically(file, text, existing);
   }
 
   #fileOf(hostname: string, name: string): string {
@@ -120,8 +143,10 @@ export class CertificateStore {
 
   /** A corrupt file counts as missing. It is renamed, so that its successor does not overwrite it. */
   async #parse<T>(file: string, parse: (text: string) => T): Promise<T | undefined> {
-    const text = await readIfPresent(file);
+    const text = await this.#read(file);
     if (text === undefined) return undefined;
+    if (await makePrivate(file))
+      this.#logger.warn({ file }, 'other users could read an ACME key, mode set to 0600');
     try {
       return parse(text.trim());
     } catch (error) {

@@ -50,7 +50,10 @@ const FIXES = new Map([
   ['local:unreachable', `Allow outgoing HTTPS from this machine. ${DIRECTORY}`],
   ['local:untrusted', 'Check acme.directory. For a private CA, set acme.ca_file to its root certificate.'],
   ['local:settings', 'Correct the file, or its path in the configuration file.'],
-  ['local:storage', 'Make the directory writable for this user, free some space, or set acme.storage.'],
+  [
+    'local:storage',
+    'Make this user the owner and only writer of the directory, free some space, or set acme.storage.',
+  ],
 ]);
 
 /** Undefined while a certificate is served and its renewal is not due or is under way. */

@@ -1,9 +1,23 @@
 /** Files that only their owner can read, and that other processes may use at the same time. */
 import { randomUUID } from 'node:crypto';
-import { link, mkdir, open, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import {
+  chmod,
+  link,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  utimes,
+  writeFile,
+} from 'node:fs/promises';
+import { dirname, join, relative, sep } from 'node:path';
 
 import { hasCode } from '../../shared/util/errors.js';
+import { assertTrusted } from '../../shared/util/file-trust.js';
 
 const MAX_FILE_BYTES = 1024 * 1024;
 const HEARTBEAT_MS = 2_000;
@@ -12,12 +26,39 @@ const STALE_LOCK_MS = 10_000;
 const ABANDONED_MS = 3_600_000;
 const TEMPORARY = '.tmp-';
 
-/** Undefined if the file does not exist. */
+/**
+ * Throws unless each directory below `base`, down to `folder`, is no link and is out of the reach of other users.
+ * Missing directories are created, or end the check.
+ */
+export async function checkFolder(base: string, folder: string, missing: 'create' | 'allow'): Promise<void> {
+  let path = base;
+  if (missing === 'create') await mkdir(base, { recursive: true, mode: 0o700 });
+  for (const name of relative(base, folder).split(sep)) {
+    path = join(path, name);
+    if (missing === 'create') await mkdir(path, { mode: 0o700 }).catch(unlessExisting);
+    const stats = await lstat(path).catch((error: unknown) => {
+      if (!hasCode(error, 'ENOENT')) throw error;
+    });
+    if (!stats) return;
+    if (!stats.isDirectory()) throw new Error(`${path} is a link or a file, not a directory`);
+    assertTrusted(path, stats);
+  }
+}
+
+/** Returns whether others than the owner had access. */
+export async function makePrivate(path: string): Promise<boolean> {
+  if (!process.getuid || ((await stat(path)).mode & 0o077) === 0) return false;
+  await chmod(path, 0o600);
+  return true;
+}
+
+/** Undefined if the file does not exist. Throws if another user controls it. */
 export async function readIfPresent(path: string): Promise<string | undefined> {
   try {
     const stats = await stat(path);
     if (!stats.isFile() || stats.size > MAX_FILE_BYTES)
       throw new Error(`${path} is not a file of at most 1 MiB`);
+    assertTrusted(path, stats);
     return await readFile(path, 'utf8');
   } catch (error) {
     if (hasCode(error, 'ENOENT')) return undefined;
@@ -32,7 +73,6 @@ export async function writeAtomically(
   existing: 'replace' | 'keep' = 'replace',
 ): Promise<void> {
   const folder = dirname(path);
-  await mkdir(folder, { recursive: true, mode: 0o700 });
   const temporary = join(folder, TEMPORARY + randomUUID());
   try {
     await writeFile(temporary, text, { mode: 0o600, flag: 'wx', flush: true });
@@ -66,7 +106,6 @@ export function namesIn(folder: string): Promise<readonly string[]> {
  * lock at the same moment, so the lock may only prevent duplicate work.
  */
 export async function tryLocked(path: string, work: () => Promise<void>): Promise<boolean> {
-  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   if ((await ageOf(path)) > STALE_LOCK_MS) await rm(path, { force: true });
   try {
     // The content makes a full disk fail here, before the work.

@@ -45,7 +45,20 @@ describe('AcmeClient with a broken directory', () => {
   const authorization = (token: string, status = 'pending'): Handler =>
     json({ status, challenges: [{ type: 'http-01', status: 'processing', token }] });
 
-  async function failure(changes: Record<string, Handler>, ca = authority.certificate): Promise<AcmeError> {
+  let client: AcmeClient;
+
+  function failure(changes: Record<string, Handler>, ca = authority.certificate): Promise<AcmeError> {
+    const caFile = files.write('ca.pem', ca);
+    client = new AcmeClient({
+      settings: { directory: at('/dir'), caFile, retryIntervalMs: 1000, maxCheckIntervalMs: 1000 },
+      userAgent: 'test',
+      clock: { now: Date.now, sleep: () => Promise.resolve() },
+      signal,
+    });
+    return nextFailure(changes);
+  }
+
+  async function nextFailure(changes: Record<string, Handler>): Promise<AcmeError> {
     const order = { status: 'pending', authorizations: [at('/authz')], finalize: at('/finalize') };
     handlers = {
       '/dir': json({ newNonce: at('/nonce'), newAccount: at('/account'), newOrder: at('/new') }),
@@ -58,13 +71,6 @@ describe('AcmeClient with a broken directory', () => {
       '/certificate': (response) => response.end(authority.server(['shop.test']).certificate),
       ...changes,
     };
-    const caFile = files.write('ca.pem', ca);
-    const client = new AcmeClient({
-      settings: { directory: at('/dir'), caFile, retryIntervalMs: 1000, maxCheckIntervalMs: 1000 },
-      userAgent: 'test',
-      clock: { now: Date.now, sleep: () => Promise.resolve() },
-      signal,
-    });
     const request = { hostname: 'shop.test', accountKey: generateKey(), replaces: undefined };
     const error = await client
       .order({ ...request, withChallenge: (_token, _response, validate) => validate() })
@@ -122,6 +128,21 @@ describe('AcmeClient with a broken directory', () => {
       { '/finalize': json({ status: 'processing' }, 200, headers) },
     ])
       expect((await failure(changes)).retryAfterMs).to.equal(7_200_000);
+  });
+
+  it('continues a finalized order through an outage, and orders again once it is invalid or gone', async () => {
+    const refused = { '/new': json(problem('rejectedIdentifier'), 400) };
+    const valid = json({ status: 'valid', certificate: at('/certificate') });
+    for (const end of [json({ status: 'invalid' }), json(problem('malformed'), 404)]) {
+      await failure({ '/finalize': json({}, 503) });
+      for (const outage of [
+        { '/finalize': json({}, 503) },
+        { '/order': json({ type: 'about:blank' }, 502) },
+        { '/order': valid, '/finalize': json({}, 403), '/certificate': json({}, 503) },
+      ])
+        expect((await nextFailure({ ...refused, ...outage })).type).to.equal('serverInternal');
+      expect((await nextFailure({ ...refused, '/order': end })).type).to.equal('rejectedIdentifier');
+    }
   });
 
   it('ends a response that never completes', async () => {

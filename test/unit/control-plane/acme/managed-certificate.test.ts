@@ -1,4 +1,15 @@
-import { globSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  statSync,
+  symlinkSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { expect } from 'chai';
@@ -211,6 +222,43 @@ describe('automatic certificates over time', () => {
     utimesSync(lock, 0, 0);
     await second.run(true);
     expect([orders.length, stored('lock')]).to.eql([2, []]);
+  });
+
+  it('uses nothing that other users can write, and makes a readable key private', async () => {
+    await start().run(true);
+    const [account = '', certificate = ''] = [...stored('account.pem'), ...stored('certificate.pem')];
+    now += 70 * DAY;
+    for (const path of [
+      files.at('storage/v1'),
+      dirname(account),
+      dirname(certificate),
+      certificate,
+      account,
+    ]) {
+      const { mode } = statSync(path);
+      chmodSync(path, 0o777);
+      const managed = start();
+      await managed.run(true);
+      expect(managed.failure?.error.message).to.include(`other users can write to ${path}`);
+      expect((await services().store.readAll(now)).size).to.equal(path === account ? 1 : 0);
+      chmodSync(path, mode);
+    }
+    expect(orders).to.have.length(1);
+    chmodSync(account, 0o644);
+    await start().run(true);
+    expect([orders.length, statSync(account).mode & 0o777]).to.eql([2, 0o600]);
+  });
+
+  it('neither cleans nor serves the target of a link in the storage', async () => {
+    const { store } = services();
+    await store.accountKey();
+    const file = files.write('elsewhere/old', 'old.thumbprint');
+    utimesSync(file, 0, 0);
+    symlinkSync(dirname(file), join(dirname(stored('account.pem')[0]!), 'challenges'));
+    const managed = start();
+    await managed.run(true);
+    expect([managed.failure?.error.type, existsSync(file), orders]).to.eql(['local:storage', true, []]);
+    expect((await store.readChallenges()).size).to.equal(0);
   });
 
   it('gives instances that start together one account key', async () => {
