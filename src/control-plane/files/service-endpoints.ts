@@ -1,3 +1,4 @@
+import { ANNOTATION_SLICE_LABEL } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/index.js';
 import { impliedName } from '../apis/ingress/implied-names.js';
 import { parseObject } from '../apis/validate.js';
@@ -99,7 +100,7 @@ function toSlice(
     metadata: {
       name: `${metadata.name}-annotation-${String(index)}`,
       namespace: metadata.namespace,
-      labels: { 'kubernetes.io/service-name': metadata.name },
+      labels: { 'kubernetes.io/service-name': metadata.name, [ANNOTATION_SLICE_LABEL]: 'true' },
     },
     addressType: first.addressType,
     endpoints: group.map(({ address }) => ({ addresses: [address] })),

@@ -1,6 +1,6 @@
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { compareText } from '../../shared/util/collections/collections.js';
-import type { Endpoint, EndpointSlice } from '../apis/core/endpoint-slice.js';
+import { ANNOTATION_SLICE_LABEL, type Endpoint, type EndpointSlice } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/service.js';
 import { isImplied } from '../apis/ingress/implied-names.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
@@ -43,13 +43,16 @@ export function selectEndpoints(
   const usable = ready.length > 0 ? ready : leaving;
   const wanted = preferredFamily(service);
   const family = usable.some((one) => one.family === wanted) ? wanted : usable[0]?.family;
+  // Each entry of the endpoint annotation is a backend of its own, whatever its family.
+  const isUsed = (one: RankedEndpoint): boolean =>
+    one.family === family || one.slice.metadata.labels?.[ANNOTATION_SLICE_LABEL] !== undefined;
   return distinct(
     [
       ...(ready.length > 0 ? leaving.map((one) => ({ ...one, isOnlyForSessions: true })) : []),
       ...usable,
-    ].filter((one) => one.family === family),
+    ].filter(isUsed),
     distancesOf(
-      usable.flatMap((one) => (one.family === family ? [one.source] : [])),
+      usable.flatMap((one) => (isUsed(one) ? [one.source] : [])),
       service,
       locality,
     ),

@@ -53,3 +53,6 @@ export const EndpointSliceSchema = namespaced(
   { unread: [] },
 );
 export type EndpointSlice = Described<typeof EndpointSliceSchema>;
+
+/** Marks the slices that the standalone mode makes from a Service's endpoint annotation. */
+export const ANNOTATION_SLICE_LABEL = 'trickstercache.org/from-annotation';
