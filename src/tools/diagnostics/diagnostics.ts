@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { overlayStoring } from '../../control-plane/status/overlay-storing.js';
-import type { TierState } from '../../engine/cache/tiers/tier-state.js';
+import { FILE_IN_USE, type TierState } from '../../engine/cache/tiers/tier-state.js';
 import type { EndpointFailure } from '../../engine/runtime/data-plane/backend-watch.js';
 import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -215,10 +215,10 @@ function extent(bad: readonly EndpointState[], total: number): string {
 
 function tierProblems({ cache, provider, problem }: TierReport): readonly Problem[] {
   if (problem === undefined) return [];
-  const check =
-    provider === 'redis'
-      ? 'Check the Redis address, password and network path.'
-      : 'Check that the cache directory is writable and has free space.';
+  const diskCheck = problem.includes(FILE_IN_USE)
+    ? 'Give each process its own cache directory.'
+    : 'Check that the cache directory is writable and has free space.';
+  const check = provider === 'redis' ? 'Check the Redis address, password and network path.' : diskCheck;
   const fix = `${check} Until then, only memory is used.`;
   return [{ severity: 'error', subject: `Cache ${cache}, ${provider} tier`, cause: problem, fix }];
 }

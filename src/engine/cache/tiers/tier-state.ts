@@ -45,3 +45,6 @@ export class OperationCounts {
     return [...this.#counts.values()];
   }
 }
+
+/** The start of the problem of a disk tier whose file is locked. */
+export const FILE_IN_USE = 'another process uses the cache file';

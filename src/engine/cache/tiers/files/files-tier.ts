@@ -14,6 +14,7 @@ import type { BackingEvents, TierBacking, TierRecord } from '../tier-backing.js'
 import type { TierUsage } from '../tier-state.js';
 import type { FileUsers } from './data-files.js';
 import { DamagedPurges } from './database.js';
+import { FILE_IN_USE } from '../tier-state.js';
 import { DiskStore, folderOf, type NewObject } from './disk-store.js';
 import { FileHost, type FileHostOptions } from './file-host.js';
 import { PendingPurges } from './pending-purges.js';
@@ -266,7 +267,7 @@ export class FilesTier implements TierBacking {
       const wasOpen = this.#file !== undefined;
       this.#close();
       const code = codeOf(error);
-      if (code === LOCKED) this.#report('another process uses the cache file, continuing without it', error);
+      if (code === LOCKED) this.#report(`${FILE_IN_USE}, continuing without it`, error);
       else if (DAMAGED.has(code) || error instanceof DamagedPurges) {
         this.#report('the cache file is damaged, starting with an empty one', error);
         this.#delete();
