@@ -1,6 +1,4 @@
-import { once } from 'node:events';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 
@@ -13,7 +11,7 @@ import { loadOptions } from '../../options/load-options.js';
 import type { OptionValues } from '../../options/option-values.js';
 import type { Options } from '../../options/options.js';
 import { fileChanges } from '../../shared/util/async/file-changes.js';
-import { hasCode, messageOf, OperatorError } from '../../shared/util/errors.js';
+import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { createProxyDirectory, ensureToken, recordProxy } from './local-proxies.js';
 import { type AcmeFlags, acmeHint, acmePortsOf, acmeValuesOf } from './proxy-acme.js';
@@ -24,6 +22,7 @@ import {
   type ProxySettings,
   standaloneObjects,
 } from './proxy-objects.js';
+import { refuseSharedPorts } from './proxy-ports.js';
 import { runCommand } from './run-command.js';
 import { managementOrigin } from './welcome.js';
 
@@ -65,13 +64,11 @@ export async function proxyCommand(flags: ProxyFlags): Promise<number> {
     );
     return EXIT.fine;
   }
-  await refuseSharedPort(flags, ['--port', settings.port], options);
-  if (settings.httpPort !== undefined)
-    await refuseSharedPort(flags, ['--http-port', settings.httpPort], options);
   // Only this user can read the directory, which holds the private key and the token.
   const source = createProxyDirectory();
   let stopWatching: (() => void) | undefined;
   try {
+    await refuseSharedPorts(source, settings, flags, options);
     writeFileSync(join(source, 'proxy.yaml'), manifests);
     if (flags.tlsCert !== undefined && flags.tlsKey !== undefined)
       stopWatching = watchCertificate(flags.tlsCert, flags.tlsKey, source);
@@ -85,7 +82,12 @@ export async function proxyCommand(flags: ProxyFlags): Promise<number> {
           metrics: (flags.metricsPort ?? flags.config) === undefined,
         },
         onListening: (ports) => {
-          recordProxy(source, { port: settings.port, mgmt: managementOrigin(options, ports), tokenFile });
+          recordProxy(source, {
+            port: settings.port,
+            mgmt: managementOrigin(options, ports),
+            tokenFile,
+            isTokenConfigured: flags.tokenFile === undefined && options.management.tokenFile !== undefined,
+          });
         },
       },
     );
@@ -112,32 +114,6 @@ function valuesOf({ cacheDir, mgmtPort, metricsPort }: ProxyFlags, tokenFile: st
       caches: { default: { provider: 'filesystem', filesystem: { cache_path: resolve(cacheDir) } } },
     }),
   };
-}
-
-/** Workers listen with `SO_REUSEPORT`, so a second proxy on the same port would silently get half of the connections. */
-async function refuseSharedPort(
-  { config, mgmtPort }: ProxyFlags,
-  [flag, port]: readonly [string, number],
-  { management }: Options,
-): Promise<void> {
-  if (config !== undefined || !(await isInUse({ port }))) return;
-  // Without a sign of another gateway, the listener waits until its port is free.
-  if (mgmtPort !== undefined || (await isInUse({ host: management.address, port: management.port })))
-    throw new OperatorError(
-      'ERR_ENVIRONMENT',
-      `Port ${port} is in use (EADDRINUSE). Choose another with ${flag}.`,
-    );
-}
-
-async function isInUse(address: { readonly host?: string; readonly port: number }): Promise<boolean> {
-  const server = createServer((socket) => socket.destroy());
-  try {
-    await once(server.listen(address), 'listening');
-    await once(server.close(), 'close');
-    return false;
-  } catch (error) {
-    return hasCode(error, 'EADDRINUSE');
-  }
 }
 
 function portHint({ print }: ProxyFlags, { port }: ProxySettings): string {

@@ -39,11 +39,15 @@ export async function purgeCommand(urls: readonly string[], options: PurgeOption
       'ERR_USAGE',
       `--mgmt: ${options.mgmt} is not a URL such as http://127.0.0.1:8484`,
     );
-  const chosen = options.isMgmtDefault === true ? undefined : new URL(options.mgmt);
-  const proxy =
-    options.tokenFile === undefined ? findLocalProxy(chosen, [...urls, ...options.prefix]) : undefined;
-  const { mgmt: origin, tokenFile } = proxy ?? options;
-  const token = await readToken(tokenFile);
+  const given = await readToken(options.tokenFile);
+  const proxy = findLocalProxy({
+    mgmt: new URL(options.mgmt),
+    isMgmtDefault: options.isMgmtDefault === true,
+    urls: [...urls, ...options.prefix],
+    token: given,
+  });
+  const origin = proxy?.mgmt ?? options.mgmt;
+  const token = given ?? (await readToken(proxy?.tokenFile));
   const replicas = await replicasAt(new URL(origin), options.allReplicas === true);
   const outcomes = await Promise.all(
     replicas.map(({ host, href }) => purgeAt({ name: host, mgmt: href }, request, token)),

@@ -42,7 +42,7 @@ describe('two proxy commands on one machine', function () {
     await Promise.all([backend(ipv4Port, '127.0.0.1'), backend(ipv6Port, '::1')]);
     origins = await Promise.all([
       start('proxy', '--to', ipv6Port, '--port', cachedPort, '--cache').serving(),
-      start('proxy', '--to', ipv4Port, '--to', `localhost:${ipv6Port}`, '--port', balancedPort).serving(),
+      start('proxy', '--to', ipv4Port, '--to', `[::1]:${ipv6Port}`, '--port', balancedPort).serving(),
     ]);
   });
 
@@ -67,10 +67,20 @@ describe('two proxy commands on one machine', function () {
   });
 
   it('do not share a port for clients', async () => {
-    const [mgmt = 0] = await freePorts(1);
-    const { status, stderr } = await start('proxy', '--to', 1, '--port', cachedPort, '--mgmt-port', mgmt)
-      .ended;
-    expect([status, stderr]).to.match(/^3,Port \d+ is in use.*--port/);
+    const config = temporary.write('config.yaml', 'mgmt: { listen_port: 0 }');
+    for (const more of [[], ['--config', config]]) {
+      const { status, stderr } = await start('proxy', '--to', 1, '--port', cachedPort, ...more).ended;
+      expect([status, stderr]).to.match(/^3,Port \d+ is in use.*--port/);
+    }
+  });
+
+  it('do not join a port that an unknown process shares', async () => {
+    const [port = 0] = await freePorts(1);
+    const server = createServer();
+    servers.push(server);
+    await once(server.listen({ port, reusePort: true }), 'listening');
+    const { status, stderr } = await start('proxy', '--to', 1, '--port', port).ended;
+    expect([status, stderr]).to.match(/^3,Port \d+ is in use/);
   });
 
   it('are purged by their user without a token, at the port of the URL', async () => {
@@ -93,17 +103,19 @@ describe('two proxy commands on one machine', function () {
   });
 
   it('run beside the systemd unit of the manual, which is purged as the manual says', async () => {
-    const [port = 0] = await freePorts(1);
+    const [port = 0, mgmtPort = 0] = await freePorts(2);
     const manual = codeBlocks('docs/getting-started/standalone.md')
       .map(({ text }) => text)
       .join('');
     // systemd creates these two directories.
     expect(manual).to.contain('\nCacheDirectory=trickster-gateway\nRuntimeDirectory=trickster-gateway\n');
+    expect(manual).to.contain(' --mgmt-port 8484 ');
     const wordsAfter = (pattern: RegExp): string[] =>
       (pattern.exec(manual)?.[1] ?? '')
         .replaceAll(/\/(?:run|var\/cache)\/trickster-gateway/g, temporary.path)
         .replace(':3000', `:${ipv4Port}`)
         .replace('--port 80', `--port ${port}`)
+        .replace('--mgmt-port 8484', `--mgmt-port ${mgmtPort}`)
         .split(' ');
     const mgmt = await start(...wordsAfter(/^ExecStart=\S+ (.*)/m)).serving();
     const first = await get(port, '/');
@@ -117,5 +129,20 @@ describe('two proxy commands on one machine', function () {
     );
     expect(status, stderr).to.equal(0);
     expect(await get(port, '/')).not.to.equal(first);
+  });
+
+  it('explain a cache directory that the unit already uses', async () => {
+    const [port = 0] = await freePorts(1);
+    const mgmt = await start(
+      'proxy',
+      '--to',
+      ipv4Port,
+      '--port',
+      port,
+      '--cache-dir',
+      temporary.path,
+    ).serving();
+    const status = async (): Promise<string> => (await runCommand(['status', '--mgmt', mgmt])).stdout;
+    await until(async () => (await status()).includes('Give each process its own cache directory'), 100);
   });
 });

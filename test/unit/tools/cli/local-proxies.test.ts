@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, symlinkSync } from 'node:fs';
+import { chmodSync, chownSync, symlinkSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-import { findLocalProxy } from '../../../../src/tools/cli/local-proxies.js';
+import { claimPorts, ensureToken, findLocalProxy } from '../../../../src/tools/cli/local-proxies.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 
 describe('findLocalProxy', () => {
@@ -18,8 +18,14 @@ describe('findLocalProxy', () => {
     parent.write(`trickster-proxy-${name}/process`, JSON.stringify({ ...proxy, ...changes }));
     chmodSync(parent.at(`trickster-proxy-${name}`), mode);
   }
+  const DEFAULT = 'http://127.0.0.1:1';
   const find = (mgmt?: string, ...urls: string[]) =>
-    findLocalProxy(mgmt === undefined ? undefined : new URL(mgmt), urls, parent.path)?.tokenFile;
+    findLocalProxy(
+      { mgmt: new URL(mgmt ?? DEFAULT), isMgmtDefault: mgmt === undefined, urls, token: undefined },
+      parent.path,
+    )?.tokenFile;
+  const findWith = (token: string, ...urls: string[]) =>
+    findLocalProxy({ mgmt: new URL(DEFAULT), isMgmtDefault: true, urls, token }, parent.path)?.mgmt;
 
   it('offers a token only for the address that its proxy listens on', () => {
     record('a');
@@ -52,5 +58,58 @@ describe('findLocalProxy', () => {
     record('a', { startedAtMs: 2 });
     record('b');
     expect(find()).to.equal('a');
+  });
+
+  it('takes the only proxy on another management port only for URLs with its port', () => {
+    record('b', { port: 8081, mgmt: 'http://127.0.0.1:2' });
+    expect(find(undefined, 'http://a.test:8081/')).to.equal('b');
+    for (const urls of [[], ['http://a.test:8080/']])
+      expect(() => find(undefined, ...urls)).to.throw(`--mgmt ${DEFAULT} for another gateway`);
+  });
+
+  it('does not send the token of a moved proxy to the default address', () => {
+    record('b', { port: 8081, mgmt: 'http://127.0.0.1:2', tokenFile: parent.write('token', 'one\r\ntwo\n') });
+    expect(findWith('two', 'http://a.test:8081/')).to.equal('http://127.0.0.1:2');
+    expect(() => findWith('one')).to.throw('Choose one');
+    expect(findWith('other', 'http://a.test:8081/')).to.equal(undefined);
+  });
+
+  it('leaves a token of the configuration file to the default address, unless the URLs name the proxy', () => {
+    record('b', {
+      mgmt: 'http://127.0.0.1:2',
+      tokenFile: parent.write('token', 'one'),
+      isTokenConfigured: true,
+    });
+    expect([findWith('one'), findWith('one', 'http://a.test/')]).to.eql([undefined, 'http://127.0.0.1:2']);
+  });
+
+  it('sees the ports of a starting proxy, but not those of an earlier process with its own ID', () => {
+    for (const [name, pid] of [
+      ['a', process.ppid],
+      ['b', process.pid],
+    ] as const) {
+      record(name);
+      parent.write(
+        `trickster-proxy-${name}/ports`,
+        JSON.stringify({ pid, startedAtMs: 1, ports: [80], site: name }),
+      );
+    }
+    record('c');
+    const claims = claimPorts(parent.at('trickster-proxy-c'), { ports: [80], site: 'c' });
+    expect(claims.map(({ site }) => site)).to.eql(['a']);
+  });
+
+  it('refuses a token file that another user controls', () => {
+    const file = parent.write('token', 'known');
+    const ensure = (): void => {
+      ensureToken(file);
+    };
+    chmodSync(file, 0o666);
+    expect(ensure).to.throw('other users can write');
+    chmodSync(file, 0o644);
+    expect(ensure).not.to.throw();
+    if (process.getuid?.() !== 0) return;
+    chownSync(file, 65_534, 65_534);
+    expect(ensure).to.throw('belongs to another user');
   });
 });
