@@ -33,7 +33,7 @@ const PortClaimSchema = Type.Object({
   /** Equal for proxies with the same hostname and backends. */
   site: Type.String(),
 });
-export type PortClaim = Static<typeof PortClaimSchema>;
+export type PortClaim = Static<typeof PortClaimSchema> & { readonly hasListened: boolean };
 
 const LocalProxySchema = Type.Object({
   ...ProcessSchema.properties,
@@ -80,7 +80,10 @@ export function claimPorts(
   claim: Pick<PortClaim, 'ports' | 'site'>,
 ): readonly PortClaim[] {
   writeRecord(join(directory, CLAIM), claim);
-  return readRecords(dirname(directory), CLAIM, PortClaimSchema).filter(({ pid }) => pid !== process.pid);
+  const listening = new Set(readRecords(dirname(directory), RECORD, ProcessSchema).map(({ pid }) => pid));
+  return readRecords(dirname(directory), CLAIM, PortClaimSchema)
+    .filter(({ pid }) => pid !== process.pid)
+    .map((other) => ({ ...other, hasListened: listening.has(other.pid) }));
 }
 
 function writeRecord(file: string, fields: object): void {

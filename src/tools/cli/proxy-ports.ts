@@ -45,8 +45,9 @@ export async function refuseSharedPorts(
   }
 }
 
-function isStarting({ startedAtMs }: PortClaim): boolean {
-  return Math.abs(Date.now() - startedAtMs) < STARTING_MS;
+/** A proxy that has listened on a port that is free now has ended, or runs in another network namespace. */
+function isStarting({ startedAtMs, hasListened }: PortClaim): boolean {
+  return !hasListened && Math.abs(Date.now() - startedAtMs) < STARTING_MS;
 }
 
 /** Without a sign of another gateway, the listener waits until its port is free. */

@@ -36,6 +36,7 @@ export interface RunFlags {
 
 /** What `proxy` adds to `run`. */
 interface RunExtras extends Pick<RunOptions, 'movablePorts'> {
+  /** Called once the listeners of the first configuration are open. */
   readonly onListening?: (ports: OperatorPorts) => void;
 }
 
@@ -56,6 +57,7 @@ export async function runCommand(
   const gateway: GatewayProcess = await GatewayProcess.create(
     { input, options, reloads$, version: productVersion(), ...extras },
     firstOnly((outcome) => {
+      onListening?.(gateway.ports);
       if (input.type === 'files') sayWelcome(welcome(outcome, options, gateway.ports));
       lowerControlPriority();
       void gateway.warmUp();
@@ -67,7 +69,6 @@ export async function runCommand(
   );
   try {
     await gateway.start();
-    onListening?.(gateway.ports);
   } catch (error) {
     // Threads and ports that are already open would keep the process alive.
     setTimeout(() => process.exit(exitCodeOf(error)), FAILED_START_MS).unref();

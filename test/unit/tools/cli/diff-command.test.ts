@@ -318,9 +318,7 @@ describe('diff', () => {
         ]),
       ]);
     const { text } = runDiff(version('60s', 'old-secret'), version('60ms', 'new-secret'));
-    expect(text)
-      .to.contain('request: 1m → 60ms')
-      .and.contain('filters[0].set[0].value: (hidden) → (hidden)');
+    expect(text).to.contain('request: 1m → 60ms').and.contain('filters[0].set[0].value: (hidden) → (hidden)');
     expect(text).not.to.contain('-secret');
   });
 

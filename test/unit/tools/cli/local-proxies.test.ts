@@ -99,6 +99,22 @@ describe('findLocalProxy', () => {
     expect(claims.map(({ site }) => site)).to.eql(['a']);
   });
 
+  it('tells a proxy that is starting from one that has listened', () => {
+    const hasListened = () =>
+      claimPorts(parent.at('trickster-proxy-own'), { ports: [80], site: 'own' }).map(
+        (claim) => claim.hasListened,
+      );
+    record('own');
+    parent.write(
+      'trickster-proxy-a/ports',
+      JSON.stringify({ pid: process.ppid, startedAtMs: 1, ports: [80], site: 'a' }),
+    );
+    chmodSync(parent.at('trickster-proxy-a'), 0o700);
+    expect(hasListened()).to.eql([false]);
+    record('a', { pid: process.ppid });
+    expect(hasListened()).to.eql([true]);
+  });
+
   it('refuses a token file that another user controls', () => {
     const file = parent.write('token', 'known');
     const ensure = (): void => {
