@@ -90,8 +90,11 @@ export class AcmeClient implements CertificateAuthority {
   ): Promise<IssuedCertificate | undefined> {
     const order = this.#unfinished.get(hostname);
     try {
-      if (order && order.replaces === replaces?.chain && this.#parts.clock.now() < order.resumeUntil)
-        return await this.#finish(session, hostname, order, await session.post(order.url));
+      if (order && order.replaces === replaces?.chain && this.#parts.clock.now() < order.resumeUntil) {
+        const state = await session.post(order.url);
+        // An invalid order stays invalid, even if its error is a temporary one.
+        if (state.json['status'] !== 'invalid') return await this.#finish(session, hostname, order, state);
+      }
     } catch (error) {
       if (!(error instanceof AcmeError) || TEMPORARY.has(error.type)) throw error;
     }

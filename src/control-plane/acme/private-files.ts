@@ -45,11 +45,16 @@ export async function checkFolder(base: string, folder: string, missing: 'create
   }
 }
 
-/** Returns whether others than the owner had access. */
+/** Returns whether it removed the access of others. A file of a trusted group, or on a read-only mount, stays as it is. */
 export async function makePrivate(path: string): Promise<boolean> {
   if (!process.getuid || ((await stat(path)).mode & 0o077) === 0) return false;
-  await chmod(path, 0o600);
-  return true;
+  try {
+    await chmod(path, 0o600);
+    return true;
+  } catch (error) {
+    if (hasCode(error, 'EPERM') || hasCode(error, 'EROFS')) return false;
+    throw error;
+  }
 }
 
 /** Undefined if the file does not exist. Throws if another user controls it. */

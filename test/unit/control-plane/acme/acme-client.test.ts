@@ -133,7 +133,11 @@ describe('AcmeClient with a broken directory', () => {
   it('continues a finalized order through an outage, and orders again once it is invalid or gone', async () => {
     const refused = { '/new': json(problem('rejectedIdentifier'), 400) };
     const valid = json({ status: 'valid', certificate: at('/certificate') });
-    for (const end of [json({ status: 'invalid' }), json(problem('malformed'), 404)]) {
+    for (const end of [
+      json({ status: 'invalid' }),
+      json({ status: 'invalid', error: problem('serverInternal') }),
+      json(problem('malformed'), 404),
+    ]) {
       await failure({ '/finalize': json({}, 503) });
       for (const outage of [
         { '/finalize': json({}, 503) },
