@@ -27,7 +27,7 @@ const DATE_BUCKETS = [
   'toStartOfInterval(toDateTime(@), INTERVAL $step second)',
   'toStartOfInterval(toDateTime64(@, 3), INTERVAL $stepMs millisecond)',
   'toStartOfInterval(@, INTERVAL $step SECOND)',
-  "toStartOfInterval(@, toIntervalSecond($step), 'America/St_Johns')",
+  'toStartOfInterval(@, toIntervalSecond($step))',
 ] as const;
 const MS_BUCKETS = [
   '(intDiv(toUInt32(@), $step) * $step) * 1000',

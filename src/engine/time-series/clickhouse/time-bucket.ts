@@ -68,10 +68,10 @@ function readFactor(reader: TokenReader): Value {
   const name = reader.expectType('name').text.toLowerCase();
   reader.expect('(');
   const start = STARTS.get(name);
-  if (start !== undefined) return zoned(reader, { column: readTime(reader), seconds: start, unit: 'date' });
+  if (start !== undefined) return readStart(reader, start);
   switch (name) {
     case 'tostartofinterval':
-      return zoned(reader, readInterval(reader));
+      return closed(reader, readInterval(reader));
     case 'intdiv':
       return closed(reader, readQuotient(reader));
     case 'todatetime':
@@ -94,17 +94,22 @@ function converted(value: Value, from: Value['unit'], to: Value['unit']): Value 
   return { ...value, unit: to };
 }
 
-/** The time zone may move the buckets, which the times of the rows then show. */
-function zoned(reader: TokenReader, value: Value): Value {
-  if (reader.accept(',')) reader.expectType('text');
-  return closed(reader, value);
+/**
+ * A time zone may move the buckets, which the times of the rows then show. It is accepted only where the column cannot
+ * be a `Date`, whose bucket would be midnight in that zone while the window compares midnight in the server's.
+ */
+function readStart(reader: TokenReader, seconds: number): Value {
+  const takesDate = seconds === DAY || reader.peek(1)?.text === '(';
+  const column = readTime(reader);
+  if (!takesDate && reader.accept(',')) reader.expectType('text');
+  return closed(reader, { column, seconds, unit: 'date' });
 }
 
 /** `ts`, `toDateTime(ts)` or `toDateTime64(ts, 3)`. Returns the column. */
 function readTime(reader: TokenReader): string {
   if (!reader.accept('todatetime', '(') && !reader.accept('todatetime64', '(')) return readColumn(reader);
   const column = readColumn(reader);
-  while (reader.accept(',')) reader.expectType('number', 'text');
+  if (reader.accept(',')) reader.expectType('number');
   reader.expect(')');
   return column;
 }

@@ -54,9 +54,8 @@ function readPlainTime(reader: TokenReader): number {
   return ms;
 }
 
+/** Accepts no time zone: a `Date` column is compared as midnight in that zone, which need not be its bucket's time. */
 function readClosing(reader: TokenReader, ms: number): number {
-  // A time zone affects only how a time is shown.
-  if (reader.accept(',')) reader.expectType('text');
   reader.expect(')');
   return ms;
 }

@@ -74,6 +74,25 @@ describe('readBucketQuery', () => {
     expect(either).to.deep.include({ ends: [], others: [`host = 'a' OR ${W}`] });
   });
 
+  it('takes no bucket with a time zone if its column can be a Date', () => {
+    const reasonFor = (bucket: string) => reasonOf(`SELECT ${bucket} AS t FROM m WHERE ${W} ${GROUPED}`);
+    for (const bucket of [
+      "toStartOfDay(ts, 'UTC')",
+      "toStartOfInterval(ts, INTERVAL 24 hour, 'UTC')",
+      "toStartOfHour(toDateTime(ts), 'UTC')",
+      "toStartOfHour(toDateTime(ts, 'UTC'))",
+      "toStartOfHour(toDateTime64(ts, 3, 'UTC'))",
+    ])
+      expect(reasonFor(bucket), bucket).to.equal('no-buckets');
+    expect(reasonFor("toStartOfHour(ts, 'UTC')")).to.equal('cuttable');
+  });
+
+  it('takes no bound with a time zone for the window', () => {
+    const others = ["ts >= toDateTime(1700000000, 'UTC')", "ts < toDateTime64(1700003600, 3, 'UTC')"];
+    const query = `SELECT toStartOfDay(ts) AS t FROM m WHERE ${others.join(' AND ')} ${GROUPED}`;
+    expect(readBucketQuery(query)).to.deep.include({ ends: [], others });
+  });
+
   it('does not take the conditions of a CASE for the window', () => {
     const where = `CASE WHEN a AND ${W} AND b THEN 0 ELSE 1 END`;
     expect(readBucketQuery(`${SELECT} FROM m WHERE ${where} ${GROUPED}`).ends).to.deep.equal([]);
