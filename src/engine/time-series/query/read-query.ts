@@ -62,15 +62,21 @@ function guarded(read: () => Reading): Reading {
     const reading = read();
     if (reading.type === 'ahead')
       return { ...reading, then: (responses) => guarded(() => reading.then(responses)) };
-    if (reading.type === 'range' && !hasExactSteps(reading.seriesQuery))
-      return { type: 'backend', reason: 'window' };
-    return reading;
+    if (reading.type !== 'range') return reading;
+    if (!hasExactSteps(reading.seriesQuery)) return { type: 'backend', reason: 'window' };
+    return { ...reading, seriesQuery: keyedByVolatileWindow(reading.seriesQuery) };
   } catch (error) {
     return {
       type: 'backend',
       reason: error instanceof NotSplittable ? error.reason : 'query-not-understood',
     };
   }
+}
+
+/** A query with its own volatile window must not use points that were stored as final under a shorter one. */
+function keyedByVolatileWindow(query: RangeQuery): RangeQuery {
+  const volatileMs = query.hints?.volatileMs;
+  return volatileMs === undefined ? query : { ...query, key: `volatile:${String(volatileMs)}:${query.key}` };
 }
 
 function hasExactSteps({ grid, steps }: RangeQuery): boolean {

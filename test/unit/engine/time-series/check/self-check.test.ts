@@ -276,3 +276,15 @@ describe('VictoriaMetrics', () => {
     });
   }
 });
+
+describe('a volatile window in a comment', () => {
+  it('does not use the points that were stored without it', () => {
+    const lab = new Lab();
+    const query = encodeURIComponent('up # trickster-volatile-window:3000');
+    lab.request();
+    lab.valueAt = (time) => (time === START - 1800 ? 1000 : time % 97);
+    expect(lab.request({ query })).to.equal(true);
+    expect(lab.request({ query })).to.equal(true);
+    expect(lab.sent.at(-1)!.steps).to.be.at.most(3000 / STEP + 1);
+  });
+});
