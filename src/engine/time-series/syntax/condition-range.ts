@@ -69,11 +69,11 @@ function sizeOfSelect(select: readonly Term[], statement: Statement): QuerySize 
     subqueriesOf(select).map((bracket) => [bracket, sizeOfQuery(bracket.terms, statement)]),
   );
   const filters = filtersOf(select).flatMap((terms) => conditionsOf(terms, statement));
-  if (statement.narrowsSubqueries && subqueries.size > 0)
-    return sizeOf(
-      [{ terms: [...subqueries.keys()], size: largestSize([...subqueries.values()]) }, ...filters],
-      statement,
-    );
+  if (statement.narrowsSubqueries && subqueries.size > 0) {
+    const size = largestSize([...subqueries.values()]);
+    const narrowed = sizeOf([{ terms: [...subqueries.keys()], size }, ...filters], statement);
+    return namesTable(select) ? largestSize([narrowed, sizeOf(filters, statement)]) : narrowed;
+  }
   const sources = select.flatMap((term, at) => {
     const size = subqueries.get(term);
     return size && (at === 0 || BEFORE_SOURCE.has(wordOf(select[at - 1]))) ? { terms: [term], size } : [];
@@ -82,6 +82,14 @@ function sizeOfSelect(select: readonly Term[], statement: Statement): QuerySize 
     sizeOf([...sources, ...filters], statement),
     ...[...subqueries.values()].map(({ rangeMs, points }) => ({ rangeMs, points })),
   ]);
+}
+
+/** Whether FROM lists anything besides subqueries. */
+function namesTable(select: readonly Term[]): boolean {
+  const sources = select.slice(select.findIndex((term) => wordOf(term) === 'from') + 1);
+  for (let at = 0; sources[at]?.type === 'bracket'; at += 2)
+    if (wordOf(sources[at + 1]) !== ',') return false;
+  return true;
 }
 
 function conditionsOf(filter: readonly Term[], statement: Statement): readonly Condition[] {

@@ -126,6 +126,15 @@ describe('the range of a query that cannot be split', () => {
       'SELECT v FROM (SELECT v FROM m WHERE time > now() - 1h), (SELECT v FROM n WHERE time > now() - 2d)',
       2 * DAY,
     ],
+    ...['m, $', '$, m', '$, $, /m/'].map(
+      (sources) =>
+        [
+          'influxql',
+          `SELECT v FROM ${sources.replaceAll('$', '(SELECT v FROM n WHERE time > now() - 1h)')} WHERE time > now() - 30d`,
+          30 * DAY,
+        ] as const,
+    ),
+    ['influxql', 'SELECT v FROM (SELECT v FROM m WHERE time > now() - 1h) WHERE time > now() - 30d', HOUR],
     ['render', 'target=a&from=-1y&format=png', 365 * DAY],
     ['render', 'target=a&from=00:00_20230101&until=20230103', 2 * DAY],
     ['render', 'target=a&from=now&until=now-3days', 3 * DAY],
