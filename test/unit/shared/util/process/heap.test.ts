@@ -10,7 +10,14 @@ function megabytes(program: string): number[] {
     const many = () => Array.from({ length: 2e6 }, (_, n) => ({ n }));
     const young = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size;
     ${program}`;
-  const words = ['--no-warnings', '--input-type=module', '--eval', whole];
+  const words = [
+    '--no-warnings',
+    '--import',
+    './hack/register-typescript.mjs',
+    '--input-type=module',
+    '--eval',
+    whole,
+  ];
   const printed = execFileSync(process.execPath, words, { encoding: 'utf8', env: { NODE_V8_COVERAGE: '' } });
   return printed.split(' ').map((bytes) => Number(bytes) / 1e6);
 }
