@@ -19,8 +19,8 @@ export type NextClients = 'oldest' | 'newest';
 export class Overload {
   /** The longest waiting time that is accepted for long, in ms. 0 means no limit. */
   limitMs = 0;
-  /** With more CPU time for each request, the worker is busy with transfers or relays, and refusing would not help. */
-  maxRequestMs = 1;
+  /** With more CPU time for each request, the worker is busy with transfers or a few costly requests, and refusing would hit the wrong ones. */
+  maxRequestMs = 5;
   /** Stays true between the batches that are refused. */
   isOverloaded = false;
   /** The requests that are read now should be refused. */
@@ -30,6 +30,8 @@ export class Overload {
   #lastLateAt = -Infinity;
   #lateBatches = 0;
   #requests = 0;
+  /** The clients that were read meanwhile. Those without a request are relays, uploads and handshakes. */
+  #clients = 0;
   /** The CPU time of the thread at which `#requests` was zero. */
   #countedSinceMs: number | undefined = undefined;
 
@@ -55,13 +57,18 @@ export class Overload {
     this.#requests = (this.#requests + 1) & MAX_COUNT;
   }
 
+  countClients(count: number): void {
+    this.#clients += count;
+  }
+
   #isBusyWithRequests(cpuMs: number): boolean {
-    if (this.#countedSinceMs === undefined) this.#requests = 0;
+    if (this.#countedSinceMs === undefined) this.#requests = this.#clients = 0;
     const spentMs = cpuMs - (this.#countedSinceMs ??= cpuMs);
-    const isBusy = spentMs <= this.#requests * this.maxRequestMs;
+    const isBusy = 2 * this.#requests >= this.#clients && spentMs <= this.#requests * this.maxRequestMs;
     if (spentMs > WINDOW_MS) {
       this.#countedSinceMs += spentMs / 2;
       this.#requests >>= 1;
+      this.#clients >>= 1;
     }
     return isBusy;
   }

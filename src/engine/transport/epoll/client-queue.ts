@@ -69,6 +69,7 @@ export class ClientQueue {
       events[at + EVENT_WORDS - 2] = client.fd;
       events[at + EVENT_WORDS - 1] = client.serial;
     }
+    this.#overload.countClients(end);
     return end;
   }
 

@@ -6,8 +6,13 @@ import { EVENT_WORDS } from '../../../../src/engine/transport/epoll/system-calls
 import { Overload } from '../../../../src/engine/transport/overload.js';
 import { COUNTERS_LENGTH, REQUESTS_SHED } from '../../../../src/shared/telemetry/engine-counters.js';
 
-/** A worker that takes 0.1 ms to serve a request and 0.02 ms to refuse one. Each request has a connection of its own. */
-function simulate(limitMs: number, arrivals: readonly number[], isRequest = (_client: number) => true) {
+/** A worker that takes `serveMs` to serve a request and 0.02 ms to refuse one. Each request has a connection of its own. */
+function simulate(
+  limitMs: number,
+  arrivals: readonly number[],
+  isRequest = (_client: number) => true,
+  serveMs = 0.1,
+) {
   const overload = new Overload();
   overload.limitMs = limitMs;
   const queue = new ClientQueue(overload);
@@ -25,7 +30,7 @@ function simulate(limitMs: number, arrivals: readonly number[], isRequest = (_cl
       const arrivedAt = arrivals[client]!;
       const isRefused = isRequest(client) && overload.isShedding;
       if (isRequest(client)) overload.countRequest();
-      now += isRefused ? 0.02 : 0.1;
+      now += isRefused ? 0.02 : serveMs;
       outcomes.push({ arrivedAt, waitedMs: now - arrivedAt, isRefused });
     }
   }
@@ -52,6 +57,12 @@ describe('Overload', () => {
     const outcomes = simulate(1000, steady(20_000, 0, 6), (client) => client % 20 === 0);
     expect(outcomes.at(-1)!.waitedMs).to.be.above(4000);
     expect(outcomes.some(({ isRefused }) => isRefused)).to.equal(false);
+  });
+
+  it('refuses requests that take a millisecond or two, but not a few that take far longer', () => {
+    const refusesAt = (serveMs: number) =>
+      simulate(1000, steady(2000 / serveMs, 0, 20), () => true, serveMs).some(({ isRefused }) => isRefused);
+    expect([refusesAt(2), refusesAt(20)]).to.deep.equal([true, false]);
   });
 
   it('keeps the wait short at twice the capacity, and stops refusing when the load falls', () => {
