@@ -3,6 +3,9 @@ const TARGET_SHARE = 0.4;
 /** Every so many late batches, the newest clients are served. Otherwise no request might succeed for long. */
 const NEWEST_EVERY = 8;
 
+/** After this share of the limit in one poll, responses are not compressed. Their sockets wait in no queue. */
+const OPTIONAL_WORK_SHARE = 0.1;
+
 /** The CPU time over which the rate of requests is averaged, roughly. */
 const WINDOW_MS = 500;
 /** Keeps the count a small integer while nothing reads it. */
@@ -25,6 +28,8 @@ export class Overload {
   isOverloaded = false;
   /** The requests that are read now should be refused. */
   isShedding = false;
+  /** When the poll began whose many events are being handled. Infinity outside of such a poll. */
+  polledAt = Infinity;
   /** Since when all clients have waited for longer than the limit. */
   #lateSince = Infinity;
   #lastLateAt = -Infinity;
@@ -50,6 +55,13 @@ export class Overload {
     if (!this.isOverloaded) return 'oldest';
     this.isShedding = ++this.#lateBatches % NEWEST_EVERY !== 0;
     return this.isShedding ? 'oldest' : 'newest';
+  }
+
+  /** Whether so much is waiting that work which a response can do without should be left out. */
+  get skipsOptionalWork(): boolean {
+    return (
+      this.polledAt !== Infinity && performance.now() - this.polledAt > this.limitMs * OPTIONAL_WORK_SHARE
+    );
   }
 
   /** Called for every request that begins, also if it is refused. */

@@ -42,7 +42,7 @@ describe('A worker that is behind', function () {
       connection.onRequest((head) => {
         forwarded++;
         onForward?.();
-        connection.send(ok(head.split(' ')[1]!));
+        connection.send(ok(head.split(' ')[1]!, 'Content-Type: text/plain\r\n'));
       });
     });
     const port = await freePort();
@@ -59,10 +59,16 @@ describe('A worker that is behind', function () {
       logger: createLogger('silent'),
       bus: new BusNode(),
     });
-    const configuration = simpleConfiguration({
+    const simple = simpleConfiguration({
       port,
       origins: [{ address: '127.0.0.1', port: origin.port }],
     });
+    const compression = { codings: ['gzip'], contentTypes: ['*'], minBytes: 0 } as const;
+    const routes = simple.routes.map((route) => ({
+      ...route,
+      rules: route.rules.map((rule) => ({ ...rule, compression })),
+    }));
+    const configuration = { ...simple, routes };
     await plane.prepare(1, [configurationDelta(EMPTY_CONFIGURATION, configuration)], []);
     await plane.commit(1);
     clients = [];
@@ -117,6 +123,14 @@ describe('A worker that is behind', function () {
   it('refuses nothing while no request is late', async () => {
     await start(false);
     expect((await twoWaves()).map(({ body }) => body)).to.deep.equal(ownPaths(CLIENTS));
+  });
+
+  it('leaves out compression only while a round takes too long', async () => {
+    await start(true);
+    const isCompressed = async (client: RawClient) =>
+      /content-encoding: gzip/i.test((await client.get('/', 'app.test', 'Accept-Encoding: gzip\r\n')).head);
+    expect(await Promise.all(clients.map(isCompressed))).to.include(false);
+    expect(await isCompressed(clients[0]!)).to.equal(true);
   });
 
   it('serves the waiting requests when it shuts down', async () => {

@@ -4,16 +4,22 @@ import type { Overload } from '../../transport/overload.js';
 /** Shares are judged by up to this many requests, which also bounds the number of namespaces that are counted. */
 const WINDOW_REQUESTS = 4096;
 
+type OverloadState = Pick<Overload, 'isShedding' | 'countRequest' | 'skipsOptionalWork'>;
+
 /** Chooses the requests that an overloaded worker refuses. */
 export class LoadShedder {
-  readonly #overload: Pick<Overload, 'isShedding' | 'countRequest'>;
+  readonly #overload: OverloadState;
   readonly #counters: Counters;
   readonly #byNamespace = new Map<string, number>();
   #total = 0;
 
-  constructor(overload: Pick<Overload, 'isShedding' | 'countRequest'>, counters: Counters) {
+  constructor(overload: OverloadState, counters: Counters) {
     this.#overload = overload;
     this.#counters = counters;
+  }
+
+  get skipsOptionalWork(): boolean {
+    return this.#overload.skipsOptionalWork;
   }
 
   refuses(namespace: string): boolean {

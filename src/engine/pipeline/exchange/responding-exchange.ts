@@ -325,11 +325,14 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     return isComing ? PENDING : this.#compress(heads, coding, stored.firstChunk());
   }
 
-  /** Compresses for this client alone. If the memory budget is used up, the body is sent as it is. */
+  /** Compresses for this client alone. If memory or CPU time is short, the body is sent as it is. */
   #compress(heads: CompressibleHead, coding: ContentCoding, chunk: BodyChunk): WriteOutcome {
     const isWhole = chunk.last && chunk.length <= MAX_WHOLE_BYTES && !this.#bodyFilter;
     const memory = new MemoryLease('compression', this.rule?.namespace);
-    if (!memory.grow(isWhole ? chunk.length : ENCODERS[coding].streamBytes))
+    if (
+      this.services.shedder?.skipsOptionalWork === true ||
+      !memory.grow(isWhole ? chunk.length : ENCODERS[coding].streamBytes)
+    )
       return this.#sendHead(heads.plain, chunk);
     this.atEnd(() => {
       memory.release();

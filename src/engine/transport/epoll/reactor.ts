@@ -260,7 +260,8 @@ export class Reactor {
   /** Continues the work in progress, and then reads some of the waiting clients. Returns the number of events. */
   #runBehind(polled: number): number {
     this.#wasBehind = true;
-    let handled = this.#queueClients(polled);
+    this.overload.polledAt = performance.now();
+    let handled = this.#queueClients(polled, this.overload.polledAt);
     const began = threadCpuMs();
     this.#run(handled);
     let cpuMs = threadCpuMs();
@@ -270,13 +271,13 @@ export class Reactor {
       this.#run(count, false);
       handled += count;
     } while (!this.#clients.isEmpty && (cpuMs = threadCpuMs()) < until);
+    this.overload.polledAt = Infinity;
     return handled;
   }
 
   /** Moves the input events of clients to their queue. Returns the number of the other events. */
-  #queueClients(count: number): number {
+  #queueClients(count: number, now: number): number {
     const events = this.#events;
-    const now = performance.now();
     let kept = 0;
     for (let at = 0; at < count * EVENT_WORDS; at += EVENT_WORDS) {
       const watcher = this.#watcherAt(at);

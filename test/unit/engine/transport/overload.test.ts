@@ -111,7 +111,10 @@ describe('ClientQueue', () => {
 describe('LoadShedder', () => {
   function refusedOf(namespaceOf: (request: number) => string) {
     const counters = new Float64Array(COUNTERS_LENGTH);
-    const shedder = new LoadShedder({ isShedding: true, countRequest: () => undefined }, counters);
+    const shedder = new LoadShedder(
+      { isShedding: true, skipsOptionalWork: false, countRequest: () => undefined },
+      counters,
+    );
     const refused = Array.from({ length: 20_000 }, (_, at) => namespaceOf(at)).filter((name) =>
       shedder.refuses(name),
     );
