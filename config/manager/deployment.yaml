@@ -56,9 +56,12 @@ spec:
           livenessProbe:
             httpGet: { path: /trickster/ping, port: mgmt }
             periodSeconds: 10
+            timeoutSeconds: 3
           readinessProbe:
             httpGet: { path: /trickster/ready, port: mgmt }
             periodSeconds: 2
+            # An overloaded pod responds slowly, and taking it out of service would overload the others.
+            timeoutSeconds: 3
             failureThreshold: 1
           # The cache and the buffers are sized from the limit. The request covers a full cache (512Mi) and two workers.
           resources:

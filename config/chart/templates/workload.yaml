@@ -89,9 +89,11 @@ spec:
           livenessProbe:
             httpGet: { path: /trickster/ping, port: mgmt }
             periodSeconds: 10
+            timeoutSeconds: 3
           readinessProbe:
             httpGet: { path: /trickster/ready, port: mgmt }
             periodSeconds: 2
+            timeoutSeconds: 3
             failureThreshold: 1
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext: {{- include "trickster-gateway.securityContext" . | nindent 12 }}
