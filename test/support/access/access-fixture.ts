@@ -14,6 +14,7 @@ import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
 import { FixtureGateway } from '../ingress/fixture-gateway.js';
 import { FixtureService } from '../ingress/fixture-service.js';
+import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 
 export interface FixtureRequest {
   readonly host: string;
@@ -171,7 +172,7 @@ export class AccessFixture {
       },
       {
         listeners: { default: { trusted_proxies: ['127.0.0.1'] } },
-        engine: { workers },
+        engine: { workers, ...NO_LOAD_SHEDDING },
         ...configuration,
       },
     );

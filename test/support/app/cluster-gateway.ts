@@ -14,6 +14,7 @@ import { FakeApiServer } from '../fake-api-server.js';
 import { BASICS } from '../basic-objects.js';
 import { freePort } from '../free-port.js';
 import { MAIN } from './command.js';
+import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 
 const NAMESPACE = `---
 apiVersion: v1
@@ -130,7 +131,7 @@ function configuration(managementPort: number, kubernetes: object): string {
     metrics: { listen_address: '127.0.0.1', listen_port: 0 },
     logging: { log_level: 'error' },
     access_log: { enabled: false },
-    engine: { workers: 2 }, // then their sockets let others beside them
+    engine: { workers: 2, ...NO_LOAD_SHEDDING }, // then their sockets let others beside them
   });
 }
 

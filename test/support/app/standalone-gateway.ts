@@ -8,6 +8,7 @@ import type { Options } from '../../../src/options/options.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
 import { until } from '../until.js';
+import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 
 export interface StandaloneGateway {
   /** Base URL of the management port. */
@@ -28,7 +29,7 @@ export function testOptions(sections: object = {}): Options {
     mgmt: { listen_port: 0 },
     metrics: { listen_address: '127.0.0.1', listen_port: 0 },
     logging: { log_level: 'silent' },
-    engine: { workers: 1 },
+    engine: { workers: 1, ...NO_LOAD_SHEDDING },
     ...sections,
   };
   return parseOptions(stringify(file), 'test');

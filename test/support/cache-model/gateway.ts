@@ -11,6 +11,7 @@ import { until } from '../until.js';
 import { PASSWORD, TOKEN_KEYS } from './clients.js';
 import { TENANT_HEADER } from './origin.js';
 import { LONG, MIB, type Route, type Step, USERS } from './plan.js';
+import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 
 export const GATEWAY_API = 'gateway.networking.k8s.io/v1';
 export const OWN_API = 'trickstercache.org/v1alpha1';
@@ -169,7 +170,7 @@ export class Gateway {
       },
       metrics: { listen_address: '127.0.0.1', listen_port: 0 },
       logging: { log_level: 'warn' },
-      engine: { workers: 2 },
+      engine: { workers: 2, ...NO_LOAD_SHEDDING },
       caches: {
         memory: sliced,
         small: { memory: { max_size_bytes: MIB } },

@@ -11,6 +11,7 @@ import type { ServiceName } from './backends.js';
 import { HOSTNAME } from './clients.js';
 import { BACKENDS, isCached, type RouteName, ROUTES } from './plan.js';
 import { REPLACEMENT, SEARCH_TEXT } from './transfer.js';
+import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 
 const GATEWAY_API = 'gateway.networking.k8s.io/v1';
 const OWN_API = 'trickstercache.org/v1alpha1';
@@ -114,7 +115,7 @@ export class Product {
       mgmt: { listen_address: '127.0.0.1', listen_port: this.ports.mgmt },
       metrics: { listen_address: '127.0.0.1', listen_port: 0 },
       logging: { log_level: 'warn' },
-      engine: { workers: 2, transport: this.#options.transport },
+      engine: { workers: 2, transport: this.#options.transport, ...NO_LOAD_SHEDDING },
       caches: {
         default: sizes,
         disk: { memory: { max_size_bytes: MIB }, provider: 'filesystem', filesystem },
