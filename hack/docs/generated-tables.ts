@@ -18,7 +18,7 @@ import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickst
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { fieldRows } from './field-rows.js';
-import { liveKeys, optionRows, withoutRepeatedSections } from './option-rows.js';
+import { liveKeys, optionRows } from './option-rows.js';
 
 interface Boundary {
   readonly does: string;
@@ -40,12 +40,9 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     options: () =>
       table(
         ['Key', 'Default', 'Meaning'],
-        withoutRepeatedSections(optionRows(OptionsSchema)).map((row) => [
-          `\`${row.key}\``,
-          row.default,
-          linkedFromDocs(row.meaning),
-        ]),
+        optionRows(OptionsSchema).map((row) => [`\`${row.key}\``, row.default, linkedFromDocs(row.meaning)]),
       ),
+    'class parameters': () => linkedFromDocs(classParameters()),
   },
   'docs/reference/class-parameters.md': { 'class parameters': classParameters },
   'docs/reference/access-log.md': {

@@ -42,22 +42,6 @@ export function liveKeys(rows: readonly OptionRow[]): readonly string[] {
   );
 }
 
-/** Replaces the rows of a named section with one row, if an earlier section has the same keys. */
-export function withoutRepeatedSections(rows: readonly OptionRow[]): readonly OptionRow[] {
-  const seen = new Map<string, string>();
-  const sections = Map.groupBy(rows, ({ key }) => /^\w+(\.<name>)?/.exec(key)?.[0] ?? key);
-  return [...sections].flatMap(([section, members]) => {
-    const content = JSON.stringify(members.map((row) => ({ ...row, key: row.key.slice(section.length) })));
-    const earlier = seen.get(content);
-    if (earlier === undefined) seen.set(content, section);
-    return earlier === undefined
-      ? members
-      : members
-          .slice(0, 1)
-          .map((row) => ({ ...row, key: section, default: '', meaning: `The same keys as \`${earlier}\`.` }));
-  });
-}
-
 function defaultOf({ default: value, otherwise }: Partial<FieldFacts>): string {
   if (otherwise !== undefined) return otherwise;
   if (value === undefined || JSON.stringify(value) === '{}') return '';
