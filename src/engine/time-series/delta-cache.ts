@@ -33,6 +33,7 @@ import { ObjectResponder } from './respond/object-responder.js';
 import { exceededLimit, hasLimits } from './query/query-limits.js';
 import { queryRequestOf } from './query/query-request.js';
 import { measureQuery, measureTruncated, wholeQuery } from './query/read-query.js';
+import { hasCredentialParameter } from './query/confirmed-access.js';
 import { RangeResponder } from './respond/range-responder.js';
 
 /** The maximum size of a form that is read. A longer query is passed to the backend uncached. */
@@ -105,7 +106,8 @@ export class DeltaCache {
     if (!store) return PASS;
     const permit = permitQuery(exchange, plan);
     if (typeof permit === 'string') return this.#bypass({ exchange, plan, provider }, permit);
-    const client = { exchange, plan, store, permit, cookies: [], provider };
+    const hasUrlCredentials = hasCredentialParameter(exchange.request.path);
+    const client = { exchange, plan, store, permit, hasUrlCredentials, cookies: [], provider };
     return this.#withBody(client, (body) =>
       this.#follow(client, this.#known.find(client, body, this.#now()), body),
     );

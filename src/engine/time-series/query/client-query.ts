@@ -18,6 +18,8 @@ export interface ClientQuery {
   readonly plan: CachePlan;
   readonly store: CacheStore;
   readonly permit: QueryPermit;
+  /** Read at the start, because a fetch can outlive its client, whose request is then reused. */
+  readonly hasUrlCredentials: boolean;
   /** Collects the `Set-Cookie` values of the responses to the subqueries that were sent for this client. */
   readonly cookies: string[];
 }

@@ -6,12 +6,20 @@ const MAX_QUERIES = 4096;
 /** The parameters in which InfluxDB and ClickHouse take credentials. */
 const CREDENTIAL_PARAMETER = /[?&](?:u|p|user|password)=/;
 
+export function hasCredentialParameter(path: string): boolean {
+  return CREDENTIAL_PARAMETER.test(path);
+}
+
 /** How long the caller may get cached data after the backend has last accepted it. An anonymous caller has no access to lose. */
-export function accessLifetimeMs({ exchange, plan, permit: { tenant } }: ClientQuery): number {
+export function accessLifetimeMs({
+  hasUrlCredentials,
+  plan,
+  permit: { tenant },
+}: Omit<ClientQuery, 'exchange'>): number {
   const isAnonymous =
     tenant.callerKey === '' &&
     tenant.headers.every(([name]) => name === 'accept' || name === 'host') &&
-    !CREDENTIAL_PARAMETER.test(exchange.request.path);
+    !hasUrlCredentials;
   return isAnonymous ? Infinity : (plan.policy.reauthorizeMs ?? DEFAULT_REAUTHORIZE_MS);
 }
 
