@@ -128,7 +128,7 @@ export async function checkViews(session: Session): Promise<void> {
     await shows(page, '.problems li', 'down-on-purpose', 'refused', 'Fix:');
     assert.equal(await page.locator('.chart canvas').count(), 6);
     const saved = page.getByRole('region', { name: 'Backend bytes saved' });
-    await saved.filter({ hasText: /[\d.] [MG]B served/ }).waitFor();
+    await saved.filter({ hasText: /[\d.] [MG]iB served/ }).waitFor();
     const before = await saved.innerText();
     await until(async () => (await saved.innerText()) !== before, 200, 30_000);
     await screenshot('overview');
@@ -288,7 +288,7 @@ export async function checkMergedReplicas({ page, gateway, check, screenshot }: 
   await check('through the kubectl plugin, the page says which replicas it covers', async () => {
     await page.goto(`http://127.0.0.1:${server.port}/`);
     await shows(page, '.coverage', '2 of 3 replicas', 'gateway-c (unreachable)');
-    await shows(page, '.charts', /[\d.] [MG]B served/);
+    await shows(page, '.charts', /[\d.] [MG]iB served/);
     await screenshot('overview-replicas');
     await page.getByRole('link', { name: 'Live tail' }).click();
     await shows(page, 'tbody', 'gateway-a', 'gateway-b');
