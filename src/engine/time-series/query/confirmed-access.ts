@@ -1,13 +1,19 @@
+import { unescape } from 'node:querystring';
+
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { ClientQuery, SeriesIdentity } from './client-query.js';
 
 const DEFAULT_REAUTHORIZE_MS = 60_000;
 const MAX_QUERIES = 4096;
 /** The parameters in which InfluxDB and ClickHouse take credentials. */
-const CREDENTIAL_PARAMETER = /[?&](?:u|p|user|password)=/;
+const CREDENTIAL_PARAMETERS = new Set(['u', 'p', 'user', 'password']);
+const PARAMETER_NAME = /[?&]([^?&=]*)=/g;
 
+/** Names are compared decoded, as the databases and the cache keys read them. */
 export function hasCredentialParameter(path: string): boolean {
-  return CREDENTIAL_PARAMETER.test(path);
+  return [...path.matchAll(PARAMETER_NAME)].some(([, name = '']) =>
+    CREDENTIAL_PARAMETERS.has(unescape(name)),
+  );
 }
 
 /** How long the caller may get cached data after the backend has last accepted it. An anonymous caller has no access to lose. */
