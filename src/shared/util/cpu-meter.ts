@@ -4,6 +4,7 @@
  * The exchange activates the meter in every phase, and the code that does the work calls {@link CpuMeter.charge}. Typical
  * work never comes near its worst case, so a charge only decides when the clock is read. The time itself is measured.
  */
+import { threadCpuMs } from './process/thread-cpu.js';
 
 export const MAX_CPU_MS = 50;
 /** Worst-case steps between two readings of the wall clock: about a millisecond. */
@@ -72,8 +73,7 @@ class CpuMeter {
     if (now - this.#sampledAt < SAMPLE_MS) return;
     this.#sampledAt = now;
     // CPU time, not wall time: a throttled container must not fail requests.
-    const { user, system } = process.threadCpuUsage();
-    const cpuMs = (user + system) / 1000;
+    const cpuMs = threadCpuMs();
     account.cpuMs += this.#sampledCpuMs < 0 ? SAMPLE_MS : Math.min(cpuMs - this.#sampledCpuMs, MAX_SAMPLE_MS);
     this.#sampledCpuMs = cpuMs;
   }
