@@ -10,7 +10,7 @@ import type { CacheShare } from '../../src/engine/cache/stores/open-stores.js';
 import { SharedCaches } from '../../src/engine/cache/stores/shared/shared-caches.js';
 import { configurationDelta } from '../../src/engine/runtime/data-plane/configuration-delta.js';
 import { DataPlane } from '../../src/engine/runtime/data-plane/data-plane.js';
-import { BusNode } from '../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../src/engine/base/threads/message-bus.js';
 import {
   type Connection,
   type Transport,

@@ -4,7 +4,7 @@ import { concatMap, merge, type Subscription, map } from 'rxjs';
 
 import type { GeoContents } from '../engine/pipeline/exchange/client/client-location.js';
 import { GEO_CONTENTS } from '../engine/runtime/data-plane/geo-contents.js';
-import type { MessageBus } from '../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../engine/base/threads/message-bus.js';
 import type { GeoOptions } from '../options/sections/geoip.js';
 import { GeoReader } from '../shared/formats/network/geo-reader.js';
 import { GEO_DATABASES, MAIN_FIELDS, type GeoDatabase } from '../shared/ir/geoip.js';

@@ -13,7 +13,7 @@ import {
   RELAYS_PURGES,
   type ReplicaOutcome,
 } from '../engine/cache/admin/purge-responder.js';
-import type { MessageBus } from '../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../engine/base/threads/message-bus.js';
 import type { CachePurger, PurgeRequest, PurgeResult } from '../shared/ir/purge-request.js';
 import { messageOf } from '../shared/util/errors.js';
 import { isRecord } from '../shared/util/is-record.js';

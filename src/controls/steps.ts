@@ -31,8 +31,8 @@ import { Inspectors } from './waf/inspector/inspectors.js';
 import { InspectorClient } from './waf/inspector/inspector-client.js';
 import { WafReporter } from './waf/waf-reporter.js';
 import { DEFAULT_TAG_FIELDS } from '../engine/cache/semantics/response-tags.js';
-import { FILTER_FAILED } from '../engine/pipeline/sandbox/failure-report.js';
-import { SandboxPool } from '../engine/pipeline/sandbox/sandbox-pool.js';
+import { FILTER_FAILED } from '../engine/scripting/sandbox/failure-report.js';
+import { SandboxPool } from '../engine/scripting/sandbox/sandbox-pool.js';
 import type {
   ControlRegistry,
   ControlRuntime,

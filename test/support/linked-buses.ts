@@ -1,4 +1,4 @@
-import { BusNode, type BusMessage, type BusLink } from '../../src/engine/runtime/threads/message-bus.js';
+import { BusNode, type BusMessage, type BusLink } from '../../src/engine/base/threads/message-bus.js';
 
 /** The bus of a worker, linked to `main` within this thread. Messages arrive synchronously. */
 export function workerBusOf(main: BusNode, beforeJoining?: (bus: BusNode) => void): BusNode {

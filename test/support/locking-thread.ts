@@ -1,6 +1,6 @@
 /** A thread that says when it holds its termination lock, works a while, and notes that it has finished. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { TerminationLock } from '../../src/engine/runtime/threads/termination-lock.js';
+import { TerminationLock } from '../../src/engine/base/threads/termination-lock.js';
 
 const { memory, finished } = workerData as { memory: SharedArrayBuffer; finished: Int32Array };
 new TerminationLock(memory).hold(() => {

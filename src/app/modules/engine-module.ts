@@ -16,7 +16,7 @@ import { registerEndpoints } from '../../tools/diagnostics/report-endpoints.js';
 import { dataPlaneOptions, inspectorOptions, liveOptions, workersOf } from '../../options/run-options.js';
 import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { registerMemoryBudget } from '../../shared/telemetry/memory-metrics.js';
-import { FailureReport } from '../../engine/pipeline/sandbox/failure-report.js';
+import { FailureReport } from '../../engine/scripting/sandbox/failure-report.js';
 import { InspectorHost } from '../../controls/waf/inspector/inspector-host.js';
 import { WORKER_COMPOSITION } from '../workers/worker-composition.js';
 

@@ -9,7 +9,7 @@ import {
   type ControlPassDependencies,
 } from '../../control-plane/aggregation/control-pass.js';
 import { CompiledFilters } from '../../control-plane/aggregation/compiled-filters.js';
-import { FilterCompiler } from '../../engine/pipeline/sandbox/filter-compiler.js';
+import { FilterCompiler } from '../../engine/scripting/sandbox/filter-compiler.js';
 import { TracedPass } from '../../control-plane/aggregation/traced-pass.js';
 import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';

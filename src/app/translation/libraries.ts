@@ -16,7 +16,7 @@ import {
   PatternTooLarge,
   rejectHugePattern,
 } from '../../shared/formats/regex/pattern-size.js';
-import { FilterCompiler } from '../../engine/pipeline/sandbox/filter-compiler.js';
+import { FilterCompiler } from '../../engine/scripting/sandbox/filter-compiler.js';
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 

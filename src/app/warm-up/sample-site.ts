@@ -1,5 +1,5 @@
 /** The site that a warm-up requests. The main thread translates it, and each worker serves it on loopback. */
-import { ThreadMethod } from '../../engine/runtime/threads/thread-channel.js';
+import { ThreadMethod } from '../../engine/base/threads/thread-channel.js';
 import type { ConfigurationDelta } from '../../engine/runtime/data-plane/configuration-delta.js';
 
 /** V8 specializes code for a closure that it has seen alone, so each kind of rule exists several times. */

@@ -7,7 +7,7 @@ import { SharedCaches } from '../../engine/cache/stores/shared/shared-caches.js'
 import type { ConfigurationDelta } from '../../engine/runtime/data-plane/configuration-delta.js';
 import type { DataPlaneInit } from '../../engine/runtime/data-plane/data-plane-init.js';
 import { DataPlane } from '../../engine/runtime/data-plane/data-plane.js';
-import { BusNode } from '../../engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../engine/base/threads/message-bus.js';
 import { CounterRows } from '../../engine/runtime/workers/counter-rows.js';
 import { Overload } from '../../engine/transport/overload.js';
 import { createLogger } from '../../shared/telemetry/logger.js';

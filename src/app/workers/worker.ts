@@ -10,8 +10,8 @@ import { flushAccessLog } from '../../engine/observability/access-log/access-log
 import { DataPlane } from '../../engine/runtime/data-plane/data-plane.js';
 import { joinQueues } from '../../engine/pipeline/exchange/queue/queue-memory.js';
 import { EndpointTable, joinRows } from '../../engine/backends/upstream/endpoint-table.js';
-import { BusNode } from '../../engine/runtime/threads/message-bus.js';
-import { ThreadChannel } from '../../engine/runtime/threads/thread-channel.js';
+import { BusNode } from '../../engine/base/threads/message-bus.js';
+import { ThreadChannel } from '../../engine/base/threads/thread-channel.js';
 import { DescriptorSet } from '../../engine/transport/epoll/descriptor-set.js';
 import { shareTransport, transportFactories } from '../../engine/transport/select-transport.js';
 import { joinBuffers } from '../../engine/runtime/workers/shared-buffers.js';
@@ -32,9 +32,9 @@ import {
   type WorkerData,
 } from '../../engine/runtime/workers/protocol.js';
 import type { ConfigurationDelta } from '../../engine/runtime/data-plane/configuration-delta.js';
-import { TerminationLock } from '../../engine/runtime/threads/termination-lock.js';
+import { TerminationLock } from '../../engine/base/threads/termination-lock.js';
 import { memoryBudget } from '../../shared/util/memory-budget.js';
-import { Heartbeat } from '../../engine/runtime/threads/heartbeat.js';
+import { Heartbeat } from '../../engine/base/threads/heartbeat.js';
 import { CONTROL_REGISTRY } from '../../controls/steps.js';
 import type { DataPlaneInit } from '../../engine/runtime/data-plane/data-plane-init.js';
 import { WARM_UP } from '../warm-up/sample-site.js';

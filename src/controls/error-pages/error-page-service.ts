@@ -14,7 +14,7 @@ import {
   isAboutContent,
   isForwardable,
 } from '../../engine/pipeline/filters/external-auth/forwardable-fields.js';
-import type { TimerWheel } from '../../engine/runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../engine/base/time/timer-wheel.js';
 import { callService } from '../../engine/pipeline/exchange/attempts/call-service.js';
 import type { ErrorPageSource } from '../../shared/ir/error-page.js';
 

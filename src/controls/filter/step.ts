@@ -23,11 +23,11 @@ import {
   effectsOf,
   FilterCall,
   type FilterResponse,
-} from '../../engine/pipeline/sandbox/filter-call.js';
-import { compiledModule } from '../../engine/pipeline/sandbox/quickjs.js';
-import { isStoredApart } from '../../engine/pipeline/sandbox/response-privacy.js';
-import type { SandboxPool } from '../../engine/pipeline/sandbox/sandbox-pool.js';
-import { type FilterLog, Sandbox } from '../../engine/pipeline/sandbox/sandbox.js';
+} from '../../engine/scripting/sandbox/filter-call.js';
+import { compiledModule } from '../../engine/scripting/sandbox/quickjs.js';
+import { isStoredApart } from '../../engine/scripting/sandbox/response-privacy.js';
+import type { SandboxPool } from '../../engine/scripting/sandbox/sandbox-pool.js';
+import { type FilterLog, Sandbox } from '../../engine/scripting/sandbox/sandbox.js';
 import type { FilterFailureReport, FilterHook } from '../../shared/ir/filter-program.js';
 import { CPU_LIMIT_EXCEEDED, MAX_CPU_MS } from '../../shared/util/cpu-meter.js';
 import type { FilterControl } from './config.js';

@@ -1,12 +1,12 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import { SnippetAuthenticator } from '../../engine/pipeline/snippets/auth-request.js';
-import { ProxyPassControl } from '../../engine/pipeline/snippets/proxy-pass.js';
+import { SnippetAuthenticator } from '../../engine/scripting/snippets/auth-request.js';
+import { ProxyPassControl } from '../../engine/scripting/snippets/proxy-pass.js';
 import {
   ProxyHeaderControl,
   SharedServer,
   SnippetControl,
-} from '../../engine/pipeline/snippets/snippet-control.js';
+} from '../../engine/scripting/snippets/snippet-control.js';
 import type { NginxServerSnippet, NginxStep, NginxAuth } from './config.js';
 import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
 import type { NginxCalls, NginxSnippets } from '../../shared/ir/snippet-controls.js';

@@ -4,7 +4,7 @@ import { TokenBucket } from '../../shared/util/async/token-bucket.js';
 import { cutText } from '../../shared/util/text/cut-text.js';
 import type { CheckSubject } from '../../engine/pipeline/exchange/backend-checks.js';
 import { WAF_BATCHES } from '../../engine/runtime/data-plane/waf-batch.js';
-import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 
 const BATCH_MS = 250;
 const MAX_OBSERVATIONS_IN_BATCH = 1_000;

@@ -17,7 +17,7 @@ import {
 } from '../pipeline/exchange/contracts/response-cache.js';
 import type { Exchange } from '../pipeline/exchange/exchange.js';
 import type { RequestHead } from '../pipeline/exchange/message/heads.js';
-import type { TimerWheel } from '../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../base/time/timer-wheel.js';
 import { type CachePlan, CachePlans, type CacheStores } from './cache-plan.js';
 import { type CacheRequest, hitOf, signsConditions, SPECIAL } from './cache-request.js';
 import { EncodedVariants } from './encodings/encoded-variants.js';

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 
 import { SAMPLE_BATCHES, SAMPLING } from '../../engine/observability/sampling/traffic-sampler.js';
-import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import type { Sampling } from '../../shared/ir/traffic-sample.js';
 import type { AdviceRequest, AdviceSource } from '../management/advice-handlers.js';
 import type { Advice, AdviceState, RouteAdvice } from '../management/api/advice.js';

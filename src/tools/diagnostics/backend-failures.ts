@@ -1,5 +1,5 @@
 import { BACKEND_EVENTS, type EndpointFailure } from '../../engine/runtime/data-plane/backend-watch.js';
-import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 
 export interface KnownFailure extends EndpointFailure {

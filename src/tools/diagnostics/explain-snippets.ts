@@ -12,12 +12,12 @@ import {
   ADDRESS_DENIED,
   SharedServer,
   SnippetControl,
-} from '../../engine/pipeline/snippets/snippet-control.js';
-import { SnippetRun } from '../../engine/pipeline/snippets/snippet-state.js';
+} from '../../engine/scripting/snippets/snippet-control.js';
+import { SnippetRun } from '../../engine/scripting/snippets/snippet-state.js';
 import { NO_ROUTE } from '../../engine/pipeline/exchange/contracts/route-status.js';
 import type { Router } from '../../engine/pipeline/exchange/contracts/router.js';
 import { DeadlineTimers } from '../../engine/runtime/time/deadlines.js';
-import { TimerWheel } from '../../engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../engine/base/time/timer-wheel.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpRoute, HttpRule, WeightedBackend } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';

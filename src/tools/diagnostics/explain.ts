@@ -1,6 +1,6 @@
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
-import { normalisePath } from '../../engine/protocols/http/normalise-path.js';
+import { normalisePath } from '../../engine/base/http/normalise-path.js';
 import { explainRoute } from '../../engine/pipeline/routing/explain-route.js';
 import { RoutingCompiler, sectionsOf } from '../../engine/pipeline/routing/routing-compiler.js';
 import { explainQuery } from '../../engine/time-series/explain-query.js';

@@ -1,5 +1,5 @@
 import { TAIL_BATCHES, TAIL_STREAMS } from '../../engine/runtime/data-plane/request-tail.js';
-import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import { TAIL_ENTRIES_PER_SECOND, type TailFilter } from '../../shared/ir/tail.js';
 import type { TailListener, TailSource } from '../management/tail-handler.js';
 import { routeId, routeKeyPrefixes } from './object-ids.js';

@@ -1,5 +1,5 @@
 import { WAF_BATCHES, type WafBatch } from '../../engine/runtime/data-plane/waf-batch.js';
-import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import type { WafEvent } from '../../shared/ir/waf-finding.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { Problem } from '../management/api/overview.js';

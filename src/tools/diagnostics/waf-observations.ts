@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { firewallsOf, type Waf } from '../../controls/waf/config.js';
 import { WAF_BATCHES } from '../../engine/runtime/data-plane/waf-batch.js';
-import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../../engine/base/threads/message-bus.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { WafObservation } from '../../shared/ir/waf-finding.js';
 import { BoundedMap } from '../../shared/util/collections/bounded-map.js';

@@ -1,7 +1,7 @@
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { compilePathModifier } from '../../engine/pipeline/filters/path-modifier.js';
-import { normalisePath } from '../../engine/protocols/http/normalise-path.js';
+import { normalisePath } from '../../engine/base/http/normalise-path.js';
 import type { Candidate } from '../../engine/pipeline/routing/candidate.js';
 import type { ServerTable } from '../../engine/pipeline/routing/routing-tables.js';
 import type { HttpFilter, PathModifier } from '../../shared/ir/http-filter.js';

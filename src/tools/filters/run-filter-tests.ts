@@ -8,9 +8,9 @@ import {
   type FilterResponse,
   type FilterSubject,
   nameOfBackend,
-} from '../../engine/pipeline/sandbox/filter-call.js';
-import { FilterCompiler } from '../../engine/pipeline/sandbox/filter-compiler.js';
-import { Sandbox } from '../../engine/pipeline/sandbox/sandbox.js';
+} from '../../engine/scripting/sandbox/filter-call.js';
+import { FilterCompiler } from '../../engine/scripting/sandbox/filter-compiler.js';
+import { Sandbox } from '../../engine/scripting/sandbox/sandbox.js';
 import type { FilterHook } from '../../shared/ir/filter-program.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { readTestFile, type TestCase } from './test-file.js';

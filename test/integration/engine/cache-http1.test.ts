@@ -4,7 +4,7 @@ import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
 import type { ResponseCache } from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
 import type { ResponseStep } from '../../../src/engine/pipeline/exchange/exchange.js';
-import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
 import { Http1Fixture, TRANSPORTS } from '../../support/engine/http1-fixture.js';

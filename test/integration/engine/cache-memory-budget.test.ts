@@ -10,7 +10,7 @@ import { expect } from 'chai';
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import type { ResponseStep } from '../../../src/engine/pipeline/exchange/exchange.js';
-import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';

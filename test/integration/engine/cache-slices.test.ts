@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { expect } from 'chai';
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
-import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
 import { Http1Fixture, TRANSPORTS } from '../../support/engine/http1-fixture.js';

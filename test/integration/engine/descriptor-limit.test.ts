@@ -4,8 +4,8 @@ import { expect } from 'chai';
 
 import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
-import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
-import { OPENING_GRACE_MS } from '../../../src/engine/runtime/time/idle-connections.js';
+import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
+import { OPENING_GRACE_MS } from '../../../src/engine/base/time/idle-connections.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';

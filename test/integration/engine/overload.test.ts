@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
-import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
 import { hasEpoll } from '../../../src/engine/transport/epoll/system-calls.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { ProxyHeaderReader } from '../../../src/engine/protocols/proxy-protocol/proxy-header-reader.js';
 import type { Acceptor } from '../../../src/engine/transport/transport.js';
 import { TRANSPORTS } from '../../support/engine/http1-fixture.js';

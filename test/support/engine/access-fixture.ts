@@ -4,9 +4,9 @@ import type { IpAcl } from '../../../src/controls/ip-acl/config.js';
 import type { RateLimit } from '../../../src/controls/rate-limit/config.js';
 import type { ControlServices } from '../../../src/engine/pipeline/access/compiled-control.js';
 import { Signer } from '../../../src/engine/pipeline/filters/signer.js';
-import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
-import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
-import { SandboxPool } from '../../../src/engine/pipeline/sandbox/sandbox-pool.js';
+import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
+import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
+import { SandboxPool } from '../../../src/engine/scripting/sandbox/sandbox-pool.js';
 
 /** A list that allows only the addresses that it names. */
 export function ipAclOf(rest: Partial<IpAcl> = {}): IpAcl {

@@ -14,7 +14,7 @@ import {
   FETCH,
 } from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
 import { RELAY } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
-import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { FakeExchange, routeEntryOf } from './fake-exchange.js';
 import type { RequestFixture } from './routing-fixture.js';
 import { privateStore } from './private-store.js';

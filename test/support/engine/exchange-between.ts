@@ -8,7 +8,7 @@ import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk
 import type { ResponseTap, BackendEntry, RuleEntry } from '../../../src/engine/pipeline/exchange/exchange.js';
 import { RELAY, type SWALLOW } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { DeadlineTimers } from '../../../src/engine/runtime/time/deadlines.js';
-import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import type {
   EndpointConnector,
   Unavailable,

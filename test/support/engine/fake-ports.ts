@@ -1,4 +1,4 @@
-import type { ThreadPort } from '../../../src/engine/runtime/threads/thread-channel.js';
+import type { ThreadPort } from '../../../src/engine/base/threads/thread-channel.js';
 
 /** One end of a pair of ports in one thread. What is posted arrives when `deliver` is called, copied as between threads. */
 export class FakePort implements ThreadPort {

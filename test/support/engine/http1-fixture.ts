@@ -22,7 +22,7 @@ import {
   type DownstreamTimeouts,
 } from '../../../src/engine/protocols/http1/http1-worker.js';
 import { DeadlineTimers } from '../../../src/engine/runtime/time/deadlines.js';
-import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import * as frame from '../../../src/engine/protocols/http2/frame.js';
 import { HeaderDecoder } from '../../../src/engine/protocols/http2/hpack/header-decoder.js';
 import { HeaderEncoder } from '../../../src/engine/protocols/http2/hpack/header-encoder.js';
-import { CLIENT_PREFACE } from '../../../src/engine/protocols/http/preface.js';
+import { CLIENT_PREFACE } from '../../../src/engine/base/http/preface.js';
 import { until } from '../until.js';
 
 export interface RawFrame {

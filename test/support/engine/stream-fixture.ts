@@ -7,7 +7,7 @@ import { DEFAULT_LISTENER_SETTINGS, type Listener, type Server } from '../../../
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../../src/shared/ir/tls.js';
 import type { UpstreamEndpoint, Upstream } from '../../../src/shared/ir/upstream.js';
-import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import {
   type ListenerCounts,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
-import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import type { Options } from '../../../src/options/options.js';
 import { dataPlaneOptions } from '../../../src/options/run-options.js';

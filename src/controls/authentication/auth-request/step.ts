@@ -13,8 +13,8 @@ import {
   isForwardable,
 } from '../../../engine/pipeline/filters/external-auth/forwardable-fields.js';
 import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
-import { AuthSnippetRun } from '../../../engine/pipeline/snippets/auth-snippet.js';
-import type { TimerWheel } from '../../../engine/runtime/time/timer-wheel.js';
+import { AuthSnippetRun } from '../../../engine/scripting/snippets/auth-snippet.js';
+import type { TimerWheel } from '../../../engine/base/time/timer-wheel.js';
 import type { Block } from '../../../shared/ir/snippet.js';
 import {
   ANONYMOUS,

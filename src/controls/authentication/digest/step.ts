@@ -3,7 +3,7 @@ import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import type { Signer } from '../../../engine/pipeline/filters/signer.js';
-import { normalisePath } from '../../../engine/protocols/http/normalise-path.js';
+import { normalisePath } from '../../../engine/base/http/normalise-path.js';
 import { createCountMemory } from '../../rate-limit/count-memory.js';
 import { CountTable } from '../../rate-limit/count-table.js';
 import {

@@ -5,7 +5,7 @@ import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts
 import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { PSEUDONYM } from '../../../engine/pipeline/exchange/message/own-fields.js';
-import type { TimerWheel } from '../../../engine/runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../../engine/base/time/timer-wheel.js';
 import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
 import { ProviderFailure } from './provider-failure.js';
 

@@ -1,4 +1,4 @@
-import { type MessageBus, Topic } from '../../../engine/runtime/threads/message-bus.js';
+import { type MessageBus, Topic } from '../../../engine/base/threads/message-bus.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { CLAIM_SECONDS } from './policy-memory.js';
 import { PROVIDER_TIMEOUT_MS } from './provider-fetch.js';

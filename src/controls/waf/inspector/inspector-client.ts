@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { BroadcastChannel } from 'node:worker_threads';
 
-import type { MessageBus } from '../../../engine/runtime/threads/message-bus.js';
-import type { ThreadChannel } from '../../../engine/runtime/threads/thread-channel.js';
+import type { MessageBus } from '../../../engine/base/threads/message-bus.js';
+import type { ThreadChannel } from '../../../engine/base/threads/thread-channel.js';
 import type { Requester } from '../../../shared/util/async/fair-queue.js';
 import { RulesUnusable } from './inspector-process.js';
 import { type Inspection, LARGE_BYTES } from './inspectors.js';

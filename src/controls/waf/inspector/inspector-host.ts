@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { getPriority } from 'node:os';
 import { Worker } from 'node:worker_threads';
 
-import type { MessageBus } from '../../../engine/runtime/threads/message-bus.js';
+import type { MessageBus } from '../../../engine/base/threads/message-bus.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { InspectorOptions } from './inspectors.js';
 import { POOL_LOST, POOL_WANTED } from './pool-protocol.js';

@@ -4,8 +4,8 @@
  */
 import type { BroadcastChannel } from 'node:worker_threads';
 
-import { Topic } from '../../../engine/runtime/threads/message-bus.js';
-import { ThreadChannel, ThreadMethod } from '../../../engine/runtime/threads/thread-channel.js';
+import { Topic } from '../../../engine/base/threads/message-bus.js';
+import { ThreadChannel, ThreadMethod } from '../../../engine/base/threads/thread-channel.js';
 import type { RuleSource, Transaction, Verdict } from './protocol.js';
 
 /** A worker waits on the broadcast channel with this name. It replaces the earlier one of its thread number. */

@@ -1,7 +1,7 @@
 /** The entry point of the thread that owns the inspectors of all workers. */
 import { BroadcastChannel, parentPort, workerData } from 'node:worker_threads';
 
-import type { ThreadChannel } from '../../../engine/runtime/threads/thread-channel.js';
+import type { ThreadChannel } from '../../../engine/base/threads/thread-channel.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { RulesUnusable } from './inspector-process.js';
 import { type InspectorOptions, Inspectors } from './inspectors.js';

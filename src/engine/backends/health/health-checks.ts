@@ -11,7 +11,7 @@ import type { Connector } from '../upstream/balanced-upstream.js';
 import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
 import { isUnavailable } from '../../pipeline/exchange/contracts/upstream.js';
-import type { StreamEndpoint } from '../../protocols/l4/stream-endpoint.js';
+import type { StreamEndpoint } from '../upstream/stream-endpoint.js';
 import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
 import type { Transport } from '../../transport/transport.js';
 import { ProbeLoop, type ProbeResult, type Verdict } from './probe-loop.js';

@@ -4,7 +4,7 @@ import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
 import { ProtoWriter, readMessage } from '../../pipeline/filters/external-auth/protobuf.js';
-import type { StreamEndpoint } from '../../protocols/l4/stream-endpoint.js';
+import type { StreamEndpoint } from '../upstream/stream-endpoint.js';
 import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { ConnectionHandler, Transport } from '../../transport/transport.js';
 import { callEndpoint, type ProbeResponse } from './probe-call.js';

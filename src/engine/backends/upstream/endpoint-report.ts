@@ -1,5 +1,5 @@
 import type { Ejection } from '../../../shared/ir/upstream.js';
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { EndpointState, ErrorKind } from './endpoint-state.js';
 
 /** The deadline of a request that was cancelled. */

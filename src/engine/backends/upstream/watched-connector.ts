@@ -16,7 +16,7 @@ import type {
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { TunnelEnd } from '../../pipeline/exchange/tunnel.js';
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';
 import { AttemptClock } from './attempt-clock.js';
 import type { EndpointReport } from './endpoint-report.js';

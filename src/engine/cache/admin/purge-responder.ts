@@ -9,7 +9,7 @@ import { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.j
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';
-import { type MessageBus, Topic } from '../../runtime/threads/message-bus.js';
+import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { cacheUriOf, chosenUriOf } from '../keys/cache-keys.js';
 import { readPurge } from './purge-forms.js';
 

@@ -1,5 +1,5 @@
 import { BoundedMap, ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
-import { type MessageBus, Topic } from '../../runtime/threads/message-bus.js';
+import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 
 type Finding =
   | { readonly type: 'late'; readonly owner: string; readonly lateMs: number; readonly atMs: number }

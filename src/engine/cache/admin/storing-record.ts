@@ -1,6 +1,6 @@
 import type { StoringState } from '../../../shared/ir/storing-state.js';
 import type { BackendEntry, RuleEntry } from '../../pipeline/exchange/exchange.js';
-import { Topic } from '../../runtime/threads/message-bus.js';
+import { Topic } from '../../base/threads/message-bus.js';
 
 /** What a worker has observed since its last report. */
 export interface StoringUpdate extends Omit<StoringState, 'refusal'> {

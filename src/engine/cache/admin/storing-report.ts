@@ -1,6 +1,6 @@
 import type { StoringState } from '../../../shared/ir/storing-state.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import type { MessageBus } from '../../runtime/threads/message-bus.js';
+import type { MessageBus } from '../../base/threads/message-bus.js';
 import { STORING, type StoringUpdate } from './storing-record.js';
 
 /** The minimum number of responses from which a conclusion about a backend is drawn. */

@@ -2,7 +2,7 @@ import { open } from 'node:fs';
 import { promisify } from 'node:util';
 
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import type { ThreadChannel } from '../../runtime/threads/thread-channel.js';
+import type { ThreadChannel } from '../../base/threads/thread-channel.js';
 import { MAX_FILL_SHARE } from '../stores/limits.js';
 import type { TierLink } from '../tiers/tier-link.js';
 import type { FilesOptions } from '../tiers/tier-options.js';

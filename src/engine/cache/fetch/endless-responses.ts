@@ -1,6 +1,6 @@
 import { mediaTypeOf } from '../../pipeline/exchange/compression/compressible-head.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 
 const STREAM_TYPES: ReadonlySet<string> = new Set(['text/event-stream', 'multipart/x-mixed-replace']);
 

@@ -1,6 +1,6 @@
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { CacheRequest } from '../cache-request.js';
 import type { FlightOutcome } from '../flights/flight-table.js';
 import type { Flight } from '../flights/flight.js';

@@ -1,5 +1,5 @@
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 
 /** After this long without a byte from the backend, no further request comes to depend on a fetch. */
 const STALL_MS = 5_000;

@@ -1,4 +1,4 @@
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { CachePlan } from '../cache-plan.js';
 import type { CacheRequest } from '../cache-request.js';
 import { RecentKeys } from '../keys/recent-keys.js';

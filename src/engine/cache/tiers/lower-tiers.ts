@@ -2,7 +2,7 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 
 import type { Logger, LogLevel } from '../../../shared/telemetry/logger.js';
 import { memoryBudget } from '../../../shared/util/memory-budget.js';
-import { ThreadChannel } from '../../runtime/threads/thread-channel.js';
+import { ThreadChannel } from '../../base/threads/thread-channel.js';
 import type { NamedCaches } from '../stores/open-stores.js';
 import type { SharedCaches } from '../stores/shared/shared-caches.js';
 import type { TierStart } from './tier-thread.js';

@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { ThreadChannel } from '../../runtime/threads/thread-channel.js';
+import { ThreadChannel } from '../../base/threads/thread-channel.js';
 import { cacheKeyOf } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { type Purge, purgeOfEverything } from '../stores/purge.js';

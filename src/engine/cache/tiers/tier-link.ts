@@ -1,5 +1,5 @@
-import { ThreadChannel } from '../../runtime/threads/thread-channel.js';
-import type { Topic } from '../../runtime/threads/message-bus.js';
+import { ThreadChannel } from '../../base/threads/thread-channel.js';
+import type { Topic } from '../../base/threads/message-bus.js';
 import type { Purge } from '../stores/purge.js';
 import { isSeriesKey } from '../stores/series-key.js';
 import type { EndFetch, LowerTier, TierAddress } from './lower-tier.js';

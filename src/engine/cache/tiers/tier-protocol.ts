@@ -1,8 +1,8 @@
 /** The messages from the workers and the main thread to the thread of a second tier. */
 import type { MessagePort } from 'node:worker_threads';
 
-import { Topic } from '../../runtime/threads/message-bus.js';
-import { ThreadMethod } from '../../runtime/threads/thread-channel.js';
+import { Topic } from '../../base/threads/message-bus.js';
+import { ThreadMethod } from '../../base/threads/thread-channel.js';
 import type { Purge } from '../stores/purge.js';
 import type { TierAddress } from './lower-tier.js';
 import type { TierState } from './tier-state.js';

@@ -1,4 +1,4 @@
-import { Topic } from '../../runtime/threads/message-bus.js';
+import { Topic } from '../../base/threads/message-bus.js';
 
 export interface TierUsage {
   /** Undefined if the backing does not count its objects. */

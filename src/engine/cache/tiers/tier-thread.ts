@@ -4,7 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { createLogger, type Logger, type LogLevel } from '../../../shared/telemetry/logger.js';
 import { type BudgetShare, memoryBudget } from '../../../shared/util/memory-budget.js';
 import { collectWhenIdle } from '../../../shared/util/process/heap.js';
-import { ThreadChannel } from '../../runtime/threads/thread-channel.js';
+import { ThreadChannel } from '../../base/threads/thread-channel.js';
 import { SharedStore } from '../stores/shared/shared-store.js';
 import type { BackingEvents, TierBacking } from './tier-backing.js';
 import { TierHost } from './tier-host.js';

@@ -7,7 +7,7 @@ import {
 } from '../../../shared/ir/traffic-sample.js';
 import type { ExchangeSampler } from '../../pipeline/exchange/exchange-services.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
-import { type MessageBus, Topic } from '../../runtime/threads/message-bus.js';
+import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { combine, hashText } from '../../../shared/util/hash.js';
 import { SampleTap } from './sample-tap.js';
 import { CACHE_HITS } from '../../../shared/telemetry/traffic-counters.js';

@@ -13,7 +13,7 @@ import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js'
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { ProtoWriter } from '../../pipeline/filters/external-auth/protobuf.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 
 export interface CollectorServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;

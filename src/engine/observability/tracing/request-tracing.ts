@@ -5,7 +5,7 @@ import { CONTINUE } from '../../pipeline/exchange/contracts/step-outcome.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import type { PipelineExchange, RequestStep } from '../../pipeline/exchange/exchange.js';
 import type { TraceContext } from '../../pipeline/exchange/message/trace-context.js';
-import { type MessageBus, Topic } from '../../runtime/threads/message-bus.js';
+import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { type CollectorServices, PolicyCollector } from './policy-collector.js';
 import { spansOf } from './spans-of-record.js';
 

@@ -8,7 +8,7 @@ import type { Snapshot } from '../exchange/client/request-edits.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { MirrorSender } from '../filters/mirror.js';
 import type { Signer } from '../filters/signer.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { CredentialSource } from '../exchange/client/credentials.js';
 
 /**

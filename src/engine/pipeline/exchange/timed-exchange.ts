@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import type { Carrier, IdleWatch } from '../../runtime/time/idle-watch.js';
+import type { Carrier, IdleWatch } from '../../base/time/idle-watch.js';
 import { isDue, type DeadlineOwner, type Deadlines } from '../../runtime/time/deadlines.js';
 import type { BackendChecks } from './backend-checks.js';
 import type { Caller } from './client/caller.js';

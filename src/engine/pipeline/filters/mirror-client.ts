@@ -4,7 +4,7 @@ import { isUnavailable, type UpstreamTarget } from '../exchange/contracts/upstre
 import type { MirrorExchange } from '../exchange/exchange.js';
 import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 import type { RequestHead } from '../exchange/message/heads.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { MirrorSender } from './mirror.js';
 import { MirroredRequest } from './mirrored-request.js';
 import type { Signer } from './signer.js';

@@ -14,7 +14,7 @@ import {
 } from '../exchange/contracts/upstream.js';
 import type { RequestBodyTap } from '../exchange/exchange.js';
 import type { RequestHead, ResponseHead } from '../exchange/message/heads.js';
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 
 /** How much of a body may wait for a mirror that is slower than the backend. */

@@ -1,6 +1,6 @@
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';
-import { NEVER_FORWARDED_NAMES } from '../http/known-fields.js';
+import { NEVER_FORWARDED_NAMES } from '../../base/http/known-fields.js';
 import { BadResponse, END_REQUEST, RecordReader, STDERR, STDOUT } from './records.js';
 
 const MAX_HEAD_BYTES = 64 * 1024;

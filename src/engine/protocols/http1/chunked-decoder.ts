@@ -1,5 +1,5 @@
 import type { FieldList } from '../../pipeline/exchange/message/fields.js';
-import { HEX, VALUE } from '../http/characters.js';
+import { HEX, VALUE } from '../../base/http/characters.js';
 import { FieldParser, INCOMPLETE } from './field-parser.js';
 import { RawFields } from './raw-fields.js';
 import { copyBytes } from '../../transport/copy-bytes.js';

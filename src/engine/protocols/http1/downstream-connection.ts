@@ -1,5 +1,5 @@
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import { Timer } from '../../runtime/time/timer-wheel.js';
+import { Timer } from '../../base/time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../../pipeline/exchange/tunnel.js';
 import { FAILED, PENDING } from '../../transport/transport.js';
 import type { Connection, TransportError, WriteOutcome } from '../../transport/transport.js';
@@ -27,7 +27,7 @@ import {
 } from './request-reader.js';
 import { FRAMING_CLOSE, FRAMING_TUNNEL } from './response-encoder.js';
 import { ResponseWriter } from './response-writer.js';
-import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../../runtime/time/idle-connections.js';
+import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../../base/time/idle-connections.js';
 import { expireBytes } from '../../transport/pool.js';
 
 /** At a shutdown, input that waits for the worker has this long to turn out to be a request. */

@@ -1,6 +1,6 @@
-import { TOKEN } from '../http/characters.js';
-import * as known from '../http/known-fields.js';
-import { viewOf } from '../../runtime/text/view-of.js';
+import { TOKEN } from '../../base/http/characters.js';
+import * as known from '../../base/http/known-fields.js';
+import { viewOf } from '../../base/text/view-of.js';
 import type { RawFields } from './raw-fields.js';
 
 /** More bytes are needed. */

@@ -6,7 +6,7 @@
  */
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Connection } from '../../transport/transport.js';
 import type { BufferPool } from '../../transport/buffer-pool.js';
 import { Http1DownstreamConnection } from './downstream-connection.js';

@@ -1,6 +1,6 @@
 import type { Counters } from '../../../shared/telemetry/engine-counters.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Transport } from '../../transport/transport.js';
 import type { BufferPool } from '../../transport/buffer-pool.js';
 import { RawResponseHead } from './raw-heads.js';

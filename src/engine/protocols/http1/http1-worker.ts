@@ -1,7 +1,7 @@
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Connection } from '../../transport/transport.js';
 import { type BufferPool, READ_BYTES } from '../../transport/buffer-pool.js';
 import { RequestHeadPool } from './raw-heads.js';

@@ -5,9 +5,9 @@
  * It reads a buffer that holds the start of a message, and writes numbers to a head. Anything that two
  * servers could interpret differently is rejected, never repaired (sections 2.2, 3, 5, 6.3, 11.2).
  */
-import { isAuthority } from '../http/authority.js';
-import { TARGET, TOKEN, VALUE } from '../http/characters.js';
-import { normalisePath } from '../http/normalise-path.js';
+import { isAuthority } from '../../base/http/authority.js';
+import { TARGET, TOKEN, VALUE } from '../../base/http/characters.js';
+import { normalisePath } from '../../base/http/normalise-path.js';
 import { FieldParser, INCOMPLETE } from './field-parser.js';
 import { MAX_HEAD_BYTES, type RawRequestHead, type RawResponseHead } from './raw-heads.js';
 

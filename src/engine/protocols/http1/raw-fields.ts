@@ -6,7 +6,7 @@ import {
   type FieldNames,
   type Fields,
 } from '../../pipeline/exchange/message/fields.js';
-import { HOST, idOf, maskOf } from '../http/known-fields.js';
+import { HOST, idOf, maskOf } from '../../base/http/known-fields.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
 /** Numbers per field: start and end of the name, start and end of the value, id. */

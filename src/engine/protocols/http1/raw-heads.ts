@@ -1,8 +1,8 @@
 import { hostnameOf, type RequestHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
-import { KNOWN_BYTES_SPARE } from '../../runtime/text/known-bytes.js';
-import { latin1Slice } from '../../runtime/text/latin1.js';
-import { TextPool } from '../../runtime/text/text-pool.js';
-import { viewOf } from '../../runtime/text/view-of.js';
+import { KNOWN_BYTES_SPARE } from '../../base/text/known-bytes.js';
+import { latin1Slice } from '../../base/text/latin1.js';
+import { TextPool } from '../../base/text/text-pool.js';
+import { viewOf } from '../../base/text/view-of.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 import { Lease, poison, Pool, type Pooled } from '../../transport/pool.js';
 import { RawFields } from './raw-fields.js';

@@ -1,5 +1,5 @@
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import { isForeignPreface } from '../http/preface.js';
+import { isForeignPreface } from '../../base/http/preface.js';
 import type { Connection } from '../../transport/transport.js';
 import type { Http1Worker } from './http1-worker.js';
 import { InboundBuffer } from './inbound-buffer.js';

@@ -1,7 +1,7 @@
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import { Timer } from '../../runtime/time/timer-wheel.js';
+import { Timer } from '../../base/time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../../pipeline/exchange/tunnel.js';
 import {
   ANY,
@@ -32,7 +32,7 @@ import {
   ResponseReader,
   TUNNEL,
 } from './response-reader.js';
-import { type Evictable, IDLE_GRACE_MS } from '../../runtime/time/idle-connections.js';
+import { type Evictable, IDLE_GRACE_MS } from '../../base/time/idle-connections.js';
 import {
   type BackendConnection,
   backendConnections,

@@ -1,5 +1,5 @@
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
-import { type Evictable, IDLE_GRACE_MS } from '../../runtime/time/idle-connections.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
+import { type Evictable, IDLE_GRACE_MS } from '../../base/time/idle-connections.js';
 
 /** The properties of a connection that its watch reads. */
 export interface WatchedConnection {

@@ -2,7 +2,7 @@ import * as counter from '../../../shared/telemetry/engine-counters.js';
 import type { Counters } from '../../../shared/telemetry/engine-counters.js';
 import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import {
   type EndpointConnector,
   FRESH,

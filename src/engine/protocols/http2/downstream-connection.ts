@@ -4,7 +4,7 @@ import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js'
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Connection } from '../../transport/transport.js';
 import { ConnectionWatch } from './connection-watch.js';
 import { Http2DownstreamStream } from './downstream-stream.js';
@@ -23,7 +23,7 @@ import { MAX_HEADER_LENGTH } from './header-assembler.js';
 import type { HeaderBlock } from './header-block.js';
 import { Http2Connection } from './http2-connection.js';
 import { inboundGather } from './inbound-gather.js';
-import { CLIENT_PREFACE } from '../http/preface.js';
+import { CLIENT_PREFACE } from '../../base/http/preface.js';
 import { MALFORMED, readRequest, type RequestTemplate } from './request-head.js';
 
 /** The options that all HTTP/2 connections of a worker share. */

@@ -9,7 +9,7 @@ import { INTERNAL_ERROR, NO_ERROR } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import { RefusedUpload } from './refused-upload.js';
 import { isGrpc } from '../../pipeline/exchange/responses/grpc-response.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 
 /** One request of an HTTP/2 client, and the response to it. */
 export class Http2DownstreamStream extends Http2Stream implements DownstreamStream {

@@ -1,4 +1,4 @@
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 
 /** The upload is stopped after a period without data, or after the last period. */
 const PERIOD_MS = 2_000;

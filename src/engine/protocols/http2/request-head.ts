@@ -1,8 +1,8 @@
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
-import { isAuthority } from '../http/authority.js';
-import { TARGET, TOKEN } from '../http/characters.js';
-import { NEVER_FORWARDED_NAMES, RESULT_NAMES, isForged } from '../http/known-fields.js';
-import { normalisePath } from '../http/normalise-path.js';
+import { isAuthority } from '../../base/http/authority.js';
+import { TARGET, TOKEN } from '../../base/http/characters.js';
+import { NEVER_FORWARDED_NAMES, RESULT_NAMES, isForged } from '../../base/http/known-fields.js';
+import { normalisePath } from '../../base/http/normalise-path.js';
 import { isConnectionSpecific, parseContentLength } from './field-rules.js';
 
 /** The request is malformed (RFC 9113 §8.1.1): the stream is reset with PROTOCOL_ERROR. */

@@ -1,4 +1,4 @@
-import { NEVER_FORWARDED_NAMES } from '../http/known-fields.js';
+import { NEVER_FORWARDED_NAMES } from '../../base/http/known-fields.js';
 import { isConnectionSpecific, parseContentLength } from './field-rules.js';
 
 /** The parsed header block of a response, shared by all responses with an identical block. */

@@ -1,4 +1,4 @@
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 
 /** The connection to a backend, as its watch sees it. */
 export interface SilentConnection {

@@ -9,7 +9,7 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
 } from '../../pipeline/exchange/contracts/upstream.js';
-import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import { isExhaustion } from '../../transport/transport-faults.js';
 import type { Connection, TransportError } from '../../transport/transport.js';
 import { ConnectionWatch, type WatchLimits } from './connection-watch.js';
@@ -25,7 +25,7 @@ import { MAX_HEADER_LENGTH } from './header-assembler.js';
 import type { HeaderBlock } from './header-block.js';
 import { Http2Connection } from './http2-connection.js';
 import { inboundGather } from './inbound-gather.js';
-import { CLIENT_PREFACE } from '../http/preface.js';
+import { CLIENT_PREFACE } from '../../base/http/preface.js';
 import { readResponse, type ResponseTemplate } from './response-head.js';
 import { SilenceWatch } from './silence-watch.js';
 import { Http2UpstreamStream, type UpstreamStreamOwner } from './upstream-stream.js';

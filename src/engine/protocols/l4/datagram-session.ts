@@ -1,9 +1,9 @@
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { DatagramHandler, DatagramSocket } from '../../transport/datagrams/datagram-socket.js';
 import { isExhaustion } from '../../transport/transport-faults.js';
 import type { Transport, TransportError } from '../../transport/transport.js';
 import type { StreamDestination } from './stream-destination.js';
-import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
+import type { EndpointUser, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 
 export interface DatagramSessionInit {
   /** The key of the upstream that the endpoint belongs to. */

@@ -1,6 +1,6 @@
 import * as counter from '../../../shared/telemetry/engine-counters.js';
-import { IdleWatch, type Carrier } from '../../runtime/time/idle-watch.js';
-import { Timer } from '../../runtime/time/timer-wheel.js';
+import { IdleWatch, type Carrier } from '../../base/time/idle-watch.js';
+import { Timer } from '../../base/time/timer-wheel.js';
 import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
 import { Failover } from '../../pipeline/exchange/attempts/failover.js';
 import { type BalancingSubject, isUnavailable } from '../../pipeline/exchange/contracts/upstream.js';
@@ -11,7 +11,7 @@ import { isExhaustion } from '../../transport/transport-faults.js';
 import { PENDING, type Connection, type TransportError } from '../../transport/transport.js';
 import type { RelayServices } from './relay-services.js';
 import { RelaySide, type RelayOwner } from './relay-side.js';
-import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
+import type { EndpointUser, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 
 /** How long a relay continues after its endpoint was removed, in ms, so that long sessions can end by themselves. */
 const REMOVED_ENDPOINT_MS = 60_000;

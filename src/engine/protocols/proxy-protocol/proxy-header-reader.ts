@@ -1,7 +1,7 @@
-import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Connection, ConnectionHandler } from '../../transport/transport.js';
 import { parseProxyHeader, type ProxyHeader } from './parse-proxy-header.js';
-import { type Evictable, OPENING_GRACE_MS } from '../../runtime/time/idle-connections.js';
+import { type Evictable, OPENING_GRACE_MS } from '../../base/time/idle-connections.js';
 
 /** Larger than the largest header, which nearly always arrives in one read. */
 const READ_BUFFER_BYTES = 8 * 1024;

@@ -2,7 +2,7 @@ import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/contracts/upstream.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
-import { type MessageBus, Topic } from '../threads/message-bus.js';
+import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 
 export interface EndpointFailure {
   /** `status`: the endpoint responds, but only with 5xx. */

@@ -2,7 +2,7 @@ import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import type { AccessLogSink } from '../../observability/access-log/access-log-writer.js';
 import type { CacheShare } from '../../cache/stores/open-stores.js';
-import type { MessageBus } from '../threads/message-bus.js';
+import type { MessageBus } from '../../base/threads/message-bus.js';
 import type { EndpointTable } from '../../backends/upstream/endpoint-table.js';
 import type { Overload } from '../../transport/overload.js';
 import type { Transport } from '../../transport/transport.js';

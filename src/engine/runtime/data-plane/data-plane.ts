@@ -16,8 +16,8 @@ import { useGeoContents } from '../../pipeline/exchange/client/client-location.j
 import type { StreamCounts } from '../../protocols/l4/relay-services.js';
 import { ConnectionAcceptor, type ConnectionCounts } from '../listeners/connection-acceptor.js';
 import { ListenerManager } from '../listeners/listener-manager.js';
-import { evictIdle } from '../time/idle-connections.js';
-import { TimerWheel } from '../time/timer-wheel.js';
+import { evictIdle } from '../../base/time/idle-connections.js';
+import { TimerWheel } from '../../base/time/timer-wheel.js';
 import { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
 import { GuardedTransport } from '../../transport/guarded-transport.js';

@@ -1,4 +1,4 @@
-import { Topic, type MessageBus } from '../threads/message-bus.js';
+import { Topic, type MessageBus } from '../../base/threads/message-bus.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 

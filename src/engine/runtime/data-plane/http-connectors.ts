@@ -4,7 +4,7 @@ import { FastCgiConnector } from '../../protocols/fastcgi/fastcgi-connector.js';
 import { Http1Connector } from '../../protocols/http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../../protocols/http1/http1-upstream-worker.js';
 import { Http2Connector } from '../../protocols/http2/connector.js';
-import type { TimerWheel } from '../time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ConnectorFactory } from '../../backends/upstream/balanced-upstream.js';
 import { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
 import { SchemeConnector } from '../../backends/upstream/scheme-connector.js';

@@ -20,7 +20,7 @@ import { RoutingTables } from '../../pipeline/routing/routing-tables.js';
 import { TableRouter } from '../../pipeline/routing/table-router.js';
 import { TrafficSampler } from '../../observability/sampling/traffic-sampler.js';
 import { DeadlineTimers } from '../time/deadlines.js';
-import type { TimerWheel } from '../time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { CollectorServices } from '../../observability/tracing/policy-collector.js';
 import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import type { BufferPool } from '../../transport/buffer-pool.js';

@@ -1,5 +1,5 @@
 import type { Logger } from '../../../shared/telemetry/logger.js';
-import { type MessageBus, Topic } from '../threads/message-bus.js';
+import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 
 /** Why a listener that should offer HTTP/3 does not. Every worker publishes this for every revision. */
 export const HTTP3_UNAVAILABLE = new Topic<{ readonly listener: string; readonly problem: string }>(

@@ -1,4 +1,4 @@
-import { Topic } from '../threads/message-bus.js';
+import { Topic } from '../../base/threads/message-bus.js';
 
 /** The keys for session tokens, in hex: the signing key, then older keys whose tokens are still valid. */
 export const SESSION_KEYS = new Topic<readonly [string, ...string[]]>('session keys', { keepsLast: true });

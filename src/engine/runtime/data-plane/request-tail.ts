@@ -3,7 +3,7 @@ import { TAIL_ENTRIES_PER_SECOND, type TailEntry, type TailFilter } from '../../
 import { cutText } from '../../../shared/util/text/cut-text.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
-import { type MessageBus, Topic } from '../threads/message-bus.js';
+import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 
 export interface TailBatch {
   readonly stream: number;

@@ -3,7 +3,7 @@ import type { Certificate } from '../../../shared/ir/tls.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
 import { DatagramListener, type DatagramServices } from '../../protocols/l4/datagram-listener.js';
 import type { RelayServices } from '../../protocols/l4/relay-services.js';
-import { StreamEndpoints, type StreamEndpoint } from '../../protocols/l4/stream-endpoint.js';
+import { StreamEndpoints, type StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 import { StreamRelays } from '../../protocols/l4/stream-relays.js';
 import type { RelayServer } from '../listeners/connection-acceptor.js';
 import type { EndpointStates } from '../../backends/upstream/endpoint-states.js';

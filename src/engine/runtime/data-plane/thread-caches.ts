@@ -23,7 +23,7 @@ import {
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { HttpExchangeRunner } from '../../pipeline/exchange/http-exchange-runner.js';
 import { DeltaCache } from '../../time-series/delta-cache.js';
-import type { TimerWheel } from '../time/timer-wheel.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import type { LiveOptions } from './data-plane-options.js';
 import { PurgeResponder } from '../../cache/admin/purge-responder.js';

@@ -1,5 +1,5 @@
 import type { WafEvent, WafObservation } from '../../../shared/ir/waf-finding.js';
-import { Topic } from '../threads/message-bus.js';
+import { Topic } from '../../base/threads/message-bus.js';
 
 /** What the firewalls of one worker have done since its last batch. */
 export interface WafBatch {

@@ -3,7 +3,7 @@ import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
 import { ConnectionContext } from '../../pipeline/exchange/contracts/connection-context.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import { Timer, type TimerWheel } from '../time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ProxyHeader } from '../../protocols/proxy-protocol/parse-proxy-header.js';
 import { ProxyHeaderReader } from '../../protocols/proxy-protocol/proxy-header-reader.js';
 import type { Arrival } from '../../protocols/l4/relay.js';
@@ -13,7 +13,7 @@ import { CLIENT_HELLO_LIMIT, readClientHello } from '../../transport/tls/client-
 import type { CertificateChoice } from '../../transport/tls/certificate-choice.js';
 import type { HandshakeGate } from '../../transport/tls/handshake-gate.js';
 import type { Connection, ConnectionHandler, ServerTlsOptions } from '../../transport/transport.js';
-import { type Evictable, OPENING_GRACE_MS } from '../time/idle-connections.js';
+import { type Evictable, OPENING_GRACE_MS } from '../../base/time/idle-connections.js';
 
 /** A server of a TLS socket with its handshake settings. `tls` is undefined if its certificates are unusable. */
 export interface TlsServer {

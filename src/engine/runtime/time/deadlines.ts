@@ -1,5 +1,5 @@
-import { IdleWatch, type Carrier } from './idle-watch.js';
-import { Timer, type TimerWheel } from './timer-wheel.js';
+import { IdleWatch, type Carrier } from '../../base/time/idle-watch.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 
 /** The object that waits for the deadlines. */
 export interface DeadlineOwner {

@@ -17,7 +17,7 @@ import type { TierConnection } from '../../cache/tiers/tier-protocol.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import type { QueueBuffers } from '../../pipeline/exchange/queue/queue-memory.js';
-import { ThreadMethod } from '../threads/thread-channel.js';
+import { ThreadMethod } from '../../base/threads/thread-channel.js';
 import type { RowsOfUpstreams } from './endpoint-rows.js';
 import type { CounterBuffers } from './shared-buffers.js';
 import type { BudgetShare } from '../../../shared/util/memory-budget.js';

@@ -7,10 +7,10 @@ import { descriptorLimit } from '../../../shared/util/process/process-limits.js'
 import type { TierConnection } from '../../cache/tiers/tier-protocol.js';
 import type { LiveOptions } from '../data-plane/data-plane-options.js';
 import { splitDelta } from '../data-plane/delta-parts.js';
-import { CallDeadlines } from '../threads/call-deadlines.js';
-import { Heartbeat } from '../threads/heartbeat.js';
-import { TerminationLock } from '../threads/termination-lock.js';
-import { ThreadChannel, type ThreadMethod } from '../threads/thread-channel.js';
+import { CallDeadlines } from '../../base/threads/call-deadlines.js';
+import { Heartbeat } from '../../base/threads/heartbeat.js';
+import { TerminationLock } from '../../base/threads/termination-lock.js';
+import { ThreadChannel, type ThreadMethod } from '../../base/threads/thread-channel.js';
 import { DescriptorSet } from '../../transport/epoll/descriptor-set.js';
 import {
   ADJUST,

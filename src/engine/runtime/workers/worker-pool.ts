@@ -23,8 +23,8 @@ import { configurationDelta, isEmptyDelta } from '../data-plane/configuration-de
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import { logHttp3Problems } from '../data-plane/http3-problems.js';
 import { QueueMemory } from '../../pipeline/exchange/queue/queue-memory.js';
-import { BusNode, type MessageBus } from '../threads/message-bus.js';
-import type { ThreadMethod } from '../threads/thread-channel.js';
+import { BusNode, type MessageBus } from '../../base/threads/message-bus.js';
+import type { ThreadMethod } from '../../base/threads/thread-channel.js';
 import { SessionTable } from '../../backends/upstream/session-table.js';
 import { connectTiers } from './connect-tiers.js';
 import { CounterRows } from './counter-rows.js';

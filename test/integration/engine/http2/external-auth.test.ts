@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
 import { SUSPENDED } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
-import { TimerWheel } from '../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../src/engine/base/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import {
   compileExternalAuth,

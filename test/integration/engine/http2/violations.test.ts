@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import * as frame from '../../../../src/engine/protocols/http2/frame.js';
-import { CLIENT_PREFACE } from '../../../../src/engine/protocols/http/preface.js';
+import { CLIENT_PREFACE } from '../../../../src/engine/base/http/preface.js';
 import { frameOf, RawPeer, settingsOf, uint32 } from '../../../support/engine/raw-http2.js';
 import { Http2Bench } from '../../../support/engine/http2-bench.js';
 import { RespondingRunner } from '../../../support/engine/relay-runner.js';

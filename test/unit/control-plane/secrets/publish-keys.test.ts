@@ -3,8 +3,8 @@ import { of } from 'rxjs';
 
 import { publishKeys } from '../../../../src/control-plane/secrets/publish-keys.js';
 import { SESSION_KEYS, TICKET_KEYS } from '../../../../src/engine/runtime/data-plane/process-keys.js';
-import { BusNode } from '../../../../src/engine/runtime/threads/message-bus.js';
-import { ThreadChannel } from '../../../../src/engine/runtime/threads/thread-channel.js';
+import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
+import { ThreadChannel } from '../../../../src/engine/base/threads/thread-channel.js';
 import { deliver, FakePort } from '../../../support/engine/fake-ports.js';
 import { until } from '../../../support/until.js';
 

@@ -5,7 +5,7 @@ import { BodyChunk } from '../../../../src/engine/pipeline/exchange/body/body-ch
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
 import { DeltaCache } from '../../../../src/engine/time-series/delta-cache.js';
-import { TimerWheel } from '../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../src/engine/base/time/timer-wheel.js';
 import { backendOf, START } from '../../../support/engine/cache-harness.js';
 import { FakeExchange, routeEntryOf } from '../../../support/engine/fake-exchange.js';
 import { privateStore } from '../../../support/engine/private-store.js';

@@ -3,7 +3,7 @@ import { pino } from 'pino';
 
 import { BackendFailures } from '../../../../src/tools/diagnostics/backend-failures.js';
 import { BACKEND_EVENTS, BackendWatch } from '../../../../src/engine/runtime/data-plane/backend-watch.js';
-import { BusNode } from '../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { workerBusOf } from '../../../support/linked-buses.js';
 
 const REFUSED = { kind: 'connect', detail: 'ECONNREFUSED' } as const;

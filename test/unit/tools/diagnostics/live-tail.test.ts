@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { TailHub } from '../../../../src/tools/diagnostics/tail-hub.js';
 import { RequestTail, TAIL_BATCHES } from '../../../../src/engine/runtime/data-plane/request-tail.js';
 import type { ExchangeRecord } from '../../../../src/engine/pipeline/exchange/exchange-record.js';
-import { BusNode } from '../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { maskUrl } from '../../../../src/shared/formats/http/mask-url.js';
 import type { TailEntry } from '../../../../src/shared/ir/tail.js';
 import type { TailLine } from '../../../../src/tools/management/api/tail.js';

@@ -3,7 +3,7 @@
  * block other requests.
  */
 import { parentPort } from 'node:worker_threads';
-import { ThreadChannel } from '../../../../engine/runtime/threads/thread-channel.js';
+import { ThreadChannel } from '../../../../engine/base/threads/thread-channel.js';
 import { VERIFY } from './password-verifier.js';
 import { verifyPassword } from './verify-password.js';
 

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 import { messageOf } from '../../../../shared/util/errors.js';
-import { ThreadMethod, ThreadChannel } from '../../../../engine/runtime/threads/thread-channel.js';
+import { ThreadMethod, ThreadChannel } from '../../../../engine/base/threads/thread-channel.js';
 import { FairQueue, type Requester } from '../../../../shared/util/async/fair-queue.js';
 
 export const VERIFY = new ThreadMethod<{ readonly password: string; readonly stored: string }, boolean>(

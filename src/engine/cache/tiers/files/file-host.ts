@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-import type { ThreadChannel } from '../../../runtime/threads/thread-channel.js';
+import type { ThreadChannel } from '../../../base/threads/thread-channel.js';
 import type { StoredResponse } from '../../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../../stores/cache-key.js';
 import type { StoredObject } from '../../stores/cache-store.js';

@@ -1,5 +1,5 @@
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
-import { Timer, type TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { FieldList, type Fields } from '../message/fields.js';
 import type { RequestHead, ResponseHead } from '../message/heads.js';

@@ -1,7 +1,7 @@
 /** What the authenticators that call an HTTP service share: a policy's service, ExternalAuth and `auth_request`. */
 import type { ServiceCredentials } from '../../../../shared/ir/access-control.js';
 import { anyNameTest } from '../../../../shared/util/text/name-test.js';
-import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import { callService } from '../attempts/call-service.js';
 import type { ServiceFault, ServiceResponse } from '../attempts/service-call.js';
 import type { Caller } from '../client/caller.js';

@@ -1,4 +1,4 @@
-import { Timer, type TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { ByteAllowance, type ResponsePace } from './byte-allowance.js';
 import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';

@@ -1,5 +1,5 @@
 import { canonicalAddress } from '../../../../shared/formats/network/canonical-address.js';
-import { isAuthority } from '../../../protocols/http/authority.js';
+import { isAuthority } from '../../../base/http/authority.js';
 import type { Client } from './client.js';
 import type { Fields } from '../message/fields.js';
 import type { TrustedProxies } from './trusted-proxies.js';

@@ -4,7 +4,7 @@ import type { RequestHead } from '../message/heads.js';
 import type { Client } from './client.js';
 import { alignForwardedFields, forwardedClient, type ProxyTrust } from './forwarded-client.js';
 import { TrustedProxies } from './trusted-proxies.js';
-import { isForged, isProxyClaim } from '../../../protocols/http/known-fields.js';
+import { isForged, isProxyClaim } from '../../../base/http/known-fields.js';
 import type { Fields } from '../message/fields.js';
 
 /** The only place that determines the client. Call it before any step changes the request. */

@@ -1,4 +1,4 @@
-import { latin1Write } from '../../../runtime/text/latin1.js';
+import { latin1Write } from '../../../base/text/latin1.js';
 import { checkRoom } from '../../../transport/copy-bytes.js';
 
 /**

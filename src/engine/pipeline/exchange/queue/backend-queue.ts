@@ -1,6 +1,6 @@
 import type { Concurrency } from '../../../../shared/ir/backend-queue.js';
 import type { UpstreamTarget } from '../contracts/upstream.js';
-import { Timer, type TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import type { QueueCounts, QueueResult } from './queue-counts.js';
 
 /** An upstream with its settings. A policy edit replaces both while requests wait. */

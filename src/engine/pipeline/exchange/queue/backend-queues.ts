@@ -1,6 +1,6 @@
 import { backendNameOf, backendPortOf, type Upstream } from '../../../../shared/ir/upstream.js';
 import type { UpstreamTarget } from '../contracts/upstream.js';
-import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import { BackendQueue, type QueuedUpstream } from './backend-queue.js';
 import { QueueCounts } from './queue-counts.js';
 import { joinedQueueMemory } from './queue-memory.js';

@@ -1,6 +1,6 @@
 import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
 import type { RequestStep, ResponseStep } from '../../exchange/exchange.js';
-import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { GrpcAuthorization } from './grpc-authorization.js';
 import { HttpAuthorization } from './http-authorization.js';

@@ -6,7 +6,7 @@ import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { ServiceCall, type ServiceCallOptions } from '../../exchange/attempts/service-call.js';

@@ -2,7 +2,7 @@ import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
 import type { AuthExchange } from '../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
-import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { authorized, denied, failed } from './authorization-outcome.js';
 import { checkWithBody } from './forwarded-body.js';

@@ -1,8 +1,8 @@
 import type { Fields } from '../../../pipeline/exchange/message/fields.js';
-import { latin1Slice } from '../../../runtime/text/latin1.js';
+import { latin1Slice } from '../../../base/text/latin1.js';
 import { headerName, type HeaderName } from './header-names.js';
-import { hashAt, KNOWN_BYTES_SPARE, KnownBytes } from '../../../runtime/text/known-bytes.js';
-import { TextPool, type PooledText } from '../../../runtime/text/text-pool.js';
+import { hashAt, KNOWN_BYTES_SPARE, KnownBytes } from '../../../base/text/known-bytes.js';
+import { TextPool, type PooledText } from '../../../base/text/text-pool.js';
 
 /** The number of cached name spellings, a power of two. Those that share a slot evict each other. */
 const SLOTS = 512;

@@ -1,4 +1,4 @@
-import { latin1Slice } from '../../../runtime/text/latin1.js';
+import { latin1Slice } from '../../../base/text/latin1.js';
 import { decodeHuffman } from './huffman.js';
 import { ENTRY_OVERHEAD, STATIC_FIELDS, STATIC_LENGTH } from './static-table.js';
 import { isBad, NAME_BYTES, VALUE_BYTES } from './field-bytes.js';

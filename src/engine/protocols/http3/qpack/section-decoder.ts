@@ -2,7 +2,7 @@ import { HeaderBlock } from '../../http2/header-block.js';
 import { isBad, NAME_BYTES, VALUE_BYTES } from '../../http2/hpack/field-bytes.js';
 import { decodeHuffman } from '../../http2/hpack/huffman.js';
 import { ENTRY_OVERHEAD } from '../../http2/hpack/static-table.js';
-import { latin1Slice } from '../../../runtime/text/latin1.js';
+import { latin1Slice } from '../../../base/text/latin1.js';
 import { STATIC_TABLE } from './static-table.js';
 
 /** Grows to the longest string seen, which the limit on sections bounds. */

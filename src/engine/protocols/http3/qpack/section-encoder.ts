@@ -1,5 +1,5 @@
 import { type FieldBlock, FieldList, type Fields } from '../../../pipeline/exchange/message/fields.js';
-import { latin1Write } from '../../../runtime/text/latin1.js';
+import { latin1Write } from '../../../base/text/latin1.js';
 import { STATIC_TABLE } from './static-table.js';
 import { copyBytes } from '../../../transport/copy-bytes.js';
 

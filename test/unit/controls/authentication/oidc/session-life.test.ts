@@ -20,7 +20,7 @@ import {
 } from '../../../../../src/controls/authentication/oidc/sessions.js';
 import { SharedRefreshes } from '../../../../../src/controls/authentication/oidc/shared-refreshes.js';
 import { Signer } from '../../../../../src/engine/pipeline/filters/signer.js';
-import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
 /** Written by the code that introduced format 1, for ann in the group staff. Its refresh is due at `START_MS`. */

@@ -8,8 +8,8 @@ import type {
 import { DatagramSession } from '../../../../../src/engine/protocols/l4/datagram-session.js';
 import { Relay } from '../../../../../src/engine/protocols/l4/relay.js';
 import { StreamDestination } from '../../../../../src/engine/protocols/l4/stream-destination.js';
-import type { StreamEndpoint } from '../../../../../src/engine/protocols/l4/stream-endpoint.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import type { StreamEndpoint } from '../../../../../src/engine/backends/upstream/stream-endpoint.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { EndpointTable } from '../../../../../src/engine/backends/upstream/endpoint-table.js';
 import { EndpointReport } from '../../../../../src/engine/backends/upstream/endpoint-report.js';
 import { EndpointState } from '../../../../../src/engine/backends/upstream/endpoint-state.js';

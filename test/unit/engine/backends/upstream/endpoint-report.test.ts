@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { EndpointReport } from '../../../../../src/engine/backends/upstream/endpoint-report.js';
 import { EndpointState } from '../../../../../src/engine/backends/upstream/endpoint-state.js';
 import { EndpointTable } from '../../../../../src/engine/backends/upstream/endpoint-table.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 
 describe('requests that were cancelled long before their deadline', () => {
   for (const hasResponded of [false, true]) {

@@ -13,7 +13,7 @@ import type { PurgeRequest } from '../../../../../src/shared/ir/purge-request.js
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 import type { RequestFixture } from '../../../../support/engine/routing-fixture.js';
-import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { workerBusOf } from '../../../../support/linked-buses.js';
 import { purgeRequest } from '../../../../support/purge-request.js';
 import { RecordingLogger } from '../../../../support/recording-logger.js';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { type StoringUpdate, STORING } from '../../../../../src/engine/cache/admin/storing-record.js';
 import { StoringReport } from '../../../../../src/engine/cache/admin/storing-report.js';
-import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { CacheHarness } from '../../../../support/engine/cache-harness.js';
 
 describe('the report of storing', () => {

@@ -9,8 +9,8 @@ import { HeaderOperations } from '../../../../../src/engine/pipeline/filters/hea
 import {
   noteUrlDerivedHost,
   setProxyHeaders,
-} from '../../../../../src/engine/pipeline/snippets/header-edits.js';
-import { SnippetRun } from '../../../../../src/engine/pipeline/snippets/snippet-state.js';
+} from '../../../../../src/engine/scripting/snippets/header-edits.js';
+import { SnippetRun } from '../../../../../src/engine/scripting/snippets/snippet-state.js';
 import type { Template } from '../../../../../src/shared/ir/snippet.js';
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';

@@ -7,7 +7,7 @@ import type {
 } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { PolicyCollector } from '../../../../../src/engine/observability/tracing/policy-collector.js';
 import type { TracePolicy } from '../../../../../src/shared/ir/http-filter.js';
 import { until } from '../../../../support/until.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { RequestTracing } from '../../../../../src/engine/observability/tracing/request-tracing.js';
 import { spansOf } from '../../../../../src/engine/observability/tracing/spans-of-record.js';
 import { FakeExchange, routeEntryOf } from '../../../../support/engine/fake-exchange.js';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { BackendQueue, type Place } from '../../../../../src/engine/pipeline/exchange/queue/backend-queue.js';
 import { QueueCounts } from '../../../../../src/engine/pipeline/exchange/queue/queue-counts.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { until } from '../../../../support/until.js';
 
 const target = { key: 'backend', endpointCount: 1, choose: () => ({ status: 503, reason: 'unused' }) };

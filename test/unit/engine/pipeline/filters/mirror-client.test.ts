@@ -14,7 +14,7 @@ import { MirrorClient } from '../../../../../src/engine/pipeline/filters/mirror-
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../../../src/engine/transport/transport.js';
 import { FakeExchange, routeEntryOf } from '../../../../support/engine/fake-exchange.js';
 import { Signer } from '../../../../../src/engine/pipeline/filters/signer.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../../../src/shared/util/memory-budget.js';
 
 interface Copy {

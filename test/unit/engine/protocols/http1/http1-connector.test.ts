@@ -10,7 +10,7 @@ import {
 } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import { Http1Connector } from '../../../../../src/engine/protocols/http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../../../../../src/engine/protocols/http1/http1-upstream-worker.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { BufferPool } from '../../../../../src/engine/transport/buffer-pool.js';
 import { WRITTEN } from '../../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../../support/engine/fake-connection.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import {
   DEFAULT_DOWNSTREAM_TIMEOUTS,
   Http1Worker,

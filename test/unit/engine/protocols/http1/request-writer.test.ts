@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { Http1UpstreamWorker } from '../../../../../src/engine/protocols/http1/http1-upstream-worker.js';
 import { RequestWriter } from '../../../../../src/engine/protocols/http1/request-writer.js';
 import { BufferPool } from '../../../../../src/engine/transport/buffer-pool.js';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import {
   DEFAULT_DOWNSTREAM_TIMEOUTS,
   Http1Worker,

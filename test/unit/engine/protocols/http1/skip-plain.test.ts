@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { parseRequestHead } from '../../../../../src/engine/protocols/http1/parse-head.js';
 import { RawRequestHead } from '../../../../../src/engine/protocols/http1/raw-heads.js';
 import { skipPlainName, skipPlainValue } from '../../../../../src/engine/protocols/http1/field-parser.js';
-import { viewOf } from '../../../../../src/engine/runtime/text/view-of.js';
+import { viewOf } from '../../../../../src/engine/base/text/view-of.js';
 
 describe('field lines, four bytes at a time', () => {
   const cases = [

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { ANY, type UpstreamHandler } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import { Http1UpstreamConnection } from '../../../../../src/engine/protocols/http1/upstream-connection.js';
 import { Http1UpstreamWorker } from '../../../../../src/engine/protocols/http1/http1-upstream-worker.js';

@@ -4,7 +4,7 @@ import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/me
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { ANY, type UpstreamFailure } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import { Http2Connector } from '../../../../../src/engine/protocols/http2/connector.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { WRITTEN } from '../../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../../support/engine/fake-connection.js';
 import { ONLY_CONNECTING } from '../../../../support/engine/connecting-transport.js';

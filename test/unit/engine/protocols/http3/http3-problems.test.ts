@@ -3,7 +3,7 @@ import {
   HTTP3_UNAVAILABLE,
   logHttp3Problems,
 } from '../../../../../src/engine/runtime/data-plane/http3-problems.js';
-import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { workerBusOf } from '../../../../support/linked-buses.js';
 import { RecordingLogger } from '../../../../support/recording-logger.js';
 

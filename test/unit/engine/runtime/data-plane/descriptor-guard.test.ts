@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { DescriptorGuard } from '../../../../../src/engine/runtime/data-plane/descriptor-guard.js';
-import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { createLogger } from '../../../../../src/shared/telemetry/logger.js';
 import { TrafficCounters } from '../../../../../src/shared/telemetry/traffic-counters.js';
 import { until } from '../../../../support/until.js';

@@ -4,7 +4,7 @@ import { BackendWatch } from '../../../../../src/engine/runtime/data-plane/backe
 import { RequestTail } from '../../../../../src/engine/runtime/data-plane/request-tail.js';
 import { TrafficObserver } from '../../../../../src/engine/runtime/data-plane/traffic-observer.js';
 import type { ExchangeRecord } from '../../../../../src/engine/pipeline/exchange/exchange-record.js';
-import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
+import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { TrafficCounters } from '../../../../../src/shared/telemetry/traffic-counters.js';
 
 describe('TrafficObserver', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { CallDeadlines } from '../../../../../src/engine/runtime/threads/call-deadlines.js';
+import { CallDeadlines } from '../../../../../src/engine/base/threads/call-deadlines.js';
 import {
   Watchdog,
   WATCHDOG_TICK_MS,

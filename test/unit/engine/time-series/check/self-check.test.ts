@@ -8,8 +8,8 @@ import type { Exchange, ResponseTap } from '../../../../../src/engine/pipeline/e
 import { TAKEN } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
-import type { MessageBus, Topic } from '../../../../../src/engine/runtime/threads/message-bus.js';
-import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import type { MessageBus, Topic } from '../../../../../src/engine/base/threads/message-bus.js';
+import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { DeltaCache } from '../../../../../src/engine/time-series/delta-cache.js';
 import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
 import { backendOf } from '../../../../support/engine/cache-harness.js';

@@ -14,7 +14,7 @@ import {
   PlainRequestHead,
   PlainResponseHead,
 } from '../../../../../../src/engine/pipeline/exchange/message/heads.js';
-import { TimerWheel } from '../../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
 
 const STEP_MS = 20;
 

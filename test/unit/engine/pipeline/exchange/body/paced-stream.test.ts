@@ -5,7 +5,7 @@ import { FieldList } from '../../../../../../src/engine/pipeline/exchange/messag
 import { PlainResponseHead } from '../../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { PacedStream } from '../../../../../../src/engine/pipeline/exchange/body/paced-stream.js';
 import { BodyChunk } from '../../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { TimerWheel } from '../../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
 import { FAILED, PENDING, WRITTEN } from '../../../../../../src/engine/transport/transport.js';
 import { Client } from '../../../../../support/engine/exchange-between.js';
 

@@ -6,7 +6,7 @@ import {
   type StepOutcome,
   SUSPENDED,
 } from '../../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
-import { TimerWheel } from '../../../../../../src/engine/runtime/time/timer-wheel.js';
+import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
 import { compileExternalAuth } from '../../../../../../src/engine/pipeline/filters/external-auth/external-auth.js';
 import { PlayedService } from '../../../../../support/engine/played-service.js';
 import { FakeExchange, fieldsOf } from '../../../../../support/engine/fake-exchange.js';

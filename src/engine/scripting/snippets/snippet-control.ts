@@ -1,0 +1,268 @@
+/**
+ * Runs nginx snippets.
+ *
+ * In: a compiled program. Out: the steps of a rule. {@link SnippetControl} runs before the access controls of its policy,
+ * like nginx's rewrite phase. {@link ProxyHeaderControl} runs after them and prepares the request for the backend.
+ */
+import { hash } from 'node:crypto';
+
+import {
+  type Block,
+  EMPTY_SERVER,
+  type BlockSettings,
+  inheritSettings,
+  type ServerBlock,
+} from '../../../shared/ir/snippet.js';
+import { messageOf } from '../../../shared/util/errors.js';
+import type { CompiledControl, ControlServices } from '../../pipeline/access/compiled-control.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { SnippetExchange } from '../../pipeline/exchange/exchange.js';
+import { hostnameOf, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
+import { allowsAddress } from './address-rules.js';
+import { editResponse } from './edit-response.js';
+import { findLocation } from './find-location.js';
+import { editHeaders, noteUrlDerivedHost, setAuthority, setProxyHeaders } from './header-edits.js';
+import { sendReply } from './send-reply.js';
+import {
+  type SelectedServer,
+  SnippetFailure,
+  SnippetRun,
+  SnippetState,
+  type Selection,
+} from './snippet-state.js';
+import { StatementRunner } from './statement-runner.js';
+import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
+import { CpuLimitExceeded } from '../../../shared/util/cpu-meter.js';
+import { directCache } from './snippet-caching.js';
+import type { NginxSnippets } from '../../../shared/ir/snippet-controls.js';
+
+/** As in nginx. */
+const MAX_REROUTES = 10;
+const ANY_NAMESPACE = '*';
+export const ADDRESS_DENIED = 'a snippet denies the client address';
+
+/** The server block that the programs of a host share. */
+export class SharedServer implements CompiledControl {
+  readonly block: ServerBlock;
+  /** The routes of a host have the same statements, which must run only once for a request. */
+  readonly identity: string;
+
+  constructor(block: ServerBlock) {
+    this.block = block;
+    this.identity = hash('sha256', JSON.stringify(block.body.statements), 'base64');
+  }
+
+  admit(): StepOutcome {
+    return CONTINUE;
+  }
+}
+
+const NO_SERVER = new SharedServer(EMPTY_SERVER);
+
+export class SnippetControl {
+  readonly #control: NginxSnippets;
+  readonly #controlOf: ControlServices['control'];
+
+  constructor(control: NginxSnippets, controlOf: ControlServices['control']) {
+    this.#control = control;
+    this.#controlOf = controlOf;
+  }
+
+  admit(exchange: SnippetExchange): StepOutcome {
+    return failingClosed(exchange, () => {
+      const state = SnippetRun.of(exchange).stateOf(this.#control.key);
+      const server = this.#serverOf(state);
+      state.maps = this.#control.program.maps;
+      return this.#runServer(server, state) ?? this.#runLocations(server, state);
+    });
+  }
+
+  guardsNewPath(exchange: SnippetExchange): boolean {
+    const selected = SnippetRun.of(exchange).selected.get(this.#control.key);
+    return selected !== undefined && hasLeftLocation(selected);
+  }
+
+  ownsBackend(exchange: SnippetExchange): boolean {
+    return SnippetRun.of(exchange).selected.get(this.#control.key)?.settings.proxyPass !== undefined;
+  }
+
+  respond(exchange: SnippetExchange, head: ResponseHead): void {
+    const run = SnippetRun.of(exchange);
+    const { key, program } = this.#control;
+    // Nothing is selected if an earlier control has refused the request.
+    const { state = run.stateOf(key), settings = this.#serverOf(state).complete(program.route.settings) } =
+      run.selected.get(key) ?? {};
+    state.maps = program.maps;
+    try {
+      editResponse(head, settings, state);
+    } catch (error) {
+      // The response has begun, so a value that is too long only loses the remaining edits.
+      if (!(error instanceof SnippetFailure)) throw error;
+    }
+  }
+
+  #serverOf({ authority }: SnippetState): SelectedServer {
+    const host = hostnameOf(authority);
+    const server = this.#control.program.servers.find(
+      ({ hostnames }) =>
+        hostnames.length === 0 ||
+        hostnames.some((name) => (name.startsWith('*') ? host.endsWith(name.slice(1)) : name === host)),
+    );
+    if (!server) throw new Error('the snippet program has no server for every host');
+    const shared = server.shared === undefined ? NO_SERVER : this.#controlOf(server.shared);
+    if (!(shared instanceof SharedServer)) throw new Error('the server snippet is missing');
+    const { route, base } = this.#control.program;
+    const { inherited, body, named } = shared.block;
+    const outer = base ? inheritSettings(base, inherited) : inherited;
+    return {
+      identity: shared.identity,
+      body,
+      named,
+      route,
+      locations: server.routed.length === 0 ? body.locations : [...body.locations, ...server.routed],
+      complete: (settings) =>
+        outer === EMPTY_SERVER.inherited ? settings : inheritSettings(outer, settings),
+    };
+  }
+
+  /** Returns undefined if the request goes on to the locations of this rule. */
+  #runServer(server: SelectedServer, state: SnippetState): StepOutcome | undefined {
+    const { identity } = server;
+    if (state.finishedServers.has(identity)) return undefined;
+    state.finishedServers.add(identity);
+    const { uri } = state;
+    if (this.#run(server.body, server, state).reply) return RESPONDED;
+    return state.uri === uri ? undefined : this.#reroute(state);
+  }
+
+  #runLocations(server: SelectedServer, state: SnippetState): StepOutcome {
+    for (;;) {
+      const block = findLocation(server, state);
+      if (server.complete(block.settings).isInternal === true && !isRewrittenFor(state))
+        return refuse(state, 404, 'the location is internal');
+      const { reply, needsRouting, settings } = this.#run(block, server, state);
+      if (reply) return RESPONDED;
+      const outcome = needsRouting ? this.#reroute(state) : this.#checkAccess(block, settings, state);
+      if (outcome !== undefined) return outcome;
+    }
+  }
+
+  #run(block: Block, server: SelectedServer, state: SnippetState): StatementRunner {
+    const { uri, args } = state;
+    const runner = new StatementRunner(block, state).run();
+    runner.settings = server.complete(runner.settings);
+    const select = (): void => {
+      const target = { uri: state.uri, args: state.args, text: state.target, isRewritten: state.uri !== uri };
+      state.run.selected.set(this.#control.key, { settings: runner.settings, state, server, target });
+    };
+    select();
+    if (!runner.reply && state.uri !== uri && (!state.uri.startsWith('/') || hasDotSegment(state.uri)))
+      runner.reply = { status: 400 };
+    if (runner.reply) sendReply(runner.reply, runner.settings, state);
+    else if ((state.uri !== uri || state.args !== args) && !this.#control.keepsPath) {
+      writeTarget(state, uri, args);
+      select();
+    }
+    return runner;
+  }
+
+  /** Returns undefined if the rewritten path belongs to the same rule. Another rule applies its own access controls. */
+  #reroute(state: SnippetState): StepOutcome | undefined {
+    if (this.#control.keepsPath) return CONTINUE;
+    const { run } = state;
+    if (++run.reroutes > MAX_REROUTES) throw new SnippetFailure('the path is rewritten in a cycle');
+    // A policy outside the namespace of the rule belongs to its Gateway or listener.
+    run.rewriter = state.namespace === state.exchange.rule?.namespace ? state.namespace : ANY_NAMESPACE;
+    run.selected.delete(this.#control.key);
+    return state.exchange.reroute() ? RESPONDED : undefined;
+  }
+
+  #checkAccess({ isProxied }: Block, settings: BlockSettings, state: SnippetState): StepOutcome {
+    const { exchange } = state;
+    if (this.#control.keepsPath) return CONTINUE;
+    if (settings.isClosed === true)
+      return refuse(state, 503, 'a snippet has an unsupported access restriction');
+    if (!isAllowed(settings, exchange)) return refuse(state, 403, ADDRESS_DENIED);
+    if (!isProxied && !settings.proxyPass)
+      return refuse(state, 404, 'the location of a snippet has no backend');
+    if (settings.proxyPass) exchange.hasProxyPass = true;
+    const { fields } = exchange.request;
+    state.requestFields = fields;
+    if (settings.inputHeaders) editHeaders(fields, settings.inputHeaders, state);
+    state.requestFields = fields.toList();
+    return CONTINUE;
+  }
+}
+
+/** Applies `proxy_set_header` of the locations that {@link SnippetControl} has selected. */
+export class ProxyHeaderControl {
+  admit(exchange: SnippetExchange): StepOutcome {
+    return failingClosed(exchange, () => {
+      const { states, selected } = SnippetRun.of(exchange);
+      const { request } = exchange;
+      for (const state of states) {
+        state.isAdmitted = true;
+        if (![...selected.values()].some((one) => one.state === state)) continue;
+        // ingress-nginx writes these two headers from variables, which snippets may set.
+        setAuthority(request, state.variables.get('best_http_host') ?? '');
+        const scheme = state.variables.get('pass_access_scheme');
+        if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
+      }
+      for (const { settings, state } of selected.values()) {
+        // Those headers are for that backend alone, so they are set after mirrors have their copy.
+        if (settings.proxyPass) continue;
+        const { proxyHeaders = [] } = settings;
+        setProxyHeaders(request, proxyHeaders, state);
+        noteUrlDerivedHost(proxyHeaders, state);
+      }
+      if (selected.size > 0) directCache(exchange, selected.values());
+      return CONTINUE;
+    });
+  }
+}
+
+/** Applies the changes that statements have made to the former `uri` and `args`. */
+function writeTarget(state: SnippetState, uri: string, args: string): void {
+  const { request } = state.exchange;
+  const path = state.uri === uri ? request.path.slice(0, request.queryStart) : encodePath(state.uri);
+  const query = state.args === '' ? '' : `?${toTargetText(state.args)}`;
+  if (state.uri !== uri) state.ownPath = path;
+  if (state.args !== args) state.ownQuery = query;
+  state.target = request.path = path + query;
+}
+
+/** Whether the current path belongs to another location than the selected one. */
+export function hasLeftLocation({ server, state, target }: Selection): boolean {
+  // A state of its own keeps the captures of the selected location.
+  const probe = new SnippetState(state.run, state.namespace, state.level);
+  probe.uri = target.uri;
+  const allowed = findLocation(server, probe);
+  probe.readTarget();
+  return findLocation(server, probe) !== allowed;
+}
+
+/** An `internal` location is open only to the rewrites of its own namespace, or of the Gateway's or listener's owner. */
+function isRewrittenFor({ run: { rewriter }, namespace }: SnippetState): boolean {
+  return rewriter === ANY_NAMESPACE || rewriter === namespace;
+}
+
+function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client }: SnippetExchange): boolean {
+  const rules =
+    methodLimit && !methodLimit.methods.includes(request.method) ? methodLimit.addresses : addresses;
+  return !rules || allowsAddress(rules, client.address);
+}
+
+function refuse({ exchange }: SnippetState, status: number, detail: string): StepOutcome {
+  exchange.refuse(status, detail);
+  return RESPONDED;
+}
+
+export function failingClosed(exchange: SnippetExchange, run: () => StepOutcome): StepOutcome {
+  try {
+    return run();
+  } catch (error) {
+    if (error instanceof CpuLimitExceeded) throw error;
+    exchange.refuse(500, `a snippet failed: ${messageOf(error)}`);
+    return RESPONDED;
+  }
+}

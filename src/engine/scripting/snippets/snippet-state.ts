@@ -1,0 +1,223 @@
+import {
+  compileSearch,
+  type PatternMatch,
+  type Search,
+} from '../../../shared/formats/regex/metered-regex.js';
+import type { TrustLevel } from '../../../shared/ir/request-order.js';
+import {
+  type AddressRule,
+  type Block,
+  type BlockSettings,
+  isReadOnly,
+  type Location,
+  type ServerBlock,
+  type Template,
+  type VariableMap,
+} from '../../../shared/ir/snippet.js';
+import { cpuMeter } from '../../../shared/util/cpu-meter.js';
+import type { SnippetExchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { allowsAddress } from './address-rules.js';
+import { decodeUri } from './uri-text.js';
+import { readVariable, type VariableSources } from './variables.js';
+
+/** Longer values are an error, so that repeating `set $a $a$a` cannot exhaust memory. */
+const MAX_VALUE_BYTES = 128 * 1024;
+/** The charge for one step of the interpreter. A step may scan all headers, so the clock is read after a few of them. */
+const STEP_COST = 10_000;
+/** Patterns are compiled by the first request that needs them, which gets this much more CPU time for it. */
+const COMPILE = { msEach: 1, maxPatterns: 500 };
+
+/** A snippet cannot finish for this request. The request gets 500. */
+export class SnippetFailure extends Error {}
+
+/** The server of a program that matches the host of a request. */
+export interface SelectedServer extends Pick<ServerBlock, 'body' | 'named'> {
+  /** Equal for servers with the same statements. */
+  readonly identity: string;
+  /** Those of the server block, then the paths of the route. */
+  readonly locations: readonly Location[];
+  readonly route: Block;
+  /** Adds the settings of the server to those of one of its blocks. */
+  readonly complete: (settings: BlockSettings) => BlockSettings;
+}
+
+/** The block that a program has selected for a request. */
+export interface Selection {
+  readonly settings: BlockSettings;
+  readonly state: SnippetState;
+  readonly server: SelectedServer;
+  /** The path and query after the statements, and whether one of them has changed the path. */
+  readonly target: RequestTarget;
+}
+
+export interface RequestTarget {
+  readonly uri: string;
+  readonly args: string;
+  /** As they would be sent. */
+  readonly text: string;
+  readonly isRewritten: boolean;
+}
+
+const runs = new WeakMap<SnippetExchange, SnippetRun>();
+/** A compiled pattern lives as long as the part of the program that has it. */
+const searches = new WeakMap<object, Search>();
+
+/** What the snippets of one request have in common, whoever owns them. It survives a `rewrite` that leads to another rule. */
+export class SnippetRun {
+  readonly exchange: SnippetExchange;
+  readonly authority: string;
+  /** How often a rewritten path was routed again. */
+  reroutes = 0;
+  /** The namespace whose `internal` locations the last of these may reach. */
+  rewriter: string | undefined = undefined;
+  /** The settings that each snippet control has selected, by its key. */
+  readonly selected = new Map<string, Selection>();
+  readonly states: SnippetState[] = [];
+  #compiled = 0;
+
+  private constructor(exchange: SnippetExchange) {
+    this.exchange = exchange;
+    this.authority = exchange.request.authority;
+  }
+
+  static of(exchange: SnippetExchange): SnippetRun {
+    let run = runs.get(exchange);
+    if (!run) {
+      run = new SnippetRun(exchange);
+      runs.set(exchange, run);
+    }
+    return run;
+  }
+
+  /** The state for the control with this key, `kind/namespace/name`, at the trust level of the running step. */
+  stateOf(key: string): SnippetState {
+    const [, namespace = ''] = key.split('/', 2);
+    const level = this.exchange.credentials?.level ?? 'route';
+    let state = this.states.find((one) => one.namespace === namespace && one.level === level);
+    if (!state) {
+      state = new SnippetState(this, namespace, level);
+      this.states.push(state);
+    }
+    state.readTarget();
+    return state;
+  }
+
+  /** Finds a pattern anywhere in a text. `owner` keeps the compiled pattern. */
+  search(owner: object, pattern: string, text: string): PatternMatch | undefined {
+    cpuMeter.charge(STEP_COST);
+    let search = searches.get(owner);
+    if (!search) {
+      if (this.#compiled++ < COMPILE.maxPatterns) this.exchange.cpuMs -= COMPILE.msEach;
+      search = compileSearch(pattern);
+      searches.set(owner, search);
+    }
+    return search(text);
+  }
+}
+
+/** The variables of one request. Each namespace and trust level has its own, so that no owner reads or sets another's. */
+export class SnippetState implements VariableSources {
+  readonly run: SnippetRun;
+  readonly exchange: SnippetExchange;
+  readonly authority: string;
+  readonly namespace: string;
+  readonly level: TrustLevel;
+  uri = '';
+  args = '';
+  /** The request target that `uri` and `args` stand for. */
+  target = '';
+  /** The path, and the query with its `?`, that the statements have written. Undefined if they have not changed it. */
+  ownPath: string | undefined = undefined;
+  ownQuery: string | undefined = undefined;
+  requestFields: Fields;
+  isAdmitted = false;
+  response: VariableSources['response'] = undefined;
+  maps: readonly VariableMap[] = [];
+  /** The server snippets that have run. */
+  readonly finishedServers = new Set<string>();
+  readonly variables = new Map<string, string>();
+  #groups: readonly string[] = [];
+
+  constructor(run: SnippetRun, namespace: string, level: TrustLevel) {
+    this.run = run;
+    this.exchange = run.exchange;
+    this.authority = run.authority;
+    this.namespace = namespace;
+    this.level = level;
+    this.requestFields = run.exchange.request.fields;
+  }
+
+  /** Takes over a request target that another owner has changed. */
+  readTarget(): void {
+    const { path, queryStart } = this.exchange.request;
+    if (path === this.target) return;
+    this.target = path;
+    this.uri = decodeUri(path.slice(0, queryStart));
+    this.args = path.slice(queryStart + 1);
+  }
+
+  /** Counts one step of the interpreter towards the CPU limit of the request. */
+  charge(): void {
+    cpuMeter.charge(STEP_COST);
+  }
+
+  get(name: string): string {
+    this.charge();
+    if (name.length === 1 && name >= '0' && name <= '9') return this.#groups[Number(name)] ?? '';
+    if (isReadOnly(name)) return readVariable(name, this);
+    return this.variables.get(name) ?? this.#mapped(name) ?? readVariable(name, this);
+  }
+
+  set(name: string, value: string): void {
+    if (name === 'args') this.args = value;
+    else this.variables.set(name, value);
+  }
+
+  /** `encode` is applied to the numbered groups. */
+  expand(template: Template, encode?: (text: string) => string): string {
+    this.charge();
+    let text = '';
+    for (const part of template) {
+      if (typeof part === 'string') text += part;
+      else
+        text +=
+          encode && /^\d$/.test(part.variable) ? encode(this.get(part.variable)) : this.get(part.variable);
+      if (text.length > MAX_VALUE_BYTES)
+        throw new SnippetFailure(`a value is longer than ${MAX_VALUE_BYTES} bytes`);
+    }
+    return text;
+  }
+
+  /** Searches a text and makes the groups of a match available as variables. `owner` keeps the compiled pattern. */
+  matches(owner: object, pattern: string, text: string): boolean {
+    const match = this.run.search(owner, pattern, text);
+    if (!match) return false;
+    this.#groups = match.groups;
+    for (const [name, group] of match.names)
+      this.variables.set(name.toLowerCase(), match.groups[group] ?? '');
+    return true;
+  }
+
+  #isAmong(rules: readonly AddressRule[], address: string): boolean {
+    this.charge();
+    return allowsAddress(rules, address);
+  }
+
+  /** As in nginx, a map is evaluated once for each request. */
+  #mapped(name: string): string | undefined {
+    const map = this.maps.find(({ variable }) => variable === name);
+    if (!map) return undefined;
+    // A map that depends on itself reads an empty value.
+    this.variables.set(name, '');
+    const source = this.expand(map.source);
+    const folded = source.toLowerCase();
+    const entry =
+      map.exact.find(([key]) => key === folded) ??
+      map.networks?.find(([rules]) => this.#isAmong(rules, source)) ??
+      map.patterns.find((candidate) => source !== '' && this.matches(candidate, candidate[0], source));
+    const value = this.expand(entry?.[1] ?? map.fallback);
+    this.variables.set(name, value);
+    return value;
+  }
+}
