@@ -1,4 +1,6 @@
 /** `make test-acme`: the built gateway against pebble. */
+import { globSync } from 'node:fs';
+
 import { batchesOf, runMocha, summarize } from '../../hack/testing/run-mocha.js';
 
-summarize(await runMocha(batchesOf('test/acme/*.test.ts', 1)));
+summarize(await runMocha(batchesOf(globSync('test/acme/*.test.ts'), 1)));

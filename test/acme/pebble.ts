@@ -1,8 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { get } from 'node:https';
-import { connect, createServer, type Socket } from 'node:net';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer as createHttpsServer, get, request, type Server } from 'node:https';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 
@@ -46,6 +47,7 @@ export class Pebble {
     this.#forward(client);
   });
   #ports = { relay: 0, acme: 0, management: 0, dnsManagement: 0 };
+  readonly #fronts: Server[] = [];
   #isDown = false;
   #failure: { readonly isDue: () => boolean; readonly kind: 'down' | 'stalled' } | undefined;
   /** Where challenges are validated. */
@@ -105,6 +107,47 @@ export class Pebble {
     return this;
   }
 
+  /**
+   * Returns a directory that differs from pebble's as those of some commercial CAs do. Every `newAccount` needs a
+   * binding, and renewal information has another origin.
+   */
+  async commercialDirectory(): Promise<string> {
+    const respond = async (received: IncomingMessage, response: ServerResponse): Promise<void> => {
+      const { url: path, method, headers } = received;
+      const body = await text(received);
+      if (
+        path === '/sign-me-up' &&
+        !Buffer.from((JSON.parse(body) as { payload: string }).payload, 'base64url').includes(
+          'externalAccountBinding',
+        )
+      ) {
+        response.writeHead(400).end('{"type":"urn:ietf:params:acme:error:externalAccountRequired"}');
+        return;
+      }
+      const sent = request(this.directory, {
+        path,
+        method,
+        headers,
+        ca: readFileSync(CA_FILE),
+        agent: false,
+      });
+      const [own] = (await once(sent.end(body), 'response')) as [IncomingMessage];
+      delete own.headers['content-length'];
+      const moved = (await text(own)).replace(
+        /(?<="renewalInfo": ")https:\/\/[^/]+/,
+        new URL(this.directory).origin,
+      );
+      response.writeHead(own.statusCode!, own.headers).end(moved);
+    };
+    const [cert, key] = ['cert', 'key'].map((name) => readFileSync(`${BUILD}/certs/localhost/${name}.pem`));
+    const front = createHttpsServer({ cert, key }, (received, response) => {
+      respond(received, response).catch(() => response.destroy());
+    });
+    this.#fronts.push(front);
+    await once(front.listen(0, '127.0.0.1'), 'listening');
+    return `https://127.0.0.1:${(front.address() as AddressInfo).port}/dir`;
+  }
+
   /** Points a name at loopback. Other names do not resolve. */
   async addRecord(host: string): Promise<void> {
     const body = JSON.stringify({ host, addresses: ['127.0.0.1'] });
@@ -133,6 +176,7 @@ export class Pebble {
   async stop(): Promise<void> {
     this.setDown(true);
     this.#relay.close();
+    for (const front of this.#fronts) front.close().closeAllConnections();
     await Promise.all(this.#programs.map((program) => program.stop()));
     this.#files.remove();
   }

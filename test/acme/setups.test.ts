@@ -138,6 +138,31 @@ describe('automatic certificates in different setups', function () {
     expect(gateway.output).to.not.include(key);
   });
 
+  it('certifies every --hostname at a CA that always requires a binding and has renewal information elsewhere', async () => {
+    const site = current();
+    const key = randomBytes(32).toString('base64url');
+    const pebble = await site.startPebble({
+      externalAccountBindingRequired: true,
+      externalAccountMACKeys: { 'kid-1': key },
+    });
+    await Promise.all([pebble.addRecord('shop.test'), pebble.addRecord('blog.test')]);
+    const words = `proxy --to ${site.backend} --hostname shop.test --hostname blog.test --hostname Shop.test --acme`;
+    const gateway = await site.start(
+      { directory: await pebble.commercialDirectory() },
+      (port) => `${words} --http-port ${pebble.httpPort} --port ${port}`.split(' '),
+      { acme: { external_account: { key_id: 'kid-1', hmac_key_file: site.files.write('eab.key', key) } } },
+    );
+    const [shop, blog] = [
+      await site.trusted(gateway, pebble),
+      await site.trusted(gateway, pebble, { host: 'blog.test' }),
+    ];
+    expect([shop.body, blog.body, pebble.orders]).to.eql(['backend /', 'backend /', 2]);
+
+    await site.revoke(pebble, shop.certificate);
+    await site.trusted(gateway, pebble, { except: shop.certificate.serialNumber });
+    expect(await gateway.status()).to.not.match(/BAD|WARN/);
+  });
+
   it('downloads the issued certificate after an outage, without another order', async () => {
     const site = current();
     const pebble = await site.startPebble();

@@ -79,7 +79,7 @@ export class Site {
 
   /** Every gateway starts here, so none can use the default directory. */
   async start(
-    { directory }: Pebble,
+    { directory }: Pick<Pebble, 'directory'>,
     wordsFor: (httpsPort: number) => readonly string[],
     { acme = {}, workers = 1 } = {},
   ): Promise<Instance> {

@@ -7,6 +7,11 @@ import { type AcmeResponse, sendToCa, type TransportOptions } from './acme-trans
 
 /** A CA may reject any nonce, and sends a fresh one with the error (RFC 8555 section 6.5). */
 const MAX_NONCE_RETRIES = 10;
+/**
+ * A CA may require a binding even to look up an account (section 7.1.1). Registering a known key returns its account
+ * (section 7.3.1).
+ */
+const NEEDS_REGISTRATION = new Set(['accountDoesNotExist', 'externalAccountRequired']);
 
 export interface Account {
   /** P-256. */
@@ -74,7 +79,7 @@ export class AcmeSession {
     const { headers, json } = await this.post(this.directory['newAccount'], {
       onlyReturnExisting: true,
     }).catch((error: unknown) => {
-      if (!(error instanceof AcmeError) || error.type !== 'accountDoesNotExist') throw error;
+      if (!(error instanceof AcmeError) || !NEEDS_REGISTRATION.has(error.type)) throw error;
       return this.#register(account, contact);
     });
     if (headers.location === undefined) throw new AcmeError('local:protocol', 'the CA sent no account URL');

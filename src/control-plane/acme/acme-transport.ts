@@ -29,8 +29,9 @@ export interface TransportOptions {
 }
 
 /**
- * Sends one request to the CA. Only the directory's origin is reachable, and redirects are not followed, so a response
- * cannot point the gateway at another server. Rejects with an `AcmeError`.
+ * Sends one request to the CA, over verified HTTPS and without following redirects. Nonces and signed requests stay at
+ * the directory's origin. A GET carries neither, and some CAs serve renewal information on another host. Rejects with
+ * an `AcmeError`.
  */
 export async function sendToCa(
   { directory, ca, userAgent, signal: stopped, timeoutMs = TIMEOUT_MS }: TransportOptions,
@@ -38,7 +39,7 @@ export async function sendToCa(
   address: unknown,
   body?: string,
 ): Promise<AcmeResponse> {
-  const url = urlAt(new URL(directory).origin, address);
+  const url = urlAt(new URL(directory).origin, address, method === 'GET');
   const timeout = AbortSignal.timeout(timeoutMs);
   const headers = {
     'user-agent': userAgent,
@@ -72,10 +73,12 @@ export async function sendToCa(
   }
 }
 
-function urlAt(origin: string, address: unknown): URL {
+function urlAt(origin: string, address: unknown, mayLeaveOrigin: boolean): URL {
   const url = typeof address === 'string' ? URL.parse(address) : null;
   if (!url) throw new AcmeError('local:protocol', `a response of ${origin} lacks a required URL`);
-  if (url.protocol !== 'https:' || url.origin !== origin)
+  if (url.protocol !== 'https:')
+    throw new AcmeError('local:protocol', `${origin} refers to a URL without HTTPS`);
+  if (url.origin !== origin && !mayLeaveOrigin)
     throw new AcmeError('local:protocol', `${origin} refers to another origin, ${url.origin}`);
   return url;
 }

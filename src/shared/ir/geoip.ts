@@ -10,9 +10,12 @@ export interface GeoField {
 
 const ofCountry = (...paths: readonly string[]): GeoField => ({ database: 'country', paths });
 
-/** MaxMind's layout comes first, then the flat layouts of other publishers. */
+/** MaxMind's layouts come first, then the flat layouts of other publishers. */
 export const COUNTRY = ofCountry('country.iso_code', 'country_code', 'country');
-export const ASN: GeoField = { database: 'asn', paths: ['autonomous_system_number', 'asn'] };
+export const ASN: GeoField = {
+  database: 'asn',
+  paths: ['autonomous_system_number', 'traits.autonomous_system_number', 'asn'],
+};
 /** What policies compare, and what a database must therefore have. */
 export const MAIN_FIELDS: Readonly<Record<GeoDatabase, GeoField>> = { country: COUNTRY, asn: ASN };
 
@@ -46,6 +49,9 @@ export const GEO_VARIABLES: ReadonlyMap<string, GeoField> = new Map(
     subregion_name: ofCountry('subdivisions.1.names.en'),
     subregion_geoname_id: ofCountry('subdivisions.1.geoname_id'),
     asn: ASN,
-    org: { database: 'asn', paths: ['autonomous_system_organization', 'as_name'] },
+    org: {
+      database: 'asn',
+      paths: ['autonomous_system_organization', 'traits.autonomous_system_organization', 'as_name'],
+    },
   }).map(([name, field]) => [`geoip2_${name}`, field]),
 );

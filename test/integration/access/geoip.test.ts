@@ -128,6 +128,12 @@ describe('GeoIP', () => {
       expect(await site.problems()).not.to.include('geoip');
       expect(await site.get('header', BONN), 'IPv6 in an IPv4 database').to.equal('200');
     });
+
+    it('reads AS numbers from the traits of a combined database', async () => {
+      site.write('country', database('combined'));
+      site.write('asn', database('combined'));
+      await until(async () => (await site.get('header', COLOGNE)) === '200 NL 64502');
+    });
   });
 
   describeSite('with a database of the wrong kind and a missing one', ['asn'], (site) => {

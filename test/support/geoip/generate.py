@@ -20,3 +20,4 @@ write("city", 6, {"192.0.2.0/25": city("DE", "Köln"), "192.0.2.128/25": city("F
 write("asn", 6, {"192.0.2.0/26": {"autonomous_system_number": 64500}, "198.51.100.0/24": {"autonomous_system_number": 64501}})
 # 32.1.13.184 has the same first bits as 2001:db8::.
 write("flat-ipv4", 4, {"192.0.2.0/24": {"country_code": "FR", "asn": "AS64501"}, "32.1.13.184/32": {"country_code": "DE"}})
+write("combined", 6, {"192.0.2.0/24": {**city("NL", "Delft"), "traits": {"autonomous_system_number": 64502}}})

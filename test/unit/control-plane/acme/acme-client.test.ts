@@ -99,6 +99,10 @@ describe('AcmeClient with a broken directory', () => {
       }),
       /refers to another origin/,
     ],
+    'a URL without HTTPS': [
+      () => ({ '/dir': json({ newOrder: at('/new'), newNonce: at('/nonce').replace('https', 'http') }) }),
+      /without HTTPS/,
+    ],
     'endless nonce errors': [() => ({ '/new': json(problem('badNonce'), 400) }), /badNonce/],
     'an order without URLs': [() => ({ '/new': json({ status: 'pending' }) }), /lacks a required URL/],
     'a token that is a path': [
