@@ -1,5 +1,6 @@
 /**
- * Where the defaults of the Core Rule Set refuse ordinary traffic. The guide lists each adjustment.
+ * Where the defaults of the Core Rule Set refuse ordinary traffic. The firewall's reference lists each adjustment.
+ * Those for single phrases of prose are in inspector/ordinary-phrases.ts.
  *
  * No rule is replaced, so IDs, scores and exclusions keep their meaning with any version of the rule set. A rule is
  * turned off for some fields of one request, unless these have what the rule is meant to find.

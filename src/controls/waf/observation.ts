@@ -1,7 +1,12 @@
 /** Describes a request in detect mode for `tune-waf`, in terms that a policy can use. */
 import type { CheckedRequest } from '../../engine/pipeline/exchange/backend-checks.js';
 import { formatIp, parseIp } from '../../shared/formats/network/ip-range.js';
-import type { WafMatch, WafObservation } from '../../shared/ir/waf-finding.js';
+import {
+  needsExclusion,
+  UPLOAD_FOLDER_DEPTH,
+  type WafMatch,
+  type WafObservation,
+} from '../../shared/ir/waf-finding.js';
 import { HOST, MEDIA_TYPE, METHOD } from './config.js';
 import { nameOf, pathPatternOf, type RequestTarget } from './exclusions.js';
 import { mediaTypeOf } from './transaction.js';
@@ -63,7 +68,10 @@ export function observationOf(
       };
     });
   if (causes.length === 0 && !exceeded) return undefined;
-  const path = pathPatternOf(target.path);
+  // Otherwise one method on many files would evict everything else that its client has shown.
+  const path = causes.some(needsExclusion)
+    ? pathPatternOf(target.path)
+    : uploadFolderOf(request.method, target.path);
   return {
     client: networkOf(client.address),
     target: path !== undefined && HOST.test(target.host) ? { host: target.host, path } : undefined,
@@ -72,6 +80,17 @@ export function observationOf(
     causes,
     oversize: exceeded,
   };
+}
+
+function uploadFolderOf(method: string, path: string): string {
+  if (method !== 'PUT') return '/';
+  const segments = path.split('/');
+  if (segments.at(-1)?.includes('.') === true) segments.pop();
+  for (let depth = UPLOAD_FOLDER_DEPTH; depth > 0; depth--) {
+    const folder = pathPatternOf(segments.slice(0, depth + 1).join('/'));
+    if (folder !== undefined) return folder;
+  }
+  return '/';
 }
 
 /** One client can use every address of an IPv6 network. */

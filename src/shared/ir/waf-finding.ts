@@ -60,7 +60,7 @@ export interface WafObservation {
   readonly atMs: number;
   /** The response had a status of 400 or more, or there was none. */
   readonly hasFailed: boolean;
-  /** With `*` for the segments that are IDs. Absent if no exclusion can cover just this host and path. */
+  /** With `*` for the segments that are IDs, and `/` if the path does not matter. Absent if no exclusion can cover just this host and path. */
   readonly target?: { readonly host: string; readonly path: string } | undefined;
   /** These two are absent if a policy cannot list them. */
   readonly method?: string | undefined;
@@ -69,3 +69,12 @@ export interface WafObservation {
   /** The setting that the body exceeds, and the power of two that is enough for it. */
   readonly oversize?: readonly [setting: 'maxBodySize' | 'maxUploadSize', bytes: number] | undefined;
 }
+
+export const [METHOD_RULE, CONTENT_TYPE_RULE] = [911_100, 920_420];
+
+/** Methods and content types are allowed by settings, which apply to every path. */
+export const needsExclusion = ({ rule }: WafCause): boolean =>
+  rule !== METHOD_RULE && rule !== CONTENT_TYPE_RULE;
+
+/** So many segments of its path are observed for an upload whose only fault is its type or size. */
+export const UPLOAD_FOLDER_DEPTH = 3;

@@ -7,7 +7,11 @@ import { expect } from 'chai';
 
 import type { TuningData } from '../../../src/tools/management/api/waf/tuning-data.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
-import { ORDINARY_FILE_NAMES, ORDINARY_TEXTS } from '../../support/access/ordinary-texts.js';
+import {
+  ORDINARY_FILE_NAMES,
+  ORDINARY_MESSAGES,
+  ORDINARY_TEXTS,
+} from '../../support/access/ordinary-texts.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
 import { until } from '../../support/until.js';
 
@@ -71,6 +75,69 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
       const type = { 'content-type': 'application/x-www-form-urlencoded' };
       expect([await message(text), await send(type, form, { path })], text).to.deep.equal([200, 200]);
     }
+  });
+
+  it('passes prose of several lines in a form, a multipart form and JSON', async () => {
+    for (const text of ORDINARY_MESSAGES) {
+      const value = text.replaceAll('\n', '\r\n');
+      const form = send(
+        { 'content-type': 'application/x-www-form-urlencoded' },
+        new URLSearchParams({ value }).toString(),
+      );
+      expect([await form, await part('name=q', { value }), await message(text)], text).to.deep.equal([
+        200, 200, 200,
+      ]);
+    }
+  });
+
+  it('still blocks commands, requests and SQL before and after such prose in the same value', async () => {
+    const prose = ORDINARY_MESSAGES.filter((text) => !/['"]/.test(text)).join('\n');
+    for (const line of [
+      'whoami',
+      'set',
+      'sleep 5',
+      'time whoami',
+      'time sleep 5',
+      'time rm notes',
+      'sleep infinity 1',
+      "net'cat' myhost 80",
+      'more 1/2/notes',
+      'find ..',
+      'more notes.1',
+      'fetch 127.1',
+      'set a !PATH!',
+      'more notes???? a',
+      '(php). (info)()',
+      'Location: foo\r\n .b.test',
+      'a; more notes',
+      'more notes; whoami',
+      'more notes.txt',
+      'find a -delete',
+      'find a "\n" -delete',
+      'del a\\b',
+      'head a $B',
+      'GET /a',
+      'post a\nHTTP/1.1',
+      'Location: http://a.test',
+      '(a) (b)',
+      'a having b=1',
+      '1 select a from b',
+      'a onblur=b',
+    ])
+      for (const text of [`${prose}\n${line}\nAnn`, `a\n${line}\n${prose}`])
+        expect(await message(text), text).to.equal(403);
+    const long = '\nmore words'.repeat(9000);
+    expect([await message(long), await message(`${long}\nid a`)]).to.deep.equal([200, 403]);
+  });
+
+  it('passes a line that begins with a command word only up to 4,000 bytes', async () => {
+    const line = (words: number) => message(`Hello,\nMore${' word'.repeat(words)}`);
+    expect([await line(799), await line(800)]).to.deep.equal([200, 403]);
+  });
+
+  it('passes long runs of line feeds, digits and letters', async () => {
+    for (const text of [`a${'\n'.repeat(4000)}b`, '12.5 '.repeat(18_000), 'g'.repeat(100_000)])
+      expect(await message(text)).to.equal(200);
   });
 
   it('still blocks what the narrowed rules are meant to find, also beside such text', async () => {
@@ -206,7 +273,7 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
     await buffer(response);
     await send({ ...JSON_TYPE, 'content-encoding': 'gzip' }, gzipSync(body), {
       host: 'observed',
-      path: '/gzip',
+      method: 'PUT',
     });
     const sizes = async () =>
       ((await (await fetch(url)).json()) as TuningData).observations.map(({ oversize }) => oversize);

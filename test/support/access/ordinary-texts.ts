@@ -52,3 +52,23 @@ export const ORDINARY_FILE_NAMES: readonly string[] = [
   'мой договор.pdf',
   '見積もりデータ.xlsx',
 ];
+
+/** Model-written. The unadjusted rule set refuses each. */
+export const ORDINARY_MESSAGES: readonly string[] = [
+  'How do I get started?\nThank you',
+  'Can I track it?\nAnn',
+  'Spring meeting\nLocation: Köln, room 4\nBring a coat.',
+  "Hello,\nCall me at 555-0100 if it isn't ready.\nAnn",
+  'Order 17\nDate: 12/03/2026\nSee https://shop.example.com/orders/17',
+  'I waited a long time.\nTime is short, and I would like\nmore than an apology.',
+  'Start here.\nSelect a size, e.g. M or L.',
+  'What I did:\n1. Select the blue one\n2. Delete my address\n\nUpdate: it works now.',
+  'I am having trouble.\nPlease help.',
+  'It said "delivered"! It was not.\nAnn',
+  'I ordered Dune (part one) (2021).\nAnn',
+  "Hello,\nCall me if it's late.\nann@example.com",
+  'It is damaged; open the box and look.\nAnn',
+  'Hallo Jan,\ndu hast das Paket vergessen.',
+  'Buenos días:\nDel pedido falta una caja.\nSu número es 17.',
+  'Цены часто меняются; но это нормально.\nСпасибо',
+];

@@ -1,4 +1,5 @@
 /** libmodsecurity 3 through its C API. Only the inspector process loads it. */
+import { isUtf8 } from 'node:buffer';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -14,6 +15,7 @@ import {
   type Verdict,
   type Versions,
 } from './protocol.js';
+import { allowOrdinaryPhrases } from './ordinary-phrases.js';
 import { findInvalidPattern, nameRuleAt } from './rule-errors.js';
 import { readMatch } from './read-match.js';
 
@@ -21,6 +23,8 @@ import { readMatch } from './read-match.js';
 export type RuleSet = bigint;
 
 const MAX_MATCHES = 20;
+const DATA_FILE = /(?<="!?@(?:pmf|pmFromFile|ipMatchF|ipMatchFromFile) )[^":]+(?=")/gi;
+const NO_FILE = '<<reference missing or not informed>>';
 const DEBIAN_SETUP = '/etc/modsecurity/crs/crs-setup.conf';
 const DEBIAN_RULES = '/usr/share/modsecurity-crs';
 
@@ -201,7 +205,7 @@ export class ModSecurity {
       if (this.#directory !== undefined && !allowsInvalidPatterns)
         for (const file of files) this.#checkPatterns(file);
       return this.#build((set, failure) =>
-        files.map((file) => ({ run: () => this.#c.addFile(set, file, failure) })),
+        files.map((file) => ({ run: () => this.#addFile(set, file, failure) })),
       );
     };
     this.#ruleSetVersion = versionOf(rules);
@@ -209,6 +213,17 @@ export class ModSecurity {
       setup: fromFiles([setup, ...within('plugins/*-config.conf')]),
       rules: fromFiles([...within('plugins/*-before.conf'), ...rules, ...within('plugins/*-after.conf')]),
     };
+  }
+
+  #addFile(set: RuleSet, file: string, failure: Failure): number {
+    const bytes = readFileSync(file);
+    const adjusted = allowOrdinaryPhrases(bytes.toString());
+    if (adjusted === bytes.toString() || !isUtf8(bytes)) return this.#c.addFile(set, file, failure);
+    // Rules that are added as text have no directory in which to find their data files.
+    const text = adjusted.replace(DATA_FILE, (name) => path.resolve(file, '..', name));
+    const result = this.#c.addRules(set, text, failure);
+    failure[0] &&= failure[0].replace(NO_FILE, file);
+    return result;
   }
 
   #checkPatterns(file: string): void {
@@ -234,7 +249,7 @@ function versionOf(files: readonly string[]): string {
 /** After the position, a syntax error quotes the rest of the line, which may hold a secret. */
 function withoutRuleText(message: string, text?: string): string {
   const [position = '', reason = ''] = message.split(/(?<=Column: \d{1,9}\. )/);
-  const where = position.replace('File: <<reference missing or not informed>>. ', '');
+  const where = position.replace(`File: ${NO_FILE}. `, '');
   const line = where.includes('File: ') ? undefined : /Line: (\d+)/.exec(where)?.[1];
   const rule = text === undefined || line === undefined ? '' : nameRuleAt(text, Number(line));
   return (rule + where + (reason.split(/[:"']/, 1)[0] ?? '')).trim().slice(0, 300);

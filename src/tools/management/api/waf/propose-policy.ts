@@ -1,6 +1,14 @@
 /** Turns what a firewall observed in detect mode into a policy that blocks. `tune-waf` and the dashboard share it. */
-import { DEFAULT_METHODS, type WafCause, type WafObservation } from '../../../../shared/ir/waf-finding.js';
-import { type Hit, proposeExclusions } from './propose-exclusions.js';
+import {
+  CONTENT_TYPE_RULE,
+  DEFAULT_METHODS,
+  METHOD_RULE,
+  needsExclusion,
+  UPLOAD_FOLDER_DEPTH,
+  type WafCause,
+  type WafObservation,
+} from '../../../../shared/ir/waf-finding.js';
+import { hasFixedSegment, type Hit, proposeExclusions, UNPARSED_BODY, varies } from './propose-exclusions.js';
 import { countClients, groupsOf, type ObservedFirewall, type TuningData } from './tuning-data.js';
 
 export const DEFAULT_MIN_CLIENTS = 3;
@@ -22,7 +30,7 @@ export interface Proposal {
   readonly scanners: number;
 }
 
-const [METHOD_RULE, CONTENT_TYPE_RULE, SCANNER_RULES] = [911_100, 920_420, 913];
+const SCANNER_RULES = 913;
 /** A client with so many different findings that ended in an error is probing. */
 const FAILURES_OF_SCANNER = 10;
 const MAX_EXCLUSIONS = 256;
@@ -32,6 +40,9 @@ const MAX_PROPOSED_BYTES = { maxBodySize: 4 * MIB, maxUploadSize: 16 * MIB };
 
 /** A policy's own rules and the rules for malformed bodies are never turned off. */
 const isOfRuleSet = ({ rule }: WafCause): boolean => rule >= 900_000 && rule < 1_000_000;
+
+const hasRule = ({ causes }: WafObservation, rule: number): boolean =>
+  causes.some((cause) => cause.rule === rule);
 
 export function proposePolicies(
   { firewalls, observations }: TuningData,
@@ -51,7 +62,11 @@ export function proposePolicies(
 
 function findScanners(observations: readonly WafObservation[]): ReadonlySet<string> {
   const isScanner = (ofClient: readonly WafObservation[]): boolean =>
-    ofClient.filter(({ hasFailed }) => hasFailed).length >= FAILURES_OF_SCANNER ||
+    groupsOf(
+      ofClient.filter(({ hasFailed }) => hasFailed),
+      // A WebDAV client gets 404 for each file that it is about to create.
+      (one) => (one.method !== 'PROPFIND' && one.causes.some(needsExclusion) ? one : one.causes),
+    ).length >= FAILURES_OF_SCANNER ||
     ofClient.some(({ causes }) => causes.some(({ rule }) => Math.floor(rule / 1000) === SCANNER_RULES));
   return new Set(
     groupsOf(observations, ({ client }) => client)
@@ -65,6 +80,7 @@ function proposeChanges(
   observations: readonly WafObservation[],
   quorum: number,
 ): Pick<Proposal, 'changes' | 'refused'> {
+  const uploads = uploadsOfAnyType(observations, quorum);
   const changes: Change[] = [];
   const refused: (readonly [what: string, clients: number])[] = [];
   for (const [rule, setting, key, title, present] of [
@@ -77,11 +93,13 @@ function proposeChanges(
       settings.additionalContentTypes ?? [],
     ],
   ] as const) {
-    const matched = observations.filter(({ causes }) => causes.some((cause) => cause.rule === rule));
+    const matched = observations.filter(
+      (one) => hasRule(one, rule) && !(key === 'mediaType' && uploads.has(one)),
+    );
     for (const group of groupsOf(matched, (one) => one[key])) {
       const [value, clients] = [group[0][key], countClients(group)];
       if (present.some((one) => one === value)) continue;
-      const unparsed = key === 'mediaType' ? '; few rules inspect such a body' : '';
+      const unparsed = key === 'mediaType' ? UNPARSED_BODY : '';
       if (value === undefined || clients < quorum)
         refused.push([`${title} ${value ?? 'with an unusual name'}`, clients]);
       else
@@ -94,7 +112,11 @@ function proposeChanges(
     }
   }
   const sizes = proposeSizes(observations, quorum);
-  const exclusions = exclusionChanges(observations, quorum, settings.exclusions ?? []);
+  const exclusions = exclusionChanges(
+    observations.flatMap((one) => hitsOf(one, uploads.get(one))),
+    quorum,
+    settings.exclusions ?? [],
+  );
   return {
     changes: [...changes, ...sizes.changes, ...exclusions.changes],
     refused: [
@@ -137,16 +159,49 @@ function proposeSizes(
   return { changes, refused };
 }
 
-function exclusionChanges(
+/**
+ * A folder that stores files of several types will get yet other types, so it needs an exclusion instead of a list.
+ * Returns the deepest such folder for each upload. Only with WebDAV can that be the whole host.
+ */
+function uploadsOfAnyType(
   observations: readonly WafObservation[],
+  quorum: number,
+): ReadonlyMap<WafObservation, string> {
+  const folders = new Map<WafObservation, string>();
+  const located = observations.filter(({ target }) => target !== undefined);
+  for (const ofHost of groupsOf(located, ({ target }) => target?.host)) {
+    const isWebDav = countClients(ofHost.filter(({ method }) => method === 'PROPFIND')) >= quorum;
+    const uploads = ofHost.filter((one) => one.method === 'PUT' && hasRule(one, CONTENT_TYPE_RULE));
+    for (let depth = UPLOAD_FOLDER_DEPTH; depth >= 0; depth--) {
+      const folderOf = ({ target }: WafObservation): string[] =>
+        target?.path.split('/').slice(1, depth + 1) ?? [];
+      const left = uploads.filter((one) => !folders.has(one) && (isWebDav || hasFixedSegment(folderOf(one))));
+      const varied = groupsOf(left, folderOf).filter((group) =>
+        varies(group, ({ mediaType }) => mediaType, quorum),
+      );
+      for (const one of varied.flat()) folders.set(one, `/${folderOf(one).join('/')}`);
+    }
+  }
+  return folders;
+}
+
+function hitsOf(
+  { client, method, causes, target }: WafObservation,
+  uploadFolder: string | undefined,
+): readonly Hit[] {
+  return causes.flatMap((cause) => {
+    const hit = { ...cause, client, method, host: '', path: '', ...target };
+    if (uploadFolder !== undefined && cause.rule === CONTENT_TYPE_RULE)
+      return { ...hit, field: undefined, path: uploadFolder };
+    return needsExclusion(cause) ? hit : [];
+  });
+}
+
+function exclusionChanges(
+  hits: readonly Hit[],
   quorum: number,
   present: readonly object[],
 ): Pick<Proposal, 'changes' | 'refused'> {
-  const hits = observations.flatMap(({ client, causes, target: { host, path } = { host: '', path: '' } }) =>
-    causes
-      .filter(({ rule }) => rule !== METHOD_RULE && rule !== CONTENT_TYPE_RULE)
-      .map((cause): Hit => ({ ...cause, client, host, path })),
-  );
   const isExcludable = (hit: Hit): boolean => hit.host !== '' && isOfRuleSet(hit);
   const printed = (value: object): string =>
     JSON.stringify(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));

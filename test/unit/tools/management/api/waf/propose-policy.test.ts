@@ -77,6 +77,64 @@ describe('proposePolicies', () => {
     expect(valuesOf(observations)).to.deep.equal([{ ...where, path: '/*/*/issues', rules: [941100] }]);
   });
 
+  it('uses a wildcard for file names at any depth of a folder, but not for a whole host or for shared endpoints', () => {
+    const pathsOf = (observations: readonly WafObservation[]) =>
+      valuesOf(observations).map((value) => (value as { path: string }).path);
+    const own = (method: string, paths: readonly string[]) =>
+      pathsOf(USERS.map((user, at) => seen(user, paths[at]!, [932100], { method })));
+    const files = ['/api/files/a.py', '/api/files/b/b.py', '/api/files/c/d/e.py'];
+    expect([own('PUT', files), own('GET', files)]).to.deep.equal([['/api/files/*'], []]);
+    for (const paths of [
+      ['/a.py', '/b.py', '/c.py'],
+      ['/api/search', '/api/help', '/api/docs'],
+      ['/api/users/ann.lee', '/api/users/bo.kim', '/api/users/cy.fox'],
+      ['/api/users/ann.lee', '/api/zones/example.com', '/api/files/a.txt'],
+    ])
+      expect([own('PUT', paths), own('GET', paths)], paths.join()).to.deep.equal([[], []]);
+  });
+
+  it('takes one failed finding on ten paths for a scanner, unless it comes from WebDAV', () => {
+    const scannersWith = (method: string, rule: number) =>
+      propose(
+        Array.from({ length: 10 }, (_, at) => seen('a', `/f${at}`, [rule], { method, hasFailed: true })),
+      ).scanners;
+    expect([
+      scannersWith('GET', 942100),
+      scannersWith('PROPFIND', 920440),
+      scannersWith('PUT', 920420),
+    ]).to.deep.equal([1, 0, 0]);
+  });
+
+  it('allows any content type only in the folder where clients store different types, and warns', () => {
+    const upload = (user: string, path: string, type = user) =>
+      seen(user, path, [920420], { method: 'PUT', mediaType: `image/${type}` });
+    const anyType = { host: 'shop.test', rules: [920420] };
+    const avatars = [...USERS.map((user) => upload(user, `/api/avatars/${user}`)), upload('lone', '/api')];
+    expect(valuesOf(avatars)).to.deep.equal([{ ...anyType, path: '/api/avatars' }]);
+    expect(propose(avatars).changes[0]?.givesUp).to.contain('few rules inspect such a body');
+    const scattered = USERS.map((user) => upload(user, `/${user}`));
+    const listings = USERS.map((user) => seen(user, '/', [911100], { method: 'PROPFIND' }));
+    expect(valuesOf(scattered)).to.deep.equal([]);
+    expect(valuesOf([...scattered, ...listings])).to.deep.equal(['PROPFIND', anyType]);
+    expect(
+      valuesOf(USERS.flatMap((user) => [upload(user, '/a', 'png'), upload('lone', '/a', user)])),
+    ).to.deep.equal(['image/png']);
+  });
+
+  it('excludes the rules for content in unnamed fields only where notebooks are saved', () => {
+    const saved = (end: string, method: string) =>
+      valuesOf(
+        USERS.map((user, at) =>
+          seen(user, `/files/${user}${end}`, [[932100, 941100, 942100][at]!], { name: '', method }),
+        ),
+      );
+    const tags = ['lfi', 'rfi', 'rce', 'injection-php', 'xss', 'sqli', 'fixation'].map(
+      (kind) => `attack-${kind}`,
+    );
+    expect(saved('.ipynb', 'PUT')).to.deep.equal([{ host: 'shop.test', path: '/files/*', tags }]);
+    expect([saved('', 'PUT'), saved('.com', 'PUT'), saved('.ipynb', 'POST')]).to.deep.equal([[], [], []]);
+  });
+
   it('uses settings for methods, content types and sizes', () => {
     const rest = {
       method: 'PROPFIND',
@@ -112,7 +170,17 @@ describe('proposePolicies', () => {
 
   it('lets no single client add or widen a line', () => {
     const request = fc.record({
-      path: fc.constantFrom('/', '/edit', '/a/edit', '/x/edit', '/y/edit', '/z/edit'),
+      path: fc.constantFrom(
+        '/',
+        '/edit',
+        '/a/edit',
+        '/x/edit',
+        '/y/edit',
+        '/z/edit',
+        '/a/1.py',
+        '/a/2.py',
+        '/a/3.py',
+      ),
       rules: fc.subarray([911100, 920420, 930130, 941100, 942100, 942190]),
       name: fc.constantFrom('text', 'q', ''),
       bytes: fc.constantFrom(2 ** 18, 2 ** 30),
