@@ -1,3 +1,6 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+
 import { type CacheReport, rangeQueriesOf, type SeriesReport } from '../../src/tools/management/api/cache.js';
 import { type Product, startProduct } from '../h2spec/product.js';
 
@@ -50,5 +53,26 @@ function policyFor({ name, provider }: Route): object {
     kind: 'TricksterCachePolicy',
     metadata: { name, namespace: 'default' },
     spec: { targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name }], provider },
+  };
+}
+
+/** Every thread of a process with this environment reads its time from a file. */
+export function makeClock(directory: string): {
+  readonly environment: NodeJS.ProcessEnv;
+  set(seconds: number): void;
+} {
+  const [file, preload] = [path.join(directory, 'clock'), path.join(directory, 'clock.cjs')];
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(file, '');
+  writeFileSync(
+    preload,
+    `const fs = require('node:fs'), time = new Float64Array(1), file = fs.openSync(${JSON.stringify(file)});
+    Date.now = () => (fs.readSync(file, time, 0, 8, 0), time[0]);`,
+  );
+  return {
+    environment: { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` },
+    set: (seconds) => {
+      writeFileSync(file, Float64Array.of(seconds * 1000), { flag: 'r+' });
+    },
   };
 }

@@ -2,11 +2,10 @@
  * Dashboards that refresh while their data arrives, on time or late. The gateway has its default policy, and a clock
  * that this program sets, so half an hour takes seconds.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { type Database, type DatabaseQuery, nameOf, type Window } from './database.js';
-import { startGateway } from './gateway.js';
+import { makeClock, startGateway } from './gateway.js';
 import { queryPanels } from './prometheus.js';
 import { describeDifference, type Result, sumOf } from './result.js';
 import { sendRequest } from './send-request.js';
@@ -127,25 +126,4 @@ export async function compareLateData(directory: string, servers: readonly Runni
   await gateway.stop();
   console.log(dashboards.join('\n'));
   return sumOf(dashboards.map(({ result }) => result));
-}
-
-/** Every thread of a process with this environment reads its time from a file. */
-function makeClock(directory: string): {
-  readonly environment: NodeJS.ProcessEnv;
-  set(seconds: number): void;
-} {
-  const [file, preload] = [path.join(directory, 'clock'), path.join(directory, 'clock.cjs')];
-  mkdirSync(directory, { recursive: true });
-  writeFileSync(file, '');
-  writeFileSync(
-    preload,
-    `const fs = require('node:fs'), time = new Float64Array(1), file = fs.openSync(${JSON.stringify(file)});
-    Date.now = () => (fs.readSync(file, time, 0, 8, 0), time[0]);`,
-  );
-  return {
-    environment: { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` },
-    set: (seconds) => {
-      writeFileSync(file, Float64Array.of(seconds * 1000), { flag: 'r+' });
-    },
-  };
 }

@@ -1,9 +1,12 @@
 import { BoundedMap, ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 
+/** The cached points of a query keep differing from the backend's, or two responses of the backend have differed. */
+type Mark = 'differs' | 'unrepeatable';
+
 type Finding =
-  | { readonly type: 'late'; readonly owner: string; readonly lateMs: number; readonly atMs: number }
-  | { readonly type: 'differs'; readonly key: string; readonly untilMs: number };
+  | { readonly type: 'late'; readonly key: string; readonly lateMs: number; readonly atMs: number }
+  | { readonly type: Mark; readonly key: string; readonly untilMs: number };
 
 const FINDINGS = new Topic<Finding>('series-findings');
 
@@ -14,6 +17,10 @@ const MAX_LATE_MS = 1_800_000;
 const ROUND_MS = 30_000;
 const MAX_ENTRIES = 4096;
 
+export function roundLateness(seenMs: number): number {
+  return Math.min(MAX_LATE_MS, Math.ceil(seenMs / ROUND_MS) * ROUND_MS);
+}
+
 interface Lateness {
   readonly period: number;
   readonly currentMs: number;
@@ -23,9 +30,12 @@ interface Lateness {
 /** What the self-check of the time series cache has found out. Workers share their stored series, so they share this too. */
 export class SeriesFindings {
   readonly #bus: MessageBus | undefined;
-  /** By the owner of a plan. */
+  /** By the key of a query. The owner of a plan has the greatest lateness of its queries. */
   readonly #lateness = new BoundedMap<Lateness>(MAX_ENTRIES);
-  readonly #differing = new ExpiringMap<true>(MAX_ENTRIES);
+  readonly #marks = {
+    differs: new ExpiringMap<true>(MAX_ENTRIES),
+    unrepeatable: new ExpiringMap<true>(MAX_ENTRIES),
+  };
 
   constructor(bus?: MessageBus) {
     this.#bus = bus;
@@ -34,24 +44,27 @@ export class SeriesFindings {
     });
   }
 
-  /** How late the data of a backend arrives, in ms. 0 if none has been late recently. */
-  latenessOf(owner: string, nowMs: number): number {
-    if (!this.#lateness.has(owner)) return 0;
-    const { currentMs, earlierMs } = this.#at(owner, nowMs);
+  /** How late data arrives, in ms. 0 if none has been late recently. */
+  latenessOf(key: string, nowMs: number): number {
+    if (!this.#lateness.has(key)) return 0;
+    const { currentMs, earlierMs } = this.#at(key, nowMs);
     return Math.max(currentMs, earlierMs);
   }
 
-  addLateness(owner: string, seenMs: number, atMs: number): void {
-    const lateMs = Math.min(MAX_LATE_MS, Math.ceil(seenMs / ROUND_MS) * ROUND_MS);
-    if (lateMs > this.#at(owner, atMs).currentMs) this.#add({ type: 'late', owner, lateMs, atMs });
+  raisesLateness(key: string, lateMs: number, atMs: number): boolean {
+    return lateMs > this.#at(key, atMs).currentMs;
   }
 
-  keepsDiffering(key: string, nowMs: number): boolean {
-    return this.#differing.get(key, nowMs) === true;
+  addLateness(key: string, lateMs: number, atMs: number): void {
+    if (this.raisesLateness(key, lateMs, atMs)) this.#add({ type: 'late', key, lateMs, atMs });
   }
 
-  addDiffering(key: string, untilMs: number): void {
-    this.#add({ type: 'differs', key, untilMs });
+  isMarked(type: Mark, key: string, nowMs: number): boolean {
+    return this.#marks[type].get(key, nowMs) === true;
+  }
+
+  mark(type: Mark, key: string, untilMs: number): void {
+    this.#add({ type, key, untilMs });
   }
 
   #add(finding: Finding): void {
@@ -60,17 +73,17 @@ export class SeriesFindings {
   }
 
   #apply(finding: Finding): void {
-    if (finding.type === 'differs') {
-      this.#differing.set(finding.key, true, finding.untilMs);
+    if (finding.type !== 'late') {
+      this.#marks[finding.type].set(finding.key, true, finding.untilMs);
       return;
     }
-    const known = this.#at(finding.owner, finding.atMs);
-    this.#lateness.set(finding.owner, { ...known, currentMs: Math.max(known.currentMs, finding.lateMs) });
+    const known = this.#at(finding.key, finding.atMs);
+    this.#lateness.set(finding.key, { ...known, currentMs: Math.max(known.currentMs, finding.lateMs) });
   }
 
-  #at(owner: string, nowMs: number): Lateness {
+  #at(key: string, nowMs: number): Lateness {
     const period = Math.floor(nowMs / PERIOD_MS);
-    const known = this.#lateness.get(owner);
+    const known = this.#lateness.get(key);
     if (known && known.period >= period) return known;
     return { period, currentMs: 0, earlierMs: known?.period === period - 1 ? known.currentMs : 0 };
   }

@@ -1,10 +1,11 @@
 /**
- * The cache checks its own data in two ways. Recent steps expire early, and are compared with their new version, which shows
- * how late the backend's data arrives. A sample of assembled responses is compared with the backend's response for the
- * whole window. Both are ordinary fetches for the request that causes them, so storing their result is the repair.
+ * The cache checks its own data in two ways. Recent steps expire early, and the next refresh fetches them together with
+ * its new steps. If they have changed, and the backend repeats its new result, the data of that query arrives late.
+ * A sample of assembled responses is compared with the backend's response for the whole window. In both cases, storing
+ * the result is the repair.
  */
 import { BoundedMap, ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
-import type { SeriesFindings } from '../../cache/admin/series-findings.js';
+import { roundLateness, type SeriesFindings } from '../../cache/admin/series-findings.js';
 import type { CachePlan } from '../../cache/cache-plan.js';
 import type { FlightOutcome } from '../fetch/series-flights.js';
 import type { RangeQuery } from '../provider.js';
@@ -17,10 +18,15 @@ const MINUTE_MS = 60_000;
 /** Steps up to this age are used for the short lifetime, and those up to the final age for the long one. */
 const YOUNG_MS = 5 * MINUTE_MS;
 const FINAL_MS = 15 * MINUTE_MS;
-const SHORT_LIFETIME_MS = 2 * MINUTE_MS;
-const LONG_LIFETIME_MS = 5 * MINUTE_MS;
+/** The long lifetime is a multiple of the short one, so that both end at the same refresh. */
+const PUNCTUAL = { shortMs: 5 * MINUTE_MS, longMs: 15 * MINUTE_MS };
+const NEW_OR_LATE = { shortMs: 2 * MINUTE_MS, longMs: 5 * MINUTE_MS };
 /** Data is not equally late every time. */
 const LATENESS_MARGIN = 1.25;
+/** The least time between two repeated requests of a query. */
+const REPEAT_GAP_MS = MINUTE_MS;
+/** For this long, a result that the backend did not repeat keeps its query from learning a lateness. */
+const UNREPEATABLE_MS = 30 * MINUTE_MS;
 
 const DEFAULT_PERCENT = 1;
 /** The least time between two samples of a backend. */
@@ -40,78 +46,119 @@ interface Checked {
   readonly requestedAtMs: number;
 }
 
+interface CheckedWindow extends Checked {
+  readonly storable: StepRange;
+}
+
+/** Stored steps have changed, which may be late data. */
+interface Change {
+  readonly lateMs: number;
+  /** If it is late data, the steps up to this one are complete now. */
+  readonly lastComplete: number;
+}
+
+/** Sends the same request again. The callback is not called if that fails. */
+type Repeat = (done: (part: SeriesPart) => void) => void;
+
 export class SelfCheck {
   readonly #findings: SeriesFindings;
   readonly #suspects = new BoundedMap<{ readonly score: number; readonly nextMs: number }>(MAX_ENTRIES);
   /** The owners of the plans that were sampled a moment ago. */
   readonly #sampled = new ExpiringMap<true>(MAX_ENTRIES);
+  /** The keys of the queries that were repeated a moment ago. */
+  readonly #repeated = new ExpiringMap<true>(MAX_ENTRIES);
 
   constructor(findings: SeriesFindings) {
     this.#findings = findings;
   }
 
   keepsDiffering({ plan, identity, requestedAtMs }: Checked): boolean {
-    return isEnabled(plan) && this.#findings.keepsDiffering(identity.key, requestedAtMs);
+    return isEnabled(plan) && this.#findings.isMarked('differs', identity.key, requestedAtMs);
   }
 
   /** The last step whose data had arrived at some time, as far as is known. */
-  lastArrived({ plan, seriesQuery, requestedAtMs }: Checked, atMs = requestedAtMs): number {
-    const lateMs = this.#latenessOf(plan, requestedAtMs);
-    return lateMs > 0 ? lastStepBefore(seriesQuery, atMs - lateMs) : Infinity;
+  lastArrived(requested: Checked, atMs = requested.requestedAtMs): number {
+    const lateMs = this.#latenessOf(requested);
+    return lateMs > 0 ? lastStepBefore(requested.seriesQuery, atMs - lateMs) : Infinity;
   }
 
-  /** Stored parts without the steps that were fetched too early, according to what has been learned since. */
-  usable(requested: Checked, parts: readonly SeriesPart[]): readonly SeriesPart[] {
-    if (this.#latenessOf(requested.plan, requested.requestedAtMs) === 0) return parts;
+  /**
+   * The stored parts of a range, without the steps that were fetched too early according to what has been learned
+   * since. Recent steps after a gap are left out too, so that one request fetches the gap and the newest steps.
+   */
+  usable(requested: CheckedWindow, range: StepRange, parts: readonly SeriesPart[]): readonly SeriesPart[] {
+    let next = Math.max(range.from, requested.storable.from);
     return parts.flatMap((part) => {
-      if (part.lifetimeMs === undefined) return part;
-      const steps = commonSteps(part, { from: part.from, to: this.lastArrived(requested, part.fetchedAtMs) });
-      return steps ? cropPart(part, steps, requested.seriesQuery) : [];
+      const isRecent = part.lifetimeMs !== undefined;
+      const to = isRecent ? Math.min(part.to, this.lastArrived(requested, part.fetchedAtMs)) : part.to;
+      if (to < part.from || (isRecent && part.from > next)) return [];
+      next = Math.max(next, to + 1);
+      return cropPart(part, { from: part.from, to }, requested.seriesQuery);
     });
   }
 
-  /** Divides fetched steps by how long they may be used. Those that are expected to change are stored only for comparison. */
-  withLifetimes(
-    { plan, seriesQuery: query, requestedAtMs }: Checked,
-    part: SeriesPart,
+  /** Compares fetched steps with the recent steps that they replace, and returns the parts to store. */
+  check(
+    requested: CheckedWindow,
+    fetched: SeriesPart,
+    findRecent: () => readonly SeriesPart[],
+    repeat: Repeat,
   ): readonly SeriesPart[] {
-    if (!isEnabled(plan)) return [part];
-    const lateMs = this.#latenessOf(plan, requestedAtMs);
-    const classes = [
-      { minAgeMs: Math.max(FINAL_MS, 2 * lateMs), lifetimeMs: undefined },
-      { minAgeMs: Math.max(YOUNG_MS, lateMs), lifetimeMs: LONG_LIFETIME_MS },
-      { minAgeMs: lateMs, lifetimeMs: SHORT_LIFETIME_MS },
-      { minAgeMs: -Infinity, lifetimeMs: 0 },
-    ];
-    let from = part.from;
-    return classes.flatMap(({ minAgeMs, lifetimeMs }) => {
-      const steps = commonSteps(part, { from, to: lastStepBefore(query, part.fetchedAtMs - minAgeMs) });
-      if (!steps) return [];
-      from = steps.to + 1;
-      return { ...cropPart(part, steps, query), ...(lifetimeMs !== undefined && { lifetimeMs }) };
-    });
+    const { plan, seriesQuery: query, requestedAtMs, storable } = requested;
+    if (!isEnabled(plan)) return [fetched];
+    const recent = findRecent();
+    const change = this.#findChange(requested, fetched, recent);
+    if (change) this.#confirm(requested, fetched, change, repeat);
+    plan.queries.latenessMs = this.#findings.latenessOf(plan.owner, requestedAtMs);
+    // The lateness of other queries applies only to a first fetch, so it costs a punctual query one larger refresh.
+    const isFirst = recent.length === 0 && fetched.from <= storable.from;
+    const lateMs = Math.max(
+      this.#latenessOf(requested),
+      isFirst ? plan.queries.latenessMs : (change?.lateMs ?? 0),
+    );
+    const isPunctual = !isFirst && lateMs === 0 && recent.every(({ lifetimeMs }) => lifetimeMs !== 0);
+    return withLifetimes(fetched, query, lateMs, isPunctual ? PUNCTUAL : NEW_OR_LATE);
   }
 
-  /** Compares fetched steps with the recent steps that they replace. */
-  compareRecent(requested: Checked, fetched: SeriesPart, findRecent: () => readonly SeriesPart[]): void {
-    const { plan, seriesQuery: query, requestedAtMs } = requested;
-    if (!isEnabled(plan)) return;
-    for (const part of findRecent()) {
+  #findChange(requested: Checked, fetched: SeriesPart, recent: readonly SeriesPart[]): Change | undefined {
+    const { plan, seriesQuery: query, identity, requestedAtMs } = requested;
+    if (this.#findings.isMarked('unrepeatable', identity.key, requestedAtMs)) return undefined;
+    for (const part of recent) {
+      const { fetchedAtMs, lifetimeMs = 0 } = part;
       const step = firstDifference(part, fetched, query);
-      const wasUsed =
-        part.lifetimeMs !== 0 && (step ?? part.from) <= this.lastArrived(requested, part.fetchedAtMs);
+      const wasUsed = lifetimeMs !== 0 && (step ?? part.from) <= this.lastArrived(requested, fetchedAtMs);
       if (wasUsed) plan.queries.recordCheck(step === undefined ? 'recentSame' : 'recentDifferent');
       if (step === undefined) continue;
       // The data arrived between the two fetches. A long pause between them says nothing about its lateness.
-      const arrivedMs = Math.min(
-        requestedAtMs,
-        part.fetchedAtMs + Math.max(part.lifetimeMs ?? 0, SHORT_LIFETIME_MS),
-      );
-      const lateMs = arrivedMs - timeOf(query.grid, step) - query.lookaheadMs;
-      this.#findings.addLateness(plan.owner, LATENESS_MARGIN * lateMs, requestedAtMs);
-      break;
+      const pauseMs = Math.min(requestedAtMs - fetchedAtMs, Math.max(lifetimeMs, NEW_OR_LATE.shortMs));
+      const changedMs = timeOf(query.grid, step);
+      return {
+        lateMs: roundLateness(LATENESS_MARGIN * (fetchedAtMs + pauseMs - changedMs - query.lookaheadMs)),
+        // About one pause of data has arrived, and its end may still be arriving.
+        lastComplete: Math.max(step, stepAt(query.grid, changedMs + pauseMs / 2)),
+      };
     }
-    plan.queries.latenessMs = this.#latenessOf(plan, requestedAtMs);
+    return undefined;
+  }
+
+  /** A backend may return other points each time, as Prometheus does for ties in `topk`. That is not late data. */
+  #confirm(
+    { plan, seriesQuery, identity: { key }, requestedAtMs }: Checked,
+    fetched: SeriesPart,
+    { lateMs, lastComplete }: Change,
+    repeat: Repeat,
+  ): void {
+    const findings = this.#findings;
+    if (!findings.raisesLateness(key, lateMs, requestedAtMs) || this.#repeated.get(key, requestedAtMs))
+      return;
+    this.#repeated.set(key, true, requestedAtMs + REPEAT_GAP_MS);
+    repeat((again) => {
+      if (
+        firstDifference(fetched, again, seriesQuery, { from: fetched.from, to: lastComplete }) === undefined
+      )
+        for (const subject of [key, plan.owner]) findings.addLateness(subject, lateMs, requestedAtMs);
+      else findings.mark('unrepeatable', key, requestedAtMs + UNREPEATABLE_MS);
+    });
   }
 
   /** Decides whether the response to a request is a candidate for {@link sample}. */
@@ -124,7 +171,7 @@ export class SelfCheck {
 
   /** @param fetchWhole fetches and stores the whole window in the background. */
   sample(
-    requested: Checked & { readonly storable: StepRange },
+    requested: CheckedWindow,
     served: readonly SeriesPart[],
     fetchWhole: (done: (outcome: FlightOutcome) => void) => void,
   ): void {
@@ -144,33 +191,59 @@ export class SelfCheck {
       }
       const differs = parts.some((part) => firstDifference(part, outcome.part, query, settled) !== undefined);
       if (differs) this.recordDifference(requested);
-      else plan.queries.recordCheck('sampleSame');
-      this.#score(requested, differs ? DIFFERENCE_SCORE : -1);
+      else {
+        plan.queries.recordCheck('sampleSame');
+        this.#score(requested, -1);
+      }
     });
   }
 
   /** Reports stored points that the backend has contradicted. */
-  recordDifference({ plan, seriesQuery, requestedAtMs }: Checked): void {
+  recordDifference(requested: Checked): void {
+    const { plan, seriesQuery, requestedAtMs } = requested;
     if (!isEnabled(plan)) return;
     plan.queries.recordCheck('sampleDifferent');
     plan.queries.recordDifference(seriesQuery.text, requestedAtMs);
+    this.#score(requested, DIFFERENCE_SCORE);
   }
 
   #score({ identity: { key }, requestedAtMs }: Checked, change: number): void {
     const score = Math.min(MAX_SCORE, (this.#suspects.get(key)?.score ?? 0) + change);
     if (score > 0) this.#suspects.set(key, { score, nextMs: requestedAtMs + MIN_AGE_MS });
     else this.#suspects.delete(key);
-    if (score === MAX_SCORE) this.#findings.addDiffering(key, requestedAtMs + PASS_THROUGH_MS);
+    if (score === MAX_SCORE) this.#findings.mark('differs', key, requestedAtMs + PASS_THROUGH_MS);
   }
 
-  #latenessOf(plan: CachePlan, nowMs: number): number {
-    return isEnabled(plan) ? this.#findings.latenessOf(plan.owner, nowMs) : 0;
+  #latenessOf({ plan, identity, requestedAtMs }: Checked): number {
+    return isEnabled(plan) ? this.#findings.latenessOf(identity.key, requestedAtMs) : 0;
   }
+}
+
+/** Divides fetched steps by how long they may be used. Those that are expected to change are stored only for comparison. */
+function withLifetimes(
+  part: SeriesPart,
+  query: RangeQuery,
+  lateMs: number,
+  { shortMs, longMs }: typeof PUNCTUAL,
+): readonly SeriesPart[] {
+  const classes = [
+    { minAgeMs: Math.max(FINAL_MS, 2 * lateMs), lifetimeMs: undefined },
+    { minAgeMs: Math.max(YOUNG_MS, lateMs), lifetimeMs: longMs },
+    { minAgeMs: lateMs, lifetimeMs: shortMs },
+    { minAgeMs: -Infinity, lifetimeMs: 0 },
+  ];
+  let from = part.from;
+  return classes.flatMap(({ minAgeMs, lifetimeMs }) => {
+    const steps = commonSteps(part, { from, to: lastStepBefore(query, part.fetchedAtMs - minAgeMs) });
+    if (!steps) return [];
+    from = steps.to + 1;
+    return { ...cropPart(part, steps, query), ...(lifetimeMs !== undefined && { lifetimeMs }) };
+  });
 }
 
 /** How long a whole response may be used whose newest data has this age. Undefined if that data is final. */
 export function recentLifetimeMs(plan: CachePlan, ageMs: number): number | undefined {
-  return isEnabled(plan) && ageMs < FINAL_MS ? SHORT_LIFETIME_MS : undefined;
+  return isEnabled(plan) && ageMs < FINAL_MS ? NEW_OR_LATE.shortMs : undefined;
 }
 
 function isEnabled({ policy }: CachePlan): boolean {

@@ -38,6 +38,8 @@ const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /** Up to this many steps are requested without compression. */
 const FEW_STEPS = 100;
 
+const NO_STEPS: StepRange = { from: 0, to: -1 };
+
 /** A query that a client is currently waiting for. */
 export interface RequestedRangeQuery extends ClientQuery {
   readonly seriesQuery: RangeQuery;
@@ -72,6 +74,9 @@ interface Subrange {
   readonly sent: StepRange;
   /** The stored parts that the steps will be joined with. */
   readonly neighbours: readonly SeriesPart[];
+  /** The request is built at once, because it may be sent again after its client has left. */
+  readonly head: ReturnType<typeof subRequestHead>;
+  readonly body: Buffer | undefined;
 }
 
 interface FetchTerms extends Pick<Subrange, 'neighbours'> {
@@ -90,7 +95,7 @@ export class SeriesFetcher {
   }
 
   fetch(requested: RequestedRangeQuery, range: StepRange, { isAlone, neighbours, done }: FetchTerms): void {
-    const start = this.#requestFor(requested, subrangeOf(requested.seriesQuery, range, neighbours));
+    const start = this.#requestFor(requested, subrangeOf(requested, range, neighbours));
     const { fetch } = this.#add(requested, range, start);
     const settle = fetch.begin(isAlone);
     if (!settle) {
@@ -110,7 +115,7 @@ export class SeriesFetcher {
     onHead: RecordingOptions['onHead'],
     onEnd: OutcomeCallback,
   ): SeriesFlight | undefined {
-    const whole = subrangeOf(requested.seriesQuery);
+    const whole = subrangeOf(requested);
     const flight = this.#add(requested, whole.range, this.#requestFor(requested, whole));
     const settle = flight.fetch.begin(false);
     if (!settle) return flight;
@@ -125,25 +130,30 @@ export class SeriesFetcher {
   /** Fetches and stores the whole window without a flight, so that no request waits for it. */
   fetchBehind(requested: RequestedRangeQuery, done: OutcomeCallback): void {
     // The cookies of this response must not reach the client, whose own response may still be on its way.
-    this.#requestFor({ ...requested, cookies: [] }, subrangeOf(requested.seriesQuery))(
+    this.#requestFor({ ...requested, cookies: [] }, subrangeOf(requested))(requested.exchange, done);
+  }
+
+  /** Sends a request again in the background, only to compare its result. */
+  #repeat(requested: RequestedRangeQuery, subrange: Subrange, done: (part: SeriesPart) => void): void {
+    if (requested.exchange.closed) return;
+    this.#requestFor({ ...requested, cookies: [], storable: NO_STEPS }, subrange)(
       requested.exchange,
-      done,
+      (outcome) => {
+        if (outcome.type === 'part') done(outcome.part);
+      },
     );
   }
 
-  /** The request is built at once, because it may be sent again after its client has left. */
   #requestFor(
     requested: RequestedRangeQuery,
     subrange: Subrange,
   ): (like: Exchange, done: OutcomeCallback) => void {
-    const query = requested.seriesQuery.toSubQuery(subrange.sent);
-    const head = subRequestHead(requested.exchange, query, lengthOf(subrange.sent) > FEW_STEPS);
     return (like, done) => {
       this.#options.background.fetch(
         like,
-        PlainRequestHead.of(head),
+        PlainRequestHead.of(subrange.head),
         this.#tap(requested, subrange, done),
-        query.body,
+        subrange.body,
       );
     };
   }
@@ -210,9 +220,15 @@ export class SeriesFetcher {
       const part = cropPart(sent, subrange.range, seriesQuery);
       const steps = commonSteps(part, storable);
       if (steps) {
-        selfCheck.compareRecent(requested, part, () => stored.findRecent(identity, seriesQuery, steps));
         stored.keep(identity, seriesQuery, {
-          parts: selfCheck.withLifetimes(requested, cropPart(part, steps, seriesQuery)),
+          parts: selfCheck.check(
+            requested,
+            cropPart(part, steps, seriesQuery),
+            () => stored.findRecent(identity, seriesQuery, steps),
+            (done) => {
+              this.#repeat(requested, subrange, done);
+            },
+          ),
           since,
           terms: resultTerms(response, identity.ttlMs),
         });
@@ -234,14 +250,16 @@ export class SeriesFetcher {
 }
 
 function subrangeOf(
-  query: RangeQuery,
+  { seriesQuery: query, exchange }: RequestedRangeQuery,
   range = query.steps,
   neighbours: readonly SeriesPart[] = [],
 ): Subrange {
   const frame = neighbours.at(-1)?.frame;
   const overlap = (frame && query.overlapSteps?.(frame)) ?? 0;
   const sent = overlapOf({ from: range.from - overlap, to: range.to + overlap }, query.steps);
-  return { range, sent, neighbours: overlap > 0 ? neighbours : [] };
+  const subQuery = query.toSubQuery(sent);
+  const head = subRequestHead(exchange, subQuery, lengthOf(sent) > FEW_STEPS);
+  return { range, sent, neighbours: overlap > 0 ? neighbours : [], head, body: subQuery.body };
 }
 
 /** Whether a backend that needs an overlap got one, and confirmed the stored steps next to the range. */

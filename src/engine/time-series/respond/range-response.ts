@@ -101,7 +101,7 @@ export class RangeResponse {
     const { seriesQuery: query, identity, requestedAtMs } = requested;
     const { stored, selfCheck, access } = this.#services;
     const steps = commonSteps(range, query.whole ?? range);
-    const parts = selfCheck.usable(requested, steps ? stored.find(identity, query, steps) : []);
+    const parts = selfCheck.usable(requested, range, steps ? stored.find(identity, query, steps) : []);
     for (const { fetchedAtMs } of parts) access.confirm(identity, fetchedAtMs);
     if (access.isConfirmed(requested, identity, requestedAtMs)) return parts;
     // Fetching one step lets the backend refuse a caller whose access has been revoked.

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import fc from 'fast-check';
 
 import { QueryStatistics } from '../../../../../src/engine/cache/admin/query-statistics.js';
 import { SeriesFindings } from '../../../../../src/engine/cache/admin/series-findings.js';
@@ -25,7 +26,7 @@ class Lab {
   status = 200;
   tail = '';
   /** The value of a step in a request that begins at `start`, or undefined if it has none. */
-  valueAt: (time: number, start: number) => number | undefined = (time) => time % 97;
+  valueAt: (time: number, start: number, query: string) => number | undefined = (time) => time % 97;
   readonly sent: { readonly steps: number; readonly authorization: string | undefined }[] = [];
   readonly #statistics = new QueryStatistics();
   readonly #workers: DeltaCache[];
@@ -90,6 +91,7 @@ class Lab {
     const body = isForwarded
       ? this.#serve(exchange, target, exchange.request.fields.get('authorization'), exchange.tap)
       : exchange.body;
+    while (this.#pending.length > 0) this.#pending.shift()!();
     const status = isForwarded ? this.status : exchange.status;
     return status === 200 ? body === this.#responseFor(target).body : status;
   }
@@ -107,7 +109,7 @@ class Lab {
     const [start, end] = [Number(parameters.get('start')), Number(parameters.get('end'))];
     const times = Array.from({ length: (end - start) / STEP + 1 }, (_, index) => start + index * STEP);
     const values = times
-      .map((time) => [time, String(this.valueAt(time, start))])
+      .map((time) => [time, String(this.valueAt(time, start, parameters.get('query')!))])
       .filter(([, value]) => value !== 'undefined');
     const result = JSON.stringify(values.length > 0 ? [{ metric: {}, values }] : []);
     return {
@@ -172,6 +174,73 @@ describe('the self-check of time series', function () {
     const read = lab.sent.reduce((sum, { steps }) => sum + steps + 20, 0);
     expect(read / (120 * 741) + 0.01).to.be.below(0.1);
     expect(lab.counts).to.include({ differed: 0, latenessMs: 0, accelerated: 121 });
+  });
+
+  it('sends one request for each refresh of punctual data, for any window and any pauses', () => {
+    const pauses = fc.array(fc.constantFrom(15, 30, 60, 135, 300, 900), { minLength: 40, maxLength: 60 });
+    fc.assert(
+      fc.property(fc.constantFrom(300, 900, 3600, 21_600), pauses, (seconds, all) => {
+        const lab = lateLab(0);
+        for (const pause of all) {
+          lab.now += pause;
+          expect(lab.request({ seconds, authorization: 'Basic YTpi' })).to.equal(true);
+        }
+        expect(lab.sent).to.have.length(all.length);
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  it('repairs a punctual query within six minutes once its data is up to nine minutes late', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 6, max: 40 }), fc.integer({ min: 2, max: 9 }), (before, minutes) => {
+        const lab = lateLab(0);
+        lab.watch(before);
+        const stalledAt = lab.now;
+        lab.valueAt = (time) => (time <= Math.max(stalledAt, lab.now - minutes * 60) ? time % 97 : undefined);
+        expect(Math.max(...lab.watch(40))).to.be.below(minutes + 6);
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  it('repairs a single point that is up to 15 minutes late', () => {
+    for (let minutes = 2; minutes <= 15; minutes++) {
+      const lab = lateLab(0);
+      lab.watch(minutes + 7);
+      const late = lab.now + STEP;
+      lab.valueAt = (time) => (time === late && lab.now < late + minutes * 60 ? undefined : time % 97);
+      expect(Math.max(...lab.watch(35))).to.be.below(minutes + 15);
+    }
+  });
+
+  it('learns no lateness from results that the backend does not repeat', () => {
+    const lab = new Lab();
+    lab.valueAt = () => lab.sent.length;
+    lab.watch(60);
+    expect(lab.counts).to.include({ latenessMs: 0, accelerated: 120 });
+    expect(lab.sent.length).to.be.within(121, 123);
+  });
+
+  it('fetches the same steps for a query, whatever the results of another query are', () => {
+    const stepsBeside = (other: (lab: Lab, time: number) => number): number[] => {
+      const lab = new Lab();
+      lab.valueAt = (time, _, query) => (query === 'up' ? 1 : other(lab, time));
+      return Array.from({ length: 80 }, () => {
+        lab.now += 30;
+        for (const query of ['other', 'third', 'up']) lab.request({ query });
+        return lab.sent.at(-1)!.steps;
+      });
+    };
+    const usual = stepsBeside(() => 1);
+    expect(stepsBeside(({ sent }) => sent.length)).to.deep.equal(usual);
+    expect(stepsBeside(({ now }, time) => Number(time < now - 600))).to.deep.equal(usual);
+  });
+
+  it('is right from the start for a new query whose data is as late as that of another', () => {
+    const lab = lateLab(10);
+    lab.watch(10);
+    expect(lab.watch(20, { query: 'other' })).to.deep.equal([]);
   });
 
   it('repairs a backfill with the credentials of the request that was sampled', () => {
@@ -249,8 +318,16 @@ describe('VictoriaMetrics', () => {
 
   it('evaluates the whole window of a series that is too sparse for the overlap', () => {
     const lab = victoria(1200);
-    lab.watch(20);
-    expect(lab.counts.passed.map(({ reason }) => reason)).to.deep.equal(['overlap-differs']);
+    expect(Math.max(...lab.watch(60))).to.be.below(10);
+    expect(lab.counts.passed.map(({ reason }) => reason)).to.include('keeps-differing');
+  });
+
+  it('stays accelerated if its data is late', () => {
+    for (const minutes of [2, 3, 6, 10]) {
+      const lab = Object.assign(lateLab(minutes), { tail: victoria(15).tail });
+      expect(Math.max(...lab.watch(70))).to.be.below(6);
+      expect(lab.counts.passed).to.deep.equal([]);
+    }
   });
 
   it('replaces the stored points that an overlap contradicts', () => {
