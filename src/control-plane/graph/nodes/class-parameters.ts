@@ -1,4 +1,3 @@
-import { parseDuration } from '../../../shared/util/text/duration.js';
 import type { GeoDatabase } from '../../../shared/ir/geoip.js';
 import { nearest } from '../../../shared/util/text/nearest.js';
 import {
@@ -8,8 +7,8 @@ import {
 } from '../policies/backends/backend-settings.js';
 import { BACKEND_PARAMETERS } from './class-backend-parameters.js';
 import { CLASS_CONTROLS, type ClassControls } from './class-controls.js';
-import { SERIES_PARAMETERS } from './class-series-parameters.js';
-import type { SeriesParameters } from './series-parameters.js';
+import { SERIES_PARAMETERS, type SeriesParameters } from './class-series-parameters.js';
+import { duration, flag, oneOf, type Parameter } from './parameter-readers.js';
 
 /** `kubernetes.defaults` and the ConfigMap of `GatewayClass.spec.parametersRef`: the same keys, the same meaning. */
 export interface ClassParameters extends ClassControls, ClassBackendSettings, SeriesParameters {
@@ -92,157 +91,95 @@ export function parseClassParameters(
   return problems.length === 0 ? { ok: true, parameters } : { ok: false, problems };
 }
 
-/** What a key sets, or what is wrong with its value. */
-type Reader = (text: string, names: ConfiguredNames) => Partial<ClassParameters> | string;
+type ClassParameter = Parameter<Partial<ClassParameters>, ConfiguredNames>;
 
-interface ClassParameter {
-  readonly read: Reader;
-  /** For docs/reference/class-parameters.md. */
-  readonly meaning: string;
-  readonly default?: string;
-}
+const GENERAL_PARAMETERS: Readonly<Record<string, ClassParameter>> = {
+  routing_mode: {
+    read: oneOf(['endpoint', 'service'], (routingMode) => ({ routingMode })),
+    default: 'endpoint',
+    meaning: '`endpoint` connects to the addresses in EndpointSlices, and `service` to the cluster IP.',
+  },
+  addressing: {
+    read: oneOf(['shared', 'service', 'pool'], (addressing) => ({ addressing })),
+    default: 'shared',
+    meaning:
+      "The source of a [Gateway's address](../getting-started/install.md#gateway-addresses): the published Service (`shared`), its own Service (`service`) or an AddressPool (`pool`).",
+  },
+  address_fallback: {
+    read: flag((addressFallback) => ({ addressFallback })),
+    default: 'false',
+    meaning:
+      'Serves a Gateway even if its address lacks the `spec.addresses` or the load balancer annotations that it [asks for](../getting-started/install.md#internal-gateways).',
+  },
+  service_annotations: {
+    read: (text) => ({ serviceAnnotations: text.split(/[\s,]+/).filter((key) => key !== '') }),
+    meaning:
+      'Comma-separated keys, or prefixes that end in `*`, of the annotations that a Gateway may set on its own Service. By default, it may set any but inherited ones and those of external-dns',
+  },
+  cache_name: {
+    read: (text, { caches }) => named(text, caches, 'caches') ?? { cacheName: text },
+    meaning: 'The cache for all routes of the class. Setting it enables caching.',
+  },
+  negative_cache_name: {
+    read: (text, { negativeCaches }) =>
+      named(text, negativeCaches, 'negative_caches') ?? { negativeCacheName: text },
+    meaning: 'The negative cache for all routes of the class.',
+  },
+  timeout: {
+    read: duration((timeoutMs) => ({ timeoutMs })),
+    default: '60s',
+    meaning:
+      '[How long a backend can take](../concepts/timeouts-and-retries.md#timeouts) to start its response; `0s` means no limit.',
+  },
+  tracing_name: {
+    read: (text, { tracers }) => named(text, tracers, 'tracing') ?? { tracingName: text },
+    meaning:
+      'The [tracer](../guides/tracing.md) for all requests of the class. In `kubernetes.defaults`, it also traces the control plane.',
+  },
+  cross_namespace_paths: {
+    read: flag((crossNamespacePaths) => ({ crossNamespacePaths })),
+    default: 'false',
+    meaning: 'Lets several namespaces serve paths on one host.',
+  },
+  allow_mixed_routes: {
+    read: flag((allowMixedRoutes) => ({ allowMixedRoutes })),
+    default: 'false',
+    meaning: 'Lets HTTPRoutes and GRPCRoutes share a host.',
+  },
+  http3: {
+    read: flag((http3) => ({ http3 })),
+    default: 'false',
+    meaning: 'HTTPS listeners also serve [HTTP/3](../guides/http3.md) on the UDP port with their number.',
+  },
+  filters: {
+    read: flag((filters) => ({ filters })),
+    default: 'false',
+    meaning: 'Lets routes and policies run [filters in TypeScript](../guides/filters.md).',
+  },
+  optional_telemetry: {
+    read: flag((optionalTelemetry) => ({ optionalTelemetry })),
+    default: 'false',
+    meaning: 'Lets policies and annotations exclude requests from the access log and traces.',
+  },
+};
 
 /** Every key, by name. */
 export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<string, ClassParameter>([
-  [
-    'routing_mode',
-    {
-      read: oneOf(['endpoint', 'service'], (routingMode) => ({ routingMode })),
-      default: 'endpoint',
-      meaning: '`endpoint` connects to the addresses in EndpointSlices, and `service` to the cluster IP.',
-    },
-  ],
-  [
-    'addressing',
-    {
-      read: oneOf(['shared', 'service', 'pool'], (addressing) => ({ addressing })),
-      default: 'shared',
-      meaning:
-        "The source of a [Gateway's address](../getting-started/install.md#gateway-addresses): the published Service (`shared`), its own Service (`service`) or an AddressPool (`pool`).",
-    },
-  ],
-  [
-    'address_fallback',
-    {
-      read: flag((addressFallback) => ({ addressFallback })),
-      default: 'false',
-      meaning:
-        'Serves a Gateway even if its address lacks the `spec.addresses` or the load balancer annotations that it [asks for](../getting-started/install.md#internal-gateways).',
-    },
-  ],
-  [
-    'service_annotations',
-    {
-      read: (text) => ({ serviceAnnotations: text.split(/[\s,]+/).filter((key) => key !== '') }),
-      meaning:
-        'Comma-separated keys, or prefixes that end in `*`, of the annotations that a Gateway may set on its own Service. By default, it may set any but inherited ones and those of external-dns',
-    },
-  ],
-  [
-    'cache_name',
-    {
-      read: (text, { caches }) => named(text, caches, 'caches') ?? { cacheName: text },
-      meaning: 'The cache for all routes of the class. Setting it enables caching.',
-    },
-  ],
-  [
-    'negative_cache_name',
-    {
-      read: (text, { negativeCaches }) =>
-        named(text, negativeCaches, 'negative_caches') ?? { negativeCacheName: text },
-      meaning: 'The negative cache for all routes of the class.',
-    },
-  ],
-  [
-    'timeout',
-    {
-      read: timeout,
-      default: '60s',
-      meaning:
-        '[How long a backend can take](../concepts/timeouts-and-retries.md#timeouts) to start its response; `0s` means no limit.',
-    },
-  ],
-  [
-    'tracing_name',
-    {
-      read: (text, { tracers }) => named(text, tracers, 'tracing') ?? { tracingName: text },
-      meaning:
-        'The [tracer](../guides/tracing.md) for all requests of the class. In `kubernetes.defaults`, it also traces the control plane.',
-    },
-  ],
-  [
-    'cross_namespace_paths',
-    {
-      read: flag((crossNamespacePaths) => ({ crossNamespacePaths })),
-      default: 'false',
-      meaning: 'Lets several namespaces serve paths on one host.',
-    },
-  ],
-  [
-    'allow_mixed_routes',
-    {
-      read: flag((allowMixedRoutes) => ({ allowMixedRoutes })),
-      default: 'false',
-      meaning: 'Lets HTTPRoutes and GRPCRoutes share a host.',
-    },
-  ],
-  [
-    'http3',
-    {
-      read: flag((http3) => ({ http3 })),
-      default: 'false',
-      meaning: 'HTTPS listeners also serve [HTTP/3](../guides/http3.md) on the UDP port with their number.',
-    },
-  ],
-  [
-    'filters',
-    {
-      read: flag((filters) => ({ filters })),
-      default: 'false',
-      meaning: 'Lets routes and policies run [filters in TypeScript](../guides/filters.md).',
-    },
-  ],
-  [
-    'optional_telemetry',
-    {
-      read: flag((optionalTelemetry) => ({ optionalTelemetry })),
-      default: 'false',
-      meaning: 'Lets policies and annotations exclude requests from the access log and traces.',
-    },
-  ],
+  ...Object.entries(GENERAL_PARAMETERS),
   ...CLASS_CONTROLS.map(
     ({ parameter, section, field, meaning }) =>
       [parameter, { read: control(section, (name) => ({ [field]: name })), meaning }] as const,
   ),
-  ...BACKEND_PARAMETERS,
-  ...SERIES_PARAMETERS,
+  ...Object.entries(BACKEND_PARAMETERS),
+  ...Object.entries(SERIES_PARAMETERS),
 ]);
-
-function oneOf<const V extends string>(
-  values: readonly V[],
-  set: (value: V) => Partial<ClassParameters>,
-): Reader {
-  return (text) => {
-    const value = values.find((candidate) => candidate === text);
-    return value === undefined ? `"${text}" is not one of ${values.join(', ')}` : set(value);
-  };
-}
-
-function flag(set: (value: boolean) => Partial<ClassParameters>): Reader {
-  return oneOf(['true', 'false'], (text) => set(text === 'true'));
-}
-
-function timeout(text: string): Partial<ClassParameters> | string {
-  const timeoutMs = parseDuration(text);
-  return timeoutMs === undefined ? `"${text}" is not a duration with a unit, such as 30s` : { timeoutMs };
-}
 
 function named(name: string, known: ReadonlySet<string>, section: string): string | undefined {
   return known.has(name) ? undefined : `"${name}" is not defined in ${section} of the configuration file`;
 }
 
 /** A parameter that selects access controls from a section of the configuration file. */
-function control(section: string, set: (name: string) => ClassControls): Reader {
+function control(section: string, set: (name: string) => ClassControls): ClassParameter['read'] {
   return (text, { controls }) =>
     controls.has(`${section}/${text}`)
       ? set(text)

@@ -1,6 +1,6 @@
 import { FOLDED, handlerOf, mergeCacheSettings, type CacheSettings } from './cache-settings.js';
 import type { ClassParameters } from '../nodes/class-parameters.js';
-import { type SeriesParameters, seriesParametersOf } from '../nodes/series-parameters.js';
+import { type SeriesParameters, seriesParametersOf } from '../nodes/class-series-parameters.js';
 import type { ResolvedBackend } from '../references/resolved-backend.js';
 import type { HttpRuleNode } from '../nodes/http-route.js';
 import type { RouteNode } from '../nodes/route.js';
