@@ -35,7 +35,7 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingresses, ingressclasses]
     verbs: [list, watch]
-  # Which version of the Gateway API is installed, and which defaults its CRDs fill in.
+  # The versions and defaults of the CRDs, and whether a policy was deleted with its CRD.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
     resourceNames:
@@ -49,6 +49,11 @@ rules:
       - referencegrants.gateway.networking.k8s.io
       - backendtlspolicies.gateway.networking.k8s.io
       - xbackends.gateway.networking.x-k8s.io
+      - trickstercachepolicies.trickstercache.org
+      - trickstertrafficpolicies.trickstercache.org
+      - tricksterfilters.trickstercache.org
+      - addresspools.trickstercache.org
+      - cachepurges.trickstercache.org
     verbs: [get]
   # Policies of other implementations. A route whose access one of them restricts fails closed, and any other causes an
   # Event. Only the kinds listed here are watched.

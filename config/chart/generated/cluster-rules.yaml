@@ -36,6 +36,19 @@ rules:
       - list
       - watch
   - apiGroups:
+      - apiextensions.k8s.io
+    resources:
+      - customresourcedefinitions
+    resourceNames:
+      - backendtlspolicies.gateway.networking.k8s.io
+      - trickstercachepolicies.trickstercache.org
+      - trickstertrafficpolicies.trickstercache.org
+      - tricksterfilters.trickstercache.org
+      - addresspools.trickstercache.org
+      - cachepurges.trickstercache.org
+    verbs:
+      - get
+  - apiGroups:
       - ""
     resources:
       - events

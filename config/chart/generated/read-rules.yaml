@@ -83,6 +83,11 @@ rules:
       - referencegrants.gateway.networking.k8s.io
       - backendtlspolicies.gateway.networking.k8s.io
       - xbackends.gateway.networking.x-k8s.io
+      - trickstercachepolicies.trickstercache.org
+      - trickstertrafficpolicies.trickstercache.org
+      - tricksterfilters.trickstercache.org
+      - addresspools.trickstercache.org
+      - cachepurges.trickstercache.org
     verbs:
       - get
   - apiGroups:

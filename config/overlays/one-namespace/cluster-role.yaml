@@ -19,6 +19,16 @@ rules:
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [list, watch]
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    resourceNames:
+      - backendtlspolicies.gateway.networking.k8s.io
+      - trickstercachepolicies.trickstercache.org
+      - trickstertrafficpolicies.trickstercache.org
+      - tricksterfilters.trickstercache.org
+      - addresspools.trickstercache.org
+      - cachepurges.trickstercache.org
+    verbs: [get]
   # Events of a GatewayClass are in the namespace `default`.
   - apiGroups: ['']
     resources: [events]

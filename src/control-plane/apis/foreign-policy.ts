@@ -102,6 +102,10 @@ export function canRestrict(kind: string, group: string): boolean {
   return RESTRICTIONS.has(`${kind}.${group}`);
 }
 
+export function hasRestrictingKind(group: string): boolean {
+  return [...RESTRICTIONS.keys()].some((type) => type.slice(type.indexOf('.') + 1) === group);
+}
+
 /** Undefined for an object that targets nothing of the Gateway API. */
 export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
   const { apiVersion, kind, metadata, spec: given } = recordOf(raw);

@@ -2,6 +2,7 @@
 import { someField } from '../../shared/util/some-field.js';
 import type { ClusterSnapshot } from './cluster-snapshot.js';
 import { classNameOf, type Ingress } from './ingress/index.js';
+import { type Kind, KINDS } from './kinds.js';
 import { keyOf, type KubernetesObject } from './meta.js';
 import type { ObjectsByKind } from './objects.js';
 import { belongsTo } from './source-gaps.js';
@@ -14,7 +15,8 @@ const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute
 const HOST_KINDS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'TLSRoute', 'Ingress'] as const;
 
 /**
- * Whether an object is in one of the namespaces, refers to one, or inherits from an object that they affect.
+ * Whether an object is in one of the namespaces, refers to one, or inherits from an object that they affect. Only the
+ * newest version of each object counts, so an edit that removes the dependency applies.
  *
  * @param views the served snapshot and, if changes wait, the observed one
  */
@@ -23,10 +25,25 @@ export function dependsOn(
   object: KubernetesObject,
   views: readonly ClusterSnapshot[],
 ): boolean {
+  const known = KINDS.find(({ kind }) => kind === object.kind);
+  const newest = known && newestOf(known.kind, keyOf(object), views);
+  if (!newest) return refersTo(namespaces, object);
   return (
-    refersTo(namespaces, object) ||
-    views.some((view) => parentsOf(object, view).some((parent) => passesOn(namespaces, parent, views)))
+    refersTo(namespaces, newest.object) ||
+    newest.parents.some((parent) => passesOn(namespaces, parent, views))
   );
+}
+
+/** A deleted object is found in its served form. */
+function newestOf(
+  kind: Kind,
+  key: string,
+  views: readonly ClusterSnapshot[],
+): { readonly object: ObjectsByKind[Kind]; readonly parents: readonly Parent[] } | undefined {
+  const object = views.findLast((view) => view[kind].has(key))?.[kind].get(key);
+  if (!object) return undefined;
+  const parents = views.flatMap((view) => (view[kind].get(key) === object ? parentsOf(object, view) : []));
+  return { object, parents };
 }
 
 /** The objects through which an object is served, up to its class. */
@@ -72,15 +89,15 @@ function hostnamesOf(object: ObjectsByKind[(typeof HOST_KINDS)[number]]): readon
 
 /** A certificate in another namespace does not affect the routes of a Gateway, unless an edit of the Gateway waits. */
 function passesOn(namespaces: Namespaces, [kind, key]: Parent, views: readonly ClusterSnapshot[]): boolean {
-  const versions = new Set(views.map((view) => view[kind].get(key)));
-  const isAffected =
-    kind === 'GatewayClass' || kind === 'IngressClass' || versions.size > 1 ? refersTo : belongsTo;
-  return [...versions].some(
-    (parent) =>
-      parent !== undefined &&
-      (isAffected(namespaces, parent) ||
-        (parent.kind === 'ListenerSet' && namespaces.has(parent.spec.parentRef.namespace)) ||
-        views.some((view) => parentsOf(parent, view).some((next) => passesOn(namespaces, next, views)))),
+  const newest = newestOf(kind, key, views);
+  if (!newest) return false;
+  const { object, parents } = newest;
+  const isChanged = views.some((view) => view[kind].get(key) !== object);
+  const isAffected = kind === 'GatewayClass' || kind === 'IngressClass' || isChanged ? refersTo : belongsTo;
+  return (
+    isAffected(namespaces, object) ||
+    (object.kind === 'ListenerSet' && namespaces.has(object.spec.parentRef.namespace)) ||
+    parents.some((next) => passesOn(namespaces, next, views))
   );
 }
 

@@ -231,3 +231,8 @@ function gateway<S extends TSchema>(plural: string, schema: S, features: Feature
 function builtIn<S extends TSchema>(plural: string, schema: S, features: Features<S>): Definition<S> {
   return define(plural, schema, { group: '', required: true, ...features });
 }
+
+export function isGatewayApi(kind: Kind): boolean {
+  const { group } = DEFINITIONS[kind];
+  return group === GATEWAY_GROUP || group === GATEWAY_EXPERIMENTAL_GROUP;
+}

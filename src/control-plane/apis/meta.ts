@@ -20,6 +20,8 @@ export interface KubernetesObject {
   readonly metadata: ObjectMeta;
   /** Paths of fields that the API server knows and this version does not. Absent when there are none. */
   readonly unsupportedFields?: readonly string[];
+  /** Of a traffic policy: paths of fields that its author set and an older CRD dropped. Absent when there are none. */
+  readonly prunedFields?: readonly string[];
 }
 
 export interface Condition {

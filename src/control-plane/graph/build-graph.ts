@@ -10,6 +10,7 @@ import type { Kind } from '../apis/kinds.js';
 import { lacksPodPorts, unreadNamespaces } from '../apis/source-gaps.js';
 import type { FilterCompilations } from '../../shared/ir/filter-program.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import { targetNumberOf } from './addresses/pod-ports.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
 import { findUnreachable, type PublishedAddresses } from './addresses/gateway-address.js';
 import type { AddressOutcome, PublishedPorts } from './addresses/address-outcome.js';
@@ -38,6 +39,7 @@ import { RequiredPolicies } from './policies/trickster-traffic/required-policies
 import { findNearMisses, type NearMiss } from './references/near-misses.js';
 import type { GraphSettings } from './settings.js';
 import { findHttp3Conflicts, resolveHttp3 } from './conflicts/http3-ports.js';
+import { LateIdentities } from './policies/trickster-traffic/late-identities.js';
 
 interface GraphInput {
   readonly cluster: ClusterSnapshot;
@@ -59,6 +61,7 @@ export class GraphBuilder {
   readonly #resolver = new RouteResolver();
   readonly #policies: PolicyResolver;
   readonly #required = this.#caches.keep(new RequiredPolicies());
+  readonly #lateIdentities = this.#caches.keep(new LateIdentities());
   readonly #foreign = this.#caches.keep(new ForeignRestrictions());
   readonly #gatewayResults = this.#caches.keep(new Memo<ResolvedGateway>());
   readonly #setResults = this.#caches.keep(new Memo<ResolvedListenerSet>());
@@ -108,12 +111,19 @@ export class GraphBuilder {
       record,
     });
     const withheld = gateways.flatMap(({ id }) => (addresses.get(id)?.isWithheld ? [id] : []));
-    const arePortsUnknown = lacksPodPorts(cluster);
-    const inputs = [record, arePortsUnknown, ...gateways, ...listenerSets, ...withheld, ...dedicatedPorts];
+    const unknownExcept = lacksPodPorts(cluster) ? publishedPodPorts(input) : undefined;
+    const inputs = [
+      record,
+      unknownExcept?.join(),
+      ...gateways,
+      ...listenerSets,
+      ...withheld,
+      ...dedicatedPorts,
+    ];
     const resolution = this.#listeners.get('all', inputs, () =>
       resolveListeners(gateways, listenerSets, {
         withheld: new Set(withheld),
-        dedicatedPorts: arePortsUnknown ? 'unknown' : new Set(dedicatedPorts),
+        dedicatedPorts: unknownExcept ? { unknownExcept } : new Set(dedicatedPorts),
         record,
       }),
     );
@@ -129,7 +139,9 @@ export class GraphBuilder {
       routes: routes.routes,
       backendTls,
     });
-    const checked = this.#required.apply({ routes: routes.routes, policies });
+    const checked = this.#required.apply(
+      this.#lateIdentities.apply({ routes: routes.routes, policies }, tables),
+    );
     const restricted = this.#foreign.apply({ cluster, tables, ...checked });
     const nearMisses = this.#nearMisses.keep('all', findNearMisses(foreignParentRoutes, cluster, tables));
     this.#caches.endGeneration();
@@ -243,4 +255,8 @@ function countAccepted(listenerSets: readonly ResolvedListenerSet[]): ReadonlyMa
 
 function sortedValues<V>(table: ReadonlyMap<string, V>): readonly V[] {
   return [...table.keys()].sort().flatMap((key) => table.get(key) ?? []);
+}
+
+function publishedPodPorts({ cluster, publishedPorts }: GraphInput): readonly number[] {
+  return cluster.Service.get(publishedPorts?.service ?? '')?.spec.ports.map(targetNumberOf) ?? [];
 }

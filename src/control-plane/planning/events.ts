@@ -40,7 +40,7 @@ export const EVENT_REASONS = {
   RouteConflict: 'An older route of another kind, or on the same TCP, UDP or TLS port, is served instead.',
   ServiceNotFound: 'A Service or its port does not exist. Its share of requests gets 500.',
   ServiceNotWritten:
-    'The Service of a Gateway or XBackend cannot be created or updated. The message has the reason.',
+    'The Service of a Gateway or XBackend cannot be created or updated, or keeps a value of another controller. The message has the reason.',
   ServiceRetained:
     'The Service of a Gateway is not in use, but may still be wanted. Delete the Service to release its load balancer.',
   StatusNotWritten:

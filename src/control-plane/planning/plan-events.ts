@@ -1,6 +1,5 @@
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
-import { isWithheld } from '../graph/addresses/service-template.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import {
@@ -47,7 +46,7 @@ function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway):
   if (address.problem && !node.refused) events.push(warningOf(node.ref, address.problem));
   if (address.unassigned !== undefined) events.push(warning(node.ref, 'Rejected', address.unassigned));
   for (const key of address.service ? Object.keys(node.infrastructure.annotations) : []) {
-    if (!isWithheld(key, node)) continue;
+    if (address.service?.annotations[key] !== undefined) continue;
     const message = `Annotation ${key} is not put on the Service unless service_annotations of the GatewayClass lists it`;
     events.push(warning(node.ref, 'Rejected', message));
   }

@@ -5,7 +5,7 @@ import { CLUSTER_SCOPE } from '../graph/addresses/address-requests.js';
 import { reservedAddresses } from '../graph/addresses/recorded-addresses.js';
 import { roleOfListener } from '../graph/conflicts/host-ownership.js';
 import { rankHostUses } from '../graph/conflicts/host-ranks.js';
-import { type HostUse, keyOfUse, printHostRecord } from '../graph/conflicts/host-record.js';
+import { type HostUse, keyOfUse, printHostRecord, RESTORED_LINE } from '../graph/conflicts/host-record.js';
 import { createdAtOf } from '../graph/conflicts/precedence.js';
 import { ownedAddressOf } from '../graph/conflicts/resolve-listeners.js';
 import type { Graph } from '../graph/graph.js';
@@ -20,7 +20,8 @@ export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): stri
   const blocked = blockedNamespaces(cluster);
   let attached: Ages | undefined;
   let named: Ages | undefined;
-  const uses = rankHostUses(graph.hosts.record, graph.hosts.served(), (use) => {
+  const served = graph.hosts.served();
+  const uses = rankHostUses(graph.hosts.record, served, (use) => {
     const isUnknown = blocked.includes(use.namespace) || graph.hosts.record.isUnknown(use);
     // Routes without hostnames reserve nothing.
     if (use.hostname === '' && !isUnknown) return undefined;
@@ -29,7 +30,23 @@ export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): stri
     const isSuspended = attachedAt !== undefined || isUnknown;
     return isSuspended || createdAt !== undefined ? { isSuspended, createdAt } : undefined;
   });
-  return printHostRecord(uses, poolAddresses(graph, cluster));
+  const awaitsOwners = graph.hosts.record.isRestored && !servesWholeRecord(graph, served);
+  return (awaitsOwners ? RESTORED_LINE : '') + printHostRecord(uses, poolAddresses(graph, cluster));
+}
+
+function servesWholeRecord({ hosts: { record }, gateways }: HostGraph, served: readonly HostUse[]): boolean {
+  const keys = new Set(served.map((use) => keyOfUse(use)));
+  // After the restore, a Gateway's status takes precedence again, so it must have the address by then.
+  const settled = new Map(
+    gateways.map(({ node, address: { bind, recorded = bind } }) => [
+      node.id,
+      bind.filter((one) => isImplied(node.ref) || recorded.includes(one)),
+    ]),
+  );
+  return (
+    [...record.uses.keys()].every((key) => keys.has(key)) &&
+    [...record.poolAddresses].every(([id, all]) => all.every((one) => settled.get(id)?.includes(one)))
+  );
 }
 
 function poolAddresses(
@@ -44,6 +61,8 @@ function poolAddresses(
     ),
   );
   for (const { node, address } of gateways) {
+    // The pool of the recorded address may be restored after another one.
+    if (hosts.record.isRestored && planned.has(node.id)) continue;
     const isPooled = node.refused ? address.isReserved : node.parameters.addressing === 'pool';
     const assigned = address.addresses.filter(({ routability }) => routability !== CLUSTER_SCOPE);
     if (isPooled && assigned.length > 0)

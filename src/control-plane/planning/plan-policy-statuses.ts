@@ -22,6 +22,7 @@ import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import { EventSet } from './event-set.js';
 import { type PlannedEvent, warning } from './events.js';
+import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
 import { gatewayAncestor } from './gateway-ancestor.js';
 import {
   cachePolicyAncestors,
@@ -62,6 +63,7 @@ export class PolicyStatusPlanner {
     (policy, reach) =>
       planPolicy(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName)),
   );
+  readonly #reachedBackends = new JoinedMaps<true>();
   readonly #lists = {
     tls: new PolicyList(),
     cache: new PolicyList(),
@@ -74,10 +76,17 @@ export class PolicyStatusPlanner {
     this.#controllerName = controllerName;
   }
 
-  /** One for each kind. */
-  plan({ policies, backends: xbackends }: Graph): readonly PlannedPolicies[] {
+  /** One for each kind. `calledTargets` are the Services and ports that the gateway itself sends requests to. */
+  plan(
+    { policies, backends: xbackends }: Graph,
+    calledTargets: readonly string[],
+  ): readonly PlannedPolicies[] {
     const { cache, cacheReach, tricksterTraffic: traffic } = policies;
-    const backends = policies.backends.reached;
+    const called = calledTargets.filter((key) => policies.backends.byTarget.has(key));
+    const backends = this.#reachedBackends.of(
+      policies.backends.reached,
+      new Map(called.map((key) => [key, true])),
+    );
     const planned = [
       this.#lists.tls.of(this.#planTls(policies)),
       this.#lists.cache.of(

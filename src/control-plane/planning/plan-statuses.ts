@@ -7,7 +7,7 @@ import { shareStructure } from '../../shared/util/collections/share-structure.js
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import type { Kind } from '../apis/kinds.js';
 import type { Condition } from '../apis/meta.js';
-import { type AddressScope, findSharedAddresses, scopeOfAddress } from '../graph/addresses/address-scope.js';
+import { findSharedAddresses, scopeOfAddress } from '../graph/addresses/address-scope.js';
 import { filterConditions } from '../graph/conditions/trickster-filter.js';
 import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
 import { GraphCaches } from '../graph/memory/graph-caches.js';
@@ -26,7 +26,7 @@ import { planEvents, routeEvents } from './plan-events.js';
 import { compareObjects } from './plan-order.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';
 import { trafficPolicyAncestors } from './policy-statuses.js';
-import type { PlannedStatus } from './status-plan.js';
+import type { GatewayStatus, PlannedStatus } from './status-plan.js';
 import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
 
 interface PlannedRoutes {
@@ -133,7 +133,13 @@ export class StatusPlanner {
     this.#policies = new PolicyStatusPlanner(settings.controllerName);
   }
 
-  plan(graph: Graph, { installedKinds }: { readonly installedKinds: ReadonlySet<Kind> }): PlannedStatuses {
+  plan(
+    graph: Graph,
+    {
+      installedKinds,
+      calledTargets = [],
+    }: { readonly installedKinds: ReadonlySet<Kind>; readonly calledTargets?: readonly string[] },
+  ): PlannedStatuses {
     const features = supportedFeatures(installedKinds);
     const siblings = groupBy(graph.listenerSets, ({ node }) => node.gateway);
     const across = this.#overlapsAcross.get('all', [...graph.gateways, ...graph.listenerSets], () =>
@@ -154,7 +160,7 @@ export class StatusPlanner {
         });
       },
     };
-    const policies = this.#policies.plan(graph);
+    const policies = this.#policies.plan(graph, calledTargets);
     const ofRoutes = this.#routes.plan(graph.routes);
     const others = [
       ...graph.classes.map((node) => this.#planClass(node, features)),
@@ -364,7 +370,10 @@ export function supportedFeatures(installedKinds: ReadonlySet<Kind>): readonly s
   return features.sort();
 }
 
-function scopeOf({ node, address }: ResolvedGateway): { readonly scope?: AddressScope } {
+function scopeOf({ node, address }: ResolvedGateway): Pick<GatewayStatus, 'scope' | 'reaches'> {
   const scope = scopeOfAddress(node, address);
-  return scope === 'shared' ? {} : { scope };
+  return {
+    ...(scope !== 'shared' && { scope }),
+    ...(scope !== 'cluster' && address.reaches && { reaches: address.reaches }),
+  };
 }

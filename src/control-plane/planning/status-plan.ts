@@ -2,6 +2,7 @@ import type { Condition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
 import type { StatusAddress } from '../graph/addresses/address-outcome.js';
 import type { AddressScope } from '../graph/addresses/address-scope.js';
+import type { Reaches } from '../graph/addresses/load-balancer-reach.js';
 import type { OwnService } from '../graph/addresses/own-service.js';
 import type { PodSelection } from '../graph/nodes/backend-node.js';
 import type { List } from '../../shared/util/collections/list.js';
@@ -54,6 +55,8 @@ export interface GatewayStatus {
   readonly shape: 'gateway';
   /** Which clients can reach it; absent at the shared address. It is not written to the API server. */
   readonly scope?: AddressScope;
+  /** Whether its load balancer is private or public. This is not written either. */
+  readonly reaches?: Reaches;
   readonly conditions: readonly Condition[];
   readonly addresses: readonly StatusAddress[];
   readonly listeners: readonly ListenerStatus[];
@@ -67,6 +70,8 @@ export interface ListenerSetStatus {
   readonly shape: 'listenerset';
   /** Which clients can reach it; absent at the shared address. It is not written to the API server. */
   readonly scope?: AddressScope;
+  /** Whether its load balancer is private or public. This is not written either. */
+  readonly reaches?: Reaches;
   readonly conditions: readonly Condition[];
   readonly listeners: readonly ListenerStatus[];
 }

@@ -1,6 +1,6 @@
 /**
  * The entries of `PurgeTimes` that a replica has seen, in a file beside each of its cache directories. The format is stable: see
- * "Stored data" in CONTRIBUTING.md.
+ * docs/internals/stored-data.md.
  */
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

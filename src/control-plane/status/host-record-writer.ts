@@ -2,7 +2,12 @@ import type { Observable, Subscription } from 'rxjs';
 
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { blocksAll } from '../apis/source-gaps.js';
-import { HOST_RECORD_NAME, MAX_RECORD_BYTES } from '../graph/conflicts/host-record.js';
+import {
+  HOST_RECORD_NAME,
+  MAX_RECORD_BYTES,
+  RESTORE_MS,
+  RESTORED_LINE,
+} from '../graph/conflicts/host-record.js';
 import { isJsonObject, textAt, valueAt } from '../kube/client/json.js';
 import { isStatus } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
@@ -31,7 +36,28 @@ export function hostRecordIn(
   { ConfigMap }: Pick<ClusterSnapshot, 'ConfigMap'>,
   at: HostRecordLocation,
 ): string {
-  return ConfigMap.get(objectKey(at))?.data?.[at.key] ?? '';
+  return recordOf(ConfigMap.get(objectKey(at)), at);
+}
+
+/**
+ * The leader stores the UID of the ConfigMap beside the record, so a copy from a backup has another. Releases up to 0.6.0
+ * stored none, and only the age of the ConfigMap tells.
+ */
+function recordOf(configMap: unknown, at: HostRecordLocation): string {
+  const text = textAt(configMap, 'data', at.key) ?? '';
+  if (text.startsWith(RESTORED_LINE) || !needsUid(configMap, at)) return text;
+  const ageMs = Date.now() - Date.parse(textAt(configMap, 'metadata', 'creationTimestamp') ?? '');
+  const isCopy = textAt(configMap, 'data', uidKeyOf(at)) !== undefined || ageMs < RESTORE_MS;
+  return isCopy ? RESTORED_LINE + text : text;
+}
+
+function needsUid(configMap: unknown, at: HostRecordLocation): boolean {
+  const isEmpty = (textAt(configMap, 'data', at.key) ?? '') === '';
+  return !isEmpty && textAt(configMap, 'data', uidKeyOf(at)) !== textAt(configMap, 'metadata', 'uid');
+}
+
+function uidKeyOf({ key }: HostRecordLocation): string {
+  return `uid.${key}`.slice(0, 253);
 }
 
 export interface HostRecordWriterOptions {
@@ -66,6 +92,8 @@ export class HostRecordWriter {
   /** The plan that needs no further write. */
   #done: HostRecordPlan['planHostRecord'];
   #failures = 0;
+  /** Set while a restored record waits for its owners. */
+  #restore: { readonly timer: AbortController; isOverdue: boolean } | undefined;
   #term: LeadershipTerm | undefined;
   #subscription: Subscription | undefined;
 
@@ -98,6 +126,7 @@ export class HostRecordWriter {
   stop(): void {
     this.#subscription?.unsubscribe();
     this.#term = undefined;
+    this.#restore?.timer.abort();
     this.#queue.stop();
   }
 
@@ -111,7 +140,33 @@ export class HostRecordWriter {
     )
       this.#queue.remove(KEY);
     this.#plan = plan;
+    this.#followRestore(hostRecordIn(plan.cluster, location).startsWith(RESTORED_LINE));
     if (this.#term && plan.planHostRecord !== this.#done) this.#queue.add(KEY, undefined);
+  }
+
+  #followRestore(isRestored: boolean): void {
+    if (isRestored === (this.#restore !== undefined)) return;
+    const { clock, location, logger } = this.#options;
+    const restore = isRestored ? { timer: new AbortController(), isOverdue: false } : undefined;
+    this.#restore?.timer.abort();
+    this.#restore = restore;
+    logger.info(
+      { configMap: objectKey(location) },
+      `restored hostnames and pool addresses are ${restore ? '' : 'no longer '}reserved for missing owners`,
+    );
+    if (!restore) return;
+    void clock.sleep(RESTORE_MS, restore.timer.signal).then(() => {
+      if (restore.timer.signal.aborted) return;
+      restore.isOverdue = true;
+      this.#done = undefined;
+      this.#queue.add(KEY, undefined);
+    });
+  }
+
+  #withinDeadline(text: string): string {
+    return this.#restore?.isOverdue && text.startsWith(RESTORED_LINE)
+      ? text.slice(RESTORED_LINE.length)
+      : text;
   }
 
   async #handle(): Promise<number | undefined> {
@@ -120,11 +175,13 @@ export class HostRecordWriter {
     if (blocksAll(plan.cluster)) return undefined;
     const { clock, location } = this.#options;
     const startedMs = clock.now();
-    const [observed, text] = [hostRecordIn(plan.cluster, location), plan.planHostRecord()];
+    const configMap = plan.cluster.ConfigMap.get(objectKey(location));
+    const [observed, text] = [recordOf(configMap, location), this.#withinDeadline(plan.planHostRecord())];
+    const isStored = text === observed && !needsUid(configMap, location);
     const intervalMs = intervalAfter(text, clock.now() - startedMs);
     // A write is done once the watch shows it, which causes another plan.
-    if (text === observed) this.#done = plan.planHostRecord;
-    const isInOrder = text === observed || (await this.#replace(observed, text, term));
+    if (isStored) this.#done = plan.planHostRecord;
+    const isInOrder = isStored || (await this.#replace(observed, text, term));
     this.#failures = isInOrder ? 0 : this.#failures + 1;
     return isInOrder ? intervalMs : Math.max(intervalMs, backoffMs(this.#failures - 1, RETRY, Math.random));
   }
@@ -132,18 +189,17 @@ export class HostRecordWriter {
   /** Writes only over the record that the plan was made from, so a leader with an old view changes no rank. */
   async #replace(observed: string, text: string, term: LeadershipTerm): Promise<boolean> {
     const { client, location, logger } = this.#options;
-    const { namespace, name, key } = location;
     try {
-      const live = await this.#read(term);
-      if ((textAt(live, 'data', key) ?? '') !== observed || !term.isCurrent()) return false;
-      const others = valueAt(live, 'data');
-      const data = { ...(isJsonObject(others) && others), [key]: text };
-      if (isJsonObject(live))
-        await client.replace(objectPath(CONFIG_MAPS, location), { ...live, data }, term.signal);
-      else {
-        const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name }, data };
-        await client.create(collectionPath(CONFIG_MAPS, namespace), body, term.signal);
-      }
+      // The UID is known only once the ConfigMap exists.
+      const live = (await this.#read(term)) ?? (observed === '' && (await this.#create(term)));
+      if (!isJsonObject(live) || recordOf(live, location) !== observed || !term.isCurrent()) return false;
+      const [others, uid] = [valueAt(live, 'data'), textAt(live, 'metadata', 'uid')];
+      const data = {
+        ...(isJsonObject(others) && others),
+        [location.key]: text,
+        ...(uid !== undefined && { [uidKeyOf(location)]: uid }),
+      };
+      await client.replace(objectPath(CONFIG_MAPS, location), { ...live, data }, term.signal);
       if (text.length > MAX_RECORD_BYTES - LINE_BYTES)
         logger.warn(
           { configMap: objectKey(location) },
@@ -158,6 +214,12 @@ export class HostRecordWriter {
         );
       return false;
     }
+  }
+
+  #create({ signal }: LeadershipTerm): Promise<unknown> {
+    const { namespace, name } = this.#options.location;
+    const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name } };
+    return this.#options.client.create(collectionPath(CONFIG_MAPS, namespace), body, signal);
   }
 
   async #read({ signal }: LeadershipTerm): Promise<unknown> {

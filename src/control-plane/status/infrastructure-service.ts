@@ -44,13 +44,13 @@ export function ownerOf(planned: PlannedService): ObjectRef {
 }
 
 /** Whether a Service has every field of the manifest. Further labels, annotations, ports and fields belong to others. */
-export function conformsTo({ metadata, spec }: ServiceManifest, service: Service): boolean {
+export function conformsTo({ metadata, spec }: ServiceManifest, service: Service, kept?: Texts): boolean {
   const { ports = [], ...fields } = spec;
   const contains = (actual: unknown, wanted: object = {}): boolean =>
     Object.entries(wanted).every(([key, value]) => sameValue(valueAt(actual, key), value));
   return (
     contains(service.metadata.labels, metadata.labels) &&
-    contains(service.metadata.annotations, metadata.annotations) &&
+    contains(service.metadata.annotations, { ...metadata.annotations, ...kept }) &&
     contains(service.spec, fields) &&
     ports.every(({ name: _name, ...port }) => service.spec.ports.some((one) => contains(one, port)))
   );

@@ -14,11 +14,15 @@ import { apiVersionOf } from '../kube/client/resource-path.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
-import type { Clock } from '../../shared/util/async/clock.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { refusalOf } from './api-writes.js';
 import { conformsTo, manifestOf, ownerOf, type ServiceManifest } from './infrastructure-service.js';
-import { type ServiceOutcome, ServiceRequests, type ServiceRequestsOptions } from './service-requests.js';
+import {
+  type Annotations,
+  type ServiceOutcome,
+  ServiceRequests,
+  type ServiceRequestsOptions,
+} from './service-requests.js';
 import { objectKey } from './status-key.js';
 
 export interface InfrastructureWriterOptions extends ServiceRequestsOptions {
@@ -26,7 +30,6 @@ export interface InfrastructureWriterOptions extends ServiceRequestsOptions {
   readonly leadership$: Observable<Leadership>;
   /** Called when a request has changed `problems`. */
   readonly onProblems: () => void;
-  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -47,6 +50,8 @@ interface Progress {
   attempts: number;
   /** The last write, and how many writes preceded it in quick succession. */
   written?: { readonly at: number; readonly repeats: number; readonly version: string | undefined };
+  /** The values of other controllers that the last write left in place. */
+  kept?: Annotations | undefined;
 }
 
 const RETRY = { initialMs: 500, maxMs: 30_000 };
@@ -148,7 +153,7 @@ export class InfrastructureWriter {
     if (!term?.isCurrent() || !progress) return undefined;
     if (isReached(progress)) {
       progress.attempts = 0;
-      this.#report(key, undefined);
+      this.#report(key, disagreementOf(key, progress));
       return undefined;
     }
     const { observed, written } = progress;
@@ -169,7 +174,8 @@ export class InfrastructureWriter {
     const [at, before] = [this.#options.clock.now(), progress.written];
     const repeats = before && at - before.at < DISPUTE_MS ? before.repeats + 1 : 0;
     progress.written = { at, repeats, version: outcome.version };
-    this.#report(key, undefined);
+    progress.kept = outcome.kept;
+    this.#report(key, disagreementOf(key, progress));
   }
 
   async #attempt(
@@ -198,12 +204,22 @@ export class InfrastructureWriter {
 }
 
 /** Only an apply removes the fields of an earlier plan, so each goal is written at least once. */
-function isReached({ goal, observed, written }: Progress): boolean {
+function isReached({ goal, observed, written, kept }: Progress): boolean {
   return (
     written !== undefined &&
     observed !== undefined &&
     'manifest' in goal &&
-    conformsTo(goal.manifest, observed)
+    conformsTo(goal.manifest, observed, kept)
+  );
+}
+
+function disagreementOf(key: string, { goal, kept = {} }: Progress): PlannedEvent | undefined {
+  const keys = Object.keys(kept).join(', ');
+  if (keys === '') return undefined;
+  return problemOf(
+    key,
+    goal,
+    `another controller has set ${keys}, and its value stays until you remove it from the Service. All other fields are written`,
   );
 }
 

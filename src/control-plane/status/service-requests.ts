@@ -5,7 +5,10 @@ import { isImplied } from '../apis/ingress/implied-names.js';
 import type { Kind } from '../apis/kinds.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import { resemblesAddressService } from '../graph/addresses/address-services.js';
+import { filtersClients } from '../graph/addresses/load-balancer-keys.js';
+import { reachesOf, wideningsOf } from '../graph/addresses/load-balancer-reach.js';
 import { assignedPortOf, targetNumberOf } from '../graph/addresses/pod-ports.js';
+import { RESTORE_MS } from '../graph/conflicts/host-record.js';
 import { listAt, numberAt, textAt, valueAt } from '../kube/client/json.js';
 import { isStatus, KubeApiError } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
@@ -14,6 +17,7 @@ import type { LeadershipTerm } from '../kube/election/leadership.js';
 import { decodeObject } from '../kube/watch/decode-object.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import type { ObjectVersion, ObsoleteService, PlannedService } from '../planning/status-plan.js';
+import type { Clock } from '../../shared/util/async/clock.js';
 import { FIELD_MANAGER } from './api-writes.js';
 import { ownerOf, type ServiceManifest } from './infrastructure-service.js';
 
@@ -23,6 +27,7 @@ export interface ServiceRequestsOptions {
   readonly findKind: (kind: Kind) => ServedKind | undefined;
   /** `ingress_class`, which needs no IngressClass. */
   readonly ingressClass?: string;
+  readonly clock: Clock;
 }
 
 export interface ServiceChange {
@@ -34,13 +39,18 @@ export interface ServiceChange {
   readonly appliedVersion: string | undefined;
 }
 
+export type Annotations = Readonly<Record<string, string>>;
+
 export type ServiceOutcome =
-  | { readonly result: 'written'; readonly version?: string | undefined }
+  /** `kept` has the values of other controllers that stay in place of planned ones. */
+  | { readonly result: 'written'; readonly version?: string | undefined; readonly kept?: Annotations }
   /** Nothing is written until the watch has caught up with the API server. */
   | { readonly result: 'waiting' }
   | { readonly result: 'blocked'; readonly reason: string };
 
 const WAITING: ServiceOutcome = { result: 'waiting' };
+/** The API server records the field manager before admission, and the creation time after it. */
+const ADMISSION_MS = 5_000;
 const SERVICES = { group: '', version: 'v1', plural: 'services', namespaced: true };
 
 export class ServiceRequests {
@@ -60,18 +70,21 @@ export class ServiceRequests {
     const resourceVersion = textAt(raw, 'metadata', 'resourceVersion');
     if (resourceVersion === undefined ? await this.#isGone(owner, term) : resourceVersion === appliedVersion)
       return WAITING;
-    const metadata = { ...manifest.metadata, ...(resourceVersion !== undefined && { resourceVersion }) };
-    const body = { ...manifest, metadata };
-    if ('gateway' in planned && planned.service)
-      return this.#applyAddress(body, toService(raw), observed, term);
-    if (raw === undefined || isCreatedFor(owner, raw)) return this.#patch(body, term);
-    return { result: 'blocked', reason: 'another Service has that name' };
+    const isAddress = 'gateway' in planned && planned.service !== undefined;
+    if (!isAddress && raw !== undefined && !isCreatedFor(owner, raw))
+      return { result: 'blocked', reason: 'another Service has that name' };
+    const kept = valuesOfOtherControllers(manifest, raw);
+    const body = bodyOf(manifest, kept, resourceVersion);
+    const outcome = await (isAddress
+      ? this.#applyAddress(body, toService(raw), observed, term)
+      : this.#patch(body, term));
+    return outcome.result === 'written' ? { ...outcome, kept } : outcome;
   }
 
   /** Deletes the Service if the API server confirms that its owner is gone or no longer needs it. */
   async release(obsolete: ObsoleteService, term: LeadershipTerm): Promise<ServiceOutcome> {
     const { service, owner, unneededBy } = obsolete;
-    const { client, ingressClass } = this.#options;
+    const { ingressClass } = this.#options;
     const live = await this.#readObject(owner, term);
     if (unneededBy) {
       if (live !== undefined && !(isVersion(live, unneededBy) && (await this.#hasSameClass(obsolete, term))))
@@ -86,6 +99,13 @@ export class ServiceRequests {
       const reason = `Gateway ${owner.namespace}/${owner.name} exists, although this installation does not see it`;
       return { result: 'blocked', reason };
     }
+    return this.#delete(service, term);
+  }
+
+  async #delete(service: ObjectRef, term: LeadershipTerm): Promise<ServiceOutcome> {
+    const { client, clock } = this.#options;
+    if (isNewlyRestored(await this.#read(SERVICES, service, term), clock.now()))
+      return { result: 'blocked', reason: 'it was restored less than an hour ago, and its owner may follow' };
     if (!term.isCurrent()) return WAITING;
     try {
       await client.delete(objectPath(SERVICES, service), { uid: service.uid }, term.signal);
@@ -183,6 +203,63 @@ export class ServiceRequests {
     const { items } = await this.#options.client.list(collectionPath(kind, namespace), query, signal);
     return items[0];
   }
+}
+
+/** A copy from a backup has no field manager entry of this controller, or one that is older than the object. */
+function isNewlyRestored(service: unknown, nowMs: number): boolean {
+  const createdMs = Date.parse(textAt(service, 'metadata', 'creationTimestamp') ?? '');
+  const isCopied = (entry: unknown): boolean =>
+    Date.parse(textAt(entry, 'time') ?? '') < createdMs - ADMISSION_MS;
+  const own = listAt(service, 'metadata', 'managedFields').filter(
+    (one) => textAt(one, 'manager') === FIELD_MANAGER,
+  );
+  return nowMs - createdMs < RESTORE_MS && own.every(isCopied);
+}
+
+/**
+ * The planned annotations to which a controller of the Service, known by writing its status, has given another value. It
+ * would write that value again, so the value stays, unless more clients might then reach the load balancer.
+ */
+function valuesOfOtherControllers(
+  { metadata: { annotations = {} }, spec }: ServiceManifest,
+  live: unknown,
+): Annotations {
+  const controllers = managersOf(live, 'f:status');
+  const kept: Record<string, string> = {};
+  for (const [key, planned] of Object.entries(annotations)) {
+    const value = textAt(live, 'metadata', 'annotations', key) ?? planned;
+    if (value === planned || key.startsWith('trickstercache.org/') || filtersClients(key)) continue;
+    const managers = managersOfAnnotation(live, key);
+    const isTheirs = !managers.includes(FIELD_MANAGER) && managers.some((name) => controllers.includes(name));
+    const reaches = reachesOf({ ...annotations, ...kept, [key]: value }, spec);
+    if (isTheirs && wideningsOf(reachesOf(annotations, spec), reaches).length === 0) kept[key] = value;
+  }
+  return kept;
+}
+
+export function managersOfAnnotation(service: unknown, key: string): readonly string[] {
+  return managersOf(service, 'f:metadata', 'f:annotations', `f:${key}`);
+}
+
+function managersOf(service: unknown, ...field: readonly string[]): readonly string[] {
+  return listAt(service, 'metadata', 'managedFields')
+    .filter((entry) => valueAt(entry, 'fieldsV1', ...field) !== undefined)
+    .map((entry) => textAt(entry, 'manager') ?? '');
+}
+
+function bodyOf(
+  manifest: ServiceManifest,
+  kept: Annotations,
+  resourceVersion: string | undefined,
+): ServiceManifest {
+  const { annotations } = manifest.metadata;
+  const own = Object.entries(annotations ?? {}).filter(([key]) => !Object.hasOwn(kept, key));
+  const metadata = {
+    ...manifest.metadata,
+    ...(annotations && { annotations: Object.fromEntries(own) }),
+    ...(resourceVersion !== undefined && { resourceVersion }),
+  };
+  return { ...manifest, metadata };
 }
 
 function toService(raw: unknown): Service | undefined {

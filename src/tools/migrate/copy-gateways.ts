@@ -2,7 +2,8 @@
 
 import { HTTP3_ANNOTATION, type Gateway } from '../../control-plane/apis/gateway/gateway.js';
 import type { LocalObjectReference } from '../../control-plane/apis/gateway/references.js';
-import { makesPrivate, roleOfKey } from '../../control-plane/graph/addresses/load-balancer-keys.js';
+import { roleOfKey } from '../../control-plane/graph/addresses/load-balancer-keys.js';
+import { isPrivate, reachesOf } from '../../control-plane/graph/addresses/load-balancer-reach.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { type Attachments, copyName, type OwnedListener, type Parent } from './attachments.js';
 import {
@@ -177,7 +178,7 @@ function copiedAnnotations(
   all: readonly (readonly [string, string])[],
 ): readonly (readonly [string, string])[] {
   const kept = all.filter(([key]) => roleOfKey(key) === 'setting');
-  const advice = kept.some((entry) => makesPrivate(...entry))
+  const advice = isPrivate(reachesOf(Object.fromEntries(kept)))
     ? ''
     : '. If it kept the load balancer private, the copy is not';
   for (const [key] of all) {

@@ -34,6 +34,9 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
       - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/partly, Gateway infra/sentinel, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
+    reaches:
+      MetalLB: public
+      the provider of example.com/scheme: private
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -103,6 +106,9 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False PartiallyAssigned: spec.addresses: 10.96.9.9 is not a ClusterIP of the Gateway's Service"
       - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/both, Gateway infra/sentinel, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
+    reaches:
+      MetalLB: public
+      the provider of example.com/scheme: private
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -127,6 +133,9 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
       - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/both, Gateway infra/partly, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
+    reaches:
+      MetalLB: public
+      the provider of example.com/scheme: private
     addresses:
       - type: IPAddress
         value: 192.0.2.1

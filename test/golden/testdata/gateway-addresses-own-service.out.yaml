@@ -36,6 +36,7 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-begun-0jn92vnxep has not been created yet"
     scope: dedicated
+    reaches: {}
     addresses: []
     listeners:
       - name: http
@@ -57,6 +58,8 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     scope: private
+    reaches:
+      the provider of example.com/scheme: private
     addresses:
       - type: IPAddress
         value: 198.51.100.7

@@ -47,6 +47,7 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
     scope: dedicated
+    reaches: {}
     addresses:
       - type: IPAddress
         value: 198.51.100.7

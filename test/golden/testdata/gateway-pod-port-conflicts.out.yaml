@@ -34,6 +34,7 @@ statuses:
       - "Programmed False ListenersNotValid: No listener of the Gateway is programmed: taken: Port 10001 of the pods belongs to the Service of another Gateway; choose another port, or add this port to the published Service; other-transport: Port 10001/UDP is not reachable at the Gateway's address: Service infra/edge exposes only 80/TCP; add the port to the Service"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+    reaches: {}
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -67,6 +68,7 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False PartiallyAssigned: Port 80/TCP is not served until Service infra/gateway-address-internal-1oz975ivpm has a new target port, because another Service also leads to pod port 10000"
     scope: private
+    reaches: {}
     addresses:
       - type: IPAddress
         value: 10.0.0.7
@@ -100,6 +102,7 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False PartiallyAssigned: Port 80/TCP is not served until Service infra/gateway-address-public-0wseih3z2v has a new target port, because another Service also leads to pod port 10000"
     scope: dedicated
+    reaches: {}
     addresses:
       - type: IPAddress
         value: 198.51.100.7

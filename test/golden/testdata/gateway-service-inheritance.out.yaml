@@ -8,7 +8,9 @@ statuses:
       - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-adds-20ct20v7bk has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-adds-20ct20v7bk has not been created yet"
-    scope: dedicated
+    scope: private
+    reaches:
+      the provider of example.com/scheme: private
     addresses: []
     listeners:
       - name: http
@@ -30,6 +32,7 @@ statuses:
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-may-override-09o7wcen5h has not been created yet"
     scope: dedicated
+    reaches: {}
     addresses: []
     listeners:
       - name: http

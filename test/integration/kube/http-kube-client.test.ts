@@ -221,7 +221,9 @@ describe('kube/http-kube-client', () => {
           'current-context': 'x',
           contexts: [{ name: 'x', context: { cluster: 'c', user: 'u', namespace: 'mine' } }],
           clusters: [{ name: 'c', cluster: { server: `${server.url}/`, 'insecure-skip-tls-verify': true } }],
-          users: [{ name: 'u', user: { exec: { command: 'echo', args: [JSON.stringify(credential)] } } }],
+          users: [
+            { name: 'u', user: { exec: { command: '/bin/echo', args: [JSON.stringify(credential)] } } },
+          ],
         }),
       );
       const withExec = connect(server.url, () => loadKubeConfig({ kubeconfig: file }));
@@ -242,7 +244,7 @@ describe('kube/http-kube-client', () => {
         users: [{ name: 'u', user: exec }],
       });
       const file = join(folder, 'config');
-      writeFileSync(file, JSON.stringify(user({ exec: { command: 'sh', args: [script] } })));
+      writeFileSync(file, JSON.stringify(user({ exec: { command: '/bin/sh', args: [script] } })));
       const withExec = connect(server.url, () => loadKubeConfig({ kubeconfig: file }));
       writeFileSync(script, 'echo locked >&2; exit 1');
       expect(await failure(withExec.list(THINGS, {}))).to.include({ status: 0, reason: 'network' });

@@ -12,7 +12,7 @@ import type { SourceGap } from '../../../src/control-plane/apis/source-gaps.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { connect } from '../../support/kube/connect.js';
 import { silentLogger } from '../../support/kube/objects.js';
-import { untilTrue } from '../../support/kube/until-true.js';
+import { until } from '../../support/until.js';
 
 const SERVICES = '/api/v1/services';
 const inNamespace = (namespace: string, plural: string, name: string): string =>
@@ -41,7 +41,7 @@ describe('kube/kube-sources', () => {
 
   afterEach(async () => {
     for (const subscription of subscriptions.splice(0)) subscription.unsubscribe();
-    await untilTrue(() => server.watching === 0, 'the end of all watches');
+    await until(() => server.watching === 0);
     await client.close();
     await server.stop();
   });
@@ -87,11 +87,11 @@ describe('kube/kube-sources', () => {
     for (let index = 0; index < 501; index += 1)
       server.put(inNamespace('ns', 'services', `s${index}`), service());
     const seen = follow(open().sources, 'Service');
-    await untilTrue(() => seen.keys !== undefined, 'the first snapshot');
+    await until(() => seen.keys !== undefined);
     expect(seen.snapshots[0]?.size).to.equal(501);
     expect(server.count('GET', SERVICES)).to.be.greaterThan(1);
     server.remove(inNamespace('ns', 'services', 's7'));
-    await untilTrue(() => seen.snapshots.at(-1)?.size === 500, 'the deletion');
+    await until(() => seen.snapshots.at(-1)?.size === 500);
   });
 
   it('begins again without pages when a continue token has expired', async () => {
@@ -99,31 +99,31 @@ describe('kube/kube-sources', () => {
       server.put(inNamespace('ns', 'services', `s${index}`), service());
     server.plan(({ query }) => query.has('continue'), { status: 410 });
     const seen = follow(open().sources, 'Service');
-    await untilTrue(() => seen.snapshots.at(0)?.size === 501, 'the whole list');
+    await until(() => seen.snapshots.at(0)?.size === 501);
   });
 
   it('loses no deletion through resets, expired versions, refusals and garbage', async () => {
     const { sources } = open();
     const seen = follow(sources, 'Service');
-    await untilTrue(() => server.watching === 1, 'the watch');
+    await until(() => server.watching === 1);
     const path = (name: string): string => inNamespace('ns', 'services', name);
     const isWatch = ({ query }: { query: URLSearchParams }): boolean => query.has('watch');
 
     server.put(path('a'), service());
     server.endWatches('reset');
     server.put(path('b'), service());
-    await untilTrue(() => seen.keys === 'ns/a ns/b', 'both after a reset');
+    await until(() => seen.keys === 'ns/a ns/b');
 
     server.plan(isWatch, { status: 500 });
     server.endWatches('reset');
     server.remove(path('a'));
     server.compact();
-    await untilTrue(() => seen.keys === 'ns/b', 'the deletion after a relist');
+    await until(() => seen.keys === 'ns/b');
 
     server.plan(isWatch, { garbage: '{"type":"ADD\n' });
     server.endWatches('end');
     server.put(path('c'), service());
-    await untilTrue(() => seen.keys === 'ns/b ns/c', 'the object after garbage');
+    await until(() => seen.keys === 'ns/b ns/c');
   });
 
   it('does not wait on when others are served again', async () => {
@@ -131,7 +131,7 @@ describe('kube/kube-sources', () => {
     server.plan(({ path }) => path === SERVICES, { reset: true });
     const { sources } = open({ backoff: { initialMs: 60_000, maxMs: 60_000 } });
     const seen = follow(sources, 'Service');
-    await untilTrue(() => seen.keys === 'ns/a', 'the list behind the answers that discovery gets');
+    await until(() => seen.keys === 'ns/a');
     expect(server.count('GET', SERVICES)).to.be.greaterThan(1);
   });
 
@@ -147,16 +147,16 @@ describe('kube/kube-sources', () => {
       }),
     );
     const seen = follow(sources, 'Service');
-    await untilTrue(() => server.watching === 1, 'the watch');
+    await until(() => server.watching === 1);
     let isAway = true;
     server.plan(({ path }) => isAway && path === SERVICES, { status: 503 }, Infinity);
     server.endWatches('reset');
-    await untilTrue(() => server.count('GET', SERVICES) > 3, 'the retries');
+    await until(() => server.count('GET', SERVICES) > 3);
     expect(gaps).to.have.lengthOf(1);
     expect(gaps[0]).to.include({ kind: 'Service', state: 'stale', blocksChanges: false });
     expect(seen.keys).to.equal('ns/a');
     isAway = false;
-    await untilTrue(() => gaps.length === 0, 'the end of the gap');
+    await until(() => gaps.length === 0);
     expect(errors).to.deep.equal([]);
   });
 
@@ -166,21 +166,21 @@ describe('kube/kube-sources', () => {
       server.put(`/api/v1/namespaces/${key.replace('/', '/secrets/')}`, secret('Opaque'));
     const { sources } = open();
     const seen = follow(sources, 'Secret');
-    await untilTrue(() => seen.keys === '', 'the first snapshot');
+    await until(() => seen.keys === '');
     await sources.requestNamedSecrets(new Set(keys.slice(0, 3)));
-    await untilTrue(() => seen.snapshots.at(-1)?.size === 3, 'the first Secrets');
+    await until(() => seen.snapshots.at(-1)?.size === 3);
     const first = seen.snapshots.length;
     await sources.requestNamedSecrets(new Set(keys));
-    await untilTrue(() => seen.snapshots.at(-1)?.size === 5_000 && server.watching === 2, 'all Secrets');
+    await until(() => seen.snapshots.at(-1)?.size === 5_000 && server.watching === 2);
     expect(seen.snapshots.slice(first).map(({ size }) => size)).to.deep.equal([5_000]);
     server.remove('/api/v1/namespaces/ns7/secrets/s7');
-    await untilTrue(() => seen.snapshots.at(-1)?.size === 4_999, 'the deletion');
+    await until(() => seen.snapshots.at(-1)?.size === 4_999);
   });
 
   it('picks up a kind whose CRD appears, and empties it when the CRD goes', async () => {
     const { sources } = open();
     const seen = follow(sources, 'TCPRoute');
-    await untilTrue(() => seen.keys === '', 'the empty snapshot');
+    await until(() => seen.keys === '');
     const route = {
       apiVersion: 'gateway.networking.k8s.io/v1alpha2',
       kind: 'TCPRoute',
@@ -188,11 +188,11 @@ describe('kube/kube-sources', () => {
     };
     server.put('/apis/gateway.networking.k8s.io/v1alpha2/namespaces/ns/tcproutes/r', route);
     server.served.set('gateway.networking.k8s.io/v1alpha2', ['tcproutes']);
-    await untilTrue(() => seen.keys === 'ns/r', 'the route');
+    await until(() => seen.keys === 'ns/r');
     server.remove('/apis/gateway.networking.k8s.io/v1alpha2/namespaces/ns/tcproutes/r');
-    await untilTrue(() => seen.keys === '', 'the empty snapshot again');
+    await until(() => seen.keys === '');
     server.served.delete('gateway.networking.k8s.io/v1alpha2');
-    await untilTrue(() => server.watching === 0, 'the end of the watch');
+    await until(() => server.watching === 0);
   });
 
   it('keeps an object that turns bad as it was, names the fault, and forgets it when it heals', async () => {
@@ -211,12 +211,12 @@ describe('kube/kube-sources', () => {
       }),
     );
     const seen = follow(sources, 'Service');
-    await untilTrue(() => server.watching === 1, 'the watch');
+    await until(() => server.watching === 1);
     server.put(path, { ...service(), spec: { ports: 'none' } });
-    await untilTrue(() => faults === 'Service ns/a true', 'the fault');
+    await until(() => faults === 'Service ns/a true');
     expect(seen.snapshots.at(-1)?.get('ns/a')).to.equal(seen.snapshots[0]?.get('ns/a'));
     server.put(path, service(81));
-    await untilTrue(() => faults === '', 'the end of the fault');
+    await until(() => faults === '');
   });
 
   it('watches TLS Secrets by type and others only when they are named', async () => {
@@ -224,7 +224,7 @@ describe('kube/kube-sources', () => {
     server.put(inNamespace('ns', 'secrets', 'ca'), secret('Opaque'));
     const { sources } = open();
     const seen = follow(sources, 'Secret');
-    await untilTrue(() => seen.keys === 'ns/tls', 'the TLS Secret');
+    await until(() => seen.keys === 'ns/tls');
 
     void sources.requestNamedSecrets(new Set(['ns/tls', 'ns/ca', 'ns/gone', 'ns/a,b']));
     const selectors = (): string =>
@@ -235,15 +235,12 @@ describe('kube/kube-sources', () => {
       ]
         .sort()
         .join(' ');
-    await untilTrue(
-      () => seen.keys === 'ns/ca ns/tls' && selectors() === 'metadata.name=ca metadata.name=gone',
-      'the named Secrets, and no others',
-    );
+    await until(() => seen.keys === 'ns/ca ns/tls' && selectors() === 'metadata.name=ca metadata.name=gone');
 
     server.put(inNamespace('ns', 'secrets', 'gone'), secret('Opaque'));
-    await untilTrue(() => seen.keys === 'ns/ca ns/gone ns/tls', 'the Secret that came later');
+    await until(() => seen.keys === 'ns/ca ns/gone ns/tls');
     void sources.requestNamedSecrets(new Set(['ns/tls']));
-    await untilTrue(() => seen.keys === 'ns/tls' && server.watching === 1, 'only the TLS Secret');
+    await until(() => seen.keys === 'ns/tls' && server.watching === 1);
   });
 
   it('resolves a request for Secrets only when each is read or known to be absent', async () => {
@@ -251,7 +248,7 @@ describe('kube/kube-sources', () => {
     for (const name of ['one', 'two']) server.put(inNamespace('ns', 'secrets', name), secret('Opaque'));
     const { sources } = open();
     const seen = follow(sources, 'Secret');
-    await untilTrue(() => seen.keys === 'ns/tls', 'the TLS Secret');
+    await until(() => seen.keys === 'ns/tls');
 
     const secrets = await sources.requestNamedSecrets(new Set(['ns/one', 'ns/absent', 'ns/two']));
     expect([...secrets.keys()].sort()).to.deep.equal(['ns/one', 'ns/tls', 'ns/two']);
@@ -269,8 +266,8 @@ describe('kube/kube-sources', () => {
     });
     const services = follow(sources, 'Service');
     const namespaces = follow(sources, 'Namespace');
-    await untilTrue(() => services.keys === 'infra/lb one/a two/b', 'the Services');
-    await untilTrue(() => namespaces.keys === 'one', 'the namespaces');
+    await until(() => services.keys === 'infra/lb one/a two/b');
+    await until(() => namespaces.keys === 'one');
     expect(server.count('GET', SERVICES)).to.equal(0);
   });
 
@@ -290,9 +287,9 @@ describe('kube/kube-sources', () => {
     });
     const services = follow(sources, 'Service');
     const namespaces = follow(sources, 'Namespace');
-    await untilTrue(() => services.keys === 'one/a two/b' && namespaces.keys === 'one', 'what is selected');
+    await until(() => services.keys === 'one/a two/b' && namespaces.keys === 'one');
     server.put('/api/v1/namespaces/one', namespace('infra'));
-    await untilTrue(() => services.keys === 'two/b' && namespaces.keys === '', 'what is still selected');
+    await until(() => services.keys === 'two/b' && namespaces.keys === '');
   });
 
   it('remembers the statuses of the kinds that have one', async () => {
@@ -306,7 +303,7 @@ describe('kube/kube-sources', () => {
     });
     const { sources, statuses } = open();
     const seen = follow(sources, 'HTTPRoute');
-    await untilTrue(() => seen.keys === 'ns/r', 'the route');
+    await until(() => seen.keys === 'ns/r');
     expect(statuses.get({ kind: 'HTTPRoute', key: 'ns/r' })).to.deep.include({
       uid: 'uid-r',
       generation: 1,
@@ -314,7 +311,7 @@ describe('kube/kube-sources', () => {
     });
     expect([...statuses.claimed().values()]).to.deep.equal([{ kind: 'HTTPRoute', key: 'ns/r' }]);
     server.remove(path);
-    await untilTrue(() => seen.keys === '', 'the end of the route');
+    await until(() => seen.keys === '');
     expect([...statuses.claimed().values()]).to.deep.equal([]);
   });
 });

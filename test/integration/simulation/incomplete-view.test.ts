@@ -425,11 +425,13 @@ describe('a replica whose view of the cluster is incomplete', () => {
   );
 
   it(
-    'invariant 12: opens no listener in the range of pod ports before Services were read',
+    'invariant 12: opens only published ports in the range of pod ports before Services were read',
     scenario(true, async ({ simulation }) => {
       const { teams, release } = simulation;
       const high = await teams.addGateway(BLOG, release, false);
-      const listeners = [8080, 25_000].map((port) => ({ name: `p${port}`, port, protocol: 'HTTP' }));
+      const published = [80, 25_565].map((port) => ({ name: `p${port}`, port, protocol: 'TCP' }));
+      await teams.apply('Service', teams.system, release.name, { spec: { ports: published } });
+      const listeners = [8080, 25_000, 25_565].map((port) => ({ name: `p${port}`, port, protocol: 'HTTP' }));
       await teams.apply('Gateway', BLOG, high.name, { spec: { listeners } });
       const replica = simulation.start(simulation.slots[1]);
       const list = replica.client.list.bind(replica.client);
@@ -439,10 +441,10 @@ describe('a replica whose view of the cluster is incomplete', () => {
           : list(path, query, ...rest);
       await simulation.pass(40_000);
       const ports = () => replica.served.listeners.map(({ port }) => port);
-      expect(ports()).to.have.members([80, 8080]);
+      expect(ports()).to.have.members([80, 8080, 25_565]);
       replica.client.list = list;
       await simulation.pass(60_000);
-      expect(ports()).to.have.members([80, 8080, 25_000]);
+      expect(ports()).to.have.members([80, 8080, 25_000, 25_565]);
     }),
   );
 

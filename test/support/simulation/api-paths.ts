@@ -6,7 +6,10 @@ export interface Resource {
   readonly plural: string;
 }
 
-/** The product's kinds, and two of other implementations: one restricts access and one does not. */
+/** An aggregated API that every account may list. */
+export const AGGREGATED_GROUP = 'network.example.com';
+
+/** The product's kinds, two of other implementations, of which one restricts access, and an unrelated one. */
 export const RESOURCES: readonly Resource[] = [
   ...KINDS.map(({ kind, group, versions: [version = ''], plural }) => ({
     apiVersion: group === '' ? version : `${group}/${version}`,
@@ -15,6 +18,7 @@ export const RESOURCES: readonly Resource[] = [
   })),
   { apiVersion: 'gateway.envoyproxy.io/v1alpha1', kind: 'SecurityPolicy', plural: 'securitypolicies' },
   { apiVersion: 'kuadrant.io/v1', kind: 'RateLimitPolicy', plural: 'ratelimitpolicies' },
+  { apiVersion: `${AGGREGATED_GROUP}/v1`, kind: 'Tier', plural: 'tiers' },
 ];
 
 /** `name` is empty for a collection, and `namespace` for all namespaces or a cluster-scoped object. */

@@ -13,12 +13,14 @@ import { systemClock } from '../../../src/shared/util/async/clock.js';
 import { type ApiPath, parsePath, RESOURCES } from './api-paths.js';
 
 export interface Fault {
-  /** `lag` delays each batch of a watch, or a write. `lose` performs a write and loses its response. */
+  /** `lag` delays each batch of a watch, discovery, or a write. `lose` performs a write and loses its response. */
   readonly effect: { readonly status: number } | { readonly lagMs: number } | 'lose';
   readonly on: 'reads' | 'writes' | 'all';
   /** Absent: any. */
   readonly plural?: string;
   readonly namespace?: string;
+  /** An API group, including its discovery. */
+  readonly group?: string;
   readonly untilMs: number;
 }
 
@@ -98,7 +100,8 @@ export class FaultyClient implements KubeClient {
     }
   }
 
-  get(path: string): Promise<unknown> {
+  async get(path: string): Promise<unknown> {
+    if (parsePath(path).plural === '') await systemClock.sleep(this.#lagMs(path, 'reads'));
     return this.#send(path, 'reads', () => this.#api.get(path));
   }
 
@@ -168,6 +171,7 @@ export class FaultyClient implements KubeClient {
     return this.#faults()
       .filter((fault) => Date.now() < fault.untilMs && (fault.on === on || fault.on === 'all'))
       .filter((fault) => (fault.plural ?? plural) === plural && (fault.namespace ?? namespace) === namespace)
+      .filter(({ group }) => group === undefined || path.split('/')[2] === group)
       .map(({ effect }) => effect);
   }
 

@@ -37,6 +37,10 @@ export class MemoryCluster implements KubeClient {
   readonly recovered$ = NEVER;
   /** The plurals that discovery no longer lists. */
   readonly uninstalled = new Set<string>();
+  /** The plurals whose CRD is being deleted. */
+  readonly terminating = new Set<string>();
+  /** By plural, the CRDs that were applied later. The others are as old as the cluster. */
+  readonly crds = new Map<string, object>();
   readonly #entries = new Map<string, Entry>();
   /** The change at index i made resourceVersion i + 1. */
   readonly #changes: Change[] = [];
@@ -75,10 +79,12 @@ export class MemoryCluster implements KubeClient {
 
   async get(path: string): Promise<unknown> {
     await Promise.resolve();
+    if (parsePath(path).plural === 'customresourcedefinitions') return this.#crd(path);
     return parsePath(path).plural === ''
       ? discover(
           path,
           RESOURCES.filter(({ plural }) => !this.uninstalled.has(plural)),
+          this.terminating,
         )
       : structuredClone(this.#existing(path));
   }
@@ -125,6 +131,13 @@ export class MemoryCluster implements KubeClient {
 
   close(): Promise<void> {
     return Promise.resolve();
+  }
+
+  #crd(path: string): object {
+    const [plural = ''] = parsePath(path).name.split('.');
+    if (this.uninstalled.has(plural)) throw refusal(path, 404, { reason: 'NotFound' });
+    if (this.terminating.has(plural)) return { metadata: { deletionTimestamp: new Date().toISOString() } };
+    return this.crds.get(plural) ?? {};
   }
 
   async #nextChange(path: string, maxMs: number, signal: AbortSignal): Promise<void> {
@@ -222,11 +235,18 @@ function selects(path: string, { fieldSelector, labelSelector }: Selection): (en
     matches(labelSelector, (label) => valueAt(entry.object, 'metadata', 'labels', label));
 }
 
-function discover(path: string, installed: readonly Resource[]): object {
+function discover(path: string, installed: readonly Resource[], terminating: ReadonlySet<string>): object {
+  const verbsOf = (plural: string): readonly string[] => [
+    'list',
+    'delete',
+    ...(terminating.has(plural) ? [] : ['create']),
+  ];
   const name = path.replace(/^\/apis?\//, '');
   const resources = installed.filter(({ apiVersion }) => apiVersion === name);
   if (resources.length > 0)
-    return { resources: resources.map(({ plural, kind }) => ({ name: plural, kind })) };
+    return {
+      resources: resources.map(({ plural, kind }) => ({ name: plural, kind, verbs: verbsOf(plural) })),
+    };
   const ofGroup = installed.find(({ apiVersion }) => apiVersion.startsWith(`${name}/`));
   if (!ofGroup) throw refusal(path, 404, { reason: 'NotFound' });
   return { versions: [{ groupVersion: ofGroup.apiVersion }] };

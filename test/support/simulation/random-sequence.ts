@@ -1,5 +1,6 @@
 import type { KubeClient } from '../../../src/control-plane/kube/client/kube-client.js';
 import { Dice } from '../seeded-random.js';
+import { AGGREGATED_GROUP } from './api-paths.js';
 import type { Fault } from './faulty-client.js';
 import { Simulation, type Slot } from './simulation.js';
 import type { TeamGateway, TeamRoute } from './teams.js';
@@ -21,6 +22,8 @@ export async function runRandomSequence({ api, seed, steps, quietMs }: SequenceO
   const sequence = new Sequence(simulation, new Dice(seed), watchesByName);
   try {
     await simulation.install();
+    if (seed % 3 === 0)
+      simulation.breakForGood({ effect: { status: 503 }, on: 'reads', group: AGGREGATED_GROUP });
     for (const slot of simulation.slots) simulation.start(slot);
     sequence.addLag();
     await simulation.pass(3_000);
@@ -144,6 +147,7 @@ class Sequence {
       'configmaps',
       'referencegrants',
       'namespaces',
+      'customresourcedefinitions',
     );
     const scope = this.#watchesByName && dice.chance(60) ? { namespace: this.#namespace() } : {};
     const written = dice.pick('services', 'services', 'httproutes', 'gateways');

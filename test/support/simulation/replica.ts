@@ -35,6 +35,7 @@ export class Replica {
   readonly readiness: Readiness;
   served = EMPTY_CONFIGURATION;
   isLeading = false;
+  problems: readonly string[] = [];
   readonly #environment: Environment;
   readonly #subscriptions = new Subscription();
   #outcome: PassOutcome | undefined;
@@ -79,6 +80,7 @@ export class Replica {
     const error = (problem: unknown): void => {
       logger.fatal({ err: problem }, 'a stream failed');
     };
+    this.#subscriptions.add(sources.problems$.subscribe({ next: (all) => (this.problems = all), error }));
     this.#subscriptions.add(sources.gaps$.subscribe({ next: (gaps) => (this.#gaps = gaps), error }));
     this.#subscriptions.add(
       writers.leadership$.subscribe({ next: ({ leading }) => (this.isLeading = leading), error }),

@@ -4,7 +4,7 @@ import { Simulation } from './simulation.js';
 import type { TeamGateway, TeamRoute } from './teams.js';
 import { inVirtualTime } from './virtual-time.js';
 
-interface Stage {
+export interface Stage {
   readonly api: MemoryCluster;
   readonly simulation: Simulation;
   readonly replica: Replica;

@@ -138,10 +138,14 @@ export class Simulation {
     }
   }
 
+  /** The fault outlasts `endFaults`, and also affects a fresh replica. */
+  breakForGood(fault: Omit<Fault, 'untilMs'>): void {
+    this.inject([...this.slots, this.#fresh], fault);
+  }
+
   async deleteNamespace(namespace: string): Promise<void> {
     // Its Roles are deleted with it, in no particular order.
-    if (this.#options.watchesByName)
-      this.inject([...this.slots, this.#fresh], { effect: { status: 403 }, on: 'all', namespace });
+    if (this.#options.watchesByName) this.breakForGood({ effect: { status: 403 }, on: 'all', namespace });
     await this.teams.deleteNamespace(namespace);
   }
 

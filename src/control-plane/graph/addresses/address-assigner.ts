@@ -21,6 +21,7 @@ import {
 import { AddressServiceIndex } from './address-services.js';
 import { reservedAddresses } from './recorded-addresses.js';
 import { type PublishedAddresses, refuseSharedAddress, sharedAddress } from './gateway-address.js';
+import { reachesOf } from './load-balancer-reach.js';
 import { assignOwnServices, type OwnServices } from './own-services.js';
 
 interface AddressInput {
@@ -73,6 +74,7 @@ export class AddressAssigner {
       published,
       cluster.Namespace,
       record.unread.join(),
+      record.isRestored,
       JSON.stringify([...reserved]),
       ...gateways,
       '|',
@@ -122,7 +124,9 @@ export class AddressAssigner {
     const lookup = { find: <K extends keyof Rows>(table: K, key: string) => tables[table].get(key) };
     const libraries = this.#libraries;
     const remembered: HeldAddresses = this.#settings.reassignsAddresses === true ? new Map() : this.#held;
-    const held = { statuses: recorded, reserved, remembered };
+    // A status that was written before a restored record arrived must not overrule it.
+    const statuses = record.isRestored ? withoutReserved(recorded, reserved) : recorded;
+    const held = { statuses, reserved, remembered };
     const outcomes = assignPoolAddresses(pooled, cluster.AddressPool.values(), held, {
       lookup,
       libraries,
@@ -153,6 +157,7 @@ export class AddressAssigner {
     const shared = {
       ...sharedAddress(node, publishedAddresses, this.#libraries),
       ...(publishedPorts && { reachable: publishedPorts }),
+      ...(published && { reaches: reachesOf(published.metadata.annotations, published.spec) }),
     };
     return withRoutability(node, shared, published, this.#libraries);
   }
@@ -167,6 +172,16 @@ export class AddressAssigner {
     this.#outcomes.endGeneration();
     return new Map(outcomes);
   }
+}
+
+function withoutReserved(statuses: HeldAddresses, reserved: Holdings['reserved']): HeldAddresses {
+  const taken = new Set([...reserved.values()].flat());
+  return new Map(
+    [...statuses].map(([id, all]) => [
+      id,
+      reserved.has(id) ? [] : all.filter(({ value }) => !taken.has(value)),
+    ]),
+  );
 }
 
 /**

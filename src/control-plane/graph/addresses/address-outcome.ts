@@ -1,4 +1,5 @@
 import type { Condition } from '../../apis/meta.js';
+import type { Reaches } from './load-balancer-reach.js';
 import type { OwnService } from './own-service.js';
 
 /** Where a Gateway is reached and where its listeners are bound. */
@@ -22,6 +23,8 @@ export interface AddressOutcome {
   readonly recorded?: readonly string[];
   /** The Gateway is refused, and keeps these pool addresses until it is corrected. */
   readonly isReserved?: true;
+  /** Whether its load balancer is private or public; absent without a known Service. */
+  readonly reaches?: Reaches;
   /** The Gateway's own Service. */
   readonly service?: OwnService;
   /** The annotations of the published Service that may restrict access, and that this Service does not get. */

@@ -9,15 +9,14 @@ import type { Graph } from '../graph.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { AddressOutcome } from './address-outcome.js';
 import { isClusterInternal } from './address-requests.js';
-import { configuresLoadBalancer, makesPrivate } from './load-balancer-keys.js';
+import { configuresLoadBalancer, filtersClients } from './load-balancer-keys.js';
+import { findOpeningKey, isPrivate, PRIVATE_ADDRESS, reachesOf, wideningsOf } from './load-balancer-reach.js';
+import type { ServiceTemplate } from './service-template.js';
 import { portKeyOf } from './socket.js';
 
 /** From the narrowest to the widest. `shared` is the address of the published Service. */
 export const ADDRESS_SCOPES = ['cluster', 'private', 'dedicated', 'shared'] as const;
 export type AddressScope = (typeof ADDRESS_SCOPES)[number];
-
-const PRIVATE_ADDRESS =
-  /^(10\.|127\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|f[cd][\da-f]{2}:|::1$)/i;
 
 type Annotation = readonly [key: string, value: string];
 
@@ -27,13 +26,27 @@ export function loadBalancerAnnotations({ infrastructure }: GatewayNode): readon
 }
 
 /** What a Gateway's own Service still lacks to be as private as the Gateway requests. */
-export function findMissingPrivacy(node: GatewayNode, { metadata, spec }: Service): string | undefined {
+export function findMissingPrivacy(
+  node: GatewayNode,
+  planned: ServiceTemplate,
+  { metadata, spec }: Service,
+): string | undefined {
   if (isClusterInternal(node)) return spec.type === 'ClusterIP' ? undefined : 'the type ClusterIP';
-  const [key] =
-    loadBalancerAnnotations(node).find(
-      (entry) => makesPrivate(...entry) && metadata.annotations?.[entry[0]] !== entry[1],
-    ) ?? [];
-  return key && `the annotation ${key}`;
+  const actual = reachesOf(metadata.annotations, spec);
+  const widenings = wideningsOf(reachesOf(planned.annotations, planned.spec), actual);
+  // A load balancer that is already private keeps serving while it gains a client filter.
+  if (widenings.every(({ provider }) => filtersClients(provider) && isPrivate(actual))) return undefined;
+  // An apply does not remove what another manager has added or restored.
+  const unplanned = Object.entries(metadata.annotations ?? {}).filter(
+    ([key]) => !(key in planned.annotations),
+  );
+  const opening = findOpeningKey(planned, unplanned);
+  if (opening !== undefined && isPrivate(reachesOf(node.infrastructure.annotations, planned.spec)))
+    return `no annotation ${opening}, which makes the load balancer public`;
+  const missing = loadBalancerAnnotations(node).filter(
+    ([key, value]) => metadata.annotations?.[key] !== value,
+  );
+  return missing.length > 0 ? `the annotation ${missing.map(([key]) => key).join(' and ')}` : undefined;
 }
 
 /** For a Gateway that is not served, this is the scope that it requests. */
@@ -42,7 +55,7 @@ export function scopeOfAddress(node: GatewayNode, address: AddressOutcome): Addr
   if (node.parameters.addressing === 'shared' && address.bind.length > 0) return 'shared';
   const addresses = [...node.requestedAddresses, ...address.addresses].flatMap(({ value }) => value ?? []);
   const isInternal =
-    loadBalancerAnnotations(node).some((entry) => makesPrivate(...entry) || PRIVATE_ADDRESS.test(entry[1])) ||
+    isPrivate(address.reaches ?? reachesOf(node.infrastructure.annotations)) ||
     (addresses.length > 0 && addresses.every((value) => PRIVATE_ADDRESS.test(value)));
   return isInternal ? 'private' : 'dedicated';
 }

@@ -3,37 +3,34 @@
  * A key that is not in it may restrict access, so it is passed on, or its loss is reported.
  */
 
-const AWS = 'service.beta.kubernetes.io/aws-load-balancer-';
-const BETA = 'service.beta.kubernetes.io/';
-const SERVICE = 'service.kubernetes.io/';
+export const AWS = 'service.beta.kubernetes.io/aws-load-balancer-';
+export const BETA = 'service.beta.kubernetes.io/';
+export const SERVICE = 'service.kubernetes.io/';
 
-const is =
-  (...wanted: readonly string[]) =>
-  (value: string): boolean =>
-    wanted.includes(value.trim().toLowerCase());
-const isNotOff = (value: string): boolean => !is('', 'false')(value);
+/** Former prefixes, which are still read. */
+const RENAMED = Object.entries({
+  'metallb.universe.tf/': 'metallb.io/',
+  'io.cilium/lb-ipam-': 'lbipam.cilium.io/',
+  'external-dns.alpha.kubernetes.io/': 'external-dns.kubernetes.io/',
+  [`${BETA}alicloud-`]: `${BETA}alibaba-cloud-`,
+});
 
-/** The keys that make a load balancer private, each with a test for the values that do. */
-const PRIVATE = new Map<string, (value: string) => boolean>([
-  [`${AWS}internal`, isNotOff],
-  [`${AWS}scheme`, is('internal')],
-  [`${BETA}azure-load-balancer-internal`, is('true')],
-  ['cloud.google.com/load-balancer-type', is('internal')],
-  ['networking.gke.io/load-balancer-type', is('internal')],
-  [`${SERVICE}ibm-load-balancer-cloud-provider-ip-type`, is('private')],
-  [`${SERVICE}qcloud-loadbalancer-internal-subnetid`, isNotOff],
-  [`${BETA}alibaba-cloud-loadbalancer-address-type`, is('intranet')],
-  [`${BETA}alicloud-loadbalancer-address-type`, is('intranet')],
-  [`${BETA}cce-load-balancer-internal-vpc`, is('true')],
-  [`${BETA}oci-load-balancer-internal`, is('true')],
-  ['oci-network-load-balancer.oraclecloud.com/internal', is('true')],
-  [`${BETA}openstack-internal-load-balancer`, is('true')],
-  [`${BETA}do-loadbalancer-network`, is('internal')],
-  [`${BETA}scw-loadbalancer-private`, is('true')],
-  ['load-balancer.hetzner.cloud/disable-public-network', is('true')],
-  ['yandex.cloud/load-balancer-type', is('internal')],
-  ['kubernetes.io/elb.autocreate', (value) => /"type"\s*:\s*"inner"/.test(value)],
-]);
+export function currentKeyOf(key: string): string {
+  const renamed = RENAMED.find(([former]) => key.startsWith(former));
+  return renamed ? key.replace(...renamed) : key;
+}
+
+/** If a Service has both spellings of a key, the current one applies. */
+export function withCurrentKeys(
+  annotations: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    Object.entries(annotations).map(([key, value]) => [
+      currentKeyOf(key),
+      annotations[currentKeyOf(key)] ?? value,
+    ]),
+  );
+}
 
 /** The keys that name one load balancer, its address or its DNS name, which two Services cannot share. */
 const IDENTITIES: ReadonlySet<string> = new Set(
@@ -42,7 +39,7 @@ const IDENTITIES: ReadonlySet<string> = new Set(
     [`${BETA}azure-`]:
       'load-balancer-ipv4 load-balancer-ipv6 pip-name pip-name-ipv6 dns-label-name pls-name pls-ip-configuration-ip-address',
     [BETA]: `alibaba-cloud-loadbalancer-id alibaba-cloud-loadbalancer-name alibaba-cloud-loadbalancer-ip
-      alibaba-cloud-loadbalancer-hostname alicloud-loadbalancer-id alicloud-loadbalancer-name cce-load-balancer-id
+      alibaba-cloud-loadbalancer-hostname cce-load-balancer-id scw-loadbalancer-private-ip-ids do-loadbalancer-ip
       do-loadbalancer-name do-loadbalancer-hostname scw-loadbalancer-id scw-loadbalancer-ip-ids
       exoscale-loadbalancer-id exoscale-loadbalancer-name linode-loadbalancer-nodebalancer-id vultr-loadbalancer-id
       vultr-loadbalancer-label vultr-loadbalancer-hostname`,
@@ -55,17 +52,16 @@ const IDENTITIES: ReadonlySet<string> = new Set(
     'loadbalancer.openstack.org/': 'load-balancer-id load-balancer-address port-id hostname',
     'load-balancer.hetzner.cloud/': 'id name hostname ipv4 ipv6 private-ipv4 ipv4-rdns ipv6-rdns',
     'oci.oraclecloud.com/': 'reserved-ips',
+    'oci-network-load-balancer.oraclecloud.com/': 'assigned-private-ipv4 assigned-ipv6',
     'metallb.io/': 'loadBalancerIPs ip-allocated-from-pool',
-    'metallb.universe.tf/': 'loadBalancerIPs ip-allocated-from-pool',
     'lbipam.cilium.io/': 'ips',
-    'io.cilium/': 'lb-ipam-ips',
     'kube-vip.io/': 'loadbalancerIPs loadbalancerHostname vipHost hwaddr requestedIP',
     'purelb.io/': 'addresses allocated-from',
     'tailscale.com/': 'hostname',
   }).flatMap(([prefix, names]) => names.split(/\s+/).map((name) => prefix + name)),
 );
 
-export const EXTERNAL_DNS = 'external-dns.alpha.kubernetes.io/';
+export const EXTERNAL_DNS = 'external-dns.kubernetes.io/';
 
 /** Tools that configure no load balancer. Each owns all keys with its prefix. */
 const TOOLS = [EXTERNAL_DNS, 'argocd.argoproj.io/', 'meta.helm.sh/', 'prometheus.io/', 'trickstercache.org/'];
@@ -73,6 +69,10 @@ const TOOLS = [EXTERNAL_DNS, 'argocd.argoproj.io/', 'meta.helm.sh/', 'prometheus
 /** What controllers record about one Service. */
 const RECORDS: ReadonlySet<string> = new Set([
   'cloud.google.com/neg-status',
+  'field.cattle.io/publicEndpoints',
+  'networking.gke.io/backend-service',
+  'networking.gke.io/target-pool',
+  ...['client-token', 'sync-begin-time', 'sync-end-time'].map((name) => `service.cloud.tencent.com/${name}`),
   ...`backend-service firewall-rule firewall-rule-ipv6 firewall-rule-for-hc firewall-rule-for-hc-ipv6 healthcheck
     tcp-forwarding-rule tcp-forwarding-rule-ipv6 udp-forwarding-rule udp-forwarding-rule-ipv6 l3-forwarding-rule
     l3-forwarding-rule-ipv6 topology-mode topology-aware-hints`
@@ -86,7 +86,7 @@ const LIKELY_IDENTITY =
 
 /** The keys of providers that the table may lack. */
 const LIKELY_SETTING =
-  /load-?balanc|lb-?ipam|metallb|purelb|loxilb|kube-vip|tailscale|(^|[./_-])[aens]?lb([./_-]|$)|^(service\.(beta\.)?kubernetes\.io|networking\.gke\.io|cloud\.google\.com)\//i;
+  /load-?balanc|lb-?ipam|metallb|purelb|loxilb|kube-vip|tailscale|security-groups$|firewall-id$|(^|[./_-])[aens]?lb([./_-]|$)|^(service\.(beta\.)?kubernetes\.io|networking\.gke\.io|cloud\.google\.com)\//i;
 
 /**
  * - `setting`: a second Service can have it too. So can every unknown key that does not look like an identity.
@@ -94,24 +94,22 @@ const LIKELY_SETTING =
  * - `unclear`: it is unknown and looks like an identity, so it is not copied, and that must be reported
  */
 export function roleOfKey(key: string): 'setting' | 'identity' | 'bookkeeping' | 'unclear' {
-  if (PRIVATE.has(key)) return 'setting';
-  if (IDENTITIES.has(key)) return 'identity';
+  if (IDENTITIES.has(currentKeyOf(key))) return 'identity';
   if (RECORDS.has(key) || isOfTool(key)) return 'bookkeeping';
   return LIKELY_IDENTITY.test(key) ? 'unclear' : 'setting';
 }
 
-/** An unknown key counts as private if its name or its value says so. */
-export function makesPrivate(key: string, value: string): boolean {
+/** Whether the name or the value of an annotation says that a load balancer is private. */
+export function suggestsPrivate(key: string, value: string): boolean {
   return (
-    PRIVATE.get(key)?.(value) ??
-    (is('internal', 'private', 'intranet')(value) ||
-      (value === 'true' && /internal|private|intranet/i.test(key)))
+    /^(?:internal|private|intranet)$/i.test(value.trim()) ||
+    (value === 'true' && /internal|private|intranet/i.test(key))
   );
 }
 
-/** Whether an annotation asks for a public load balancer. It may take precedence over another key that asks for a private one. */
-export function makesPublic(key: string, value: string): boolean {
-  return PRIVATE.get(key)?.(value) === false;
+/** Whether an annotation names the clients that a load balancer admits, or a firewall that does. */
+export function filtersClients(key: string): boolean {
+  return /source-ranges|security-group|firewall|\b(?:acl|allow|deny)/i.test(key);
 }
 
 /** These identities only name a load balancer, or record what it got. */
@@ -119,20 +117,20 @@ const NAMES = /(?:name|label|rdns|allocated-from(?:-pool)?|vipHost|hwaddr)$/i;
 
 /** Whether an identity selects an existing load balancer or an address, which may be private. */
 export function selectsAddress(key: string): boolean {
-  return IDENTITIES.has(key) && !NAMES.test(key);
+  return IDENTITIES.has(currentKeyOf(key)) && !NAMES.test(key);
 }
 
 /** Whether an annotation chooses or configures a load balancer. */
 export function configuresLoadBalancer(key: string, value: string): boolean {
   if (isOfTool(key) || /^(?:cert-manager\.io\/|external-dns\.)/.test(key)) return false;
-  return PRIVATE.has(key) || IDENTITIES.has(key) || LIKELY_SETTING.test(key) || makesPrivate(key, value);
+  return IDENTITIES.has(currentKeyOf(key)) || LIKELY_SETTING.test(key) || suggestsPrivate(key, value);
 }
 
 /** Gateways have always been free to choose these values, as long as a private load balancer stays private. */
 export function isOverridable(key: string, inherited: string): boolean {
-  return key.startsWith(SERVICE) && !makesPrivate(key, inherited);
+  return key.startsWith(SERVICE) && !suggestsPrivate(key, inherited);
 }
 
 function isOfTool(key: string): boolean {
-  return TOOLS.some((prefix) => key.startsWith(prefix));
+  return TOOLS.some((prefix) => currentKeyOf(key).startsWith(prefix));
 }

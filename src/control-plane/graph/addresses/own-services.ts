@@ -9,6 +9,7 @@ import { sharedAddress } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
 import { findMissingPrivacy } from './address-scope.js';
 import { gatewayOfService, serviceNameOf } from './address-services.js';
+import { reachesOf } from './load-balancer-reach.js';
 import { assignedPortOf, PodPorts, targetNumberOf } from './pod-ports.js';
 import { serviceAddresses } from './service-addresses.js';
 import { lostAnnotations, serviceTemplateOf } from './service-template.js';
@@ -47,7 +48,12 @@ export function assignOwnServices(gateways: readonly GatewayNode[], input: OwnSe
   if (!published || !selector) {
     const free = new PodPorts([], input.usedPorts);
     const outcome = (node: GatewayNode): AddressOutcome =>
-      assumesServices ? assumed(portsOf(node, sets, undefined, free)) : WITHOUT_PODS;
+      assumesServices
+        ? {
+            ...assumed(portsOf(node, sets, undefined, free)),
+            reaches: reachesOf(node.infrastructure.annotations),
+          }
+        : WITHOUT_PODS;
     return { outcomes: new Map(gateways.map((node) => [node.id, outcome(node)])), dedicatedPorts: [] };
   }
   const names = new Set(gateways.map(({ id }) => serviceNameOf(id)));
@@ -65,12 +71,15 @@ export function assignOwnServices(gateways: readonly GatewayNode[], input: OwnSe
     const template = serviceTemplateOf(node, published, existing);
     if ('problem' in template) return [node.id, withoutAddress(template.problem)];
     const ports = portsOf(node, sets, existing, podPorts);
-    if (assumesServices && (!existing || findMissingPrivacy(node, existing) !== undefined))
-      return [node.id, assumed(ports)];
+    const reaches = reachesOf(template.annotations, template.spec);
+    const missing = existing && findMissingPrivacy(node, template, existing);
+    if (assumesServices && (!existing || missing !== undefined))
+      return [node.id, { ...assumed(ports), reaches }];
     const service = { namespace: published.metadata.namespace, name, selector, ports, ...template };
     const notInherited = lostAnnotations(published, template);
     const outcome = {
-      ...outcomeOf(node, service, { existing, podPorts }, input.libraries),
+      ...outcomeOf(node, service, { existing, missing, podPorts }, input.libraries),
+      reaches,
       ...(notInherited.length > 0 && { notInherited }),
     };
     return [node.id, assumesServices ? { ...outcome, podPorts: podPortsOf(ports) } : outcome];
@@ -144,13 +153,20 @@ function portsOf(
 function outcomeOf(
   node: GatewayNode,
   service: OwnService,
-  { existing, podPorts }: { readonly existing: Service | undefined; readonly podPorts: PodPorts },
+  {
+    existing,
+    missing,
+    podPorts,
+  }: {
+    readonly existing: Service | undefined;
+    readonly missing: string | undefined;
+    readonly podPorts: PodPorts;
+  },
   libraries: Libraries,
 ): AddressOutcome {
   const id = `${service.namespace}/${service.name}`;
   if (!existing)
     return { ...withoutAddress(`The Gateway's Service ${id} has not been created yet`), service };
-  const missing = findMissingPrivacy(node, existing);
   if (missing !== undefined)
     return { ...withoutAddress(`The Gateway is not served until its Service ${id} has ${missing}`), service };
   const ports = existing.spec.ports.flatMap((port) => {

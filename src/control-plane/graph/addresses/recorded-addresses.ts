@@ -18,7 +18,7 @@ export function reservedAddresses(
   return new Map(
     [...record.poolAddresses].filter(([id]) => {
       const node = nodes.get(id);
-      return node ? !choosesOther(node) : mayReturn(id, cluster, record.unread);
+      return node ? !choosesOther(node) : record.isRestored || mayReturn(id, cluster, record.unread);
     }),
   );
 }

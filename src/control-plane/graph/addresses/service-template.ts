@@ -4,11 +4,12 @@ import { isClusterInternal } from './address-requests.js';
 import {
   EXTERNAL_DNS,
   isOverridable,
-  makesPrivate,
-  makesPublic,
+  currentKeyOf,
+  withCurrentKeys,
   roleOfKey,
   selectsAddress,
 } from './load-balancer-keys.js';
+import { findOpeningKey, isPrivate, reachesOf } from './load-balancer-reach.js';
 
 /** What the Service of a Gateway has besides its selector and ports. */
 export interface ServiceTemplate {
@@ -33,14 +34,16 @@ export function serviceTemplateOf(
 ): ServiceTemplate | { readonly problem: string } {
   const isInternal = isClusterInternal(node);
   const inherited = isInternal ? {} : inheritedAnnotations(published);
-  const own = Object.entries(node.infrastructure.annotations).filter(([key]) => !isWithheld(key, node));
-  const refused = own.filter(([key, value]) => !isAllowed(key, value, inherited, node)).map(([key]) => key);
+  const own = Object.entries(node.infrastructure.annotations).filter(
+    ([key]) => !isWithheld(key, node, existing),
+  );
+  const spec = isInternal ? clusterIpSpec(node, existing) : loadBalancerSpec(published, existing);
+  const refused = refusedKeys(own, { annotations: inherited, spec }, node);
   if (refused.length > 0) {
     return {
       problem: `spec.infrastructure.annotations: ${refused.join(', ')} must be listed in service_annotations of GatewayClass ${node.className}`,
     };
   }
-  const spec = isInternal ? clusterIpSpec(node, existing) : loadBalancerSpec(published, existing);
   return {
     annotations: { ...inherited, ...Object.fromEntries(own) },
     spec: { ...spec, ...familiesOf(published, existing) },
@@ -49,29 +52,41 @@ export function serviceTemplateOf(
 
 /**
  * On a Service in the controller's namespace, external-dns would publish any name that a Gateway requests.
+ * Earlier releases passed on its current prefix, so a value that the Service already has stays.
  */
-export function isWithheld(key: string, { parameters }: GatewayNode): boolean {
-  return parameters.serviceAnnotations === undefined && key.startsWith(EXTERNAL_DNS);
+function isWithheld(
+  key: string,
+  { parameters, infrastructure }: GatewayNode,
+  existing: Service | undefined,
+): boolean {
+  if (
+    key.startsWith(EXTERNAL_DNS) &&
+    existing?.metadata.annotations?.[key] === infrastructure.annotations[key]
+  )
+    return false;
+  return parameters.serviceAnnotations === undefined && currentKeyOf(key).startsWith(EXTERNAL_DNS);
 }
 
 /** Without a list in the class, a Gateway may add annotations but not change inherited ones or make a private load balancer public. */
-function isAllowed(
-  key: string,
-  value: string,
-  all: ServiceTemplate['annotations'],
-  { parameters }: GatewayNode,
-): boolean {
-  const inherited = all[key];
-  if (value === inherited) return true;
-  const matches = (pattern: string): boolean =>
-    pattern.endsWith('*') ? key.startsWith(pattern.slice(0, -1)) : key === pattern;
-  if (parameters.serviceAnnotations) return parameters.serviceAnnotations.some(matches);
-  if (makesPublic(key, value) && isPrivate(all)) return false;
-  return inherited === undefined || isOverridable(key, inherited);
-}
-
-function isPrivate(annotations: ServiceTemplate['annotations']): boolean {
-  return Object.entries(annotations).some((entry) => makesPrivate(...entry));
+function refusedKeys(
+  own: readonly (readonly [string, string])[],
+  { annotations, spec }: ServiceTemplate,
+  { parameters: { serviceAnnotations } }: GatewayNode,
+): readonly string[] {
+  const inherited = withCurrentKeys(annotations);
+  const changes = own.filter(
+    ([key, value]) => value !== annotations[key] && value !== inherited[currentKeyOf(key)],
+  );
+  const cause = findOpeningKey({ annotations, spec }, changes);
+  const isAllowed = (key: string): boolean => {
+    if (serviceAnnotations)
+      return serviceAnnotations.some((one) =>
+        one.endsWith('*') ? key.startsWith(one.slice(0, -1)) : key === one,
+      );
+    const replaced = inherited[currentKeyOf(key)];
+    return key !== cause && (replaced === undefined || isOverridable(key, replaced));
+  };
+  return changes.map(([key]) => key).filter((key) => !isAllowed(key));
 }
 
 /** The annotations of the published Service that may restrict access, and that the Service of a Gateway does not get. */
@@ -80,7 +95,7 @@ export function lostAnnotations(
   { annotations, spec }: ServiceTemplate,
 ): readonly string[] {
   if (spec.type !== 'LoadBalancer') return [];
-  const hasChosen = isPrivate(annotations) || Object.keys(annotations).some(selectsAddress);
+  const hasChosen = isPrivate(reachesOf(annotations, spec)) || Object.keys(annotations).some(selectsAddress);
   return Object.keys(metadata.annotations ?? {}).filter(
     (key) => !(key in annotations) && (roleOfKey(key) === 'unclear' || (selectsAddress(key) && !hasChosen)),
   );

@@ -3,7 +3,9 @@ import {
   ACCESS_CONTROL_FIELDS,
   TRAFFIC_POLICY_TARGETS,
   type TricksterTrafficPolicy,
+  TricksterTrafficPolicySchema,
 } from '../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { KubernetesObject } from '../../apis/meta.js';
 import { trafficPolicyProblems } from '../../apis/rules/trickster-traffic-policy.js';
 import type { Libraries } from '../libraries.js';
 import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
@@ -21,13 +23,26 @@ export function checkTricksterTrafficPolicy(
   libraries: Libraries,
 ): TricksterTrafficCheck {
   const targets = policyTargetsOf(policy, TRAFFIC_POLICY_TARGETS);
+  const pruned = describePruned(policy);
   return {
     targets,
-    fault: findFault(policy, targets) ?? findBadPattern(policy, libraries),
+    fault: pruned ?? findFault(policy, targets) ?? findBadPattern(policy, libraries),
     restricts:
+      pruned !== undefined ||
       unknownFields(policy).length > 0 ||
       ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(policy.spec, field)),
   };
+}
+
+/** Names the pruned fields of access controls, and those of a newer version, which may be access controls. */
+function describePruned({ prunedFields = [] }: KubernetesObject): string | undefined {
+  const known = TricksterTrafficPolicySchema.properties.spec.properties;
+  const lost = prunedFields.filter((path) => {
+    const [, field = ''] = path.split('.');
+    return ACCESS_CONTROL_FIELDS.includes(field) || !Object.hasOwn(known, field);
+  });
+  if (lost.length === 0) return undefined;
+  return `${lost.join(', ')} ${lost.length === 1 ? 'was' : 'were'} dropped by an older CRD; apply the newer CRDs, and then the policy's manifest again`;
 }
 
 /** What this version of the CRD would have refused, and fields of a newer one: they may restrict access as well. */

@@ -39,6 +39,9 @@ export const routeConditions = {
   /** The TricksterTrafficPolicy of an ExtensionRef is missing, is not accepted, or does not apply to the rule. */
   requiredPolicyMissing: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'RequiredPolicyMissing', problem),
+  /** A rate limit counts by a header that only the ExternalAuth of a backendRef sets. */
+  identityNotAvailable: (problem: string): Condition =>
+    condition('ResolvedRefs', 'False', 'IdentityNotAvailable', problem),
   refNotPermitted: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
   /** The backend uses an unsupported protocol, or TLS to it cannot be set up. */

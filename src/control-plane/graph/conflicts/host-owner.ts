@@ -34,7 +34,7 @@ export interface HostClaim {
   readonly needsTrust?: boolean;
   /** Its position in the record of hostnames, which takes precedence over its age. Absent: not recorded. */
   readonly rank?: number;
-  /** The namespace that has the hostname according to the record, if an unread namespace hides whether it still does. */
+  /** The namespace that has the hostname according to the record, if it is unknown whether it still does. */
   readonly unreadOwner?: string | undefined;
   readonly createdAt: number;
   /** Breaks ties between claims of the same age. */
@@ -98,7 +98,9 @@ export function refusalByOwner(owner: Owner | undefined, claim: HostClaim): Clai
 export function refusalByRecord({ unreadOwner }: HostClaim): ClaimRefusal | undefined {
   return unreadOwner === undefined
     ? undefined
-    : conflict(`belongs to namespace ${unreadOwner}, which cannot be read or depends on one that cannot`);
+    : conflict(
+        `belongs to namespace ${unreadOwner}, which cannot be read, depends on one that cannot, or is being restored`,
+      );
 }
 
 function conflict(message: string): ClaimRefusal {

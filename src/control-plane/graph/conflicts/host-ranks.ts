@@ -65,7 +65,7 @@ function otherRoleOf(use: HostUse): HostUse {
   return { ...use, role: use.role === 'route' ? 'listener' : 'route' };
 }
 
-/** The served uses, by each hostname and place at which an earlier use prevails over them. */
+/** Indexes each served hostname under itself and the wildcards that cover it, since an older claim of those would displace it. */
 function byPrevailingUse(served: readonly Candidate[]): ReadonlyMap<string, readonly RankedUse[]> {
   const index = new Map<string, RankedUse[]>();
   for (const use of served) {

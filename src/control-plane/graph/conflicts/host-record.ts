@@ -10,7 +10,7 @@
  * - `listener RANK …` and `route RANK …`: the ranks of a namespace that has a listener for the hostname.
  *
  * Pool addresses are here too, as `address GATEWAY ADDRESSES`, because a fault clears a Gateway's status and an Ingress
- * class has none. Other lines are ignored.
+ * class has none. The line `restored` marks a record from a backup whose owners may still arrive. Other lines are ignored.
  */
 
 import { compareText, groupBy } from '../../../shared/util/collections/collections.js';
@@ -44,6 +44,11 @@ export const UNRECORDED = Number.MAX_SAFE_INTEGER;
 
 export const HOST_RECORD_NAME = 'trickster-gateway-hostnames';
 
+export const RESTORED_LINE = 'restored\n';
+
+/** How long a restored hostname, pool address or Service waits for its owner. */
+export const RESTORE_MS = 3_600_000;
+
 /** A ConfigMap holds 1 MiB. */
 export const MAX_RECORD_BYTES = 900_000;
 
@@ -58,6 +63,8 @@ export class HostRecord {
   static readonly EMPTY = new HostRecord('');
 
   readonly text: string;
+  /** A missing owner may not have been restored yet, so no entry is given up. */
+  readonly isRestored: boolean;
   /** The namespaces whose objects are unknown, so that only this record tells which hostnames they have. */
   readonly unread: readonly string[];
   readonly poolAddresses: ReadonlyMap<string, readonly string[]>;
@@ -66,16 +73,20 @@ export class HostRecord {
   /** By {@link keyOfUse}. */
   readonly uses: ReadonlyMap<string, RankedUse>;
   readonly #below = new Map<HostRole, ReadonlyMap<string, readonly RankedUse[]>>();
-  /** Those that are unread or have objects that are cut off. */
+  /** Those that are unread, or have objects that are cut off or not restored yet. */
   readonly #uncertain: readonly string[];
 
   constructor(text: string, unread: readonly string[] = [], cutOff: readonly string[] = []) {
     this.text = text;
     this.unread = unread;
     this.cutOff = new Set(cutOff);
-    this.#uncertain = [...new Set([...unread, ...cutOff.map((one) => one.slice(0, one.indexOf(' ')))])];
+    this.isRestored = text.startsWith(RESTORED_LINE);
     const lines = text.split('\n');
     this.uses = parseUses(lines);
+    const uncertain = this.isRestored
+      ? [...this.uses.values()].map(({ namespace }) => namespace)
+      : [...unread, ...cutOff.map((one) => one.slice(0, one.indexOf(' ')))];
+    this.#uncertain = [...new Set(uncertain)];
     this.poolAddresses = new Map(
       lines.flatMap((line) => {
         const [, gateway, addresses = ''] = ADDRESS_LINE.exec(line) ?? [];
@@ -111,9 +122,10 @@ export class HostRecord {
     return isContested ? route : { ...listener, role: 'route' };
   }
 
-  /** Whether an unread namespace keeps this replica from knowing if the use is still served. */
+  /** Whether an unread namespace or a restore keeps this replica from knowing if the use is still served. */
   isUnknown({ namespace, hostname }: Pick<HostUse, 'namespace' | 'hostname'>): boolean {
     return (
+      this.isRestored ||
       this.unread.includes(namespace) ||
       (this.cutOff.size > 0 && hostnameChain(hostname).some((one) => this.cutOff.has(`${namespace} ${one}`)))
     );
@@ -121,7 +133,7 @@ export class HostRecord {
 
   /** The namespace with an unknown use of the hostname of an unrecorded use, or of a wildcard above it. */
   unreadOwnerOf(use: HostUse & { readonly delegatedBelow: string }): string | undefined {
-    if (this.unread.length === 0 || use.isGuest === true || this.find(use)) return undefined;
+    if (this.#uncertain.length === 0 || use.isGuest === true || this.find(use)) return undefined;
     const has = (namespace: string, hostname: string): boolean =>
       ROLES.some((role) => this.uses.has(keyOfUse({ ...use, namespace, hostname, role }))) &&
       this.isUnknown({ namespace, hostname });

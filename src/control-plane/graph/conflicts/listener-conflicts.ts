@@ -124,16 +124,21 @@ function transportPortOf({ protocol, port }: ListenerNode): string {
 }
 
 /**
+ * The pod ports (`20000/TCP`) that the Services of Gateways lead to. While those cannot be read, only the ports of the
+ * published Service are known to be free, because the leader assigns none of them.
+ */
+export type DedicatedPorts = ReadonlySet<string> | { readonly unknownExcept: readonly number[] };
+
+/**
  * The claims on the ports of one address. Listeners are admitted one by one in order of precedence: Gateways
  * before ListenerSets, then by age, then by `namespace/name`.
  */
 export class PortClaims {
   /** By transport and port. */
   readonly #ports = new Map<string, PortHolder>();
-  readonly #dedicated: ReadonlySet<string> | 'unknown';
+  readonly #dedicated: DedicatedPorts;
 
-  /** @param dedicated the ports (`20000/TCP`) that belong to other addresses */
-  constructor(dedicated: ReadonlySet<string> | 'unknown') {
+  constructor(dedicated: DedicatedPorts) {
     this.#dedicated = dedicated;
   }
 
@@ -173,7 +178,10 @@ export class PortClaims {
 
   #refuseDedicated(listener: ListenerNode): Verdict | undefined {
     const { port } = listener;
-    if (this.#dedicated === 'unknown') return isPodPort(port) ? dedicatedPort(port, false) : undefined;
+    if ('unknownExcept' in this.#dedicated)
+      return isPodPort(port) && !this.#dedicated.unknownExcept.includes(port)
+        ? dedicatedPort(port, false)
+        : undefined;
     return this.#dedicated.has(servicePortOf(listener)) ? dedicatedPort(port, true) : undefined;
   }
 }

@@ -8,6 +8,7 @@ import {
   type AddressedListener,
   conflictsWithin,
   findDisplaced,
+  type DedicatedPorts,
   PortClaims,
   type Verdict,
 } from './listener-conflicts.js';
@@ -30,8 +31,7 @@ export interface ListenerResolution {
 
 /** What is decided before listeners are compared. */
 interface ListenerConstraints extends Pick<ListenerResolution, 'withheld' | 'record'> {
-  /** The pod ports (`20000/TCP`) that the Services of Gateways lead to. */
-  readonly dedicatedPorts: ReadonlySet<string> | 'unknown';
+  readonly dedicatedPorts: DedicatedPorts;
 }
 
 /**

@@ -8,6 +8,8 @@ import { updateRules } from './affected-routes.js';
 import type { Policies } from './policies.js';
 import { sectionOf } from './policy-target.js';
 import { hasOwnPolicies, type RuleTraffic } from './trickster-traffic/trickster-traffic-resolver.js';
+import { cutMessage } from '../conditions/condition.js';
+import type { Condition } from '../../apis/meta.js';
 
 /** A rule that fails closed on a listener. */
 export interface Closure {
@@ -91,4 +93,24 @@ function closeRules(
     rules.set(key, { ...(rules.get(key) ?? open), refusal: reason });
   }
   return [...rules.values()];
+}
+
+/** Reports the closures in ResolvedRefs of the parents that they concern. */
+export function withConditions(
+  resolved: ResolvedRoute,
+  closures: readonly Closure[],
+  toCondition: (message: string) => Condition,
+): ResolvedRoute {
+  const parents = resolved.parents.map((parent) => {
+    const own = closures.filter(({ listener }) => parent.attached.some((one) => one.listener === listener));
+    if (own.length === 0) return parent;
+    const conditions = parent.conditions.map((condition) => {
+      if (condition.type !== 'ResolvedRefs') return condition;
+      const others = condition.status === 'False' ? [condition.message] : [];
+      const messages = new Set([...own.map(({ reason }) => reason), ...others]);
+      return toCondition(cutMessage([...messages].join('; ')));
+    });
+    return { ...parent, conditions };
+  });
+  return { ...resolved, parents };
 }

@@ -11,9 +11,10 @@ import {
 import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
 import { type Ingress, serviceNamesOf } from '../../apis/ingress/ingress.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
-import { ignoredPoliciesOf } from '../../graph/policies/foreign/foreign-targets.js';
+import { IGNORE_POLICIES, ignoredPoliciesOf } from '../../graph/policies/foreign/foreign-targets.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { IngressClaim } from '../claim-ingress.js';
+import { isAssumed } from '../migrate/classes-in-files.js';
 import type { ServedIngress } from '../served-ingress.js';
 import { NGINX_CONTROLLER } from '../settings.js';
 import type { Services } from '../tracked-objects.js';
@@ -70,16 +71,47 @@ export function readForeignAnnotations(
   return { problems, ...(foreignGuards.length > 0 && { foreignGuards }) };
 }
 
+/** ingress-nginx reads the old prefix if `--annotations-prefix` names it, which no object shows. */
+export function mayBeReadByNginx(key: string, value = ''): boolean {
+  return key.startsWith(OLD_NGINX_PREFIX) && isNamedLikeNginxGuard(key, value);
+}
+
+/** What ingress-nginx ignores has never protected an Ingress of its class, so it only causes a warning. */
+function withoutInertGuards({ ingress, features }: ServedIngress): IngressFeatures {
+  const { foreignGuards = [], problems = [] } = features;
+  const inert = foreignGuards.filter(
+    ({ annotation }) => !mayBeReadByNginx(annotation, ingress.metadata.annotations?.[annotation]),
+  );
+  const warnings = inert.map(({ annotation }): AnnotationProblem => ({
+    annotation,
+    type: 'unsupported',
+    message: `is an annotation of another controller, and restricts nothing here, as in ingress-nginx. Remove it, or list it in ${IGNORE_POLICIES}`,
+    isGuard: false,
+  }));
+  return {
+    ...features,
+    foreignGuards: foreignGuards.filter((guard) => !inert.includes(guard)),
+    problems: [...problems, ...warnings],
+  };
+}
+
 /**
- * Adds the access annotations of an Ingress's Services, except in a class of ingress-nginx, whose Services may be shared
- * with another controller.
+ * Decides by the class which access annotations close an Ingress. In a class of ingress-nginx, only those do that it
+ * may have read. Elsewhere the former controller is unknown, so those of the Ingress's Services count too.
  */
 export function withForeignRestrictions<
   Member extends IngressClaim & ServedIngress & { readonly supportsNginx: boolean },
 >(members: readonly Member[], services: Services): readonly Member[] {
   return members.map((member) => {
-    const { ingress, ingressClass, supportsNginx, features } = member;
-    if (ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : supportsNginx) return member;
+    const { ingress, ingressClass, className, supportsNginx, features } = member;
+    if (ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : supportsNginx) {
+      // Without an IngressClass, only the name shows that ingress-nginx has served the class.
+      const wasNginx =
+        (ingressClass !== undefined && !isAssumed(ingressClass)) || className.includes('nginx');
+      return wasNginx && features.foreignGuards
+        ? { ...member, features: withoutInertGuards(member) }
+        : member;
+    }
     const ignored = ignoredPoliciesOf(ingress);
     const ofServices = serviceNamesOf(ingress).flatMap((service) =>
       Object.entries(services.get(`${ingress.metadata.namespace}/${service}`)?.metadata.annotations ?? {})

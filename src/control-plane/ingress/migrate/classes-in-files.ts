@@ -29,6 +29,11 @@ export function isDefaultClass(ingressClass: IngressClass | undefined): boolean 
   return ingressClass?.metadata.annotations?.[DEFAULT_ANNOTATION] === 'true';
 }
 
+/** Whether the files only name the class, so that its controller is a guess. */
+export function isAssumed(ingressClass: IngressClass): boolean {
+  return 'isAssumed' in ingressClass;
+}
+
 function inventClass(
   name: string,
   known: IngressClass | undefined,
@@ -39,6 +44,7 @@ function inventClass(
     apiVersion: 'networking.k8s.io/v1',
     kind: 'IngressClass',
     spec: known?.spec ?? { controller },
+    ...((!known || isAssumed(known)) && { isAssumed: true }),
     metadata: {
       ...known?.metadata,
       name,

@@ -9,6 +9,7 @@ import type { KubeAuthentication } from './kube-authentication.js';
 import type { KubeClient, KubePatch, ListPage, ListQuery, Selection, WatchQuery } from './kube-client.js';
 import { MissingPermissions } from './missing-permissions.js';
 import { Reachability } from './reachability.js';
+import { CRDS_PATH } from './resource-path.js';
 
 /** The API server times out after a minute. A slightly longer limit lets its own response through. */
 const RESPONSE_TIMEOUT_MS = 70_000;
@@ -150,7 +151,8 @@ export class HttpKubeClient implements KubeClient {
     if (response.statusCode === 401) this.#authentication.refused();
     const retryAfter = response.headers['retry-after'];
     const status = parseStatus(await response.body.text().catch(() => ''));
-    if (response.statusCode === 403)
+    // Every read of a CRD has a fallback, so a role need not allow it.
+    if (response.statusCode === 403 && !call.path.startsWith(CRDS_PATH))
       this.missingPermissions.denied(permission, textAt(status, 'message') ?? '');
     throw refusal(
       describe(call),

@@ -30,3 +30,9 @@ export interface ObjectName {
 export function apiVersionOf({ group, version }: Pick<ServedKind, 'group' | 'version'>): string {
   return group === '' ? version : `${group}/${version}`;
 }
+
+export const CRDS_PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+
+export function crdPath({ plural, group }: Pick<ServedKind, 'plural' | 'group'>): string {
+  return `${CRDS_PATH}/${plural}.${group}`;
+}

@@ -6,8 +6,7 @@ import { messageOf } from '../../../shared/util/errors.js';
 import type { ServedKinds } from './discovery.js';
 import { textAt } from '../client/json.js';
 import type { KubeClient } from '../client/kube-client.js';
-
-const CRD_PATH = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gateways.${GATEWAY_GROUP}`;
+import { crdPath } from '../client/resource-path.js';
 
 /** The minor versions of Gateway API 1.x whose fields this version knows. */
 const SUPPORTED = { first: 2, last: 7 };
@@ -39,7 +38,7 @@ export function bundleVersions(
 
 async function readVersion(client: Pick<KubeClient, 'get'>, logger: Logger): Promise<string | undefined> {
   try {
-    const crd = await client.get(CRD_PATH);
+    const crd = await client.get(crdPath({ plural: 'gateways', group: GATEWAY_GROUP }));
     return textAt(crd, 'metadata', 'annotations', `${GATEWAY_GROUP}/bundle-version`);
   } catch (error) {
     logger.debug({ problem: messageOf(error) }, 'cannot read the Gateway API version');

@@ -9,7 +9,7 @@ import { isRecord } from '../../../shared/util/is-record.js';
 import { listAt, textAt, valueAt } from '../client/json.js';
 import { isStatus } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
-import type { ServedKind } from '../client/resource-path.js';
+import { crdPath, type ServedKind } from '../client/resource-path.js';
 import { sameValue } from './same-value.js';
 
 /** What the API server sent for a field that this version does not know. */
@@ -30,7 +30,6 @@ export interface CrdDefaultsOptions {
   readonly logger: Logger;
 }
 
-const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const ATTEMPTS = 3;
 
 /** Keeps the values of unknown fields, for {@link withoutCrdDefaults} to compare. */
@@ -76,7 +75,7 @@ export function withoutCrdDefaults<T extends WithUnknownValues>(
     });
 }
 
-function withoutDefaults<T extends WithUnknownValues>(object: T, schema: unknown): T {
+export function withoutDefaults<T extends WithUnknownValues>(object: T, schema?: unknown): T {
   const { unsupportedFields = [], unknownValues } = object;
   if (!unknownValues) return object;
   const authored = unsupportedFields.filter((field, index) => {
@@ -93,12 +92,7 @@ async function readSchema({ served, client, logger }: CrdDefaultsOptions): Promi
   const name = `${served.plural}.${served.group}`;
   for (let attempt = 1; ; attempt++) {
     try {
-      const versions = listAt(valueAt(await client.get(`${CRDS}/${name}`), 'spec'), 'versions');
-      return valueAt(
-        versions.find((one) => textAt(one, 'name') === served.version),
-        'schema',
-        'openAPIV3Schema',
-      );
+      return schemaOf(await client.get(crdPath(served)), served.version);
     } catch (error) {
       if (attempt < ATTEMPTS && !isStatus(error, 403) && !isStatus(error, 404)) continue;
       logger.warn(
@@ -108,6 +102,11 @@ async function readSchema({ served, client, logger }: CrdDefaultsOptions): Promi
       return undefined;
     }
   }
+}
+
+export function schemaOf(crd: unknown, version: string): unknown {
+  const found = listAt(crd, 'spec', 'versions').find((one) => textAt(one, 'name') === version);
+  return valueAt(found, 'schema', 'openAPIV3Schema');
 }
 
 /** The default of a field, with the defaults of its own fields filled in. */

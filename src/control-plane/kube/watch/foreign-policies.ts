@@ -10,6 +10,8 @@ import {
   catchError,
   defer,
   distinctUntilChanged,
+  EMPTY,
+  from,
   map,
   merge,
   mergeMap,
@@ -26,13 +28,20 @@ import {
   timer,
 } from 'rxjs';
 import { messageOf } from '../../../shared/util/errors.js';
-import { canRestrict, type ForeignPolicy, readForeignPolicy } from '../../apis/foreign-policy.js';
+import {
+  canRestrict,
+  hasRestrictingKind,
+  type ForeignPolicy,
+  readForeignPolicy,
+} from '../../apis/foreign-policy.js';
 import { KINDS } from '../../apis/kinds.js';
 import type { KubernetesObject } from '../../apis/meta.js';
-import { listAt, textAt } from '../client/json.js';
+import { listAt } from '../client/json.js';
 import { isStatus, refusal } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
 import { noKubeMetrics } from '../client/kube-metrics.js';
+import { discoverGroup, unless } from '../discovery/discover-group.js';
+import { confirmDeletions } from './confirm-deletions.js';
 import { GapTracker } from './gap-tracker.js';
 import { KubeListWatch, type ListWatch, type RawList } from './list-watch.js';
 import { Reflector, type SourceHealth } from './reflector.js';
@@ -114,7 +123,8 @@ function watchCollections(
     retry({
       delay: (error: unknown, failures) => {
         const problem = messageOf(error);
-        logger.debug({ problem }, 'the kinds of other implementations could not be discovered');
+        const level = problem === health$.value.lastError ? 'debug' : 'warn';
+        logger[level]({ problem }, 'the kinds of other implementations could not be discovered');
         health$.next({ ...health$.value, lastError: problem });
         return timer(Math.min(failures * RETRY_MS, MAX_RETRY_MS, intervalMs));
       },
@@ -122,6 +132,7 @@ function watchCollections(
     tap(() => {
       health$.next({ synced: true, isCurrent: true });
     }),
+    mergeMap(({ restricting, others$ }) => others$.pipe(startWith(restricting))),
     repeat({ delay: intervalMs }),
   );
   return merge(
@@ -159,7 +170,10 @@ function reflect(
   // The other kinds only cause Events.
   if (!restricts) return snapshots$;
   const source = { kind: resource, ...(namespace !== undefined && { namespace }) };
-  return merge(tracker.track({ ...source, blocks: 'always' }, health$), snapshots$);
+  return merge(
+    tracker.track({ ...source, blocks: 'always' }, health$),
+    snapshots$.pipe(confirmDeletions({ client, group, plural, readsCrd: false, logger })),
+  );
 }
 
 /**
@@ -188,7 +202,7 @@ function ofAnyVersion(client: KubeClient, { group, plural, namespace, versions }
     );
   };
   const served = async (): Promise<readonly string[]> =>
-    known ?? (await versionsByPlural(client, group, NOT_FOUND)).get(plural)?.versions ?? [];
+    known ?? (await discoverGroup(client, group, NOT_FOUND)).get(plural)?.versions ?? [];
   return {
     list: (): Observable<RawList> => defer(served).pipe(mergeMap((found) => list(found))),
     watch: (cursor, onOpen): Observable<readonly string[]> => listed?.watch(cursor, onOpen) ?? NEVER,
@@ -201,35 +215,51 @@ function idOf({ group, plural, namespace = '' }: Collection): string {
 
 const WITHOUT_TARGETS: KubernetesObject = { apiVersion: '', kind: '', metadata: { name: '' } };
 
+interface FoundCollections {
+  /** Of the groups with a kind that can restrict access. */
+  readonly restricting: readonly Collection[];
+  /** Of each other group that responds. A role for all accounts can name any API, which must not delay this process. */
+  readonly others$: Observable<readonly Collection[]>;
+}
+
 /** The installed kinds that this process may list. */
 async function findCollections({
   client,
   namespace,
   watchedNamespaces,
-}: ForeignPoliciesOptions): Promise<readonly Collection[]> {
-  const found: Collection[] = [];
-  const installed = new Map<string, ReadonlyMap<string, InstalledKind>>();
+  logger,
+}: ForeignPoliciesOptions): Promise<FoundCollections> {
+  const allowed: Pick<Collection, 'group' | 'plural' | 'namespace'>[] = [];
   for (const scope of watchedNamespaces ?? [undefined]) {
     const body = {
       apiVersion: 'authorization.k8s.io/v1',
       kind: 'SelfSubjectRulesReview',
       spec: { namespace: scope ?? namespace },
     };
-    for (const [group, plurals] of listable(await unless(NOT_READABLE, client.create(REVIEWS, body)))) {
-      const versions = installed.get(group) ?? (await versionsByPlural(client, group, NOT_READABLE));
-      installed.set(group, versions);
-      const allowed = [...versions].filter(([plural]) => plurals.has(plural));
-      for (const [plural, { versions: served, kind }] of allowed)
-        found.push({
-          group,
-          plural,
-          versions: served,
-          namespace: scope,
-          restricts: kind === undefined || canRestrict(kind, group),
-        });
-    }
+    for (const [group, plurals] of listable(await unless(NOT_READABLE, client.create(REVIEWS, body))))
+      for (const plural of plurals) allowed.push({ group, plural, namespace: scope });
   }
-  return found;
+  const discover = async (group: string): Promise<readonly Collection[]> => {
+    const installed = await discoverGroup(client, group, NOT_READABLE);
+    return allowed.flatMap((one) => {
+      const found = one.group === group ? installed.get(one.plural) : undefined;
+      if (!found) return [];
+      const restricts = found.kind === undefined ? hasRestrictingKind(group) : canRestrict(found.kind, group);
+      return [{ ...one, versions: found.versions, restricts }];
+    });
+  };
+  const attempt = (group: string): Observable<readonly Collection[]> =>
+    from(discover(group)).pipe(
+      catchError((error: unknown) => {
+        logger.debug({ group, problem: messageOf(error) }, 'skipped an API group that is unavailable');
+        return EMPTY;
+      }),
+    );
+  const groups = [...new Set(allowed.map(({ group }) => group))];
+  return {
+    restricting: (await Promise.all(groups.filter(hasRestrictingKind).map(discover))).flat(),
+    others$: from(groups.filter((group) => !hasRestrictingKind(group))).pipe(mergeMap(attempt)),
+  };
 }
 
 /** Plurals by group. */
@@ -246,38 +276,4 @@ function listable(review: unknown): ReadonlyMap<string, ReadonlySet<string>> {
 
 function texts(rule: unknown, field: string): readonly string[] {
   return listAt(rule, field).filter((text) => typeof text === 'string');
-}
-
-interface InstalledKind {
-  /** `group/version`, the preferred first. */
-  readonly versions: readonly string[];
-  readonly kind: string | undefined;
-}
-
-/** The kinds of a group. Empty if the product is not installed. */
-async function versionsByPlural(
-  client: Pick<KubeClient, 'get'>,
-  group: string,
-  absent: readonly number[],
-): Promise<ReadonlyMap<string, InstalledKind>> {
-  const found = new Map<string, InstalledKind>();
-  for (const entry of listAt(await unless(absent, client.get(`/apis/${group}`)), 'versions')) {
-    const version = textAt(entry, 'groupVersion') ?? '';
-    for (const resource of listAt(await unless(absent, client.get(`/apis/${version}`)), 'resources')) {
-      const plural = textAt(resource, 'name') ?? '';
-      const versions = [...(found.get(plural)?.versions ?? []), version];
-      found.set(plural, { versions, kind: textAt(resource, 'kind') });
-    }
-  }
-  return found;
-}
-
-/** Undefined if the request fails with one of the statuses. */
-async function unless(statuses: readonly number[], response: Promise<unknown>): Promise<unknown> {
-  try {
-    return await response;
-  } catch (error) {
-    if (statuses.some((status) => isStatus(error, status))) return undefined;
-    throw error;
-  }
 }

@@ -17,13 +17,13 @@ import {
 } from 'rxjs';
 
 import type { Secret } from '../../apis/core/secret.js';
-import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP } from '../../apis/groups.js';
-import { KINDS, type Kind, type KindDescription, DEFINITIONS } from '../../apis/kinds.js';
+import { isGatewayApi, KINDS, type Kind, type KindDescription, DEFINITIONS } from '../../apis/kinds.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
 import { ACCESS_ROLES, type SourceGap } from '../../apis/source-gaps.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { BackoffLimits } from '../../../shared/util/async/backoff.js';
 import type { Discovery } from '../discovery/discovery.js';
+import { confirmDeletions, VANISHED } from './confirm-deletions.js';
 import { withUnknownValues, withoutCrdDefaults } from './crd-defaults.js';
 import { narrowToNamespaces } from './filter-objects.js';
 import { watchDiscovery } from '../discovery/watch-discovery.js';
@@ -159,7 +159,7 @@ export class KubeSources {
 
   #follow<K extends Kind>(kind: K): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
     const description = describeKind(kind);
-    return watchDiscovery(
+    const objects$ = watchDiscovery(
       description,
       this.#options.discovery.served$,
       (served) => {
@@ -175,6 +175,13 @@ export class KubeSources {
         scheduler: this.#options.scheduler,
       },
     );
+    const { group, plural } = description;
+    if (ACCESS_ROLES[kind] !== 'restricts' || group === '') return objects$;
+    const onVanished = (keys: readonly string[]): void => {
+      const faults = keys.map((key) => ({ kind, key, problem: VANISHED, keptLastGood: true }));
+      this.#faults$.next(new Map([...this.#faults$.value, [description, faults]]));
+    };
+    return objects$.pipe(confirmDeletions({ ...this.#options, group, plural, readsCrd: true, onVanished }));
   }
 
   #openAll<K extends Kind>(kind: K, served: ServedKind): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
@@ -264,6 +271,8 @@ export class KubeSources {
         discovery.probeSoon();
       },
       mayBeForbidden: describeKind(kind).mayBeForbidden ?? false,
+      // No optional kind of ours restricts access unless another object refers to it, which then fails closed.
+      isDispensable: true,
       ...(WITH_STATUS.has(kind) ? { observer: statuses.observer(kind) } : {}),
       ...(resyncMs === undefined ? {} : { resyncMs }),
       ...(backoff === undefined ? {} : { backoff }),
@@ -344,11 +353,6 @@ function asSharedSet(names$: Observable<Iterable<string>>): Observable<ReadonlyS
     distinctUntilChanged((a, b) => sameValue([...a].sort(), [...b].sort())),
     shareReplay({ bufferSize: 1, refCount: true }),
   );
-}
-
-function isGatewayApi(kind: Kind): boolean {
-  const { group } = DEFINITIONS[kind];
-  return group === GATEWAY_GROUP || group === GATEWAY_EXPERIMENTAL_GROUP;
 }
 
 function describeKind(kind: Kind): KindDescription {

@@ -96,6 +96,10 @@ export class ObjectStore<T extends KubernetesObject> {
     return this.#snapshot;
   }
 
+  hasPrunedFields(): boolean {
+    return [...this.#entries.values()].some(({ object }) => object?.prunedFields);
+  }
+
   faults(): ReadonlyMap<string, ObjectFault> {
     return new Map(this.#faults);
   }
@@ -108,7 +112,7 @@ export class ObjectStore<T extends KubernetesObject> {
     // one.
     const sameOne = before.uid === uid;
     // A relist returns mostly known objects. The resourceVersion identifies them without decoding.
-    if (sameOne && before.version === version && version !== '') return false;
+    if (sameOne && isUnchanged(before, version)) return false;
 
     this.#observer?.seen(key, raw);
     const entry = { version, uid, ...this.#read(key, raw, sameOne ? before.object : undefined) };
@@ -139,6 +143,11 @@ export class ObjectStore<T extends KubernetesObject> {
     this.#faults.delete(key);
     return this.#entries.delete(key);
   }
+}
+
+/** The API server prunes when it reads, so a newer CRD can bring fields back within one resourceVersion. */
+function isUnchanged(known: StoredVersion<KubernetesObject>, version: string): boolean {
+  return known.version === version && version !== '' && !known.object?.prunedFields;
 }
 
 function rawKey(raw: unknown): string | undefined {

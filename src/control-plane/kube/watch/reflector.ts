@@ -53,6 +53,8 @@ export interface ReflectorOptions<T extends KubernetesObject, K extends string =
   readonly observer?: RawObserver;
   /** Without permission to list, the kind is treated as empty until permission is granted. */
   readonly mayBeForbidden?: boolean;
+  /** Extends `mayBeForbidden` to a permission that is withdrawn while the kind has no objects. */
+  readonly isDispensable?: boolean;
   /** A kind that the API server has stopped serving is treated as empty. */
   readonly mayBeMissing?: boolean;
   /** Whether the first list may fail with this error without delaying others: an empty snapshot is emitted, which is not current. */
@@ -225,7 +227,10 @@ class ReflectorRun<T extends KubernetesObject> {
   ended(): Observable<unknown> {
     if (this.#isWatching) this.#report({ isCurrent: false });
     // This process ends a watch only to list again.
-    return this.#pauses.afterEnd(this.#cursor !== undefined);
+    const due$ = this.#pauses.afterEnd(this.#cursor !== undefined);
+    // A change of the CRD ends the watch, and no event announces the fields that it brings back.
+    if (this.#isWatching && this.#store.hasPrunedFields()) this.#relist('resync');
+    return due$;
   }
 
   #list(): Observable<ResourceSnapshot<T>> {
@@ -270,8 +275,9 @@ class ReflectorRun<T extends KubernetesObject> {
 
   /** Whether the failure of a list says that there are no objects, as opposed to unknown ones. */
   #countsAsEmpty(error: unknown): boolean {
-    const { mayBeForbidden = false, mayBeMissing = false } = this.#options;
-    if (isStatus(error, 403)) return mayBeForbidden && !this.#health$.value.synced;
+    const { mayBeForbidden = false, isDispensable = false, mayBeMissing = false } = this.#options;
+    const isUnused = isDispensable && this.#store.snapshot().size === 0;
+    if (isStatus(error, 403)) return mayBeForbidden && (!this.#health$.value.synced || isUnused);
     if (!mayBeMissing || this.#missingSince === undefined) return false;
     return this.#scheduler.now() - this.#missingSince >= ABSENT_MS;
   }

@@ -1,4 +1,4 @@
-# Comes last: it judges what the product asked for in all the other cases. Session keys are changed once a month, and some
+# Judges what the product requested in all the earlier cases. Session keys are changed once a month, and some
 # policies are read only when somebody else has written their status in between. Only replicas with a disk cache
 # record the times of purges.
 commands:

@@ -17,6 +17,15 @@ commands:
   - run: |
       k get gatewayclass,gateways -o yaml | "$NODE" "$REPOSITORY/dist/src/main.js" validate - || echo "exit $?"
     expect: ['refused.*aws-load-balancer-scheme.*trickster-dedicated', 'exit 1']
+  # The upgrade would lose nothing, unless a new configuration stopped watching this namespace.
+  - run: '"$NODE" "$REPOSITORY/dist/src/main.js" validate --cluster --strict'
+    expect: ['8 served objects compared; nothing would stop']
+    timeout: 120
+  - run: |
+      echo 'kubernetes: { watch_namespaces: [default] }' >"$STATE/narrow.yaml"
+      "$NODE" "$REPOSITORY/dist/src/main.js" validate --cluster --config "$STATE/narrow.yaml" || echo "exit $?"
+    expect: ['Ingress e2e-.*/members\n  path / for members.test on port 80 would not be served', 'exit 1']
+    timeout: 120
   - { run: 'load "http://$(address)/shop" --host shop.$CASE.test --rate 40', background: route }
   - { run: 'load "http://$(address)/?cc=max-age=2" --host shop.$CASE.test --rate 40', background: cached }
   - { run: 'load "http://$(address)/" --host members.test --rate 20 --expect 401', background: anonymous }

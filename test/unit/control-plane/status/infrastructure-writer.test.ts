@@ -267,3 +267,86 @@ describe('a Gateway whose class is missing', () => {
     expect(retained[0]?.message).to.contain('GatewayClass internal does not exist');
   });
 });
+
+describe("an annotation that others change on a Gateway's Service", () => {
+  for (const [manager, key, isKept] of [
+    ['cloud-controller', 'example.com/pool', true],
+    ['backup and trickster-gateway', 'example.com/pool', false],
+    ['kubectl-edit', 'example.com/pool', false],
+    ['headlamp', 'example.com/pool', false],
+    ['restore-tool', 'service.beta.kubernetes.io/aws-load-balancer-ssl-cert', false],
+    ['cloud-controller', 'service.beta.kubernetes.io/load-balancer-source-ranges', false],
+    ['cloud-controller', 'service.beta.kubernetes.io/azure-load-balancer-internal', false],
+  ] as const)
+    it(`is ${isKept ? 'kept' : 'restored'} if ${key} is managed by ${manager}, and writes stop`, async () => {
+      const service = serviceOf('shop/web', 20_000);
+      const metadata = {
+        namespace: 'system',
+        name: serviceNameOf('shop/web'),
+        annotations: { [GATEWAY_ANNOTATION]: 'shop/web', [key]: 'theirs' },
+        managedFields: manager.split(' and ').map((name) => ({
+          manager: name,
+          fieldsV1: {
+            ...(['cloud-controller', 'backup'].includes(name) && { 'f:status': {} }),
+            'f:metadata': { 'f:annotations': { [`f:${key}`]: {} } },
+          },
+        })),
+      };
+      const cluster = new ServiceCluster([
+        ...BASE,
+        dedicated('shop/web', { infrastructure: { annotations: { [key]: 'true', team: 'shop' } } }),
+        { ...service, metadata },
+      ]);
+      expect(portsOf(await cluster.settle())).to.deep.equal([20_000]);
+      expect(cluster.serviceOf('shop/web')?.metadata.annotations).to.include({
+        [key]: isKept ? 'theirs' : 'true',
+        team: 'shop',
+      });
+      expect(problemsOf(cluster).includes(key)).to.equal(isKept);
+      expect(cluster.writes).to.have.length(1);
+    });
+});
+
+describe("an annotation that a Gateway's Service already has", () => {
+  const aws = 'service.beta.kubernetes.io/aws-load-balancer-';
+  const alibaba = 'service.beta.kubernetes.io/alibaba-cloud-loadbalancer-';
+  const settle = (annotations: object, existing: object) => {
+    const metadata = {
+      namespace: 'system',
+      name: serviceNameOf('shop/web'),
+      annotations: { [GATEWAY_ANNOTATION]: 'shop/web', ...existing },
+    };
+    const gateway = dedicated('shop/web', { infrastructure: { annotations } });
+    return new ServiceCluster([...BASE, gateway, { ...serviceOf('shop/web', 20_000), metadata }]).settle();
+  };
+
+  it('closes a private Gateway that it makes public, and is named', async () => {
+    const translation = await settle(
+      { [`${aws}internal`]: 'true' },
+      { team: 'a', [`${aws}scheme`]: 'internet-facing' },
+    );
+    expect(portsOf(translation)).to.deep.equal([]);
+    expect(JSON.stringify([...translation.events])).to.include(`has no annotation ${aws}scheme`);
+  });
+
+  it('closes no other Gateway', async () => {
+    for (const translation of [
+      await settle({ [`${aws}type`]: 'external' }, { [`${aws}scheme`]: 'internet-facing' }),
+      await settle({ [`${alibaba}address-type`]: 'intranet' }, { [`${alibaba}id`]: 'lb-1' }),
+    ])
+      expect(portsOf(translation)).to.deep.equal([20_000]);
+  });
+
+  it('keeps its DNS record, but allows no other', async () => {
+    const key = 'external-dns.kubernetes.io/hostname';
+    for (const [name, isKept] of [
+      ['own.test', true],
+      ['bank.test', false],
+    ] as const) {
+      const { infrastructure, events } = await settle({ [key]: name }, { [key]: 'own.test' });
+      const services = infrastructure.map(({ service }) => service);
+      expect(JSON.stringify(services).includes(key)).to.equal(isKept);
+      expect(JSON.stringify([...events]).includes(key)).to.equal(!isKept);
+    }
+  });
+});

@@ -1,5 +1,9 @@
 import { expect } from 'chai';
 
+import { translateSnapshot } from '../../../../src/app/translation/translate-files.js';
+import { withMissingClasses } from '../../../../src/control-plane/ingress/migrate/classes-in-files.js';
+import { parseOptions } from '../../../../src/options/parse-options.js';
+import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import {
   manifest,
   TranslatedManifests,
@@ -46,12 +50,12 @@ describe('an Ingress with annotations of another controller', () => {
     'alb.ingress.kubernetes.io/inbound-cidrs': '192.0.2.0/24',
     'ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24',
   }))
-    it(`fails closed on ${key} until its owner ignores that`, () => {
-      for (const controller of [CONTROLLER_NAME, NGINX]) {
-        const { server, events } = serve({ [key]: value }, controller);
-        expect(server).to.equal('closed');
-        expect(events).to.include(`trickstercache.org/ignore-policies: ${key}`);
-      }
+    it(`fails closed on ${key} until its owner ignores that, unless ingress-nginx has ignored it`, () => {
+      const [own, nginx] = [serve({ [key]: value }), serve({ [key]: value }, NGINX)];
+      expect(own.server).to.equal('closed');
+      expect(own.events).to.include(`trickstercache.org/ignore-policies: ${key}`);
+      expect(nginx.server).to.equal(key.startsWith('ingress.kubernetes.io/') ? 'closed' : 'shop/web');
+      expect(nginx.events).to.include(key);
       expect(serve({ [key]: value, 'trickstercache.org/ignore-policies': key })).to.deep.equal({
         server: 'shop/web',
         events: '',
@@ -65,7 +69,7 @@ describe('an Ingress with annotations of another controller', () => {
     });
     const list = { 'nginx.ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24' };
     expect(serve({ [MIDDLEWARES]: 'a' }, CONTROLLER_NAME, policy).server).to.equal('shop/web');
-    expect(serve({ [MIDDLEWARES]: 'a', ...list }, NGINX).server).to.equal('shop/web');
+    expect(serve({ 'ingress.kubernetes.io/auth-type': 'basic', ...list }, NGINX).server).to.equal('shop/web');
   });
 
   for (const successor of ['', ' '])
@@ -130,4 +134,26 @@ describe('a restriction of another controller beside an open Ingress', () => {
     ]);
     expect(JSON.stringify(sites[0]?.translation.events)).to.include('konghq.com/plugins on Service admin');
   });
+});
+
+describe('an access annotation of another controller in a class without an IngressClass', () => {
+  for (const [name, isClosed] of [
+    ['traefik', true],
+    ['nginx-internal', false],
+  ] as const)
+    it(`${isClosed ? 'closes' : 'does not close'} an Ingress of the class ${name}`, () => {
+      const options = parseOptions(
+        `kubernetes: { ingress_class: ${name}, ingress: { nginx_annotations: true, controllers: [${NGINX}] } }`,
+        'test',
+      );
+      const spec = { defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
+      const annotations = { 'kubernetes.io/ingress.class': name, [MIDDLEWARES]: 'auth' };
+      const cluster = clusterFrom([
+        objectFrom(manifest('Ingress networking.k8s.io/v1', 'shop/web', spec, { annotations }), 'tolerant'),
+      ]);
+      for (const input of [cluster, withMissingClasses(cluster)])
+        expect(JSON.stringify([...translateSnapshot(options, input).events])).to.include(
+          isClosed ? `ignore-policies: ${MIDDLEWARES}` : 'restricts nothing here',
+        );
+    });
 });

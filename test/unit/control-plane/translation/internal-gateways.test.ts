@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
 import { diffOf, yamlOf } from '../../../support/diff.js';
+import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 import {
   OUR_CLASS,
   TranslatedManifests,
@@ -43,6 +44,11 @@ describe('a Gateway that requests another address than the shared one', () => {
     [
       'an unknown key with the value internal',
       { infrastructure: { annotations: { 'example.com/scheme': 'internal' } } },
+      false,
+    ],
+    [
+      'the security groups of Oracle Cloud',
+      { infrastructure: { annotations: { 'oci.oraclecloud.com/oci-network-security-groups': 'ocid1' } } },
       false,
     ],
     ['another address', { addresses: [{ value: '10.0.0.9' }] }, false],
@@ -145,6 +151,58 @@ describe('diff of addresses', () => {
       ]);
       expect(inconclusive).to.deep.equal([]);
     });
+
+  const [beta, hetzner] = ['service.beta.kubernetes.io/', 'load-balancer.hetzner.cloud/'];
+  const [aws, azure] = [`${beta}aws-load-balancer-`, `${beta}azure-load-balancer-internal`];
+  const openings: readonly (readonly [before: object, key: string, value?: string])[] = [
+    [
+      { [`${hetzner}disable-public-network`]: 'true', [`${hetzner}use-private-ip`]: 'true' },
+      `${hetzner}disable-public-network`,
+    ],
+    [{ [`${aws}internal`]: 'true' }, `${aws}scheme`, 'internet-facing'],
+    [{ [`${aws}type`]: 'external' }, `${aws}internal`, 'false'],
+    [{ ...SCHEME, [`${aws}type`]: 'external' }, `${aws}type`, 'nlb'],
+    [
+      { 'cloud.google.com/load-balancer-type': 'Internal' },
+      'networking.gke.io/load-balancer-type',
+      'External',
+    ],
+    [{ [azure]: 'true' }, azure, 'True'],
+    [{ ...SCHEME, [azure]: 'true', [`${azure}-subnet`]: 'private' }, azure],
+    [{ [`${beta}oci-load-balancer-internal`]: 'true' }, 'oci.oraclecloud.com/load-balancer-type', 'nlb'],
+    [{ 'metallb.universe.tf/address-pool': 'internal' }, 'metallb.io/address-pool', 'public'],
+    ...[
+      { [`${beta}load-balancer-source-ranges`]: '10.0.0.0/8,203.0.113.0/24' },
+      { [azure]: 'true' },
+      { 'example.com/scheme': 'internal' },
+    ].map(
+      (other) =>
+        [{ ...other, 'metallb.io/address-pool': 'internal' }, 'metallb.io/address-pool', 'public'] as const,
+    ),
+  ];
+  for (const [before, key, value] of openings)
+    it(`reports a load balancer that opens with ${key}: ${value ?? 'removed'}, and not the reverse`, () => {
+      const [narrow = [], wide = []] = [before, { ...before, [key]: value }].map((annotations) =>
+        site({ ...dedicated, infrastructure: { annotations } }),
+      );
+      expect(unprotected(narrow, wide)).to.deep.equal(['HTTPRoute ops/admin']);
+      expect(unprotected(wide, narrow)).to.deep.equal([]);
+    });
+
+  it('reports the routes of a published Service that becomes public', () => {
+    const directory = new TemporaryDirectory();
+    const config = directory.write(
+      'config.yaml',
+      'kubernetes: { published_service: { namespace: system, name: edge } }',
+    );
+    const [old = '', changed = ''] = ['true', 'false'].map((value) =>
+      yamlOf([published({ [azure]: value }), ...site({})]),
+    );
+    const { findings } = diffOf(old, changed, { config });
+    directory.remove();
+    expect(findings.map(({ kind }) => kind)).to.deep.equal(['unprotected', 'unprotected']);
+    expect(findings[0]?.message).to.include('on Azure, its load balancer changes from private to public');
+  });
 
   it('is inconclusive for a Gateway whose AddressPool is missing', () => {
     const objects = yamlOf([...classWith({ addressing: 'pool' }), ...site({ gatewayClassName: 'other' })]);

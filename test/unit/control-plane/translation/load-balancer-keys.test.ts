@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import fc from 'fast-check';
 
 import { gatewayManifest, manifest, TranslatedManifests } from '../../../support/translation/manifests.js';
 import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
@@ -25,7 +26,12 @@ function dedicated(published: object, own: object = {}) {
     ),
     gatewayManifest('infra/web', { gatewayClassName: 'own', infrastructure: { annotations: own } }),
   ]);
-  return { service: JSON.stringify(translation.infrastructure), events: JSON.stringify(translation.events) };
+  const [planned] = translation.infrastructure;
+  return {
+    annotations: planned && 'gateway' in planned ? planned.service?.annotations : undefined,
+    service: JSON.stringify(translation.infrastructure),
+    events: JSON.stringify(translation.events),
+  };
 }
 
 describe("the annotations of a Gateway's own Service", () => {
@@ -46,6 +52,15 @@ describe("the annotations of a Gateway's own Service", () => {
     'service.kubernetes.io/tke-existed-lbid': true,
     'service.beta.kubernetes.io/azure-pls-name': false,
     'metallb.io/ip-allocated-from-pool': false,
+    'service.beta.kubernetes.io/do-loadbalancer-ip': true,
+    'service.beta.kubernetes.io/scw-loadbalancer-private-ip-ids': true,
+    'oci-network-load-balancer.oraclecloud.com/assigned-private-ipv4': true,
+    'metallb.universe.tf/loadBalancerIPs': true,
+    'external-dns.kubernetes.io/target': false,
+    'networking.gke.io/target-pool': false,
+    'networking.gke.io/backend-service': false,
+    'field.cattle.io/publicEndpoints': false,
+    'service.cloud.tencent.com/client-token': false,
     'service.kubernetes.io/tcp-forwarding-rule': false,
   }))
     it(`lack ${key}, ${isReported ? 'with an Event because it may be private' : 'which restricts nothing'}`, () => {
@@ -61,6 +76,61 @@ describe("the annotations of a Gateway's own Service", () => {
       dedicated({ [`${aws}internal`]: internal }, { [`${aws}scheme`]: scheme }).events;
     expect(events('true', 'internet-facing')).to.include('scheme must be listed in service_annotations');
     expect(events('true', 'internal') + events('false', 'internet-facing')).not.to.include('must be listed');
+  });
+
+  it('request no DNS record under either prefix of external-dns', () => {
+    for (const key of ['external-dns.kubernetes.io/hostname', 'external-dns.alpha.kubernetes.io/hostname']) {
+      expect(dedicated({}, { [key]: 'bank.test', team: 'ops' }).annotations).to.deep.equal({ team: 'ops' });
+    }
+  });
+
+  it('cannot replace an inherited pool with the other prefix of MetalLB', () => {
+    const withPool = (pool: string) =>
+      dedicated({ 'metallb.universe.tf/address-pool': 'a' }, { 'metallb.io/address-pool': pool });
+    expect(withPool('b').events).to.include('address-pool must be listed');
+    expect(withPool('a').annotations).to.include({ 'metallb.io/address-pool': 'a' });
+  });
+
+  it('are refused exactly if added keys together make the load balancer public on some cloud', () => {
+    const [type, ofLb, ofNlb, gke, formerGke] = [
+      'oci.oraclecloud.com/load-balancer-type',
+      'service.beta.kubernetes.io/oci-load-balancer-internal',
+      'oci-network-load-balancer.oraclecloud.com/internal',
+      'networking.gke.io/load-balancer-type',
+      'cloud.google.com/load-balancer-type',
+    ] as const;
+    const clouds: readonly ((all: Readonly<Record<string, string>>) => boolean)[] = [
+      (all) => all[all[type] === 'nlb' ? ofNlb : ofLb] === 'true',
+      (all) => all[gke in all ? gke : formerGke] === 'Internal',
+    ];
+    const [flag, scheme] = [fc.constantFrom('true', 'false'), fc.constantFrom('Internal', 'External')];
+    const keys = fc.record(
+      {
+        [type]: fc.constantFrom('lb', 'nlb'),
+        [ofLb]: flag,
+        [ofNlb]: flag,
+        [gke]: scheme,
+        [formerGke]: scheme,
+      },
+      { requiredKeys: [] },
+    );
+    let refusals = 0;
+    fc.assert(
+      fc.property(keys, keys, (published, added) => {
+        const all = { ...added, ...published };
+        const opens = clouds.some((isPrivate) => isPrivate(published) && !isPrivate(all));
+        if (opens) refusals += 1;
+        expect(dedicated({ ...published }, all).annotations).to.deep.equal(opens ? undefined : all);
+      }),
+      { numRuns: 300 },
+    );
+    expect(refusals).to.be.above(0);
+  });
+
+  it('can choose another private subnet', () => {
+    const key = 'service.kubernetes.io/qcloud-loadbalancer-internal-subnetid';
+    expect(dedicated({ [key]: 'a' }, { [key]: 'b' }).annotations).to.deep.equal({ [key]: 'b' });
+    expect(dedicated({ [key]: 'a' }, { [key]: '' }).events).to.include('must be listed');
   });
 
   it('lack an unknown key only with an Event', () => {

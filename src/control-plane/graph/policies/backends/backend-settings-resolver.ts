@@ -4,7 +4,7 @@ import { updateMap } from '../../../../shared/util/collections/versioned-map.js'
 import type { ClassParameters } from '../../nodes/class-parameters.js';
 import type { BackendNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
-import type { ResolvedBackend } from '../../references/resolved-backend.js';
+import type { BackendTarget, ResolvedBackend } from '../../references/resolved-backend.js';
 import { type Affected, AffectedRoutes, type RulesByGateway } from '../affected-routes.js';
 import { targetKeysOf } from '../policy-target.js';
 import { type CachePolicyNode, winnerOf } from '../cache-policy.js';
@@ -27,6 +27,7 @@ export interface BackendCoverage {
   readonly rules: RulesByGateway<RuleBackendSettings>;
   /** The keys of the targets whose policies have backend settings, across all served routes. */
   readonly reached: KeySet;
+  readonly byTarget: SettingsByTarget;
 }
 
 /** By the key of their target. */
@@ -62,7 +63,7 @@ export class BackendSettingsResolver {
         return applyToRoute(route, { gateway, base: own ? settingsOfClass(own) : {}, configured });
       },
     );
-    return { rules, reached: reach.reached };
+    return { rules, reached: reach.reached, byTarget: configured };
   }
 
   #follow(now: TargetPolicies): SettingsByTarget {
@@ -76,7 +77,7 @@ export class BackendSettingsResolver {
 }
 
 /** The backend settings of the policies of each target, by target key. */
-type SettingsByTarget = ReadonlyMap<string, BackendSettings>;
+export type SettingsByTarget = ReadonlyMap<string, BackendSettings>;
 
 function settingsAt(target: string, { cache, traffic }: TargetPolicies): BackendSettings | undefined {
   const supported = (traffic.get(target) ?? []).filter(({ refused }) => !refused);
@@ -111,7 +112,7 @@ function applyToRoute(
   const rules = rulesOf(route).flatMap(({ index, name, backends }): readonly RuleBackendSettings[] => {
     const rule = name === undefined ? above : merge(above, [`${route.key}/${name}`]);
     const own = backends.flatMap(({ backend }, at): (readonly [number, BackendSettings])[] => {
-      const settings = merge(rule, keysOf(backend));
+      const settings = merge(rule, serviceKeysOf(backend));
       return settings === rule ? [] : [[at, settings]];
     });
     return isEmpty(rule) && own.length === 0 ? [] : [{ index, rule, backends: new Map(own) }];
@@ -129,7 +130,18 @@ function rulesOf({ rules }: RouteNode): readonly AffectedRule[] {
   return 'backends' in rules ? [{ index: 0, backends: rules.backends }] : rules.rules;
 }
 
-function keysOf(backend: ResolvedBackend): readonly string[] {
+/**
+ * The settings for the gateway's own calls to a Service. Those of a Gateway or route are meant for its backends. A protocol
+ * applies only if it is certain to be meant for this port, because a Service often has another port for such calls.
+ */
+export function settingsOfService(target: BackendTarget, configured: SettingsByTarget): BackendSettings {
+  const levels = serviceKeysOf({ target }).map((key) => configured.get(key) ?? {});
+  const { protocol, ...merged } = levels.reduce((under, over) => mergeBackendSettings(under, over));
+  return { ...merged, ...(protocol && levels.at(-1)?.protocol && { protocol }) };
+}
+
+/** The keys under which policies target the Service of a backend, and then its port. */
+export function serviceKeysOf(backend: ResolvedBackend): readonly string[] {
   if (!('target' in backend)) return [];
   const { namespace, service, portName } = backend.target;
   const key = `Service/${namespace}/${service}`;

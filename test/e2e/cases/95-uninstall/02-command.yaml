@@ -1,0 +1,17 @@
+# Comes last, because it removes the gateway.
+commands:
+  - run: request http://any/ --host staff.$CASE.test --at every --status 403
+    retry: true
+    timeout: 60
+  - { run: 'load "http://$(address)/" --host staff.$CASE.test --rate 50 --expect 403', background: denied }
+  # The worst order of an uninstall: the CRDs go while the pods still serve.
+  - run: kubectl delete -k "$REPOSITORY/config/crd"
+  - run: |
+      for pod in $(replicas); do
+        request "http://$pod:8484/trickster/problems" --body 'staff: was deleted with its CRD'
+      done
+    retry: true
+    timeout: 30
+  - run: request http://any/ --host staff.$CASE.test --at every --status 403
+  - run: stop denied
+  - run: kubectl delete -k "$REPOSITORY/config/default" --ignore-not-found --wait=false
