@@ -4,7 +4,7 @@ WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY tsconfig.json tsconfig.build.json ./
-COPY hack/bundle-worker.mjs hack/bundle-dashboard.mjs hack/
+COPY hack/bundle-*.mjs hack/
 COPY src src
 COPY dashboard dashboard
 COPY controllers controllers
@@ -27,7 +27,14 @@ COPY --from=build /src/node_modules node_modules
 COPY --from=build /src/dist dist
 COPY --from=build /src/coreruleset /usr/local/share/coreruleset
 # The build fails if the library cannot load the rule set.
-RUN versions=$(node dist/src/main.js version) && echo "$versions" && echo "$versions" | grep -q 'Core Rule Set [0-9]'
+RUN versions=$(NODE_DISABLE_COMPILE_CACHE=1 node dist/src/main.js version) && echo "$versions" && echo "$versions" | grep -q 'Core Rule Set [0-9]'
+# V8's bytecode. Only root may change it afterwards, because the gateway runs it.
+COPY hack/image/fill-compile-cache.mjs /tmp/
+RUN install -d -o 65532 node_modules/.cache \
+  && setpriv --reuid 65532 --regid 65532 --clear-groups node /tmp/fill-compile-cache.mjs \
+  && chown -R 0:0 node_modules/.cache && chmod -R a+rX node_modules/.cache && rm /tmp/fill-compile-cache.mjs
+# The default storage of automatic certificates, for a user whose home is /. A new volume inherits its owner.
+RUN install -d -o 65532 -g 65532 /.local/state/trickster-gateway /.local/state/trickster-gateway/acme
 USER 65532:65532
 EXPOSE 8480 8481 8483 8484
 ENTRYPOINT ["node", "/app/dist/src/main.js"]

@@ -8,6 +8,16 @@ import { rollup } from 'rollup';
 
 const DIRECTORY = path.resolve('dist/src/app/workers');
 
+/**
+ * V8 assumes that the functions and classes at the top level of a module are reassigned, and loads and checks one at each
+ * call. In a block they are constants. The brace takes the empty line after the imports, so the source map stays valid.
+ */
+function inBlock(code) {
+  const opened = code.replace(/^(import .*;\n)\n/m, '$1{\n');
+  if (opened === code) throw new Error('no empty line follows the imports of the worker bundle');
+  return `${opened}\n}`;
+}
+
 const bundle = await rollup({
   input: path.join(DIRECTORY, 'worker.js'),
   external: (name) => !name.startsWith('.') && !path.isAbsolute(name),
@@ -18,7 +28,7 @@ const bundle = await rollup({
       load: (file) => ({ code: readFileSync(file, 'utf8'), map: readFileSync(`${file}.map`, 'utf8') }),
       // One character beyond ASCII would make each character of the text take two bytes, in every worker.
       renderChunk: (code) => ({
-        code: code.replaceAll(
+        code: inBlock(code).replaceAll(
           /[^\0-\x7f]/g,
           (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
         ),

@@ -11,6 +11,6 @@ if (process.env.BUILT_BY_MAKE === undefined && existsSync('src')) {
   execFileSync(process.execPath, ['node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.build.json'], {
     stdio: 'inherit',
   });
-  execFileSync(process.execPath, ['hack/bundle-worker.mjs'], { stdio: 'inherit' });
-  execFileSync(process.execPath, ['hack/bundle-dashboard.mjs'], { stdio: 'inherit' });
+  for (const part of ['main', 'worker', 'dashboard'])
+    execFileSync(process.execPath, [`hack/bundle-${part}.mjs`], { stdio: 'inherit' });
 }

@@ -6,14 +6,18 @@ import { nodeVersionProblem } from './shared/util/process/node-version.js';
 endOnSignals();
 
 const problem = nodeVersionProblem(process.versions.node);
-if (problem === undefined) {
+if (problem !== undefined) {
+  process.stderr.write(`${problem}\n`);
+  process.exitCode = 3;
+} else if (process.argv.slice(2).join(' ') === '--version') {
+  const { versionText } = await import('./shared/util/version.js');
+  process.stdout.on('error', () => undefined).write(`${versionText()}\n`);
+} else {
   // Stacks are mapped when an error is reported (telemetry/mapped-stack), regardless of the command line.
   process.setSourceMapsEnabled(false);
   // Before the program is loaded, which would make the heap grow.
-  (await import('./shared/util/process/heap.js')).limitHeaps();
+  (await import('./shared/util/process/heap.js')).configureV8();
   (await import('./shared/util/process/compile-cache.js')).useCompileCache();
-  await import('./tools/cli/start.js');
-} else {
-  process.stderr.write(`${problem}\n`);
-  process.exitCode = 3;
+  if (import.meta.url.endsWith('.ts')) await import('./tools/cli/start.js');
+  else await import(new URL('../bundle/start.js', import.meta.url).href);
 }

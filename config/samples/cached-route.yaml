@@ -18,7 +18,7 @@ spec:
     spec:
       containers:
         - name: origin
-          image: trickster-gateway:0.6.0
+          image: trickster-gateway:0.7.0
           args: [demo-origin, --port, '8080']
           ports:
             - { name: http, containerPort: 8080 }

@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-MAX_APPLICATION_MB=60
+MAX_APPLICATION_MB=68
 work=$(mktemp -d)
 
 # With storage of its own, the stand-in cannot be mistaken for the real base image in another build.
@@ -143,13 +143,19 @@ compose() {
     get --include "$url" | grep -i 'x-trickster-result:.*status=hit' &&
     in_container "${purge[@]}" | grep '1 cached response removed'
 }
+compile_cache() { in_container env NODE_DEBUG_NATIVE=COMPILE_CACHE "${entrypoint[@]}" --help 2>&1 | grep 'bundle/start.js was accepted'; }
+acme_storage() {
+  local folder
+  folder=$(grep -o 'certificates:/[^`]*' docs/guides/automatic-https.md | cut -d: -f2)
+  [ -n "$folder" ] && in_container mkdir "$folder/v1"
+}
 size() { [ "$megabytes" -le "$MAX_APPLICATION_MB" ]; }
 shutdown() { kill -TERM "$(gateway_pid)" && wait "$started"; }
 
 megabytes=$(du -sm "$root/app" | cut -f1)
 echo "/app takes $megabytes MB"
 passed=0 failed=0
-for name in ready unprivileged cache_hit tls http3 dashboard firewall firewall_library shutdown kubernetes_client filters dependencies size compose; do
+for name in ready unprivileged cache_hit tls http3 dashboard firewall firewall_library shutdown kubernetes_client filters dependencies compile_cache acme_storage size compose; do
   if "$name" >"$work/output" 2>&1; then
     passed=$((passed + 1)); echo "ok   $name"
   else

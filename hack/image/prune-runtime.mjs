@@ -7,6 +7,8 @@ import path from 'node:path';
 
 const UNUSED_FILE = /\.(?:map|[cm]?ts|md|tsbuildinfo)$/i;
 const LEGAL_NOTICE = /licen[cs]e|notice|copying/i;
+/** Their source maps stay, so that stack traces name source files. */
+const BUNDLE = /^dist\/bundle\/|\/worker\.bundle\./;
 
 /** `loadClientOf` keeps the client from importing these. */
 const API_CLASSES = ['apis', 'models', 'types'].map(
@@ -22,6 +24,8 @@ for (const directory of [...API_CLASSES, 'node_modules/.bin', 'node_modules/@typ
 for (const name of readdirSync('node_modules'))
   if (name.startsWith('bare-')) remove(`node_modules/${name}/prebuilds`);
 for (const root of ['dist', 'node_modules'])
-  for (const entry of readdirSync(root, { recursive: true, withFileTypes: true }))
-    if (entry.isFile() && UNUSED_FILE.test(entry.name) && !LEGAL_NOTICE.test(entry.name))
-      remove(path.join(entry.parentPath, entry.name));
+  for (const entry of readdirSync(root, { recursive: true, withFileTypes: true })) {
+    const file = path.join(entry.parentPath, entry.name);
+    if (entry.isFile() && UNUSED_FILE.test(file) && !LEGAL_NOTICE.test(entry.name) && !BUNDLE.test(file))
+      remove(file);
+  }

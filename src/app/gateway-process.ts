@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 
 import { Container } from 'inversify';
-import { BehaviorSubject, EMPTY, NEVER, type Observable, Subscription } from 'rxjs';
+import { auditTime, BehaviorSubject, EMPTY, NEVER, type Observable, Subject, Subscription } from 'rxjs';
 
 import type { PassOutcome } from '../control-plane/aggregation/control-pass.js';
 import { registerGaps, registerOutcome } from '../control-plane/aggregation/outcome-metrics.js';
@@ -46,6 +46,9 @@ import { overlayFilterFailures } from '../control-plane/status/overlay-filter-fa
 import { AutomaticCertificates } from './automatic-certificates.js';
 import { GeoDatabases } from './geo-databases.js';
 import { warmUpWorkers } from './warm-up/warm-up-workers.js';
+
+/** After a start, every cached rule reports its first stored response. Publishing all statuses for each is quadratic. */
+const STORING_DELAY_MS = 250;
 
 /** The ports that were bound, which differ from the options if those say 0. */
 export interface OperatorPorts {
@@ -247,14 +250,11 @@ export class GatewayProcess {
         error,
       }),
     );
-    for (const report of [
-      this.#container.get(TOKENS.StoringReport),
-      this.#container.get(TOKENS.FilterFailures),
-      this.#firewallCheck,
-    ])
+    for (const report of [this.#container.get(TOKENS.FilterFailures), this.#firewallCheck])
       report.onChange = () => {
         if (this.#outcome) this.#publishStatuses(this.#outcome);
       };
+    this.#subscriptions.add(this.#watchStoring(error));
     this.#watchEndpoints();
     this.#environment.writers.start();
   }
@@ -348,6 +348,19 @@ export class GatewayProcess {
       log.update(endpoints.impaired);
       if (this.#outcome) this.#publishStatuses(this.#outcome);
     };
+  }
+
+  #watchStoring(error: (problem: unknown) => void): Subscription {
+    const changes$ = new Subject<void>();
+    this.#container.get(TOKENS.StoringReport).onChange = () => {
+      changes$.next();
+    };
+    return changes$.pipe(auditTime(STORING_DELAY_MS)).subscribe({
+      next: () => {
+        if (this.#outcome) this.#publishStatuses(this.#outcome);
+      },
+      error,
+    });
   }
 
   #watchLeadership(error: (problem: unknown) => void): Subscription {

@@ -33,6 +33,7 @@ import { processLimits } from '../shared/util/process/process-limits.js';
 import type { Environment } from './environment/environment.js';
 import type { CachePurger } from '../shared/ir/purge-request.js';
 import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
+import { RuleFailures } from '../tools/diagnostics/rule-failures.js';
 
 /** The state of the process that the management port shows. */
 export interface ProcessState extends Pick<ManagementView, 'readiness' | 'statuses'> {
@@ -191,6 +192,11 @@ function createAdvisor(container: Container, replica: string): Advisor {
 function createDiagnostics(container: Container, state: ProcessState, firewall: WafHistory): Diagnostics {
   const [engine, clock] = [container.get(TOKENS.Engine), container.get(TOKENS.Clock)];
   const failures = new BackendFailures(engine.bus, container.get(TOKENS.Logger));
+  const rules = new RuleFailures(
+    engine.bus,
+    container.get(TOKENS.Logger),
+    () => state.outcome()?.configuration,
+  );
   const source = state.isStandalone
     ? { subject: 'Object files', fix: 'Correct the file. The gateway reloads it when it changes.' }
     : {
@@ -203,6 +209,7 @@ function createDiagnostics(container: Container, state: ProcessState, firewall: 
     inputProblems: () => [
       ...state.configurationProblems(),
       ...firewall.problems(),
+      ...rules.problems(),
       ...state.sourceProblems().map((cause): Problem => ({ severity: 'error', cause, ...source })),
     ],
     failures: () => failures.current(),

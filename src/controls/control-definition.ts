@@ -164,7 +164,7 @@ export interface PolicyContext extends Addresses {
   readonly settings: object;
   /** The rule redirects to the same host and path, so the request comes back. */
   readonly keepsPath: boolean;
-  /** The key of the upstream for a Service. */
+  /** The key of the upstream for a Service that serves error pages. */
   upstreamOf(target: ServiceTarget): string;
 }
 

@@ -258,6 +258,17 @@ spec:
                         minLength: 1
                         maxLength: 256
                         type: string
+                    ignoreHeaders:
+                      description: Request headers that never change a response, in addition to the known ones. They are forwarded,
+                        do not make a request personal, and are left out of the key of time series. A trailing
+                        * matches any suffix. Never list a header that selects a tenant or user.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        type: string
                     authenticated:
                       description: "How responses to authenticated requests are cached. Private (the default): only if they say
                         public or s-maxage. PerUser: separately for each user. Shared: once for all
@@ -412,8 +423,8 @@ spec:
                         maxLength: 256
                         type: string
                     exceptCookies:
-                      description: Cookies that * in cookies does not match. They reach the backend, so they must be in key.cookies
-                        if they change the response.
+                      description: Cookies that * in cookies does not match, and that do not make a request personal. They reach the
+                        backend, so they must be in key.cookies if they change the response.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -433,8 +444,8 @@ spec:
                         type: string
                     requestCookies:
                       description: "Whether the response to a request with cookies is stored: like any other (Allow, the default),
-                        or only if it says public (RequirePublic). The request can get a cache hit either
-                        way."
+                        or only if it says public (RequirePublic). With RequirePublic, the request gets a hit
+                        only within a lifetime from the backend."
                       type: string
                       enum:
                         - Allow
@@ -537,9 +548,7 @@ spec:
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     ignoreHeaders:
-                      description: Request headers that never change a result, in addition to the built-in list. They are forwarded,
-                        but left out of the key. A trailing * matches any suffix. Never list a header that
-                        selects a tenant or user.
+                      description: Like key.ignoreHeaders, but only for the key of series. Both lists apply.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array

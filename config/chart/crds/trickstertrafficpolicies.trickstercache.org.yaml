@@ -675,7 +675,8 @@ spec:
                             required:
                               - name
                         tokenFrom:
-                          description: Where to look for the key, in order. Defaults to header:X-API-Key.
+                          description: Where to look for the key, in order. Defaults to header:X-API-Key, then Authorization with the
+                            scheme ApiKey.
                           minItems: 1
                           maxItems: 16
                           x-kubernetes-list-type: atomic

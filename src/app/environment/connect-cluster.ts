@@ -10,6 +10,7 @@ import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/ku
 import type { KubeMetrics } from '../../control-plane/kube/client/kube-metrics.js';
 import { reviewToken } from '../../control-plane/kube/client/token-access.js';
 import { Discovery } from '../../control-plane/kube/discovery/discovery.js';
+import { outdatedCrds } from '../../control-plane/kube/discovery/outdated-crds.js';
 import { sharedKeys } from '../../control-plane/kube/keys/key-secret.js';
 import { decodeObject } from '../../control-plane/kube/watch/decode-object.js';
 import { watchForeignPolicies } from '../../control-plane/kube/watch/foreign-policies.js';
@@ -131,9 +132,14 @@ function clusterSources(
       logger: logger.child({ component: 'reflector' }),
     }),
     installedKinds$: discovery.served$.pipe(map((served): ReadonlySet<Kind> => new Set(served.keys()))),
-    problems$: combineLatest([client.missingPermissions.messages$, sources.faults$]).pipe(
-      map(([denied, faults]) => [
+    problems$: combineLatest([
+      client.missingPermissions.messages$,
+      outdatedCrds(client),
+      sources.faults$,
+    ]).pipe(
+      map(([denied, outdated, faults]) => [
         ...denied,
+        ...outdated,
         ...faults.map(({ kind, key, problem }) => `${kind} ${key}: ${problem}`),
       ]),
     ),

@@ -39,18 +39,20 @@ export class ExternalSlices {
     );
   }
 
-  /** Never rejects. */
+  /** Never rejects. Unless it is a refresh, only new names are looked up. */
   async resolve(
     external: readonly Service[],
     services: ReadonlyMap<string, Service>,
     slices: Slices,
+    isRefresh = true,
   ): Promise<Slices> {
     const warnings = new Set<string>();
     const names = [...new Set(external.map(nameOf))];
     const known = new Map(
-      await Promise.all(names.map(async (name) => [name, await this.#lookUp(name, warnings)] as const)),
+      await Promise.all(
+        names.map(async (name) => [name, await this.#lookUp(name, isRefresh, warnings)] as const),
+      ),
     );
-    this.#resolver.retain(known);
     const owners =
       external.length > 0 ? clusterAddresses(services.values(), slices.values()) : new Map<string, never>();
     const resolved = external.map((service) => {
@@ -68,8 +70,10 @@ export class ExternalSlices {
     return new Map(resolved.map((slice) => [keyOf(slice), slice]));
   }
 
-  async #lookUp(name: string, warnings: Set<string>): Promise<readonly string[]> {
-    const { addresses, error } = await this.#resolver.resolve(name);
+  async #lookUp(name: string, isRefresh: boolean, warnings: Set<string>): Promise<readonly string[]> {
+    const { addresses, error } = await (isRefresh
+      ? this.#resolver.refresh(name)
+      : this.#resolver.resolve(name));
     if (error !== undefined)
       warnings.add(`${name} cannot be resolved, so its last addresses stay in use: ${messageOf(error)}`);
     else if (addresses.length === 0) warnings.add(`${name} has no address`);

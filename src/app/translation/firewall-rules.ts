@@ -14,7 +14,7 @@ import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js'
 
 /** Loads the rules as the gateway would. If this machine lacks the library or the rule set, a note says so. */
 export function firewallProblems(
-  state: FilesState,
+  state: Pick<FilesState, 'objects'>,
   { accessControls }: ProxyConfiguration,
   files: InspectorFiles,
   configFile = 'configuration',
@@ -45,7 +45,7 @@ export function firewallProblems(
 
 function locate(
   { key }: Waf,
-  { objects }: FilesState,
+  { objects }: Pick<FilesState, 'objects'>,
   file: string,
 ): Omit<FileProblem, 'severity' | 'message'> {
   const [, namespace = '', name = ''] = key.split('/');

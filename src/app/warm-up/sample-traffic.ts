@@ -124,7 +124,9 @@ class Browsers {
     session.on('error', () => socket.destroy());
     return ({ method, path, headers, body }, onResponse) => {
       if (session.destroyed || session.closed) return;
-      const stream = session.request({ ':method': method, ':path': path, ...headers });
+      // Browsers send each cookie as a field of its own (RFC 9113 §8.2.3).
+      const Cookie = headers['Cookie']?.split('; ');
+      const stream = session.request({ ':method': method, ':path': path, ...headers, Cookie });
       let status = 0;
       stream.on('error', () => socket.destroy());
       stream.on('response', (head) => (status = head[':status'] ?? 0));

@@ -3,6 +3,7 @@ import { TypeCompiler } from '@sinclair/typebox/compiler';
 
 import { Interner } from '../../shared/util/collections/interner.js';
 import { isRecord } from '../../shared/util/is-record.js';
+import { lazy } from '../../shared/util/lazy.js';
 import type { Rule } from './rules/rule.js';
 import type { Described } from './schema.js';
 import { beforeV1, isBeforeV1 } from './validation/before-v1.js';
@@ -77,10 +78,4 @@ function withSharedSpec<T>(object: T): T {
 function withUnsupported<T>(object: T, unsupportedFields: readonly string[]): T {
   const isWhole = unsupportedFields.length === 0 || typeof object !== 'object' || object === null;
   return isWhole ? object : { ...object, unsupportedFields };
-}
-
-/** Compiling takes longer than a short-lived command needs for all kinds. */
-function lazy<T>(create: () => T): () => T {
-  let value: T | undefined;
-  return () => (value ??= create());
 }

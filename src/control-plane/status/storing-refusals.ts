@@ -8,8 +8,9 @@ const FAMILIES: readonly (readonly [prefix: string, meaning: string])[] = [
   ['function-', 'the result of this function depends on the whole range, or the function is unknown'],
   [
     'header-',
-    'equal queries differ in this request header; if it selects no tenant or user and never changes a result, list it in timeSeries.ignoreHeaders of the policy',
+    'equal queries differ in this request header; if it selects no tenant or user and never changes a result, list it in key.ignoreHeaders of the policy',
   ],
+  ['personal-', CACHE_REASONS.personal],
   ['clause-', 'this clause applies to the whole response'],
   ['fill-', 'this fill depends on neighboring buckets or on the column type'],
   ['format-', 'responses in this format cannot be split'],

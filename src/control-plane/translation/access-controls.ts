@@ -16,7 +16,6 @@ import {
   controlsOf,
   isControl,
   isExternalAuth,
-  orderSteps,
   type RuleControl,
   type RuleStep,
   type Stage,
@@ -31,10 +30,11 @@ import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/t
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import { toServiceAddress } from './service-address.js';
-import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
+import type { UpstreamNames, UpstreamRequest } from './upstream-request.js';
 import { FILTERS_DISABLED } from '../graph/conditions/trickster-filter.js';
 import type { FilterNode } from '../graph/nodes/http-rule.js';
 import { filterTypesOf } from './filters.js';
+import { orderSteps } from '../../shared/ir/order-steps.js';
 
 export interface GuardedRules {
   readonly rules: readonly HttpRule[];
@@ -58,7 +58,11 @@ interface Guards {
 }
 
 /** Gives each rule its steps, with the controls of its class, Gateway and route. No level overrides another. */
-export function guardRules(rules: readonly HttpRule[], guards: Guards): GuardedRules {
+export function guardRules(
+  rules: readonly HttpRule[],
+  guards: Guards,
+  upstreams: UpstreamNames,
+): GuardedRules {
   const { ofClass = [], ofPolicies, optionalTelemetry = false, isChallengeSolver = false } = guards;
   if (
     ofClass.length + ofPolicies.length === 0 &&
@@ -66,8 +70,6 @@ export function guardRules(rules: readonly HttpRule[], guards: Guards): GuardedR
   )
     return { rules, controls: [], requests: [] };
   const controls: AccessControl[] = [];
-  // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.
-  const upstreams = new UpstreamNames({ routingMode: 'endpoint' });
   const classControls = ofClass.map(toClassControl);
   const policiesOf = new Map(ofPolicies.map((traffic) => [traffic.index, traffic]));
   const guarded = rules.map((rule): HttpRule => {
@@ -263,7 +265,7 @@ export function toPolicyControls(
     name: shownName(id.slice(id.indexOf('/') + 1)),
     settings,
     keepsPath,
-    upstreamOf: (target: BackendTarget) => upstreams.http(target),
+    upstreamOf: (target: BackendTarget) => upstreams.errorPages(target),
     addressOf: (service: ServiceSettings<BackendTarget>, key) => toServiceAddress(service, key, upstreams),
   };
   const inStage = definitions.filter((definition) => definition.stage === stage);

@@ -208,6 +208,17 @@ function toEjection(spec: BackendSettings['ejection']): ir.Ejection | undefined 
   };
 }
 
+export function toRetryOfPolicy(retry: NonNullable<BackendSettings['retry']>): ir.RetryPolicy {
+  const { attempts = 1, statuses: codes = [], methods = 'idempotent', within = '' } = retry;
+  const withinMs = parseDuration(within) ?? 0;
+  return {
+    attempts,
+    codes,
+    ...(methods === 'idempotent' && { onlyIdempotent: true }),
+    ...(withinMs > 0 && { withinMs }),
+  };
+}
+
 function msOf(text: string | undefined, otherwise: number): number {
   return text === undefined ? otherwise : (parseDuration(text) ?? otherwise);
 }

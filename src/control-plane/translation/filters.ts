@@ -98,7 +98,7 @@ function toMirror({ filter, backend }: FilterNode, upstreams: UpstreamNames): re
   return [
     {
       type: 'mirror',
-      ...(target && { upstream: upstreams.http(target) }),
+      ...(target && { upstream: upstreams.called(target) }),
       numerator: share.numerator,
       denominator: share.denominator,
     },
@@ -127,8 +127,8 @@ function toExternalAuth(
 ): ir.ExternalAuth {
   const target = backend && 'target' in backend ? backend.target : undefined;
   return auth.protocol === 'GRPC'
-    ? toGrpcAuth(auth, target && upstreams.grpc(target))
-    : toHttpAuth(auth, target && upstreams.http(target));
+    ? toGrpcAuth(auth, target && upstreams.called(target, true))
+    : toHttpAuth(auth, target && upstreams.called(target));
 }
 
 function toGrpcAuth({ grpc, forwardBody }: ExternalAuth, upstream: string | undefined): ir.ExternalAuth {

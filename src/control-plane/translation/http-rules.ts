@@ -1,5 +1,6 @@
 import type { RequestTrace } from '../../shared/ir/http-filter.js';
 import type * as ir from '../../shared/ir/http.js';
+import type { RetryPolicy } from '../../shared/ir/upstream.js';
 import { fnv1a } from '../../shared/util/hash.js';
 import { parseDuration } from '../../shared/util/text/duration.js';
 import { type SessionPersistence, sessionSettingsOf } from '../apis/gateway/session-persistence.js';
@@ -11,7 +12,7 @@ import type { RuleBackendSettings } from '../graph/policies/backends/backend-set
 import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
 import { handlerOf } from '../graph/policies/cache-settings.js';
 import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
-import { balancingOf, toRequestKey, toStickySession } from './backend-settings.js';
+import { toRetryOfPolicy, balancingOf, toRequestKey, toStickySession } from './backend-settings.js';
 import { toFilters } from './filters.js';
 import { toGrpcMatches, toHttpMatches, withoutBadRegex } from './matches.js';
 import { type PolicyTracing, toTraceFilter } from './policy-tracing.js';
@@ -202,19 +203,8 @@ function toRetries(own: Retry, settings: RuleBackendSettings | undefined): Pick<
   return retry ? { retry: toRetryOfPolicy(retry) } : {};
 }
 
-function toRetryOfPolicy(retry: NonNullable<RuleBackendSettings['rule']['retry']>): ir.RetryPolicy {
-  const { attempts = 1, statuses: codes = [], methods = 'idempotent', within = '' } = retry;
-  const withinMs = parseDuration(within) ?? 0;
-  return {
-    attempts,
-    codes,
-    ...(methods === 'idempotent' && { onlyIdempotent: true }),
-    ...(withinMs > 0 && { withinMs }),
-  };
-}
-
 /** GEP-1731. With `attempts: 0`, not even a failed connection is retried. */
-function toRetry({ attempts = 1, codes = [], backoff }: NonNullable<Retry>): ir.RetryPolicy {
+function toRetry({ attempts = 1, codes = [], backoff }: NonNullable<Retry>): RetryPolicy {
   const backoffMs = backoff === undefined ? undefined : parseDuration(backoff);
   return {
     attempts: Math.min(attempts, MAX_ATTEMPTS),

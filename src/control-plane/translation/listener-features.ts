@@ -2,7 +2,7 @@ import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { sectionOf } from '../graph/policies/policy-target.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import { toFilters } from './filters.js';
-import { UpstreamNames, type UpstreamRequest, type UpstreamFeatures } from './upstream-request.js';
+import type { UpstreamNames, UpstreamRequest } from './upstream-request.js';
 
 /** What sets the requests of one listener apart from those of its siblings. */
 export interface ListenerFeatures {
@@ -16,9 +16,8 @@ export interface ListenerFeatures {
 export function toListenerFeatures(
   listener: ListenerNode,
   isTargeted: boolean,
-  gateway: UpstreamFeatures,
+  upstreams: UpstreamNames,
 ): ListenerFeatures {
-  const upstreams = new UpstreamNames(gateway);
   const filters = (listener.filters ?? []).flatMap((filter) => toFilters([filter], upstreams));
   return { ...(isTargeted && { section: sectionOf(listener) }), filters, requests: upstreams.requests };
 }

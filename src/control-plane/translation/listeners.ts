@@ -36,6 +36,7 @@ interface ListenerParts {
   readonly defaultServerPort?: number;
   /** How the endpoints of backends are chosen and watched. */
   readonly backends: BackendCoverage['rules'];
+  readonly services: BackendCoverage['byTarget'];
 }
 
 interface WrittenListeners {
@@ -120,8 +121,15 @@ export class ListenerWriter {
     const isTargeted = parts.isTargeted(listener);
     if (!isTargeted && !listener.filters) return undefined;
     const gateway = parts.featuresOf(listener.gateway);
-    return this.#features.get(listener.key, [listener, isTargeted, gateway], () =>
-      toListenerFeatures(listener, isTargeted, gateway),
+    return this.#features.get(
+      listener.key,
+      [listener, isTargeted, gateway, listener.filters && parts.services],
+      () =>
+        toListenerFeatures(
+          listener,
+          isTargeted,
+          new UpstreamNames(gateway, this.#healthChecks, parts.services),
+        ),
     );
   }
 

@@ -30,7 +30,7 @@ export function toTraceFilter(
     type: 'trace',
     tracer: `XTelemetryPolicy/${id}`,
     policy: {
-      upstream: isGrpc ? upstreams.grpc(collector) : upstreams.http(collector),
+      upstream: upstreams.called(collector, isGrpc),
       isGrpc,
       authority: authorityOf(collector),
       headers: provider?.headers ?? [],

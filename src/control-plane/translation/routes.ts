@@ -18,6 +18,7 @@ import type {
   RuleBackendSettings,
 } from '../graph/policies/backends/backend-settings-resolver.js';
 import { type CacheSettings, handlerOf } from '../graph/policies/cache-settings.js';
+import { CountedKeys, type KeySet } from '../graph/policies/counted-keys.js';
 import { type CacheSettingsByGateway, servedKey, servedRouteKey } from '../graph/policies/policies.js';
 import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
 import type {
@@ -92,6 +93,8 @@ export interface WrittenRoute {
   readonly requests: readonly UpstreamRequest[];
   readonly policies: readonly CachePolicy[];
   readonly controls: readonly AccessControl[];
+  /** See `UpstreamNames.calledTargets`. */
+  readonly calledTargets: readonly string[];
 }
 
 /** All parts of a configuration that come from routes. Each list is sorted by key. */
@@ -100,6 +103,7 @@ interface WrittenRoutes {
   readonly requests: List<UpstreamRequest>;
   readonly policies: List<CachePolicy>;
   readonly controls: List<AccessControl>;
+  readonly calledTargets: KeySet;
 }
 
 /** The inputs of a route's translation other than the route itself. */
@@ -115,6 +119,7 @@ interface PolicyCoverage {
   readonly settings: CacheSettingsByGateway;
   readonly traffic: TricksterTraffic['rules'];
   readonly backends: BackendCoverage['rules'];
+  readonly services: BackendCoverage['byTarget'];
   readonly features: ReadonlyMap<string, GatewayFeatures>;
 }
 
@@ -145,6 +150,9 @@ export class RouteWriter {
   readonly #served = new Map<string, ServedRoute>();
   /** Keys of the routes that are written for one listener, by the key of the route at its Gateway. */
   readonly #ofListeners = new Links();
+  /** Keys of the written routes, by the policy targets of the Services that they call. */
+  readonly #callers = new Links();
+  readonly #called = new CountedKeys();
   readonly #requests = new SharedElements<UpstreamRequest>();
   readonly #policies = new SharedElements<CachePolicy>();
   readonly #controls = new SharedElements<AccessControl>();
@@ -156,6 +164,7 @@ export class RouteWriter {
     settings: new Map(),
     traffic: new Map(),
     backends: new Map(),
+    services: new Map(),
     features: new Map(),
   };
   #routes: List<HttpRoute> = [];
@@ -170,6 +179,12 @@ export class RouteWriter {
     const touched = this.#follow(hosts);
     for (const key of this.#changedCoverage(coverage))
       for (const one of [key, ...this.#ofListeners.of(key)]) touched.add(one);
+    for (const target of changedKeys(this.#coverage.services, coverage.services))
+      for (const key of this.#callers.of(target)) {
+        const served = this.#served.get(key);
+        if (served) this.#served.set(key, { ...served, inputs: [] });
+        touched.add(key);
+      }
     this.#coverage = coverage;
     const changes = new Map<string, HttpRoute | undefined>();
     for (const key of touched) {
@@ -183,6 +198,7 @@ export class RouteWriter {
       requests: this.#requests.settle(),
       policies: this.#policies.settle(),
       controls: this.#controls.settle(),
+      calledTargets: this.#called.keys,
     };
   }
 
@@ -278,14 +294,23 @@ export class RouteWriter {
   #exchange(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
     for (const written of [before, after])
       for (const { key } of written?.requests ?? []) this.#changedUsage.add(key);
+    this.#linkCaller(user, before, after);
     this.#requests.exchange(user, before?.requests, after?.requests);
     this.#policies.exchange(user, before?.policies, after?.policies);
     this.#controls.exchange(user, before?.controls, after?.controls);
   }
 
+  #linkCaller(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
+    for (const target of before?.calledTargets ?? []) this.#callers.remove(target, user);
+    for (const target of after?.calledTargets ?? []) this.#callers.add(target, user);
+    this.#called.exchange(before?.calledTargets, after?.calledTargets);
+  }
+
   #write(route: HttpCarryingRoute, key: string, shaping: Shaping): WrittenRoute {
     const { gatewayFeatures, settings, traffic, backends } = shaping;
-    const upstreams = new UpstreamNames(gatewayFeatures, this.#healthChecks);
+    const upstreams = new UpstreamNames(gatewayFeatures, this.#healthChecks, this.#coverage.services);
+    // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.
+    const ofControls = new UpstreamNames(NO_FEATURES, this.#healthChecks, this.#coverage.services);
     const { kind, namespace, name, createdAt } = route;
     const features = {
       ...gatewayFeatures,
@@ -294,20 +319,25 @@ export class RouteWriter {
       ...(backends && { backendSettings: new Map(backends.map((one) => [one.index, one])) }),
     };
     const affected = applyToRules(toRules(route, features, upstreams), settings);
-    const { rules, controls, requests } = guardRules(affected.rules, {
-      ofClass: gatewayFeatures.accessControls,
-      ofPolicies: traffic,
-      isChallengeSolver: isChallengeSolver(route),
-      optionalTelemetry: gatewayFeatures.optionalTelemetry,
-      allowsFilters: gatewayFeatures.allowsFilters,
-      ofRules: route.rules.rules,
-    });
+    const { rules, controls, requests } = guardRules(
+      affected.rules,
+      {
+        ofClass: gatewayFeatures.accessControls,
+        ofPolicies: traffic,
+        isChallengeSolver: isChallengeSolver(route),
+        optionalTelemetry: gatewayFeatures.optionalTelemetry,
+        allowsFilters: gatewayFeatures.allowsFilters,
+        ofRules: route.rules.rules,
+      },
+      ofControls,
+    );
     return {
       ref: route.ref,
       route: { key, kind, namespace, name, createdAt, rules: this.#interner.of(rules) },
       requests: this.#interner.of([...upstreams.requests, ...requests]),
       policies: affected.policies,
       controls,
+      calledTargets: this.#interner.of([...upstreams.calledTargets, ...ofControls.calledTargets]),
     };
   }
 }

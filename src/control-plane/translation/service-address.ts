@@ -8,12 +8,12 @@ import { authorityOf, type UpstreamNames } from './upstream-request.js';
 export function toServiceAddress(
   settings: ServiceSettings<BackendTarget>,
   outside: string,
-  upstreams: Pick<UpstreamNames, 'http'>,
+  upstreams: Pick<UpstreamNames, 'called'>,
 ): ServiceAddress {
   if ('target' in settings) {
     const { target, path = '/' } = settings;
     const authority = authorityOf(target);
-    return { upstream: upstreams.http(target), scheme: 'http', authority, path };
+    return { upstream: upstreams.called(target), scheme: 'http', authority, path };
   }
   return toOutsideAddress(settings, outside);
 }

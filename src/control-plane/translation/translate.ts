@@ -25,6 +25,7 @@ import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
 import type { Graph } from '../graph/graph.js';
 import type { Libraries } from '../graph/libraries.js';
 import { Memo, StableValues } from '../graph/memory/memo.js';
+import { serviceKeysOf } from '../graph/policies/backends/backend-settings-resolver.js';
 import { controlsOfClass } from '../graph/nodes/class-controls.js';
 import { SelectedTargets } from '../graph/policies/selected-targets.js';
 import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
@@ -203,7 +204,6 @@ class TranslatorState {
     { installedKinds, cluster, publishedPorts }: TranslationInput,
     addressHeader: string | undefined,
   ): Written {
-    const planned = this.#statuses.plan(graph, { installedKinds });
     const features = this.#features.of(graph);
     const { attached, events: lostHosts } = this.#httpsOnly.protect(graph, this.#attached.collect(graph));
     const defaultServer = this.#defaultServers.of(cluster.Secret);
@@ -216,13 +216,20 @@ class TranslatorState {
       defaultServer: defaultServer?.server,
       ...(this.#settings.fallbackCertificate && { defaultServerPort: this.#settings.ingress.httpsPort }),
       backends: graph.policies.backends.rules,
+      services: graph.policies.backends.byTarget,
     });
     const routes = this.#routes.write(listeners.hosts, {
       settings: graph.policies.cacheSettings,
       traffic: graph.policies.tricksterTraffic.rules,
       backends: graph.policies.backends.rules,
+      services: graph.policies.backends.byTarget,
       features,
     });
+    const ofListeners = listeners.requests
+      .filter(({ protocol }) => protocol !== 'stream')
+      .flatMap(serviceKeysOf);
+    const calledTargets = [...routes.calledTargets.keys(), ...ofListeners];
+    const planned = this.#statuses.plan(graph, { installedKinds, calledTargets });
     const certificates = this.#writeCertificates(graph, defaultServer?.certificate);
     this.#events.follow('plan', planned.events);
     const obsolete = this.#obsoleteServices.find(graph, cluster, publishedPorts);

@@ -1,11 +1,17 @@
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { BackendSettings as MergedSettings } from '../graph/policies/backends/backend-settings.js';
+import {
+  serviceKeysOf,
+  type SettingsByTarget,
+  settingsOfService,
+} from '../graph/policies/backends/backend-settings-resolver.js';
 import type { BackendSettings, Upstream } from '../../shared/ir/upstream.js';
 import {
   type BackendProtocol,
   type ConfiguredHealthChecks,
   suffixOf,
   toBackendSettings,
+  toRetryOfPolicy,
 } from './backend-settings.js';
 
 /** An upstream that something refers to; what it consists of is found out apart from routes, so that endpoints can change alone. */
@@ -35,7 +41,8 @@ interface Naming {
   readonly suffix: string;
   readonly allowsTls: boolean;
   readonly settings: MergedSettings | undefined;
-  readonly followsRollouts?: boolean;
+  /** Settings that come from the use of the backend. */
+  readonly added?: BackendSettings | undefined;
 }
 
 /** Names upstreams for one user of them and remembers which were named. */
@@ -43,8 +50,16 @@ export class UpstreamNames {
   readonly #features: UpstreamFeatures;
   readonly #healthChecks: ConfiguredHealthChecks;
   readonly #requests = new Map<string, UpstreamRequest>();
+  readonly #policies: SettingsByTarget;
+  /** The policy targets that `called` has looked up. The names are outdated when the settings of one change. */
+  readonly calledTargets = new Set<string>();
 
-  constructor(features: UpstreamFeatures, healthChecks: ConfiguredHealthChecks = NONE) {
+  constructor(
+    features: UpstreamFeatures,
+    healthChecks: ConfiguredHealthChecks = NONE,
+    policies: SettingsByTarget = new Map(),
+  ) {
+    this.#policies = policies;
     this.#features = features;
     this.#healthChecks = healthChecks;
   }
@@ -56,8 +71,32 @@ export class UpstreamNames {
 
   /** For HTTPRoutes: appProtocol decides (GEP-1911), unless a policy does. */
   http(target: BackendTarget, settings?: MergedSettings, followsRollouts = false): string {
+    return this.#http(target, settings, followsRollouts ? { followsRollouts } : undefined);
+  }
+
+  /** For authentication services, mirrors and trace collectors, with the settings of their Service. */
+  called(target: BackendTarget, isGrpc = false): string {
+    const settings = this.#settingsOfCalled(target);
+    if (Object.keys(settings).length === 0) return isGrpc ? this.grpc(target) : this.http(target);
+    const { retry } = settings;
+    const added = retry?.statuses?.length ? { callRetry: toRetryOfPolicy(retry) } : undefined;
+    return this.#http(target, isGrpc ? { ...settings, protocol: 'http2' } : settings, added);
+  }
+
+  /** An error page has the status that the gateway asks for, which is no reason for a retry or an ejection. */
+  errorPages(target: BackendTarget): string {
+    const { ejection: _ejection, ...settings } = this.#settingsOfCalled(target);
+    return this.http(target, Object.keys(settings).length === 0 ? undefined : settings);
+  }
+
+  #settingsOfCalled(target: BackendTarget): MergedSettings {
+    for (const key of serviceKeysOf({ target })) this.calledTargets.add(key);
+    return settingsOfService(target, this.#policies);
+  }
+
+  #http(target: BackendTarget, settings: MergedSettings | undefined, added: Naming['added']): string {
     const protocol = settings?.protocol ?? (target.protocol === 'h2c' ? 'http2' : 'http1');
-    const naming = { allowsTls: true, settings, followsRollouts };
+    const naming = { allowsTls: true, settings, added };
     if (protocol === 'fastcgi') return this.#name(target, protocol, { ...naming, suffix: '/fastcgi' });
     return protocol === 'http2'
       ? this.#name(target, 'h2c', { ...naming, suffix: '/h2c' })
@@ -105,9 +144,9 @@ export class UpstreamNames {
     return key;
   }
 
-  #settingsOf({ settings, followsRollouts }: Naming, protocol: BackendProtocol): BackendSettings | undefined {
+  #settingsOf({ settings, added }: Naming, protocol: BackendProtocol): BackendSettings | undefined {
     const own = settings && toBackendSettings(settings, protocol, this.#healthChecks);
-    return followsRollouts === true ? { ...own, followsRollouts } : own;
+    return added ? { ...own, ...added } : own;
   }
 }
 

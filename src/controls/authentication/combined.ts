@@ -5,11 +5,14 @@ import {
   type Admission,
   ANONYMOUS,
   type Authenticator,
+  CLIENT_LEFT,
   type Denial,
   denial,
   type Verdict,
 } from '../../engine/pipeline/exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../engine/pipeline/exchange/message/identity-fields.js';
+import { replacing } from '../../engine/pipeline/exchange/authentication/auth-service.js';
+import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 
 type Strip = (request: RequestHead) => void;
 
@@ -44,7 +47,8 @@ export class Combined implements Authenticator {
   #from(first: number, exchange: AuthExchange, before: readonly Verdict[]): Verdict | Promise<Verdict> {
     const verdicts = [...before];
     for (let index = first; index < this.#ways.length; index++) {
-      const verdict = this.#ways[index]?.authenticate(exchange);
+      const way = this.#ways[index];
+      const verdict = way && this.#authenticateAfter(verdicts, way, exchange);
       if (verdict instanceof Promise) {
         return verdict.then((later) =>
           later.allowed === this.#isOneEnough ? later : this.#from(index + 1, exchange, [...verdicts, later]),
@@ -57,6 +61,29 @@ export class Combined implements Authenticator {
     if (this.#isOneEnough || verdicts.length === 0)
       return refusalOf(verdicts.filter((each) => !each.allowed));
     return admissionOf(verdicts.filter((each) => each.allowed));
+  }
+
+  /** A method sees the identity that the earlier ones have verified, and never the client's value in its place. */
+  #authenticateAfter(
+    earlier: readonly Verdict[],
+    way: Authenticator,
+    exchange: AuthExchange,
+  ): Verdict | Promise<Verdict> {
+    if (exchange.closed) return CLIENT_LEFT;
+    const { request, caller } = exchange;
+    const verified = admissionOf(earlier.filter((each) => each.allowed));
+    if (verified.identity.length === 0) return way.authenticate(exchange);
+    const names = verified.identity.filter(
+      (text, index) => index % 2 === 0 && !this.identityFields.isCredential(text),
+    );
+    replacing([...new Set(names)], new FieldList([...verified.identity]))(request.fields);
+    // The guard records the caller only once every method has allowed the request.
+    exchange.caller = joinCallers(caller, verified);
+    try {
+      return way.authenticate(exchange);
+    } finally {
+      exchange.caller = caller;
+    }
   }
 }
 

@@ -22,6 +22,7 @@ import { stripSessionCookies } from './oidc/session-cookies.js';
 import { oidcStep } from './oidc/step.js';
 import type { CredentialSource } from '../../engine/pipeline/exchange/client/credentials.js';
 import { PolicyMemory } from './oidc/policy-memory.js';
+import { withNothingHidden } from '../../engine/pipeline/access/interactions/prechecks.js';
 
 /** Browsers send login cookies to every host of a cookie domain, also to one that has no route. */
 export const DOMAIN_CREDENTIALS: CredentialSource = { strip: stripSessionCookies };
@@ -100,9 +101,7 @@ function withAllCredentials(authenticator: Authenticator): Authenticator {
     stripOwn,
     hideInUrl,
     close: () => authenticator.close?.(),
-    authenticate: (exchange) =>
-      exchange.credentials?.lend(() => authenticator.authenticate(exchange)) ??
-      authenticator.authenticate(exchange),
+    authenticate: (exchange) => withNothingHidden(exchange, () => authenticator.authenticate(exchange)),
   };
 }
 

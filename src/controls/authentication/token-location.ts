@@ -24,7 +24,7 @@ export function headerOf({ type, name }: TokenLocation): string | undefined {
   return type === 'cookie' ? 'cookie' : name;
 }
 
-function withoutPrefix(value: string | undefined, prefix: string): string | undefined {
+export function withoutPrefix(value: string | undefined, prefix: string): string | undefined {
   if (value === undefined || value.length <= prefix.length) return undefined;
   const { length } = prefix;
   const isThere = value.startsWith(prefix) || value.slice(0, length).toLowerCase() === prefix.toLowerCase();

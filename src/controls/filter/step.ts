@@ -12,6 +12,7 @@ import {
   CONTINUE,
   RESPONDED,
   type StepOutcome,
+  SUSPENDED,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
 import type { RuleEntry, FilterExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
@@ -52,6 +53,9 @@ interface FilterServices {
   readonly onFailure: (failure: FilterFailureReport) => void;
 }
 
+/** A `StepFailure` is not the fault of this filter, and is not reported in its status. */
+type Fault = Pick<FilterFailureReport, 'reason' | 'message'> | StepFailure;
+
 class Filter implements CompiledControl {
   readonly #control: PlainControl<FilterControl>;
   readonly #services: FilterServices;
@@ -85,6 +89,10 @@ class Filter implements CompiledControl {
   }
 
   admit(exchange: FilterExchange): StepOutcome {
+    return this.attempt(exchange);
+  }
+
+  attempt(exchange: FilterExchange, isFinal?: () => boolean): StepOutcome {
     const { hooks } = this.#control;
     if (hooks[0] === 'onResponse') return CONTINUE;
     addToCacheKey(exchange, this.#version);
@@ -92,21 +100,17 @@ class Filter implements CompiledControl {
     if (hooks[0] !== 'onRequest') return CONTINUE;
     const target = exchange.request.path;
     const call = new FilterCall('onRequest', exchange);
-    const failure =
-      this.#run('onRequest', call, exchange) ??
+    const fault =
+      this.#call('onRequest', call, exchange) ??
       (call.response ? undefined : this.#checkUrls(exchange, target, call.keyUrl));
-    if (failure) {
+    if (!fault && !call.response) return CONTINUE;
+    if (isFinal?.() === false) return SUSPENDED;
+    if (fault) {
+      const { status, message } = this.#fail(fault);
       this.#failed.add(exchange);
-      exchange.refuse(failure.status, failure.message);
+      exchange.refuse(status, message);
     } else if (call.response) this.#send(exchange, call.response, call.body);
-    else return CONTINUE;
     return RESPONDED;
-  }
-
-  /** Reports no failure, because the filter may need an identity that only `admit` will have. */
-  edit(exchange: FilterExchange): void {
-    if (this.#control.hooks[0] === 'onRequest' && exchange.cpuMs <= MAX_CPU_MS)
-      this.#call('onRequest', new FilterCall('onRequest', exchange), exchange);
   }
 
   respond(exchange: FilterExchange, head: FilterResponse): void {
@@ -139,12 +143,12 @@ class Filter implements CompiledControl {
   };
 
   #run(hook: FilterHook, call: FilterCall, exchange: FilterExchange): StepFailure | undefined {
-    if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(503, CPU_LIMIT_EXCEEDED);
     const failure = this.#call(hook, call, exchange);
     return failure && this.#fail(failure);
   }
 
-  #call(hook: FilterHook, call: FilterCall, exchange: FilterExchange): ReturnType<Sandbox['run']> {
+  #call(hook: FilterHook, call: FilterCall, exchange: FilterExchange): Fault | undefined {
+    if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(503, CPU_LIMIT_EXCEEDED);
     call.filter = this.#id;
     const failure = this.#sandbox.run(hook, call, exchange);
     call.finish();
@@ -152,7 +156,7 @@ class Filter implements CompiledControl {
     return failure;
   }
 
-  #checkUrls(exchange: FilterExchange, before: string, keyUrl: string | undefined): StepFailure | undefined {
+  #checkUrls(exchange: FilterExchange, before: string, keyUrl: string | undefined): Fault | undefined {
     const sent = exchange.request.path;
     const failure = sent === before ? undefined : this.#checkGuards(exchange, before, sent, 'URL');
     if (failure || keyUrl === undefined || keyUrl === sent) return failure;
@@ -161,16 +165,11 @@ class Filter implements CompiledControl {
   }
 
   /** The request stays with its rule, so a new URL must not be one that has other guards. */
-  #checkGuards(
-    exchange: FilterExchange,
-    before: string,
-    after: string,
-    what: string,
-  ): StepFailure | undefined {
+  #checkGuards(exchange: FilterExchange, before: string, after: string, what: string): Fault | undefined {
     const guard = this.#skippedGuard(exchange, before, after);
     if (guard === undefined) return undefined;
     const message = `onRequest changed the ${what} to one that ${guard} guards`;
-    return this.#fail({ reason: 'Exception', message });
+    return { reason: 'Exception', message };
   }
 
   #skippedGuard(exchange: FilterExchange, before: string, after: string): string | undefined {
@@ -189,7 +188,8 @@ class Filter implements CompiledControl {
     return isMoved && withUrl(exchange, after, isOtherLocation) ? 'another location of a snippet' : undefined;
   }
 
-  #fail(failure: Pick<FilterFailureReport, 'reason' | 'message'>): StepFailure {
+  #fail(failure: Fault): StepFailure {
+    if (failure instanceof StepFailure) return failure;
     const now = performance.now();
     if (now - this.#reportedAt >= REPORT_INTERVAL_MS) {
       this.#reportedAt = now;

@@ -11,6 +11,8 @@ import { FieldBlock } from '../../engine/pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { NetworkTable } from '../../shared/formats/network/network-table.js';
+import { KEY_HEADER, WITH_SCHEME } from '../authentication/api-key/config.js';
+import { withoutPrefix } from '../authentication/token-location.js';
 import type { RateLimit } from './config.js';
 import { createCountMemory, resetActive } from './count-memory.js';
 import { CountTable } from './count-table.js';
@@ -200,7 +202,15 @@ function orAddress(valueOf: (exchange: LimitExchange) => string | undefined): Re
 
 function headerKey(name: string): RequestKey {
   if (name === 'host') return ({ request }) => request.hostname;
+  if (name === KEY_HEADER) return apiKey;
   return (_exchange, { fields }) => fields.get(name) ?? '';
+}
+
+/** The limit counts before authentication has moved a key out of `Authorization`. */
+function apiKey({ rule }: LimitExchange, { fields }: Snapshot): string {
+  const key = fields.get(KEY_HEADER);
+  if (key !== undefined || rule?.guards?.isCredentialHeader?.(KEY_HEADER) !== true) return key ?? '';
+  return withoutPrefix(fields.get(WITH_SCHEME.name), WITH_SCHEME.prefix) ?? '';
 }
 
 /** A subscriber controls 64 bits of an IPv6 address (RFC 6177), and must not be able to pose as unlimited clients. */

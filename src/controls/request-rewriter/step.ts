@@ -79,12 +79,16 @@ type Edit = (request: RequestHead, exchange: StepExchange, captures?: Captures) 
 
 /** Changes requests by the instructions of a rewriter, one after the other. */
 export class RequestRewriter implements CompiledControl {
+  readonly editedHeaders: readonly string[] | undefined;
   readonly #edits: readonly Edit[];
   /** The instructions change the query, and use no part of the request but its URL for that. */
   readonly #derivesQueryFromUrl: boolean;
 
   constructor({ instructions }: Pick<Rewriter, 'instructions'>) {
     this.#edits = instructions.map(compile);
+    this.editedHeaders = instructions.every(([what]) => what === 'header')
+      ? instructions.map((words) => words[2]?.toLowerCase() ?? '')
+      : undefined;
     const ofTarget = instructions.filter(([what = '']) => /^(path|params?)$/.test(what)).join();
     this.#derivesQueryFromUrl =
       /param|\?/.test(ofTarget) && !/\$\{(client_ip|request_id|host)\}/.test(ofTarget);
@@ -93,7 +97,7 @@ export class RequestRewriter implements CompiledControl {
   admit(exchange: StepExchange): StepOutcome {
     const before = this.#derivesQueryFromUrl ? exchange.request.path : undefined;
     const isHostDerived = hasUrlDerivedAuthority(exchange);
-    this.rewrite(exchange);
+    this.edit(exchange);
     // The instructions for the host use only their own words and the previous host.
     if (isHostDerived) exchange.urlDerivedAuthority = exchange.request.authority;
     if (before !== undefined) noteUrlDerivedRewrite(exchange, before);
@@ -101,7 +105,7 @@ export class RequestRewriter implements CompiledControl {
   }
 
   /** Templates use `captures`, or else the groups captured by the rule's path. */
-  rewrite(exchange: StepExchange, captures?: Captures): void {
+  edit(exchange: StepExchange, captures?: Captures): void {
     for (const edit of this.#edits) edit(exchange.request, exchange, captures);
   }
 }

@@ -152,13 +152,23 @@ export class RuleEvaluator implements CompiledControl {
 
   admit(exchange: StepExchange): StepOutcome {
     this.#before.admit(exchange);
+    return settle(exchange, ...this.#outcomeFor(exchange));
+  }
+
+  edit(exchange: StepExchange): void {
+    this.#before.edit(exchange);
+    const [{ rewriter }, captures] = this.#outcomeFor(exchange);
+    rewriter.edit(exchange, captures);
+  }
+
+  #outcomeFor(exchange: StepExchange): readonly [CompiledOutcome, Captures | undefined] {
     const input = this.#read(exchange);
     if (input !== undefined)
       for (const one of this.#cases) {
         const match = one.matches.find(({ test }) => test(input));
-        if (match) return settle(exchange, one, match.captures?.capture(input));
+        if (match) return [one, match.captures?.capture(input)];
       }
-    return settle(exchange, this.#otherwise);
+    return [this.#otherwise, undefined];
   }
 }
 
@@ -175,7 +185,7 @@ function settle(
   { rewriter, redirectUrl }: CompiledOutcome,
   captures?: Captures,
 ): StepOutcome {
-  rewriter.rewrite(exchange, captures);
+  rewriter.edit(exchange, captures);
   if (!redirectUrl) return CONTINUE;
   const location = redirectUrl.expand(exchange, captures) ?? '/';
   // Text captured from a request may contain any character.

@@ -1,11 +1,10 @@
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { ContentCoding } from '../../shared/ir/http.js';
-import { backendNameOf } from '../../shared/ir/upstream.js';
 import { siblingsOf } from '../pipeline/exchange/attempts/version-search.js';
 import type { UpstreamTarget } from '../pipeline/exchange/contracts/upstream.js';
 import type { BackendEntry, RuleEntry } from '../pipeline/exchange/exchange.js';
 import { type ResponseChanges, responseChangesOf } from '../pipeline/filters/policy-response-headers.js';
-import { CacheKeys, type EntryPointOf, keyPart, socketOf } from './keys/cache-keys.js';
+import { CacheKeys, type EntryPointOf, socketOf } from './keys/cache-keys.js';
 import { MissReasons } from './admin/miss-reasons.js';
 import { type QueryStatistics, RouteQueries } from './admin/query-statistics.js';
 import { Bypass, ReloadRules, RequestStripper } from './semantics/request-rules.js';
@@ -13,6 +12,8 @@ import { DEFAULT_TAG_FIELDS } from './semantics/response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
 import type { StoringRules } from './sharing/gate.js';
 import { type StoringUpdate, StoringRecord } from './admin/storing-record.js';
+import { RequesterRules } from './sharing/requester.js';
+import type { CacheOwner } from '../pipeline/exchange/contracts/cache-directives.js';
 
 /** The caches of the configuration file by name, and the settings that apply to all of them. */
 export interface CacheStores {
@@ -30,10 +31,14 @@ export interface CacheStores {
 
 /** The compiled form of a backend's cache policy. */
 export interface CachePlan {
-  /** Unique among the plans of all rules and backends. */
+  /** See `cacheOwnerOf`. */
   readonly owner: string;
+  /** For the records of earlier releases in the second tier. */
+  readonly former:
+    | { readonly owner: string; readonly sharesUrls: boolean | undefined; readonly keys: CacheKeys }
+    | undefined;
   readonly policy: CachePolicy;
-  readonly constantHeaders: BackendEntry['constantHeaders'];
+  readonly requesterRules: RequesterRules;
   readonly upstream: BackendEntry['upstream'];
   /** The other upstreams of the rule on which a 404 is tried during rollouts. */
   readonly siblings: readonly UpstreamTarget[];
@@ -57,6 +62,7 @@ export interface CachePlan {
 }
 
 const ignore = (): void => undefined;
+const NO_OWNER: CacheOwner = { current: '' };
 const UNCOUNTED = new RouteQueries();
 const NO_TTLS: ReadonlyMap<number, number> = new Map();
 
@@ -72,26 +78,34 @@ export class CachePlans {
 
   of(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): CachePlan {
     let plan = this.#plans.get(backend);
-    if (!plan) {
-      plan = this.#make(rule, backend, policy);
+    const owner = backend.cacheOwner?.() ?? NO_OWNER;
+    if (plan?.owner !== owner.current) {
+      plan = this.#make(rule, backend, policy, owner);
       this.#plans.set(backend, plan);
     }
     return plan;
   }
 
-  #make(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): CachePlan {
+  #make(
+    rule: RuleEntry,
+    backend: BackendEntry,
+    policy: CachePolicy,
+    { current: owner, former, sharesUrls }: CacheOwner,
+  ): CachePlan {
     const { stores, negativeCaches, tagFields = DEFAULT_TAG_FIELDS } = this.#settings;
     const { onStoring = ignore, entryPointOf = socketOf } = this.#settings;
-    const negativeTtls = negativeCaches.get(policy.negativeCacheName ?? '') ?? NO_TTLS;
-    const owner = keyOwner(rule, backend, policy);
+    const negativeTtls = negativeTtlsOf(negativeCaches, policy);
     return {
       owner,
+      former: former
+        ? { owner: former, sharesUrls, keys: new CacheKeys(former, policy, entryPointOf) }
+        : undefined,
       policy,
-      constantHeaders: backend.constantHeaders,
+      requesterRules: new RequesterRules(policy, backend.constantHeaders),
       upstream: backend.upstream,
-      siblings: policy.followsRollouts
-        ? siblingsOf(rule, backend).flatMap(({ upstream }) => upstream ?? [])
-        : [],
+      siblings: (policy.followsRollouts ? siblingsOf(rule, backend) : []).flatMap(
+        ({ upstream }) => upstream ?? [],
+      ),
       store: stores.get(policy.cacheName),
       rules: { ...policy, negativeTtls },
       responseOperations: responseChangesOf(policy),
@@ -110,28 +124,9 @@ export class CachePlans {
   }
 }
 
-/**
- * The owner part of a cache key. A response for one route, rule, backend or header variation is never served
- * for another, which may belong to another tenant. TTLs are not included, so changing one does not empty the
- * cache.
- */
-function keyOwner(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): string {
-  const { corsMode, corsHeaders, keyCookies, vary, stripQuery, stripCookies } = policy;
-  // Responses that were stored without the tag of the scope could not be purged, so they must not be found.
-  const purgeScope = policy.purgeRequests?.scope;
-  const others = { corsMode, corsHeaders, keyCookies, vary, stripQuery, stripCookies, purgeScope };
-  const parts = [
-    rule.route,
-    rule.name ?? String(rule.index),
-    // Ignores the upstream's settings, which do not affect the stored responses.
-    backendNameOf(backend.upstream?.key ?? ''),
-    JSON.stringify([
-      policy.requestHeaders,
-      policy.responseHeaders,
-      policy.keyQuery ?? null,
-      policy.keyHeaders,
-      ...Object.entries(others).filter(([, value]) => value !== undefined),
-    ]),
-  ];
-  return parts.map(keyPart).join('');
+function negativeTtlsOf(
+  caches: CacheStores['negativeCaches'],
+  { negativeCacheName = '' }: CachePolicy,
+): ReadonlyMap<number, number> {
+  return caches.get(negativeCacheName) ?? NO_TTLS;
 }

@@ -6,11 +6,15 @@ import { explanationOf } from './admin/explanation.js';
 import type { CachePlan } from './cache-plan.js';
 import type { Hit, HitOutcome } from './hits/hit.js';
 import type { RequestTerms } from './semantics/request-terms.js';
-import { isSuperseded, type ServePermit, validatorsOf } from './sharing/gate.js';
-import type { Requester } from './sharing/verdicts.js';
+import { mayValidate, type ServePermit } from './sharing/gate.js';
+import { privateKeyOf, type Requester } from './sharing/requester.js';
 import { remainingMs, type StoredResponse } from './stored-response.js';
 import type { CacheKey } from './stores/cache-key.js';
 import type { CacheStore } from './stores/cache-store.js';
+import { keyPart } from './keys/cache-keys.js';
+import { namesOn, VARIANT_INDEX_STATUS } from './keys/variants.js';
+import { concealed, selectorsOf } from './keys/vary.js';
+import type { TierAddress } from './tiers/lower-tier.js';
 
 /** A GET or HEAD request that is looked up in the store. */
 export interface CacheRequest {
@@ -40,6 +44,27 @@ export function hasTried({ attempts }: CacheRequest, attempt: Attempt): boolean 
 
 export function withAttempt(request: CacheRequest, attempt: Attempt): CacheRequest {
   return { ...request, attempts: [...(request.attempts ?? []), attempt] };
+}
+
+/** Where the second tier has the object of a key that begins with the request's `uriKey`. */
+export function tierAddressOf(
+  { exchange, plan, store, uriKey }: CacheRequest,
+  { text }: CacheKey,
+): TierAddress {
+  const address = { key: text, uri: plan.keys.uriOf(exchange) };
+  if (!plan.former) return address;
+  // Earlier releases had the values of headers in their keys, and not digests.
+  const inClear = <T>(part: T): T => part;
+  let rest = text.slice(uriKey.text.length);
+  const index = rest === '' ? undefined : store.lookup(uriKey)[0]?.response;
+  if (index?.status === VARIANT_INDEX_STATUS)
+    for (const one of selectorsOf(namesOn(index), exchange.request.fields, inClear))
+      rest = rest.replace(keyPart(concealed(one).value ?? ''), () => keyPart(one.value ?? ''));
+  const key = privateKeyOf(exchange, plan.former.keys.of(exchange, inClear), plan.policy).text + rest;
+  return {
+    ...address,
+    former: { key, owner: plan.former.owner, successor: plan.owner, sharesUrls: plan.former.sharesUrls },
+  };
 }
 
 /** A GET without any of these headers can be served by any fresh response. */
@@ -93,16 +118,12 @@ export function unconditionalGet({ request }: Exchange): PlainRequestHead {
 }
 
 /** Makes the request conditional, so that the backend validates the stored response (RFC 9111 §4.3.1). */
-export function addValidators(
-  request: Fields,
-  stored: StoredResponse,
-  { exchange, requester, plan }: CacheRequest,
-): void {
-  const { filterEffects } = exchange;
+export function addValidators(request: Fields, stored: StoredResponse, sender: CacheRequest): void {
+  const { filterEffects } = sender.exchange;
   // A 304 lacks the headers that a filter decides by, and would undo its changes.
   if (filterEffects && filterEffects.backendHooks.length > 0) return;
-  if (isSuperseded({ plan }, stored)) return;
-  const { etag, lastModified } = validatorsOf(stored, { requester, plan }, request);
+  if (!mayValidate(sender, stored)) return;
+  const { etag, lastModified } = stored;
   if (etag !== undefined) request.set('if-none-match', etag);
   if (lastModified !== undefined) request.set('if-modified-since', lastModified);
 }

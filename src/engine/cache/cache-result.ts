@@ -12,16 +12,17 @@ export interface CacheResult {
 }
 
 const CACHE_NAME = 'trickster-gateway';
+/** One string for each status, which header compression recognizes without comparing characters. */
+const results: Partial<Record<ResultStatus, string>> = {};
 
 /** `flat` alternates names and values. The gateway's member follows those of upstream caches (RFC 9211 §2). */
 export function resultFields(
   { status, cacheStatus, explanation = '' }: CacheResult,
   resultHeader: 'expose' | 'hide',
 ): string[] {
-  const flat = ['cache-status', `${CACHE_NAME}; ${cacheStatus}`];
-  if (resultHeader === 'expose') {
-    const engine = status === 'proxy-only' ? 'HTTPProxy' : 'ObjectProxyCache';
-    flat.push('x-trickster-result', `engine=${engine}; status=${status}${explanation}`);
-  }
-  return flat;
+  const member = `${CACHE_NAME}; ${cacheStatus}`;
+  if (resultHeader !== 'expose') return ['cache-status', member];
+  const engine = status === 'proxy-only' ? 'HTTPProxy' : 'ObjectProxyCache';
+  const result = (results[status] ??= `engine=${engine}; status=${status}`);
+  return ['cache-status', member, 'x-trickster-result', result + explanation];
 }

@@ -19,7 +19,7 @@ import type { Exchange } from '../pipeline/exchange/exchange.js';
 import type { RequestHead } from '../pipeline/exchange/message/heads.js';
 import type { TimerWheel } from '../base/time/timer-wheel.js';
 import { type CachePlan, CachePlans, type CacheStores } from './cache-plan.js';
-import { type CacheRequest, hitOf, signsConditions, SPECIAL } from './cache-request.js';
+import { type CacheRequest, hitOf, signsConditions, SPECIAL, tierAddressOf } from './cache-request.js';
 import { EncodedVariants } from './encodings/encoded-variants.js';
 import { GzipReuse } from './encodings/gzip-reuse.js';
 import { BackendFetches } from './fetch/backend-fetches.js';
@@ -35,8 +35,8 @@ import { HitServer } from './hits/hit-server.js';
 import { Variants } from './keys/variants.js';
 import { RetiredAssets } from './retired-assets.js';
 import { NO_TERMS, requestTermsOf } from './semantics/request-terms.js';
-import { bypassOf, candidateOf, permitHit, type ServePermit } from './sharing/gate.js';
-import { privateKeyOf, requesterOf } from './sharing/requester.js';
+import { bypassOf, candidateOf, isForOthers, permitHit, type ServePermit } from './sharing/gate.js';
+import { privateKeyOf, Requester } from './sharing/requester.js';
 import { SliceServer } from './slices/slice-server.js';
 import { isSliced, wholeOnly } from './slices/sliced-response.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
@@ -130,7 +130,7 @@ export class ObjectCache implements ResponseCache {
     const uriKey = privateKeyOf(exchange, plan.keys.of(exchange), plan.policy);
     const under = store.lookup(uriKey);
     const key = this.#variants.keyOf(store, uriKey, exchange.request.fields, under);
-    const requester = requesterOf(exchange, plan.policy);
+    const requester = new Requester(exchange, plan.requesterRules);
     const request = { exchange, plan, store, uriKey, key, terms, requester, isPlain };
     if (exchange.cacheDirectives?.isRefresh === true) return this.#fetches.beginUnchanged(request, 'bypass');
     return this.#respond(request, key === uriKey ? under : store.lookup(key));
@@ -138,21 +138,35 @@ export class ObjectCache implements ResponseCache {
 
   /** `found` holds the objects under the key. */
   #respond(request: CacheRequest, found: readonly StoredObject[]): CacheVerdict {
-    const { exchange } = request;
     const nowMs = this.#now();
     const candidate = candidateOf(request, found);
     const permit = candidate && permitHit(request, candidate, nowMs);
     if (permit && this.#serveHit(request, permit, nowMs)) return TAKEN;
+    return this.#respondToMiss(request, candidate, candidate ? undefined : found[0]);
+  }
+
+  /** `withheld` is stored under the key, but is not for this request. */
+  #respondToMiss(
+    request: CacheRequest,
+    candidate: StoredObject | undefined,
+    withheld: StoredObject | undefined,
+  ): CacheVerdict {
+    const { exchange } = request;
+    request.requester.readHeaders();
     const isSigned = signsConditions(exchange);
     const stored = isSigned ? wholeOnly(candidate) : candidate;
-    if (this.#findElsewhere(request, stored)) return TAKEN;
+    if (this.#findElsewhere(request, stored ?? withheld)) return TAKEN;
     if ((!stored || stored.response.status === 404) && this.#retired.serve(request)) return TAKEN;
     if (request.terms.onlyIfCached) {
       // RFC 9111 §5.2.1.7.
       exchange.refuse(504, 'the request has only-if-cached, and no usable response is cached');
       return TAKEN;
     }
-    return this.#fetch(request, stored, isSigned);
+    return this.#fetch(
+      request,
+      stored,
+      isSigned || (withheld !== undefined && isForOthers(request, withheld.response)),
+    );
   }
 
   #serveHit(request: CacheRequest, permit: ServePermit, nowMs: number): boolean {
@@ -180,7 +194,8 @@ export class ObjectCache implements ResponseCache {
       ? this.#slices.serve(request, permit, outcome, occasion.conditions)
       : this.#hits.serve(request.exchange, hitOf(request, permit, outcome, occasion), occasion.held);
 
-  #fetch(request: CacheRequest, stored: StoredObject | undefined, isSigned: boolean): CacheVerdict {
+  /** `isUnchanged`: the request is signed, or the stored response shows that it has nothing to wait for. */
+  #fetch(request: CacheRequest, stored: StoredObject | undefined, isUnchanged: boolean): CacheVerdict {
     const { exchange, uriKey, key } = request;
     const fallback = this.#fallback;
     if (stored && fallback.serveDuringBackoff(request, stored, this.#flights.of(key) !== undefined))
@@ -188,7 +203,7 @@ export class ObjectCache implements ResponseCache {
     if (exchange.request.method === 'HEAD')
       return this.#pass(exchange, headTap(request, stored, { now: this.#now, fallback }));
     const reason = stored ? staleReason(request) : key === uriKey ? 'uri-miss' : 'vary-miss';
-    if (isSigned) return this.#fetches.beginUnchanged(request, reason);
+    if (isUnchanged) return this.#fetches.beginUnchanged(request, reason);
     return this.#collapsing.fetch(request, { stale: stored, reason });
   }
 
@@ -210,7 +225,7 @@ export class ObjectCache implements ResponseCache {
     if (!below || loadedFromTier?.key === key.text || this.#flights.of(key)) return false;
     // A tier that only this process writes to has nothing newer than memory.
     if ((stored && !below.isShared) || this.#flights.isUncacheable(request)) return false;
-    return below.loadFromTier({ key: key.text, uri: request.plan.keys.uriOf(exchange) }, (isFound) => {
+    return below.loadFromTier(tierAddressOf(request, key), (isFound) => {
       const from = isFound ? below.name : undefined;
       if (!exchange.closed) this.#respondAgain({ ...request, loadedFromTier: { key: key.text, from } });
     });

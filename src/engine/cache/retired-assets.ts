@@ -4,7 +4,7 @@
  * they would override a backend that has the URL.
  */
 import { preferredCodings } from '../pipeline/exchange/message/content-codings.js';
-import { type CacheRequest, hasTried, withAttempt } from './cache-request.js';
+import { type CacheRequest, hasTried, tierAddressOf, withAttempt } from './cache-request.js';
 import { assetVariantsOf, codingOf } from './keys/variants.js';
 import { NO_TERMS } from './semantics/request-terms.js';
 import { candidateOf, isRetiredAsset, permitHit, type ServePermit } from './sharing/gate.js';
@@ -48,10 +48,10 @@ export class RetiredAssets {
 
   /** Returns false if there is nothing to wait for. */
   #loadFromTier(request: CacheRequest, key: CacheKey): boolean {
-    const { exchange, store, plan } = request;
+    const { exchange, store } = request;
     const attempt = `asset ${key.text}` as const;
     if (!store.below || key.text === request.key.text || hasTried(request, attempt)) return false;
-    return store.below.loadFromTier({ key: key.text, uri: plan.keys.uriOf(exchange) }, () => {
+    return store.below.loadFromTier(tierAddressOf(request, key), () => {
       if (!exchange.closed) this.#services.again(withAttempt(request, attempt));
     });
   }

@@ -5,7 +5,7 @@ import type { SeriesIdentity } from './query/client-query.js';
 
 /**
  * The version of what the time series cache stores. It is part of every key, so versions never read each other's records. It covers the
- * layout of blocks and each provider's names, points and frames: see "Stored data" in CONTRIBUTING.md.
+ * layout of blocks and each provider's names, points and frames: see docs/internals/stored-data.md.
  */
 export const SERIES_VERSION = 1;
 

@@ -23,6 +23,8 @@ export interface Dial {
   connect(address: string, handler: ConnectionHandler): Connection;
   /** The address has failed, or was slower than one that was tried later. */
   onFailure(address: string): void;
+  /** Returns the current addresses of a name whose cached ones are failing or slow. Never rejects. */
+  recheck?(): Promise<readonly string[]>;
 }
 
 /**
@@ -39,6 +41,9 @@ export class DialedConnection extends HandledConnection implements Connection {
   readonly #deadline: NodeJS.Timeout;
   #nextAttempt: NodeJS.Timeout | undefined;
   #addresses: string[] = [];
+  /** The addresses that it started with, until they are rechecked. */
+  #cached: readonly string[] | undefined;
+  #isRechecking = false;
   /** In the order in which they began. */
   readonly #attempts = new Map<string, Connection>();
   #error: TransportError | undefined;
@@ -66,6 +71,7 @@ export class DialedConnection extends HandledConnection implements Connection {
 
   start(addresses: readonly string[]): void {
     this.#addresses = [...addresses];
+    if (this.#dial.recheck) this.#cached = addresses;
     this.#tryNext();
   }
 
@@ -76,8 +82,24 @@ export class DialedConnection extends HandledConnection implements Connection {
 
   #tryNext(): void {
     clearTimeout(this.#nextAttempt);
-    const address = this.#hasFailed ? undefined : this.#addresses.shift();
-    if (address === undefined) return;
+    if (this.#hasFailed || this.#winner) return;
+    const address = this.#addresses.shift();
+    if (address !== undefined) this.#try(address);
+    else if (this.#cached) void this.#recheck(this.#cached);
+    else if (this.#attempts.size === 0 && !this.#isRechecking) this.#giveUp(this.#error);
+  }
+
+  /** The host may have moved since the last refresh. */
+  async #recheck(tried: readonly string[]): Promise<void> {
+    this.#cached = undefined;
+    this.#isRechecking = true;
+    const current = (await this.#dial.recheck?.()) ?? [];
+    this.#isRechecking = false;
+    this.#addresses = current.filter((address) => !tried.includes(address));
+    this.#tryNext();
+  }
+
+  #try(address: string): void {
     const attempt = this.#dial.connect(address, {
       ...NO_HANDLER,
       onConnect: () => {
@@ -94,12 +116,11 @@ export class DialedConnection extends HandledConnection implements Connection {
   }
 
   #onAttemptFailed(address: string, error: TransportError | undefined): void {
-    if (error && isExhaustion(error)) this.#addresses = [];
+    if (error && isExhaustion(error)) [this.#addresses, this.#cached] = [[], undefined];
     else this.#dial.onFailure(address);
     // A TLS error says more than a refusal by another address.
     if (!this.#error || (error && !/^E[A-Z]+$/.test(error.code))) this.#error = error;
     this.#tryNext();
-    if (this.#attempts.size === 0) this.#giveUp(this.#error);
   }
 
   #adopt(address: string, winner: Connection): void {

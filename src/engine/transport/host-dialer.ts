@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 
 import { isForbiddenLocalAddress } from '../../shared/formats/network/local-address.js';
 import { NameResolver, REFRESH_MS, resolveBySystem } from '../../shared/formats/network/name-resolver.js';
+import { lookUpInTurn } from './background-lookups.js';
 import { type Dial, DialedConnection } from './dialed-connection.js';
 import type {
   Connection,
@@ -15,21 +16,29 @@ import { toTransportError } from './transport-faults.js';
 
 /** For how long an address that failed is tried last. */
 const PENALTY_MS = 30_000;
+/** For how long a name is refreshed after its last connection. */
+const IN_USE_MS = 3_600_000;
+
+interface Host {
+  readonly connections: Set<DialedConnection>;
+  usedAt: number;
+}
 
 /**
- * Connects to backends that have several addresses: host names, and the endpoints of ExternalName Services. It looks a
- * name up for each new connection and periodically while connections are open, and tells those whose address is gone.
+ * Connects to backends that have several addresses: host names, and the endpoints of ExternalName Services. It
+ * refreshes the names in use in the background, and notifies the connections whose address is gone.
  */
 export class HostDialer {
-  readonly #resolver: NameResolver;
-  /** The open connections, by host name. A name stays until a refresh finds it unused. */
-  readonly #connections = new Map<string, Set<DialedConnection>>();
+  readonly resolver: NameResolver;
+  readonly #hosts = new Map<string, Host>();
   /** By `address port`. */
   readonly #failedAt = new Map<string, number>();
+  /** The names whose refresh is waiting or running. */
+  readonly #refreshing = new Set<string>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(resolver = new NameResolver(resolveBySystem)) {
-    this.#resolver = resolver;
+    this.resolver = resolver;
   }
 
   /** Returns undefined for a single IP address, which the transport connects to itself. */
@@ -47,6 +56,9 @@ export class HostDialer {
       connect: (address, attempt) =>
         transport.connect({ address, port, timeoutMs, ...(tls && { tls }) }, attempt),
       onFailure: (address) => this.#failedAt.set(`${address} ${port}`, performance.now()),
+      ...(isName && {
+        recheck: async () => this.#usable((await this.resolver.recheck(host)).addresses, options),
+      }),
     };
     const connection = new DialedConnection(options, dial, handler);
     this.#timer ??= setInterval(() => void this.refresh(), REFRESH_MS).unref();
@@ -59,29 +71,41 @@ export class HostDialer {
   async refresh(): Promise<void> {
     for (const [key, at] of this.#failedAt)
       if (performance.now() - at > PENALTY_MS) this.#failedAt.delete(key);
-    for (const [host, connections] of this.#connections)
-      if (connections.size === 0) this.#connections.delete(host);
-    this.#resolver.retain(this.#connections);
-    await Promise.all(
-      [...this.#connections].map(([host, connections]) => this.#follow(host, [...connections])),
-    );
+    for (const [name, host] of this.#hosts) {
+      if (host.connections.size > 0) host.usedAt = performance.now();
+      else if (performance.now() - host.usedAt > IN_USE_MS) this.#hosts.delete(name);
+    }
+    const due = [...this.#hosts].filter(([name]) => !this.#refreshing.has(name));
+    await Promise.all(due.map(([name, { connections }]) => this.#follow(name, connections)));
   }
 
-  async #follow(host: string, connections: readonly DialedConnection[]): Promise<void> {
-    const { addresses, error } = await this.#resolver.resolve(host);
+  async #follow(host: string, connections: ReadonlySet<DialedConnection>): Promise<void> {
+    this.#refreshing.add(host);
+    const { addresses, error } = await lookUpInTurn(() => this.resolver.refresh(host));
+    this.#refreshing.delete(host);
     if (error === undefined) for (const connection of connections) connection.checkAddress(addresses);
+    // The name may no longer be configured. Its addresses are kept, and its next connection resumes the refresh.
+    else if (connections.size === 0) this.#hosts.delete(host);
+  }
+
+  async #resolveFor(connection: DialedConnection, options: ConnectOptions): Promise<void> {
+    const { address: host } = options;
+    const connections = this.#hosts.get(host)?.connections ?? new Set();
+    this.#hosts.set(host, { connections: connections.add(connection), usedAt: performance.now() });
+    connection.onClosed = () => connections.delete(connection);
+    const { addresses, error } = await this.resolver.resolve(host);
+    const usable = this.#usable(addresses, options);
+    if (usable.length > 0) connection.start(usable);
+    else connection.fail(lookupError(host, addresses[0], error));
   }
 
   /** The check is on the addresses that are then dialed, so DNS rebinding cannot get around it. */
-  async #resolveFor(connection: DialedConnection, options: ConnectOptions): Promise<void> {
-    const { address: host, port, allowedLocalNetworks: networks } = options;
-    const connections = this.#connections.get(host) ?? new Set();
-    this.#connections.set(host, connections.add(connection));
-    connection.onClosed = () => connections.delete(connection);
-    const { addresses, error } = await this.#resolver.resolve(host);
+  #usable(
+    addresses: readonly string[],
+    { port, allowedLocalNetworks: networks }: ConnectOptions,
+  ): readonly string[] {
     const allowed = addresses.filter((address) => !networks || !isForbiddenLocalAddress(address, networks));
-    if (allowed.length > 0) connection.start(this.#inOrder(allowed, port));
-    else connection.fail(lookupError(host, addresses[0], error));
+    return this.#inOrder(allowed, port);
   }
 
   #inOrder(addresses: readonly string[], port: number): readonly string[] {

@@ -4,7 +4,7 @@ export interface TurnEndTask {
   atTurnEnd(): void;
 }
 
-const due: TurnEndTask[] = [];
+let due: TurnEndTask[] = [];
 let isEnding = false;
 /** Something will call `endTurn`: an immediate, or the caller of `beginTurn`. */
 let isEndAssured = false;
@@ -36,6 +36,6 @@ export function endTurn(): void {
   isEndAssured = true;
   // More may be added meanwhile.
   for (const task of due) task.atTurnEnd();
-  if (due.length > 0) due.length = 0;
+  if (due.length > 0) due = [];
   isEnding = isEndAssured = false;
 }

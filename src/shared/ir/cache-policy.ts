@@ -21,7 +21,9 @@ export interface CachePolicy {
   readonly volatileMs?: number;
   /** How long stored points are used, in ms. */
   readonly seriesTtlMs?: number;
-  /** More request headers that are left out of the keys of series, in lower case. `a*` matches every name with that prefix. */
+  /** `key.ignoreHeaders`: more headers that are irrelevant to both caches, in lower case. `a*` matches every name with that prefix. */
+  readonly keyIgnoredHeaders?: readonly string[];
+  /** `timeSeries.ignoreHeaders`: the same for the key of series alone. */
   readonly seriesIgnoredHeaders?: readonly string[];
   /** Older points are not stored. The limits are an age in ms and a number of steps before now. */
   readonly retentionMs?: number;

@@ -38,8 +38,10 @@ export const RESPONSE_REASONS = {
   head: 'only responses to GET are cached, and this was a HEAD request; use curl without -I',
   cookie:
     'the request has a cookie, and the policy then requires "Cache-Control: public"; send it from the backend, with a max-age above 0, if all users may see the response',
-  'no-etag':
-    'the response to a request with cookies or credentials has no lifetime, and Last-Modified cannot tell users apart; send an ETag',
+  personal:
+    'the backend gave the response no lifetime, and the named header makes the request personal; send max-age if all clients may share it, or list what names no user in key.ignoreHeaders or bypass.exceptCookies',
+  fragment:
+    'a header such as HX-Request selects another part or version of a stored page that has no lifetime; name that header in Vary',
   'in-progress': 'another request is already storing this response',
   stalled: 'the backend stopped sending the body',
 } as const;

@@ -124,3 +124,17 @@ export interface ExternalAuth {
   /** The maximum number of body bytes to forward. 0 forwards no body. */
   readonly forwardBodyBytes: number;
 }
+
+/** Whether the service gets this request header. `name` is in lower case. */
+export function receivesHeader(
+  { protocol, allowedRequestHeaders: names }: ExternalAuth,
+  name: string,
+): boolean {
+  if (protocol === 'http' ? name === 'authorization' : names.length === 0) return true;
+  return names.some((one) => one.toLowerCase() === name);
+}
+
+/** The headers that a modifier sets, adds or removes, in lower case. */
+export function modifiedHeaders({ set, add, remove }: HeaderModifier): readonly string[] {
+  return [...[...set, ...add].map(({ name }) => name), ...remove].map((name) => name.toLowerCase());
+}

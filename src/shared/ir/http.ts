@@ -1,5 +1,5 @@
 import type { HttpFilter } from './http-filter.js';
-import type { Refusal, RequestKey } from './upstream.js';
+import type { Refusal, RequestKey, RetryPolicy } from './upstream.js';
 import type { RuleStep, TrustLevel } from './request-order.js';
 
 /** A hostname of a server with the routes that serve it. */
@@ -140,19 +140,6 @@ export interface HttpTimeouts {
   readonly answerMs?: number;
   /** How long a backend may accept no more of a request body, whatever else is set. An upstream's `sendTimeoutMs` overrides it. */
   readonly sendMs?: number;
-}
-
-/** GEP-1731. Connection errors and attempt timeouts are always retried, responses only with these codes. */
-export interface RetryPolicy {
-  /** The number of retries after the first attempt. */
-  readonly attempts: number;
-  readonly codes: readonly number[];
-  /** Whether the codes apply only to idempotent requests (RFC 9110 section 9.2.2). */
-  readonly onlyIdempotent?: boolean;
-  /** A request that arrived more than this many ms ago is not retried. */
-  readonly withinMs?: number;
-  /** Pause in ms before the first retry; absent means the engine's default. */
-  readonly backoffMs?: number;
 }
 
 /** GEP-3388: the share of the requests to a Service that may be retries, in percent, over `intervalMs`. */

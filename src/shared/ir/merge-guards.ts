@@ -2,28 +2,31 @@
  * A request whose path a backend may decode to that of other rules has to pass their guards too. Translation cannot
  * list every such combination, so the steps are ordered on demand, by the same function.
  */
-import type { HttpFilter } from './http-filter.js';
+import { type HttpFilter, modifiedHeaders, receivesHeader } from './http-filter.js';
 import type { HttpRule } from './http.js';
 import {
   controlsOf,
-  editsMissedByAuth,
   isAdditionalRun,
   isControl,
+  lateRewrites,
   isPolicyRewrite,
-  isRequestModifier,
   isTricksterFilter,
-  orderSteps,
   restricts,
   type RuleControl,
   type RuleStep,
   stepsOf,
 } from './request-order.js';
+import { orderSteps } from './order-steps.js';
 
 /**
  * Returns `rule` with the guards of `others`, or `rule` itself if it has them all. Returns undefined if one of those guards
  * checks the result of its own rule's edits, which must not apply to this request.
  */
-export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRule | undefined {
+export function mergeGuards(
+  rule: HttpRule,
+  others: readonly HttpRule[],
+  editedBy: EditedHeaders,
+): HttpRule | undefined {
   const own = stepsOf(rule);
   const keys = new Set(rule.accessControls);
   const filters = [...rule.filters];
@@ -34,7 +37,7 @@ export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRu
         ? restricts(step) && !isAdditionalRun(step) && !keys.has(step.key)
         : step.type === 'external-auth' && !filters.includes(step, rule.filters.length);
     const dependsOnEdit = (guard: RuleControl | HttpFilter, position: number): boolean =>
-      isMissing(guard) && path.slice(0, position).some((step) => isLostEdit(step, guard, rule));
+      isMissing(guard) && path.slice(0, position).some((step) => isLostEdit(step, guard, rule, editedBy));
     if (path.some(dependsOnEdit)) return undefined;
     for (const step of path.filter(isMissing)) {
       if (step.type === 'control') keys.add(step.key);
@@ -63,29 +66,47 @@ export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRu
 
 /** Whether a TricksterFilter among `steps` moves a rewrite behind an ExternalAuth that it precedes in its own rule. */
 function postponesRewrite(steps: readonly RuleStep[], others: readonly HttpRule[]): boolean {
-  const late = new Set(
-    editsMissedByAuth(steps)
-      .filter((step) => isPolicyRewrite(step) && !restricts(step))
-      .map(({ key }) => key),
-  );
+  const late = new Set(lateRewrites(steps).flatMap((step) => (restricts(step) ? [] : step.key)));
   return others.flatMap(pathsOf).some((path) => {
     const auth = path.findLastIndex(({ type }) => type === 'external-auth');
     return path.slice(0, Math.max(auth, 0)).some((step) => step.type === 'control' && late.has(step.key));
   });
 }
 
-/** Whether `guard`, once it is added to `rule`, no longer sees what `step` does to the request. */
+/** The headers that a policy's rewrite changes. Undefined if they are unknown, or it changes more than headers. */
+type EditedHeaders = (key: string) => readonly string[] | undefined;
+
+/** Whether `guard`, once it is added to `rule`, no longer sees an edit by which it may decide. */
 function isLostEdit(
   step: RuleControl | HttpFilter,
   guard: RuleControl | HttpFilter,
   { accessControls = [] }: HttpRule,
+  editedBy: EditedHeaders,
 ): boolean {
-  if (step.type !== 'control') return isRequestModifier(step);
+  if (step.type !== 'control') return isSeenBy(guard, step);
   const isShared = accessControls.includes(step.key);
-  if (isPolicyRewrite(step))
-    return !isShared && !restricts(step) && (guard.type !== 'control' || isTricksterFilter(guard));
+  if (isPolicyRewrite(step)) {
+    if (isShared || restricts(step) || !mayFollowRewrites(guard)) return false;
+    return editedBy(step.key)?.some((name) => mayRead(guard, name)) ?? true;
+  }
   // A filter that both rules have keeps its position, which is behind an added ExternalAuth.
-  return guard.type === 'external-auth' && isShared && (step.isListed ?? step.isListedBeforeAuth ?? false);
+  return (
+    guard.type === 'external-auth' && isShared && [step.isListed, step.isListedBeforeAuth].includes(true)
+  );
+}
+
+/** Whether a filter changes what a guard gets. That can state a requirement, such as a role or a protected path. */
+export function isSeenBy(guard: RuleControl | HttpFilter, step: RuleControl | HttpFilter): boolean {
+  if (step.type === 'rewrite') return true;
+  return step.type === 'request-headers' && modifiedHeaders(step).some((name) => mayRead(guard, name));
+}
+
+function mayFollowRewrites(guard: RuleControl | HttpFilter): boolean {
+  return guard.type !== 'control' || isTricksterFilter(guard);
+}
+
+function mayRead(guard: RuleControl | HttpFilter, name: string): boolean {
+  return guard.type !== 'external-auth' || name === 'host' || receivesHeader(guard, name);
 }
 
 /** For each backendRef of a rule, the controls and filters that a request passes on its way there. */

@@ -1,6 +1,6 @@
 /**
  * The order of everything that a rule does to a request before the cache. Translation stores the result of
- * {@link orderSteps} in each rule, and the engine runs that list.
+ * `orderSteps` in each rule, and the engine runs that list.
  */
 import type { HttpFilter } from './http-filter.js';
 
@@ -60,7 +60,7 @@ export interface RuleControl {
   readonly isSelfContained?: boolean;
   /** An ExtensionRef names it among the rule's filters. */
   readonly isListed?: boolean;
-  /** The rule lists this filter of a policy too, in front of an ExternalAuth that does not see its edits. */
+  /** The rule lists this filter of a policy too, in front of an ExternalAuth. It runs only for the policy. */
   readonly isListedBeforeAuth?: boolean;
   /** It runs earlier than its stage says, to precede a step of a less trusted owner. */
   readonly isAdvanced?: boolean;
@@ -105,188 +105,35 @@ const RANKS: Readonly<Partial<Record<RuleStep['type'], number>>> = {
 
 const rankOf = ({ type }: Pick<RuleStep, 'type'>): number => RANKS[type] ?? LISTED;
 
+/** Tracing and CORS. */
+export function precedesControls(step: RuleStep): boolean {
+  return rankOf(step) < LISTED;
+}
+
 /** Puts the filters of a rule or a backendRef, as listed, in the order in which they run. */
 export function orderFilters<F extends Pick<RuleStep, 'type'>>(listed: readonly F[]): readonly F[] {
   return listed.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-interface RuleParts {
-  /** Those of the class and the policies. Within a stage, they keep this order. */
-  readonly controls: readonly RuleControl[];
-  /** The rule's filters and ExtensionRefs, as listed. */
-  readonly listed: readonly RuleStep[];
-  /** The rule skips an authenticator of its host, whose credentials browsers send anyway. */
-  readonly skipsAuthenticator?: boolean;
-  /** The ExternalAuth filters and TricksterFilters of other rules. They precede the rule's own. */
-  readonly borrowed?: readonly RuleStep[];
+/** The policy rewrites that follow the step at `position`, because they wait for a TricksterFilter. */
+export function rewritesAfter(steps: readonly RuleStep[], position: number): readonly RuleControl[] {
+  return controlsOf(steps.slice(position + 1)).filter(isPolicyRewrite);
 }
 
-/** The steps of a rule, in the order in which they run. */
-export function orderSteps({
-  controls,
-  listed,
-  skipsAuthenticator,
-  borrowed = [],
-}: RuleParts): readonly RuleStep[] {
-  const staged = STAGES.flatMap((stage) => controls.filter((control) => control.stage === stage));
-  const access = staged.filter((control) => isBefore(control, 'filter'));
-  const filters = orderFilters(listed);
-  const own = filters.filter((step) => rankOf(step) >= LISTED);
-  // A policy's TricksterFilter checks the request before the rule changes it.
-  const [unmodified, modified] = splitAt(own, (step) => isRequestModifier(step) || isTricksterFilter(step));
-  const steps: RuleStep[] = [
-    ...access,
-    ...withLateControls(
-      [
-        ...borrowed,
-        ...insertAfter(unmodified, isExternalAuth, staged.filter(isTricksterFilter)),
-        ...modified,
-      ],
-      staged.filter((control) => !isBefore(control, 'dispatch')),
-    ),
-  ];
-  const hasCredentials = skipsAuthenticator === true || access.some(authenticates);
-  const sealed = hasCredentials ? insertAfter(steps, needsCredentials, [{ type: 'seal' }]) : steps;
-  return [...filters.filter((step) => rankOf(step) < LISTED), ...withTrustedFirst(withLimitsSplit(sealed))];
-}
-
-/**
- * The controls whose edits the rule's ExternalAuth does not see, although their author may expect it to: rewrites that
- * wait for a TricksterFilter, and filters of policies that the rule also lists before ExternalAuth.
- */
-export function editsMissedByAuth(steps: readonly RuleStep[]): readonly RuleControl[] {
+/** The rewrites of policies that run after the rule's ExternalAuth. */
+export function lateRewrites(steps: readonly RuleStep[]): readonly RuleControl[] {
   const auth = steps.findIndex(isExternalAuth);
-  if (auth < 0) return [];
-  return controlsOf(steps).filter(
-    (one) => one.isListedBeforeAuth === true || (isPolicyRewrite(one) && steps.indexOf(one) > auth),
-  );
-}
-
-/** The keys of the policies' TricksterFilters whose edits the step at `position` does not see. */
-export function filtersHiddenFrom(steps: readonly RuleStep[], position: number): readonly string[] {
-  if (steps[position]?.type !== 'external-auth') return [];
-  return controlsOf(steps.slice(0, position))
-    .filter((one) => isTricksterFilter(one) && one.isListed !== true)
-    .map(({ key }) => key);
-}
-
-/** The rewrites of policies precede the rule's filters, unless a TricksterFilter still has to check the request. */
-function withLateControls(filters: readonly RuleStep[], late: readonly RuleControl[]): readonly RuleStep[] {
-  const responders = filters.some(isExternalAuth) ? late.filter(({ role }) => role === 'responder') : [];
-  const others = late.filter((control) => !responders.includes(control));
-  if (!filters.some(isTricksterFilter)) return [...others, ...insertAfter(filters, restricts, responders)];
-  const [head, tail] = splitAt(filters, rewritesPath);
-  if (!tail.some(restricts))
-    return withMirrorsFirst(insertAfter(filters, restricts, [...others, ...responders]));
-  return withMirrorsFirst([
-    ...head,
-    ...late.filter(({ role }) => role !== 'responder'),
-    ...insertAfter(
-      tail,
-      restricts,
-      late.filter(({ role }) => role === 'responder'),
-    ),
-  ]);
-}
-
-/** A policy's mirror gets no header that is set after its step. The rule's filters may set secrets for its backends. */
-function withMirrorsFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
-  const [head, rest] = splitAt(steps, (step) => step.type === 'request-headers');
-  const isMirror = (step: RuleStep) => isControl(step) && step.stage === 'dispatch' && !restricts(step);
-  return [...head, ...rest.filter(isMirror), ...rest.filter((step) => !isMirror(step))];
-}
-
-function withLimitsSplit(steps: readonly RuleStep[]): readonly RuleStep[] {
-  if (!steps.some(authenticates)) return steps;
-  const limits = steps.filter(isControl).filter(({ role }) => role === 'limit');
-  const identified = limits.map((limit): RuleStep => ({ ...limit, counts: 'identified' }));
-  const identifies = (step: RuleStep) => step.type === 'seal' || isExternalAuth(step);
-  // A modifier could change the key, so only a limit that needs a later ExternalAuth counts after it.
-  return splitAt(
-    steps.map((step) => (isControl(step) && limits.includes(step) ? { ...step, counts: 'anonymous' } : step)),
-    isRequestModifier,
-  ).flatMap((part) => (part.some(identifies) ? insertAfter(part, identifies, identified) : part));
-}
-
-/**
- * Moves each guard in front of the first step through which a less trusted owner could read the request or respond.
- * It moves no further, so that a Gateway's filter still knows the user of a route's password or token.
- */
-function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
-  const ordered: RuleStep[] = [];
-  for (const step of steps) {
-    if (!isControl(step) || !isBefore(step, 'dispatch')) {
-      ordered.push(step);
-      continue;
-    }
-    if (isTricksterFilter(step)) {
-      addFilter(ordered, step, steps.filter(isControl).filter(readsDeniedRequests));
-      continue;
-    }
-    const earliest = step.counts === 'identified' ? ordered.findLastIndex(authenticates) + 1 : 0;
-    const position = ordered.findIndex((other, index) => index >= earliest && mustFollow(other, step.owner));
-    if (position < 0) ordered.push(step);
-    else ordered.splice(position, 0, { ...step, isAdvanced: true });
-  }
-  return ordered;
-}
-
-/** A filter overtakes only other filters. In front of any other step, it gets a precheck. */
-function addFilter(ordered: RuleStep[], filter: RuleControl, readers: readonly RuleControl[]): void {
-  const follows = (step: RuleStep) => mustFollow(step, filter.owner);
-  const isLower = (step: RuleStep, stage: Stage): step is RuleControl =>
-    isControl(step) && step.stage === stage && isLessTrusted(step, filter.owner);
-  const [earlier] = splitAt(ordered, (step) => isLower(step, 'filter') && !step.precheck);
-  ordered.splice(earlier.length, 0, filter);
-  const [unchecked, checked] = splitAt(earlier, follows);
-  if (checked.length > 0)
-    ordered.splice(unchecked.length, 0, { ...filter, isAdvanced: true, precheck: 'verdict' });
-  // An owner must not get at a value by denying the request with a built-in check.
-  const check = unchecked.findIndex((step) => isLower(step, 'access'));
-  if (check >= 0 && readers.some((reader) => isLessTrusted(reader, filter.owner)))
-    ordered.splice(check, 0, { ...filter, isAdvanced: true, precheck: 'removals' });
-}
-
-/** An error page Service, and the response steps of TricksterFilters and snippets, run after a denial too. */
-function readsDeniedRequests({ stage, role, isSelfContained }: RuleControl): boolean {
-  return isSelfContained !== true && (stage === 'errors' || stage === 'filter' || role === 'router');
-}
-
-function isLessTrusted({ owner }: RuleControl, trusted: TrustLevel): boolean {
-  return TRUST_LEVELS.indexOf(owner) < TRUST_LEVELS.indexOf(trusted);
-}
-
-function mustFollow(step: RuleStep, trusted: TrustLevel): boolean {
-  if (!isControl(step)) return step.type !== 'seal' && trusted !== 'route';
-  return isLessTrusted(step, trusted) && !isBefore(step, 'access') && step.isSelfContained !== true;
-}
-
-/** The second part begins with the first step that matches. */
-function splitAt(
-  steps: readonly RuleStep[],
-  matches: (step: RuleStep) => boolean,
-): readonly [readonly RuleStep[], readonly RuleStep[]] {
-  const index = steps.findIndex(matches);
-  return index < 0 ? [steps, []] : [steps.slice(0, index), steps.slice(index)];
-}
-
-/** Inserts at the start if no step matches. */
-function insertAfter(
-  steps: readonly RuleStep[],
-  matches: (step: RuleStep) => boolean,
-  added: readonly RuleStep[],
-): readonly RuleStep[] {
-  return steps.toSpliced(steps.findLastIndex(matches) + 1, 0, ...added);
+  return auth < 0 ? [] : rewritesAfter(steps, auth);
 }
 
 /** The order for the response. TricksterFilters come early, so that they cannot read the tokens that authenticators add. */
 export function orderResponseSteps(steps: readonly RuleStep[]): readonly RuleStep[] {
   const controls = controlsOf(steps);
   return [
-    ...steps.filter((step) => rankOf(step) < LISTED),
+    ...steps.filter(precedesControls),
     ...controls.filter(isTricksterFilter),
     ...controls.filter((control) => !isTricksterFilter(control)),
-    ...steps.filter((step) => !isControl(step) && rankOf(step) >= LISTED),
+    ...steps.filter((step) => !isControl(step) && !precedesControls(step)),
   ];
 }
 
@@ -322,6 +169,14 @@ export function isTricksterFilter(step: RuleStep): boolean {
   return isControl(step) && step.stage === 'filter';
 }
 
+export function isPolicyFilter(step: RuleStep): boolean {
+  return isControl(step) && isTricksterFilter(step) && step.isListed !== true;
+}
+
+export function isPrecheck(step: RuleStep | undefined): step is RuleControl {
+  return step?.type === 'control' && step.precheck !== undefined;
+}
+
 /** Whether a step may keep a request from the backend. */
 export function restricts(step: RuleStep): boolean {
   return isControl(step) ? step.role !== 'edit' : isExternalAuth(step);
@@ -329,10 +184,6 @@ export function restricts(step: RuleStep): boolean {
 
 export function authenticates(step: RuleStep): boolean {
   return isControl(step) ? step.role === 'authenticator' : isExternalAuth(step);
-}
-
-function needsCredentials(step: RuleStep): boolean {
-  return isControl(step) && (step.role === 'authenticator' || step.role === 'router');
 }
 
 /** Whether a filter of the Gateway API changes the request. */

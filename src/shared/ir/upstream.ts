@@ -73,8 +73,23 @@ export interface BackendSettings {
   readonly panicPercent?: number;
   readonly fastCgi?: FastCgi;
   readonly concurrency?: Concurrency;
+  /** The statuses on which the gateway's own calls are retried. Routes have the policy in their rule. */
+  readonly callRetry?: RetryPolicy;
   /** Set for the backends whose cache policy has this setting. */
   readonly followsRollouts?: true;
+}
+
+/** GEP-1731. Connection errors and attempt timeouts are always retried, responses only with these codes. */
+export interface RetryPolicy {
+  /** The number of retries after the first attempt. */
+  readonly attempts: number;
+  readonly codes: readonly number[];
+  /** Whether the codes apply only to idempotent requests (RFC 9110 section 9.2.2). */
+  readonly onlyIdempotent?: boolean;
+  /** A request that arrived more than this many ms ago is not retried. */
+  readonly withinMs?: number;
+  /** Pause in ms before the first retry; absent means the engine's default. */
+  readonly backoffMs?: number;
 }
 
 /** The parameters passed to a FastCGI application in addition to the request. */

@@ -30,7 +30,7 @@ function readMap(module: string): SourceMap | undefined {
     // Written by the compiler.
     return new SourceMap(JSON.parse(readFileSync(new URL(`${module}.map`), 'utf8')) as SourceMapPayload);
   } catch {
-    // The npm package comes without maps.
+    // The npm package and the image have only the maps of bundles.
     return undefined;
   }
 }

@@ -13,6 +13,10 @@ export function productVersion(): string {
   return 'unknown';
 }
 
+export function versionText(): string {
+  return `trickster-gateway ${productVersion()} (Node ${process.version}, OpenSSL ${process.versions.openssl})`;
+}
+
 /** Negative if `a` is older than `b`. Only major, minor and patch count, so `3.0.13+quic` equals `3.0.13`. */
 export function compareVersions(a: string, b: string): number {
   const numbersOf = (version: string): readonly number[] =>

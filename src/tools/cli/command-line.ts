@@ -6,6 +6,7 @@ import { EXIT, exitCodeOf } from './exit-codes.js';
 
 /** Runs one command and resolves with the exit status. Never rejects. */
 export async function runCommandLine(program: Command, argv: readonly string[]): Promise<number> {
+  for (const command of program.commands) warnOfRepeatedFlags(command);
   try {
     await program.parseAsync([...argv], { from: 'user' });
     return EXIT.fine;
@@ -13,6 +14,18 @@ export async function runCommandLine(program: Command, argv: readonly string[]):
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.usage;
     process.stderr.write(`${messageOf(error)}\n`);
     return exitCodeOf(error);
+  }
+}
+
+/** A flag that does not collect a list keeps its last value. The values are not printed, because they may be secret. */
+function warnOfRepeatedFlags(command: Command): void {
+  for (const option of command.options) {
+    const values = new Set<unknown>();
+    command.on(`option:${option.name()}`, () => {
+      const value: unknown = command.getOptionValue(option.attributeName());
+      if (!Array.isArray(value) && !values.has(value) && values.add(value).size === 2)
+        process.stderr.write(`warning: --${option.name()} is given more than once; the last value is used\n`);
+    });
   }
 }
 
@@ -25,7 +38,26 @@ export function fromEnvironment(flags: string, description: string): Option {
   return process.env[variable] === '' ? option : option.env(variable);
 }
 
-export function collect(value: string, before: readonly string[]): readonly string[] {
+export function clusterOptions(): readonly Option[] {
+  return [
+    new Option('--kubeconfig <file>', 'the kubeconfig file to use'),
+    new Option('--context <name>', 'the kubeconfig context to use'),
+    // Not all namespaces: any tenant could give a pod these labels, and would be sent the purge token.
+    fromEnvironment('--gateway-namespace <namespace>', 'the namespace of the gateway pods').default(
+      'trickster-gateway',
+    ),
+    new Option('-l, --selector <selector>', 'the labels of the gateway pods').default(
+      'app.kubernetes.io/name=trickster-gateway',
+    ),
+    new Option('--pod <name>', 'only this pod'),
+  ];
+}
+
+export function withClusterOptions(command: Command): Command {
+  return clusterOptions().reduce((each, option) => each.addOption(option), command);
+}
+
+export function collect(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
 }
 

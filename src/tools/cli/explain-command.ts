@@ -45,6 +45,7 @@ function responseSummary({ summary, entrances, rule, backends = [] }: ExplainedR
       controls: unlessEmpty(rule.controls ?? []),
       filters: unlessEmpty(rule.filters),
       steps: rule.steps,
+      see: rule.stepReference,
       error: rule.refusal,
       backends: unlessEmpty(rule.backends.map((backend, i) => backendSummary(backend, backends[i]))),
     }),

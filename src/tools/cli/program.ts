@@ -17,12 +17,21 @@ import { mappedStack } from '../../shared/telemetry/mapped-stack.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { isOutputLost } from '../../shared/util/process/output-lost.js';
 import { nearest } from '../../shared/util/text/nearest.js';
-import { productVersion } from '../../shared/util/version.js';
-import { collect, fromEnvironment, runCommandLine, toPort, withExamples } from './command-line.js';
+import { versionText } from '../../shared/util/version.js';
+import {
+  collect,
+  fromEnvironment,
+  runCommandLine,
+  toPort,
+  withClusterOptions,
+  withExamples,
+} from './command-line.js';
 import { EXIT } from './exit-codes.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
 import { readToken } from './query-management.js';
 import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
+import type { KubectlFlags } from './plugin/kubectl.js';
+import type { PodFlags } from './plugin/pod-forwards.js';
 import type { MigrateOptions } from './migrate-command.js';
 import type { ProxyFlags } from './proxy-command.js';
 import { purgeCommand, type PurgeOptions } from './purge-command.js';
@@ -65,10 +74,6 @@ function findMistypedCommand(program: Command, [word = '-']: readonly string[]):
   if (word.startsWith('-') || names.includes(word)) return undefined;
   const meant = nearest(word, names);
   return `error: unknown command '${word}'\n${meant === undefined ? 'See trickster-gateway --help.' : `Did you mean ${meant}?`}\n`;
-}
-
-function versionText(): string {
-  return `trickster-gateway ${productVersion()} (Node ${process.version}, OpenSSL ${process.versions.openssl})`;
 }
 
 export function createProgram(exit: Exit): Command {
@@ -136,13 +141,13 @@ function addProxy(program: Command, exit: Exit): void {
     .requiredOption(
       '--to <url>',
       'the backend, such as 3000 or http://app:3000; repeat it to balance the load',
-      (url: string, before?: readonly string[]) => collect(url, before ?? []),
+      collect,
     )
     .option('--port <port>', 'port to listen on, at all addresses (default: 8080, or 8443 with TLS)', toPort)
     .option('--mgmt-port <port>', 'management port (default: 8484, or a free port if that is in use)', toPort)
     .option('--metrics-port <port>', 'metrics port (default: 8481, or a free port if that is in use)', toPort)
     .option('--token-file <file>', 'tokens that permit purges; created with a random token if it is missing')
-    .option('--hostname <name>', 'serve only this hostname')
+    .option('--hostname <name>', 'serve only this hostname; can be repeated', collect)
     .option('--tls-cert <file>', 'serve HTTPS with this PEM certificate chain; reloaded when it changes')
     .option('--tls-key <file>', 'the private key of --tls-cert')
     .option('--acme', "serve HTTPS on port 443 with a certificate from Let's Encrypt; accepts its terms")
@@ -184,20 +189,31 @@ async function standardInputFor(paths: readonly string[]): Promise<{ standardInp
   return { standardInput: await buffer(process.stdin) };
 }
 
-/** Commands that read files and need no running process. */
-function addOffline(program: Command, exit: Exit): void {
-  program
+type ValidateFlags = ValidateOptions & KubectlFlags & PodFlags & { readonly cluster?: true };
+
+function addValidate(program: Command, exit: Exit): void {
+  const command = program
     .command('validate')
     .description('check manifests and report every problem; exit 1 on errors')
-    .argument('<paths...>', PATHS)
+    .argument('[paths...]', PATHS)
     .option('--strict', 'also exit 1 on warnings, such as missing references and unfilled templates')
     .addOption(config())
-    .action(async (paths: string[], options: ValidateOptions) => {
-      const { validateCommand } = await import('./validate-command.js');
-      const report = validateCommand(paths, { ...options, ...(await standardInputFor(paths)) });
-      process.stdout.write(report.text);
-      exit(report.exitCode);
-    });
+    .option('--cluster', 'instead of files, report what the cluster serves now and this version would not');
+  withClusterOptions(command).action(async (paths: string[], flags: ValidateFlags) => {
+    if (flags.cluster && paths.length > 0) command.error('error: --cluster takes no paths');
+    if (!flags.cluster && paths.length === 0) command.error("error: missing required argument 'paths'");
+    const input = await standardInputFor(paths);
+    const report = flags.cluster
+      ? await (await import('./plugin/validate-live.js')).validateLive(flags)
+      : (await import('./validate-command.js')).validateCommand(paths, { ...flags, ...input });
+    process.stdout.write(report.text);
+    exit(report.exitCode);
+  });
+}
+
+/** Commands that read files and need no running process. */
+function addOffline(program: Command, exit: Exit): void {
+  addValidate(program, exit);
   program
     .command('translate')
     .description('print the configuration and statuses that manifests produce')
@@ -244,11 +260,7 @@ function addDiff(program: Command, exit: Exit): void {
     .description('report what a change of manifests does to traffic')
     .argument('<old>', 'a file or directory; - reads standard input')
     .argument('<new>', 'the same, after the change')
-    .option(
-      '--common <path>',
-      'manifests that belong to both sides; can be repeated',
-      (path: string, before: readonly string[] | undefined) => [...(before ?? []), path],
-    )
+    .option('--common <path>', 'manifests that belong to both sides; can be repeated', collect)
     .option(
       '--add-missing-resources',
       'generate the Gateways, GatewayClasses and Services that routes reference',

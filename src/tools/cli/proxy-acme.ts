@@ -1,10 +1,9 @@
-/** The flags of `trickster-gateway proxy` for automatic certificates, and what they add to its objects. */
+/** The flags of `trickster-gateway proxy` for automatic certificates. */
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 
 import { stringify } from 'yaml';
 
-import { ACME } from '../../control-plane/graph/references/tls-options.js';
 import { readDirectoryUrl, readEmail } from '../../options/sections/acme.js';
 import type { Reader } from '../../shared/formats/options/readers.js';
 import { OperatorError } from '../../shared/util/errors.js';
@@ -16,7 +15,7 @@ export interface AcmeFlags {
   readonly acmeStorage?: string;
   readonly httpPort?: number;
   readonly port?: number;
-  readonly hostname?: string;
+  readonly hostname?: readonly string[];
   readonly tlsCert?: string;
   readonly print?: 'standalone' | 'cluster';
 }
@@ -26,7 +25,7 @@ export interface AcmePorts {
   readonly httpPort: number;
 }
 
-const HTTPS_PORT = 443;
+export const HTTPS_PORT = 443;
 
 /** The settings that the flags override. Undefined without ACME. Throws ERR_USAGE. */
 export function acmePortsOf(flags: AcmeFlags): AcmePorts | undefined {
@@ -40,12 +39,12 @@ export function acmePortsOf(flags: AcmeFlags): AcmePorts | undefined {
   return ports;
 }
 
-function conflictOf({ print, tlsCert, hostname = '' }: AcmeFlags): string | undefined {
+function conflictOf({ print, tlsCert, hostname = [''] }: AcmeFlags): string | undefined {
   if (print === 'cluster') return '--acme works only without a cluster. In a cluster, use cert-manager.';
   if (tlsCert !== undefined) return '--acme and --tls-cert are mutually exclusive';
-  return ['', 'localhost'].includes(hostname.toLowerCase()) ||
-    hostname.startsWith('*') ||
-    isIP(hostname) !== 0
+  return hostname.some(
+    (name) => ['', 'localhost'].includes(name.toLowerCase()) || name.startsWith('*') || isIP(name) !== 0,
+  )
     ? '--acme needs --hostname with a public DNS name that is not a wildcard'
     : undefined;
 }
@@ -72,24 +71,4 @@ export function acmeHint(flags: AcmeFlags): string {
   const acme = acmeValuesOf(flags);
   if (Object.keys(acme).length === 0) return '';
   return `# Add to the configuration file:\n${stringify({ acme }).replaceAll(/^(?=.)/gm, '#   ')}`;
-}
-
-/** The `spec` of the Gateway's listeners, and of the HTTPRoute that redirects HTTP. */
-export function acmeSpecs(
-  gateway: string,
-  hostname: string | undefined,
-  { port, httpPort }: AcmePorts,
-): { readonly listeners: readonly object[]; readonly redirect: object } {
-  // 308 keeps the method and the body.
-  const requestRedirect = { scheme: 'https', statusCode: 308, ...(port !== HTTPS_PORT && { port }) };
-  return {
-    listeners: [
-      { name: 'https', protocol: 'HTTPS', tls: { options: { [ACME]: 'true' } }, port, hostname },
-      { name: 'http', protocol: 'HTTP', port: httpPort, hostname },
-    ],
-    redirect: {
-      parentRefs: [{ name: gateway, sectionName: 'http' }],
-      rules: [{ filters: [{ type: 'RequestRedirect', requestRedirect }] }],
-    },
-  };
 }

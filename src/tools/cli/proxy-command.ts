@@ -32,7 +32,6 @@ export interface ProxyFlags extends AcmeFlags {
   readonly mgmtPort?: number;
   readonly metricsPort?: number;
   readonly tokenFile?: string;
-  readonly hostname?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly cache?: boolean;
@@ -133,7 +132,7 @@ function settingsOf(
   return {
     to: parseBackendUrls(to),
     port: port ?? (hasTls ? ports.https : ports.http),
-    hostname: hostname?.toLowerCase(),
+    hostnames: [...new Set(hostname?.map((name) => name.toLowerCase()))],
     hasTls,
     isCached: (cache ?? cacheWithCookies ?? cacheDir ?? provider) !== undefined,
     cookiesRequirePublic: cacheWithCookies !== true,

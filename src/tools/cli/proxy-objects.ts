@@ -3,9 +3,10 @@ import { isIP } from 'node:net';
 
 import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../../control-plane/apis/groups.js';
 import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
+import { ACME } from '../../control-plane/graph/references/tls-options.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { portOf } from './local-proxies.js';
-import { acmeSpecs } from './proxy-acme.js';
+import { HTTPS_PORT } from './proxy-acme.js';
 
 /** They have the same scheme and path, and with https the same hostname. */
 type Backends = readonly [URL, ...URL[]];
@@ -15,7 +16,8 @@ export interface ProxySettings {
   readonly port: number;
   /** Set with ACME: the port for challenges and redirects. */
   readonly httpPort?: number;
-  readonly hostname?: string | undefined;
+  /** Empty for any hostname. */
+  readonly hostnames: readonly string[];
   readonly hasTls: boolean;
   readonly isCached: boolean;
   readonly cookiesRequirePublic: boolean;
@@ -104,19 +106,24 @@ function serviceOf(to: URL): ServicePort & { readonly namespace: string | undefi
 }
 
 function routingObjects(
-  { to: [to], port, httpPort, hostname, hasTls, isCached, cookiesRequirePublic, provider }: ProxySettings,
+  settings: ProxySettings,
   services: readonly ServicePort[],
   namespace: string | undefined,
 ): readonly object[] {
+  const {
+    to: [to],
+    port,
+    httpPort,
+    isCached,
+    cookiesRequirePublic,
+    provider,
+  } = settings;
   const object = (apiVersion: string, kind: string, spec: object, name = PROXY_NAME): object => ({
     apiVersion,
     kind,
     metadata: { name, namespace },
     spec,
   });
-  const protocol = hasTls
-    ? { name: 'https', protocol: 'HTTPS', tls: { certificateRefs: [{ name: PROXY_NAME }] } }
-    : { name: 'http', protocol: 'HTTP' };
   const backendTls = {
     targetRefs: [{ group: '', kind: 'Service', name: services[0]?.name }],
     validation: { hostname: to.hostname, wellKnownCACertificates: 'System' },
@@ -127,18 +134,43 @@ function routingObjects(
     provider,
     bypass: cookiesRequirePublic ? { requestCookies: 'RequirePublic' } : undefined,
   };
-  const acme = httpPort === undefined ? undefined : acmeSpecs(PROXY_NAME, hostname, { port, httpPort });
-  const listeners = acme?.listeners ?? [{ ...protocol, port, hostname }];
+  const listeners = listenersOf(settings);
+  const parentsWith = (protocol: string): readonly object[] =>
+    listeners
+      .filter((one) => one.protocol === protocol)
+      .map(({ name }) => ({ name: PROXY_NAME, sectionName: name }));
+  // 308 keeps the method and the body.
+  const requestRedirect = { scheme: 'https', statusCode: 308, ...(port !== HTTPS_PORT && { port }) };
+  const redirect = {
+    parentRefs: parentsWith('HTTP'),
+    rules: [{ filters: [{ type: 'RequestRedirect', requestRedirect }] }],
+  };
   return [
     object(API, 'Gateway', { gatewayClassName: 'trickster', listeners }),
-    ...(acme ? [object(API, 'HTTPRoute', acme.redirect, 'https-redirect')] : []),
+    ...(httpPort === undefined ? [] : [object(API, 'HTTPRoute', redirect, 'https-redirect')]),
     object(API, 'HTTPRoute', {
-      parentRefs: [{ name: PROXY_NAME, ...(acme && { sectionName: 'https' }) }],
+      parentRefs: httpPort === undefined ? [{ name: PROXY_NAME }] : parentsWith('HTTPS'),
       rules: [{ filters: rewritesOf(to), backendRefs: services }],
     }),
     ...(to.protocol === 'https:' ? [object(API, 'BackendTLSPolicy', backendTls)] : []),
     ...(isCached ? [object(`${TRICKSTER_GROUP}/v1alpha1`, 'TricksterCachePolicy', caching)] : []),
   ];
+}
+
+/** One listener for each hostname and port, because an automatic certificate belongs to a listener. */
+function listenersOf({
+  hostnames,
+  port,
+  httpPort,
+  hasTls,
+}: ProxySettings): readonly { readonly name: string; readonly protocol: string }[] {
+  return (hostnames.length > 0 ? hostnames : [undefined]).flatMap((hostname, index) => {
+    const suffix = index === 0 ? '' : `-${index + 1}`;
+    const http = { name: `http${suffix}`, protocol: 'HTTP', port: httpPort ?? port, hostname };
+    const tls = hasTls ? { certificateRefs: [{ name: PROXY_NAME }] } : { options: { [ACME]: 'true' } };
+    const https = { name: `https${suffix}`, protocol: 'HTTPS', tls, port, hostname };
+    return httpPort === undefined ? [hasTls ? https : http] : [https, http];
+  });
 }
 
 /** An HTTPS server expects the name of its certificate in `Host`. */

@@ -18,12 +18,12 @@ interface PortFlags {
 /** Throws ERR_ENVIRONMENT. With `--config`, proxies of the same site may overlap, as for a restart without downtime. */
 export async function refuseSharedPorts(
   directory: string,
-  { port, httpPort, hostname, to }: ProxySettings,
+  { port, httpPort, hostnames, to }: ProxySettings,
   flags: PortFlags,
   options: Options,
 ): Promise<void> {
   const ports = httpPort === undefined ? [port] : [port, httpPort];
-  const site = JSON.stringify([hostname, to.map(String).sort()]);
+  const site = JSON.stringify([hostnames.toSorted().join() || undefined, to.map(String).sort()]);
   const claims = claimPorts(directory, { ports, site });
   for (const wanted of ports) {
     const isBusy = (await tryListen({ port: wanted })) === 'in use';

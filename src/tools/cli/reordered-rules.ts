@@ -5,11 +5,9 @@ import { lineOf } from '../../control-plane/files/tracked-object.js';
 import { titleOf } from '../../controls/definitions.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import {
-  authenticates,
   isControl,
   isRequestModifier,
   isTricksterFilter,
-  rewritesPath,
   type RuleStep,
   stepsOf,
 } from '../../shared/ir/request-order.js';
@@ -58,21 +56,7 @@ function formerRankOf(step: RuleStep): number | undefined {
 }
 
 function adviceOn(steps: readonly RuleStep[]): string {
-  const early = steps
-    .slice(0, steps.findLastIndex(authenticates) + 1)
-    .filter(isControl)
-    .filter(isTricksterFilter);
-  const checked = steps.slice(0, steps.findLastIndex(isTricksterFilter) + 1);
-  return [
-    early.some(({ precheck }) => precheck !== 'removals') &&
-      '. A TricksterFilter precedes an authentication: its own responses need no login',
-    early.some(({ precheck }) => !precheck) &&
-      ', and other requests get 500 if it reads the identity. To avoid that, list ExternalAuth first',
-    checked.some(rewritesPath) &&
-      ". A TricksterFilter now checks the path after URLRewrite and the rewrites of policies. To check the client's path, list it first",
-    steps.some((step) => isControl(step) && step.precheck === 'verdict') &&
-      ". Less trusted guards cannot deny or clear a value that a precheck deletes, even if the filter passes it on under another name. Move such a check to the filter's policy",
-  ]
-    .filter(Boolean)
-    .join('');
+  return steps.some((step) => isControl(step) && step.precheck === 'verdict')
+    ? ". This can open access: the responses of a precheck skip authentication services, and less trusted guards cannot deny or clear a value that a precheck deletes, even if the filter passes it on under another name. Move such a check to the filter's policy"
+    : '';
 }

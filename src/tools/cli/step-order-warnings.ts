@@ -4,22 +4,38 @@ import type { FilesState } from '../../control-plane/files/files-state.js';
 import { lineOf } from '../../control-plane/files/tracked-object.js';
 import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import type { ExternalAuth, HttpFilter } from '../../shared/ir/http-filter.js';
+import { isCredentialName } from '../../shared/ir/credential-names.js';
+import {
+  type ExternalAuth,
+  type HttpFilter,
+  modifiedHeaders,
+  receivesHeader,
+} from '../../shared/ir/http-filter.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import { withServerBlocks } from '../../shared/ir/printed-snippets.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import {
+  authenticates,
   controlsOf,
-  editsMissedByAuth,
+  isControl,
+  isExternalAuth,
+  isPolicyFilter,
+  isPrecheck,
+  lateRewrites,
   isTricksterFilter,
   type RuleControl,
   stepsOf,
 } from '../../shared/ir/request-order.js';
 import { someField } from '../../shared/util/some-field.js';
 import { routeId } from '../diagnostics/object-ids.js';
+import { isSeenBy, pathsOf } from '../../shared/ir/merge-guards.js';
+import type { FilterControl } from '../../controls/filter/config.js';
 
 type ControlOf = (key: string) => AccessControl | undefined;
+type Finding = readonly [severity: FileProblem['severity'], message: string];
 
+/** Narrower than `isCredentialName`, because a warning fails `--strict`. */
+const CREDENTIAL_NAME = /^(authorization|cookie)$|(token|api-?key|secret)$/;
 const PROXY_HEADERS = 'snippet-proxy-headers';
 
 export function stepOrderWarnings(
@@ -29,18 +45,28 @@ export function stepOrderWarnings(
   const controls = new Map(configuration.accessControls.map((control) => [control.key, control]));
   const controlOf: ControlOf = (key) => controls.get(key);
   const warnings = new Map<string, FileProblem>();
-  const warn = (id: string, field: string, message: string): void => {
+  const warn = (id: string, field: string, message: string, severity: Finding[0] = 'warning'): void => {
     const tracked = objects.get(id);
     if (!tracked) return;
     const { found, object } = tracked;
     const path = object.kind === 'Ingress' ? 'spec' : field;
     const location = { file: found.file, line: lineOf(found, path), object: problemNameOf(object), path };
-    warnings.set([id, path, message].join(), { severity: 'warning', ...location, message });
+    warnings.set([id, path, message].join(), { severity, ...location, message });
   };
   for (const { key, rules } of configuration.routes)
-    for (const rule of rules)
-      for (const message of [...missedEdits(rule, controlOf), ...unverifiedIdentities(rule, controlOf)])
+    for (const rule of rules) {
+      for (const message of [
+        ...policyEdits(rule, controlOf),
+        ...unverifiedIdentities(rule, controlOf),
+        ...responsesBeforeLogin(rule, controlOf),
+      ])
         warn(routeId(key), `spec.rules[${rule.index}]`, message);
+      for (const [severity, message] of [
+        ...editsBeforeGuards(rule, controlOf),
+        ...furtherCalls(rule, controlOf, configuration),
+      ])
+        warn(routeId(key), `spec.rules[${rule.index}]`, message, severity);
+    }
   for (const id of listenerSetsBeforeFilters(configuration))
     warn(
       id,
@@ -50,14 +76,155 @@ export function stepOrderWarnings(
   return [...warnings.values()];
 }
 
-function missedEdits(rule: HttpRule, controlOf: ControlOf): readonly string[] {
-  return editsMissedByAuth(stepsOf(rule)).flatMap((step) => {
-    const control = controlOf(step.key);
-    if (!control || !editsRequests(step, rule, controlOf)) return [];
-    return isTricksterFilter(step)
-      ? `lists ${titleOf(control)} before ExternalAuth, but a policy names it too, so ExternalAuth does not see its edits. Attach it only once`
-      : `runs the ${titleOf(control)} after ExternalAuth, because it waits for a TricksterFilter. ExternalAuth does not see its edits, and they override the service's headers. Make them in the rule's filters instead, before or after ExternalAuth`;
+function policyEdits(rule: HttpRule, controlOf: ControlOf): readonly string[] {
+  const steps = stepsOf(rule);
+  return [...controlsOf(steps).filter((one) => one.isListedBeforeAuth), ...lateRewrites(steps)].flatMap(
+    (step) => {
+      const control = controlOf(step.key);
+      if (!control || !editsRequests(step, rule, controlOf)) return [];
+      return isTricksterFilter(step)
+        ? `lists ${titleOf(control)} before ExternalAuth, but a policy names it too, so ExternalAuth first checks the request without its edits. Attach it only once`
+        : `has ExternalAuth check the client's request and then the result of the ${titleOf(control)}, which waits for a TricksterFilter. The service must allow both, so removing a prefix can deny every user. Make the edits in the rule's filters instead, before or after ExternalAuth`;
+    },
+  );
+}
+
+/** The TricksterFilters of policies, cache policies and snippets whose edits can cause another call of ExternalAuth. */
+function furtherCalls(
+  rule: HttpRule,
+  controlOf: ControlOf,
+  { policies }: ProxyConfiguration,
+): readonly Finding[] {
+  const steps = stepsOf(rule);
+  const ofFilters = controlsOf(steps.some(isExternalAuth) ? steps : []).flatMap((step) => {
+    const filter = isPolicyFilter(step) && requestFilter(step, controlOf);
+    if (!filter) return [];
+    const login =
+      step.owner === 'route' && mayServeContent(filter) ? ". The filter's own responses need the login" : '';
+    return `${titleOf(filter)} changes what the service receives${login}`;
   });
+  const ofCaches = rule.backends.flatMap(({ filters, policy = rule.policy }) =>
+    [...rule.filters, ...filters]
+      .filter((filter) => filter.type === 'external-auth')
+      .flatMap((service) =>
+        (policies.find(({ key }) => key === policy)?.requestHeaders ?? [])
+          .map(({ name }) => name.toLowerCase())
+          .filter((name) => receivesHeader(service, name) && !isCredentialName(name))
+          .map((name) => `a cache policy changes ${name}`),
+      ),
+  );
+  const snippets = steps.some(isExternalAuth) ? snippetsOf(rule, controlOf) : [];
+  const ofSnippets =
+    someField(snippets, (field, value) => field === 'proxyPass' && value !== undefined) &&
+    someField(snippets, isProxyHeaders)
+      ? ['proxy_set_header beside proxy_pass changes what the service receives']
+      : [];
+  return [...ofFilters, ...ofCaches, ...ofSnippets].map((cause) => [
+    'note',
+    `needs ExternalAuth to allow a second request if ${cause}. The backend then gets the identity of that call. Credentials, such as keys and tokens, stay the client's. To choose what it checks, use the rule's filters, before or after ExternalAuth`,
+  ]);
+}
+
+/** A precheck runs a filter ahead of an authentication service that would otherwise protect its responses. */
+function responsesBeforeLogin(rule: HttpRule, controlOf: ControlOf): readonly string[] {
+  const steps = stepsOf(rule);
+  return steps.filter(isPrecheck).flatMap((step) => {
+    const filter = step.precheck === 'verdict' && requestFilter(step, controlOf);
+    const regular = steps.findLastIndex((one) => isControl(one) && one.key === step.key);
+    return filter &&
+      mayServeContent(filter) &&
+      steps
+        .slice(steps.indexOf(step), regular)
+        .some((one) => authenticates(one) && !(isControl(one) && one.isSelfContained === true))
+      ? `runs ${titleOf(filter)} as a precheck before authentication, so its own responses need no login. Attach the filter and the authentication at the same level`
+      : [];
+  });
+}
+
+/** Filters that change what a later guard reads. Only what is rarely intended is a warning, and the rest a note. */
+function editsBeforeGuards(rule: HttpRule, controlOf: ControlOf): readonly Finding[] {
+  return pathsOf(rule).flatMap((path) =>
+    path.flatMap((guard, position) =>
+      path.slice(0, position).flatMap((step): readonly Finding[] => {
+        if (guard.type === 'external-auth') return beforeService(step, guard, controlOf);
+        const filter = listedFilter(guard, controlOf);
+        if (!filter || step.type !== 'rewrite' || !step.path) return [];
+        const checksPath = /\b(pathname|href)\b/.test(filter.code) && responsesOf(filter) > 0;
+        return [
+          [
+            checksPath ? 'warning' : 'note',
+            `rewrites the path before ${titleOf(filter)}. This can open access if the filter checks the client's path: list it first in that case`,
+          ],
+        ];
+      }),
+    ),
+  );
+}
+
+function beforeService(
+  step: RuleControl | HttpFilter,
+  service: ExternalAuth,
+  controlOf: ControlOf,
+): readonly Finding[] {
+  const filter = listedFilter(step, controlOf);
+  if (filter)
+    return [
+      [
+        mayServeContent(filter) ? 'warning' : 'note',
+        `runs ${titleOf(filter)} before ExternalAuth. This can open access: its own responses need no login, and the service checks its edits. Unless that is intended, list ExternalAuth first`,
+      ],
+    ];
+  const control = step.type === 'control' ? controlOf(step.key) : undefined;
+  if (control?.type === 'rewriter')
+    return control.instructions
+      .flatMap(([what, how, name = '']) => (what === 'header' && how === 'set' ? name.toLowerCase() : []))
+      .filter((name) => CREDENTIAL_NAME.test(name) && receivesHeader(service, name))
+      .map((name) => [
+        'warning',
+        `has a request rewriter that sets ${name} before ExternalAuth, so the service does not check the client's credentials. This can open access. Set it in a filter after ExternalAuth`,
+      ]);
+  if (!isSeenBy(service, step)) return [];
+  if (step.type !== 'request-headers')
+    return [
+      [
+        'note',
+        "rewrites the URL before ExternalAuth. This can open access if the service decides by the client's URL: list ExternalAuth first in that case",
+      ],
+    ];
+  const names = modifiedHeaders(step).filter((name) => name === 'host' || receivesHeader(service, name));
+  const changes = `changes ${names.join(', ')} before ExternalAuth`;
+  return names.some((name) => CREDENTIAL_NAME.test(name))
+    ? [
+        [
+          'warning',
+          `${changes}, so the service does not check the client's credentials. This can open access, or deny every user. List ExternalAuth first`,
+        ],
+      ]
+    : [
+        [
+          'note',
+          `${changes}. This can open access if the service expects the client's value: list ExternalAuth first in that case`,
+        ],
+      ];
+}
+
+/** Undefined unless the step is an ExtensionRef whose filter has `onRequest`. */
+function listedFilter(step: RuleControl | HttpFilter, controlOf: ControlOf): FilterControl | undefined {
+  return step.type === 'control' && step.isListed === true ? requestFilter(step, controlOf) : undefined;
+}
+
+function requestFilter({ key }: RuleControl, controlOf: ControlOf): FilterControl | undefined {
+  const control = controlOf(key);
+  return control?.type === 'filter' && control.hooks.includes('onRequest') ? control : undefined;
+}
+
+/** An estimate from the source text, which decides only between a warning and a note. */
+function responsesOf({ code }: FilterControl): number {
+  return code.match(/\bResponse\s*[.(]/g)?.length ?? 0;
+}
+
+function mayServeContent(filter: FilterControl): boolean {
+  return responsesOf(filter) > (filter.code.match(/\bstatus:\s*[45]\d\d\b/g)?.length ?? 0);
 }
 
 function editsRequests({ key }: RuleControl, rule: HttpRule, controlOf: ControlOf): boolean {
@@ -73,18 +240,18 @@ function unverifiedIdentities(rule: HttpRule, controlOf: ControlOf): readonly st
     rule.filters.some(({ type }) => type === 'mirror') ||
     controlsOf(steps).some(({ key }) => controlOf(key)?.type === 'request-copies');
   const ofBackends = rule.backends.flatMap(({ filters }) => filters.filter(setsIdentity));
-  if (hasMirror && ofBackends.length > 0)
+  if (hasMirror && ofBackends.some(({ protocol }) => protocol === 'grpc'))
     messages.push(
-      "mirrors requests before the ExternalAuth of a backendRef, so the mirror gets the client's own identity headers. Move ExternalAuth to the rule",
+      "mirrors requests before the gRPC ExternalAuth of a backendRef, so the mirror gets the client's own identity headers. Move ExternalAuth to the rule",
     );
-  const isLate = editsMissedByAuth(steps).some(({ key }) => key === PROXY_HEADERS);
+  const isLate = lateRewrites(steps).some(({ key }) => key === PROXY_HEADERS);
   const names = [...(isLate ? [] : ofRule), ...ofBackends].flatMap((one) => one.allowedResponseHeaders);
   const snippets = names.length === 0 ? [] : snippetsOf(rule, controlOf);
   for (const name of names) {
     const variable = `http_${name.toLowerCase().replaceAll('-', '_')}`;
     if (someField(snippets, (field, value) => field === 'variable' && value === variable))
       messages.push(
-        `has a snippet that reads $${variable} before ExternalAuth sets ${name}, so it gets the client's value. Have the backend read ${name} itself`,
+        `has a snippet that reads $${variable} before ExternalAuth sets ${name}, so it does not get the service's value. Have the backend read ${name} itself`,
       );
   }
   return messages;

@@ -16,7 +16,6 @@ import {
 import { SnippetRun } from '../../engine/scripting/snippets/snippet-state.js';
 import { NO_ROUTE } from '../../engine/pipeline/exchange/contracts/route-status.js';
 import type { Router } from '../../engine/pipeline/exchange/contracts/router.js';
-import { DeadlineTimers } from '../../engine/runtime/time/deadlines.js';
 import { TimerWheel } from '../../engine/base/time/timer-wheel.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpRoute, HttpRule, WeightedBackend } from '../../shared/ir/http.js';
@@ -99,7 +98,7 @@ function run(matched: Destination, controls: Controls, { tables, listener, head 
     cache: undefined,
     observer: { onExchangeEnd: () => undefined, onRequestRefused: () => undefined },
     counters: new Float64Array(COUNTERS_LENGTH),
-    deadlines: new DeadlineTimers(new TimerWheel()),
+    wheel: new TimerWheel(),
   };
   const body = new BodyChunk().set(Buffer.alloc(0), 0, 0, true);
   const exchange = new HttpExchange(

@@ -111,6 +111,7 @@ const FIXES = new Map([
     'PolicyNotApplied',
     'Replace that policy with a TricksterTrafficPolicy, or list it in the annotation trickstercache.org/ignore-policies.',
   ],
+  ['IdentityNotAvailable', 'Move ExternalAuth from the backendRef to the filters of the rule.'],
   ['FilterNotFound', 'Create or correct the TricksterFilter in the namespace of the route.'],
   ['FiltersDisabled', 'Set the class parameter filters to true, or remove the filter.'],
   ['CallFailed', 'Correct the filter at the line in the message, and check it with test-filter.'],

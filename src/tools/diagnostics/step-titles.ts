@@ -1,7 +1,12 @@
 import { FILTER_TITLES } from '../../shared/ir/http-filter.js';
 import {
-  filtersHiddenFrom,
+  controlsOf,
   isControl,
+  isExternalAuth,
+  isPolicyFilter,
+  isPrecheck,
+  isTricksterFilter,
+  rewritesAfter,
   type RuleStep,
   type TrustLevel,
 } from '../../shared/ir/request-order.js';
@@ -30,12 +35,29 @@ export function stepTitles(
   return steps.flatMap((step, position) => {
     if (step.type === 'seal') return [];
     const title = isControl(step) ? titleOf(step.key) : FILTER_TITLES[step.type];
-    const hidden = filtersHiddenFrom(steps, position).map(titleOf);
+    const edits = isExternalAuth(step)
+      ? [...controlsOf(steps).filter(isPolicyFilter), ...rewritesAfter(steps, position)]
+      : [];
     const details = (
       isControl(step)
         ? [OWNERS[step.owner], step.counts && COUNTS[step.counts], step.precheck && 'precheck']
-        : [location, hidden.length > 0 && `without the values set by ${hidden.join(' and ')}`]
+        : [
+            location,
+            edits.length > 0 &&
+              `also checks the edits of ${edits.map(({ key }) => titleOf(key)).join(' and ')}`,
+          ]
     ).filter(Boolean);
     return details.length === 0 ? title : `${title} (${details.join(', ')})`;
   });
+}
+
+/** The page of the manual for a rule whose steps do not simply run once, each on the result of the last. */
+export function stepReference(steps: readonly RuleStep[]): string | undefined {
+  const [first, last] = [steps.findIndex(isExternalAuth), steps.findLastIndex(isExternalAuth)];
+  const concernsService =
+    first >= 0 &&
+    (steps.some(isPolicyFilter) ||
+      steps.slice(0, last).some(isTricksterFilter) ||
+      rewritesAfter(steps, first).length > 0);
+  return concernsService || steps.some(isPrecheck) ? 'docs/reference/step-order.md' : undefined;
 }

@@ -17,6 +17,7 @@ import { pathsOf } from '../../shared/ir/merge-guards.js';
 import { isRequestModifier, type RuleControl } from '../../shared/ir/request-order.js';
 import type { OrderedStep } from './compare-order.js';
 import type { CachedBackends } from './compare-sharing.js';
+import { cacheOwnerOf, type ControlOf } from '../../shared/ir/cache-owner.js';
 
 export interface Target {
   /** For people: the backends with their shares, a redirect, or the gateway's own status. */
@@ -30,6 +31,8 @@ export interface Behavior extends Target {
   /** The steps that check or change a request, in order. Backends with filters of their own have a list each. */
   readonly orders: readonly (readonly OrderedStep[])[];
   readonly cached: CachedBackends;
+  /** The cache and the owner of each cached backend's entries, by the backend's name. */
+  readonly cacheOwners: ReadonlyMap<string, string>;
   readonly caching: Settings;
   /** Where each backend's requests go, by the backend's name. */
   readonly destinations: ReadonlyMap<string, Settings>;
@@ -57,6 +60,7 @@ export function digestOfBehavior({
   guards,
   orders,
   caching,
+  cacheOwners,
   destinations,
   groups,
   unexplained,
@@ -65,7 +69,7 @@ export function digestOfBehavior({
   const parts = [...guards.map(({ digest }) => digest), ...named.map(([name, one]) => name + digestOf(one))];
   const guarded = orders.filter((steps) => steps.some(({ protects }) => protects));
   parts.push(...new Set(guarded.map((steps) => steps.map(({ digest }) => digest).join())));
-  return [target, digestOf(caching), digestOf(unexplained), ...parts.sort()].join();
+  return [target, digestOf(caching), digestOf(unexplained), ...cacheOwners.values(), ...parts.sort()].join();
 }
 
 const NONE: Settings = new Map();
@@ -81,9 +85,11 @@ export class Behaviors {
   readonly #destination: (key: string) => object;
   readonly #control: (key: string) => DescribedControl;
   readonly #policy: (key: string | undefined) => CachePolicy | undefined;
+  readonly #controlOf: ControlOf;
+  readonly #routeKeys: ReadonlyMap<HttpRule, string>;
 
   constructor(
-    { upstreams, accessControls, policies, certificates }: ProxyConfiguration,
+    { routes, upstreams, accessControls, policies, certificates }: ProxyConfiguration,
     services: ClusterSnapshot['Service'],
   ) {
     const [upstreamOf, controlOf, policyOf, certificateOf] = [
@@ -130,6 +136,10 @@ export class Behaviors {
       });
       return { ...guardOf(titleOf(control), settings), control, protects: description.protects(control) };
     });
+    this.#controlOf = (key) => controlOf.get(key);
+    this.#routeKeys = new Map(
+      [...routes].flatMap(({ key, rules }) => rules.map((rule) => [rule, key] as const)),
+    );
     this.#policy = (key) => policyOf.get(key ?? '');
   }
 
@@ -197,6 +207,7 @@ export class Behaviors {
       ],
       orders: this.#orders({ ...rule, backends }),
       cached: cachedBackends(backends, policyOf),
+      cacheOwners: this.#cacheOwners(rule, backends),
       caching: this.#perBackend(own ? [{ weight: 1, upstream: '', filters: [] }] : backends, (backend) => ({
         ...policyOf(backend),
         key: undefined,
@@ -225,6 +236,18 @@ export class Behaviors {
         ...this.#perBackend(backends, (backend) => without(backend, EXPLAINED_OF_BACKEND)),
       ]),
     };
+  }
+
+  #cacheOwners(rule: HttpRule, backends: readonly WeightedBackend[]): Behavior['cacheOwners'] {
+    const route = this.#routeKeys.get(rule) ?? '';
+    return new Map(
+      backends.flatMap((backend) => {
+        const policy = this.#policy(backend.policy ?? rule.policy);
+        if (policy?.handler !== 'proxycache') return [];
+        const owner = cacheOwnerOf({ route, rule, backend, policy }, this.#controlOf);
+        return [[backendName(backend.upstream ?? ''), policy.cacheName + owner] as const];
+      }),
+    );
   }
 
   #destinations(backends: readonly WeightedBackend[]): Behavior['destinations'] {

@@ -66,10 +66,14 @@ function* headerRisks(settings: CacheSettings): Generator<Risk> {
       responseHeaders.some((own) => describeEdit(own) === message);
     if (message !== undefined) yield { field: 'responseHeaders', isSetBy, message };
   }
-  const tenantHeader = TENANT_HEADERS.find(anyNameTest(settings.seriesIgnoredHeaders ?? []));
-  if (tenantHeader !== undefined) {
-    const message = `covers ${tenantHeader}, so tenants that differ in this header share series; list only headers that never change a result`;
-    yield riskOf(settings, 'seriesIgnoredHeaders', 'timeSeries.ignoreHeaders', message);
+  for (const [setting, field] of [
+    ['keyIgnoredHeaders', 'key.ignoreHeaders'],
+    ['seriesIgnoredHeaders', 'timeSeries.ignoreHeaders'],
+  ] as const) {
+    const tenantHeader = TENANT_HEADERS.find(anyNameTest(settings[setting] ?? []));
+    if (tenantHeader === undefined) continue;
+    const message = `covers ${tenantHeader}, so tenants that differ in this header share responses; list only headers that never change a result`;
+    yield riskOf(settings, setting, field, message);
   }
 }
 
@@ -95,7 +99,7 @@ function isSafeWithCookies(settings: CacheSettings): boolean {
   return (
     (bypassCookies.includes('*') && !bypassExceptCookies.includes('*')) ||
     stripCookies.includes('*') ||
-    settings.cookiesRequirePublic === true ||
+    (settings.cookiesRequirePublic === true && !bypassExceptCookies.includes('*')) ||
     [...(settings.bypassHeaders ?? []), ...(settings.keyHeaders ?? [])].includes('cookie')
   );
 }

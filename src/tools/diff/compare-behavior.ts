@@ -131,7 +131,11 @@ export function changeOf(
 
 function compareCaching(before: Behavior, after: Behavior): readonly Change[] {
   const [wasCached, isCached] = [before.cached.size > 0, after.cached.size > 0];
-  if (wasCached === isCached)
-    return changeOf('caching', 'changes its cache policy', before.caching, after.caching);
-  return [{ kind: 'caching', message: isCached ? 'is now cached' : 'is no longer cached' }];
+  if (wasCached !== isCached)
+    return [{ kind: 'caching', message: isCached ? 'is now cached' : 'is no longer cached' }];
+  const changes = changeOf('caching', 'changes its cache policy', before.caching, after.caching);
+  const kept = [...after.cacheOwners].filter(([name]) => before.cacheOwners.has(name));
+  const isEmptied =
+    isCached && (kept.length === 0 || kept.some(([name, owner]) => before.cacheOwners.get(name) !== owner));
+  return isEmptied ? [...changes, { kind: 'caching', message: 'starts with an empty cache' }] : changes;
 }

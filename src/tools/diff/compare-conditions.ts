@@ -54,7 +54,7 @@ function keyOf({ subject, part, condition }: BadCondition): string {
   return `${subject} ${part} ${condition.type} ${condition.reason}`;
 }
 
-function badConditions(plan: StatusPlan): readonly BadCondition[] {
+export function badConditions(plan: StatusPlan): readonly BadCondition[] {
   return [...plan].flatMap(({ object: { kind, namespace, name }, status }) => {
     const subject = `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`;
     return partsOf(status).flatMap(([part, conditions]) =>

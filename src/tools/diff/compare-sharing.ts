@@ -36,7 +36,7 @@ function lostSafeguards(before: CachePolicy, after: CachePolicy): readonly strin
   const losses = {
     'bypass.cookies': !covers(cookies, before.bypassCookies),
     'bypass.exceptCookies':
-      before.bypassCookies?.includes('*') === true &&
+      (before.bypassCookies?.includes('*') === true || before.cookiesRequirePublic === true) &&
       !covers([...(before.bypassExceptCookies ?? []), ...stripCookies, ...keyCookies], bypassExceptCookies),
     'bypass.headers': !covers(headers, before.bypassHeaders),
     'bypass.requestCookies': isOnlyIn(before, after, 'cookiesRequirePublic') && !cookies.includes('*'),

@@ -5,6 +5,7 @@
  */
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { ADDRESS_SCOPES, type AddressScope } from '../../control-plane/graph/addresses/address-scope.js';
+import { type Reaches, wideningsOf } from '../../control-plane/graph/addresses/load-balancer-reach.js';
 import { isBad } from '../../control-plane/planning/condition-state.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import type { Translation } from '../../control-plane/translation/translation.js';
@@ -21,20 +22,28 @@ const DESCRIPTIONS: Readonly<Record<AddressScope, string>> = {
   shared: 'the address that all Gateways share',
 };
 
-/** The widest address of a route. */
+/** One address of a route. */
 interface Exposure {
   readonly scope: AddressScope;
+  readonly reaches: Reaches | undefined;
   readonly parent: string;
 }
 
 /** Reports the routes that more clients can reach than before, because their Gateway or its address has changed. */
 function compareAddresses(before: StatusPlan, after: StatusPlan, findings: FindingSet): void {
   const old = exposuresOf(before);
-  for (const [subject, now] of exposuresOf(after)) {
-    const was = old.get(subject);
-    if (!was || !isWider(now, was)) continue;
-    const message = `moves to a wider address: from ${describe(was)} to ${describe(now)}`;
-    findings.add({ kind: 'unprotected', subject, paths: [], message });
+  for (const [subject, exposures] of exposuresOf(after)) {
+    const [change] =
+      exposures
+        .map((now) => (old.get(subject) ?? []).map((was) => findWidening(was, now)))
+        .find((changes) => !changes.includes(undefined)) ?? [];
+    if (change !== undefined)
+      findings.add({
+        kind: 'unprotected',
+        subject,
+        paths: [],
+        message: `moves to a wider address: ${change}`,
+      });
   }
 }
 
@@ -42,8 +51,14 @@ function describe({ scope, parent }: Exposure): string {
   return `${DESCRIPTIONS[scope]} (${parent})`;
 }
 
-function isWider(a: Exposure, b: Exposure): boolean {
-  return ADDRESS_SCOPES.indexOf(a.scope) > ADDRESS_SCOPES.indexOf(b.scope);
+function findWidening(was: Exposure, now: Exposure): string | undefined {
+  if (ADDRESS_SCOPES.indexOf(now.scope) > ADDRESS_SCOPES.indexOf(was.scope))
+    return `from ${describe(was)} to ${describe(now)}`;
+  const [wider] = was.reaches && now.reaches ? wideningsOf(was.reaches, now.reaches) : [];
+  return (
+    wider &&
+    `on ${wider.provider}, its load balancer changes from ${wider.from} to ${wider.to} (${now.parent})`
+  );
 }
 
 function nameOf({
@@ -59,20 +74,24 @@ function nameOf({
 }
 
 /** By route. */
-function exposuresOf(plan: StatusPlan): ReadonlyMap<string, Exposure> {
-  const scopes = new Map<string, AddressScope>();
-  for (const { object, status } of plan)
-    if (status.shape === 'gateway' || status.shape === 'listenerset')
-      scopes.set(nameOf(object), status.scope ?? 'shared');
-
-  const exposures = new Map<string, Exposure>();
+function exposuresOf(plan: StatusPlan): ReadonlyMap<string, readonly Exposure[]> {
+  const parents = new Map<string, Exposure>();
   for (const { object, status } of plan) {
-    for (const { parentRef, conditions } of status.shape === 'route' ? status.parents : []) {
-      const parent = nameOf(parentRef);
-      const [scope, known] = [scopes.get(parent), exposures.get(nameOf(object))];
-      if (scope === undefined || conditions.some((one) => one.type === 'Accepted' && isBad(one))) continue;
-      if (!known || isWider({ scope, parent }, known)) exposures.set(nameOf(object), { scope, parent });
-    }
+    if (status.shape !== 'gateway' && status.shape !== 'listenerset') continue;
+    const parent = nameOf(object);
+    parents.set(parent, { parent, scope: status.scope ?? 'shared', reaches: status.reaches });
+  }
+
+  const exposures = new Map<string, readonly Exposure[]>();
+  for (const { object, status } of plan) {
+    if (status.shape !== 'route') continue;
+    const accepted = status.parents.filter(
+      ({ conditions }) => !conditions.some((one) => one.type === 'Accepted' && isBad(one)),
+    );
+    exposures.set(
+      nameOf(object),
+      accepted.flatMap(({ parentRef }) => parents.get(nameOf(parentRef)) ?? []),
+    );
   }
   return exposures;
 }

@@ -10,6 +10,7 @@ const CACHE_POLICY: Readonly<Record<Exclude<keyof CachePolicy, 'key'>, Term>> = 
   provider: 'provider',
   volatileMs: 'timeSeries.volatileWindow',
   seriesTtlMs: 'timeSeries.ttl',
+  keyIgnoredHeaders: 'key.ignoreHeaders',
   seriesIgnoredHeaders: 'timeSeries.ignoreHeaders',
   retentionMs: 'timeSeries.retention',
   retentionPoints: 'timeseries_retention_factor',

@@ -35,7 +35,7 @@ const SHOWN =
   keyHeaders keyCookies keyAuthenticated keys mode vary handler provider cacheName operation scheme hostname host
   protocol method backend share endpoints selector externalName targetPort serverName trustedProxies rewrite
   collapsedForwarding resultHeader lifetime sameSite hooks allowedMethods allowedContentTypes additionalContentTypes
-  applications partialInspection bypassExceptCookies stripQuery stripCookies seriesIgnoredHeaders tagHeaders
+  applications partialInspection bypassExceptCookies stripQuery stripCookies keyIgnoredHeaders seriesIgnoredHeaders tagHeaders
   negativeCacheName corsMode stepAlignment allowFrom`);
 
 /** Nor do the exclusions of a firewall hold secrets, although other fields with their names may. */

@@ -1,4 +1,4 @@
-/** The type declarations of the API in `engine/pipeline/sandbox/prelude.ts`. `make docs` writes them to `types/filter.d.ts`. */
+/** The type declarations of the API in `engine/scripting/sandbox/prelude.ts`. `make docs` writes them to `types/filter.d.ts`. */
 export const FILTER_DECLARATIONS = `// The API of a TricksterFilter. Use it with "lib": ["es2023"] and "types": [] in tsconfig.json.
 //
 // A filter exports one or more of these functions:

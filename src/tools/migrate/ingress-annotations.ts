@@ -22,6 +22,7 @@ import {
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import {
   hasEvent,
+  mayBeReadByNginx,
   unappliedAnnotations,
 } from '../../control-plane/ingress/annotations/unapplied-annotations.js';
 import {
@@ -180,12 +181,18 @@ function assess(
   const effect = effectOfAnnotation(key, value);
   const isNative = source === 'own' || isNginx(source);
   if (effect === 'guard' || isNamedLikeNginxGuard(key, value))
-    return isNative && served.isProtected ? [] : [closing(key, 'restricts access and is not converted')];
+    return isNative && served.isProtected ? [] : [assessGuard(key, value, source)];
   if (effect === 'irrelevant') return [];
   if (isNative) return source === 'likely-nginx' ? assessWithoutClass(key, effect === 'setting', served) : [];
   return effect === 'unknown' && (source === 'unknown' || mayConcernIngress(key))
     ? [closing(key, 'is not converted, and may restrict access')]
     : [differing(key, 'is not converted')];
+}
+
+function assessGuard(key: string, value: string, source: IngressSource): Finding {
+  return source === 'nginx' && effectOfAnnotation(key, value) === 'guard' && !mayBeReadByNginx(key, value)
+    ? { ...differing(key, 'is not converted, and ingress-nginx has ignored it too'), effect: 'none' }
+    : closing(key, 'restricts access and is not converted');
 }
 
 /** Charts often have the annotations of several controllers, so only one that is named like a restriction closes the rules. */

@@ -20,7 +20,9 @@ describe('docs/reference/commands.md', () => {
   it('has a row for each command', () => {
     const rows = readFileSync('docs/reference/commands.md', 'utf8').matchAll(/^\| `([a-z-]+)/gm);
     const { commands } = createProgram(() => undefined);
-    expect([...rows].map(([, name]) => name)).to.have.members(commands.map((command) => command.name()));
+    expect([...new Set([...rows].map(([, name]) => name))]).to.have.members(
+      commands.map((command) => command.name()),
+    );
   });
 });
 

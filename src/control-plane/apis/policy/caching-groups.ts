@@ -41,6 +41,9 @@ const key = Type.Optional(
         'Request headers to add to the cache key. Inherited if omitted; an empty list means none.',
       ),
       cookies: names('Cookies to add to the cache key. Inherited if omitted; an empty list means none.'),
+      ignoreHeaders: names(
+        'Request headers that never change a response, in addition to the known ones. They are forwarded, do not make a request personal, and are left out of the key of time series. A trailing * matches any suffix. Never list a header that selects a tenant or user.',
+      ),
       authenticated: choice(
         ['Private', 'PerUser', 'Shared'],
         'How responses to authenticated requests are cached. Private (the default): only if they say public or s-maxage. PerUser: separately for each user. Shared: once for all authenticated users.',
@@ -144,12 +147,12 @@ const bypass = Type.Optional(
         'Requests with any of these cookies bypass the cache. A trailing * matches any suffix. * alone matches every cookie that is not in exceptCookies or strip.cookies.',
       ),
       exceptCookies: names(
-        'Cookies that * in cookies does not match. They reach the backend, so they must be in key.cookies if they change the response.',
+        'Cookies that * in cookies does not match, and that do not make a request personal. They reach the backend, so they must be in key.cookies if they change the response.',
       ),
       headers: headerNames('Requests with any of these headers bypass the cache.'),
       requestCookies: choice(
         ['Allow', 'RequirePublic'],
-        'Whether the response to a request with cookies is stored: like any other (Allow, the default), or only if it says public (RequirePublic). The request can get a cache hit either way.',
+        'Whether the response to a request with cookies is stored: like any other (Allow, the default), or only if it says public (RequirePublic). With RequirePublic, the request gets a hit only within a lifetime from the backend.',
       ),
       setCookie: choice(
         ['Honor', 'Ignore'],

@@ -29,9 +29,7 @@ export const cachePolicySettings = {
           'How long new points can still change because of late samples. They are fetched on every request. Defaults to 90s.',
         ),
         ttl: tricksterDuration('How long cached points are used. Defaults to 6h.'),
-        ignoreHeaders: names(
-          'Request headers that never change a result, in addition to the built-in list. They are forwarded, but left out of the key. A trailing * matches any suffix. Never list a header that selects a tenant or user.',
-        ),
+        ignoreHeaders: names('Like key.ignoreHeaders, but only for the key of series. Both lists apply.'),
         retention: tricksterDuration('Older points are not cached. Unlimited by default.'),
         servePartial: flag(
           'If the backend is down, returns the cached part of the window with a warning instead of an error.',

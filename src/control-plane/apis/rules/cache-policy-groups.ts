@@ -2,7 +2,7 @@ import { SAME_SETTINGS, type TricksterCachePolicy } from '../policy/trickster-ca
 import { fieldPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen } from './rule.js';
 
-/** A field of before there were groups and that of a group are one setting. */
+/** Some settings have an earlier name, which is still accepted. */
 export function* settingsGivenOnce({ spec }: TricksterCachePolicy): Generator<FieldProblem> {
   for (const [field, group, inGroup] of SAME_SETTINGS) {
     const fields: Readonly<Record<string, unknown>> = spec[group] ?? {};

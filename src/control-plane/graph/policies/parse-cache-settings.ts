@@ -5,103 +5,60 @@ import { duration, edits, field, headerNames, type SettingField } from './settin
 
 /** Fields of a policy for backends that are databases of time series. */
 const TIME_SERIES_FIELDS: readonly SettingField[] = [
-  field(
-    'provider',
-    ({ provider }) => provider,
-    (provider) => ({ provider }),
-  ),
+  field('provider', (provider) => ({ provider })),
   field(
     'timeSeries.volatileWindow',
-    ({ timeSeries }) => timeSeries?.volatileWindow,
     duration((volatileMs) => ({ volatileMs })),
   ),
   field(
     'timeSeries.ttl',
-    ({ timeSeries }) => timeSeries?.ttl,
     duration((seriesTtlMs) => ({ seriesTtlMs })),
   ),
   field(
     'timeSeries.ignoreHeaders',
-    ({ timeSeries }) => timeSeries?.ignoreHeaders,
     headerNames((seriesIgnoredHeaders) => ({ seriesIgnoredHeaders })),
   ),
   field(
     'timeSeries.retention',
-    ({ timeSeries }) => timeSeries?.retention,
     duration((retentionMs) => ({ retentionMs })),
   ),
-  field(
-    'timeSeries.servePartial',
-    ({ timeSeries }) => timeSeries?.servePartial,
-    (servePartial) => ({ servePartial }),
-  ),
+  field('timeSeries.servePartial', (servePartial) => ({ servePartial })),
   field(
     'timeSeries.maxQueryRange',
-    ({ timeSeries }) => timeSeries?.maxQueryRange,
     duration((maxQueryRangeMs) => ({ maxQueryRangeMs })),
   ),
-  field(
-    'timeSeries.unknownRange',
-    ({ timeSeries }) => timeSeries?.unknownRange,
-    (mode) => ({ rejectsUnknownRange: mode === 'Reject' }),
-  ),
-  field(
-    'timeSeries.maxPoints',
-    ({ timeSeries }) => timeSeries?.maxPoints,
-    (maxQueryPoints) => ({ maxQueryPoints }),
-  ),
-  field(
-    'timeSeries.selfCheck',
-    ({ timeSeries }) => timeSeries?.selfCheck,
-    (selfCheck) => ({ selfCheck }),
-  ),
-  field(
-    'timeSeries.selfCheckPercent',
-    ({ timeSeries }) => timeSeries?.selfCheckPercent,
-    (selfCheckPercent) => ({ selfCheckPercent }),
-  ),
+  field('timeSeries.unknownRange', (mode) => ({ rejectsUnknownRange: mode === 'Reject' })),
+  field('timeSeries.maxPoints', (maxQueryPoints) => ({ maxQueryPoints })),
+  field('timeSeries.selfCheck', (selfCheck) => ({ selfCheck })),
+  field('timeSeries.selfCheckPercent', (selfCheckPercent) => ({ selfCheckPercent })),
   field(
     'timeSeries.reauthorizeAfter',
-    ({ timeSeries }) => timeSeries?.reauthorizeAfter,
     duration((reauthorizeMs) => ({ reauthorizeMs })),
   ),
   field(
     'timeSeries.passThroughTTL',
-    ({ timeSeries }) => timeSeries?.passThroughTTL,
     duration((passThroughTtlMs) => ({ passThroughTtlMs })),
   ),
-  field(
-    'stepAlignment',
-    ({ stepAlignment }) => stepAlignment,
-    (stepAlignment) => ({ stepAlignment }),
-  ),
+  field('stepAlignment', (stepAlignment) => ({ stepAlignment })),
 ];
 
 /** The fields of a policy that apply with or without caching, and also to gRPC. */
 const FORWARDING_FIELDS: readonly SettingField[] = [
   field(
     'timeout',
-    ({ timeout }) => timeout,
     duration((timeoutMs) => ({ timeoutMs })),
   ),
   field(
     'requestHeaders',
-    (spec) => spec.requestHeaders,
     edits((requestHeaders) => ({ requestHeaders })),
   ),
   field(
     'responseHeaders',
-    (spec) => spec.responseHeaders,
     edits((responseHeaders) => ({ responseHeaders })),
   ),
-  field(
-    'cors.mode',
-    ({ cors }) => cors?.mode,
-    (corsMode) => ({ corsMode }),
-  ),
+  field('cors.mode', (corsMode) => ({ corsMode })),
   field(
     'cors.headers',
-    ({ cors }) => cors?.headers,
     edits((corsHeaders) => ({ corsHeaders })),
   ),
 ];

@@ -15,16 +15,20 @@ export interface SettingField {
   readonly read: (spec: Spec) => CacheSettings | string | undefined;
 }
 
-export function field<T>(
-  path: string,
-  valueOf: (spec: Spec) => T | undefined,
-  reader: Reader<T>,
-): SettingField {
+/** `name` or `section.name`. */
+type Path = { [Key in keyof Spec]-?: Key | `${Key}.${keyof NonNullable<Spec[Key]> & string}` }[keyof Spec];
+type Member<T, Key> = NonNullable<T[Key & keyof T]>;
+type ValueAt<P> = P extends `${infer Section}.${infer Name}`
+  ? Member<Member<Spec, Section>, Name>
+  : Member<Spec, P>;
+
+export function field<P extends Path>(path: P, reader: Reader<ValueAt<P>>): SettingField {
+  const keys = path.split('.');
   return {
     path,
     read: (spec) => {
-      const value = valueOf(spec);
-      return value === undefined ? undefined : reader(value);
+      const value = keys.reduce<unknown>((parent, key) => Reflect.get(parent ?? {}, key), spec);
+      return value === undefined ? undefined : reader(value as ValueAt<P>);
     },
   };
 }

@@ -7,6 +7,12 @@ declare module '../config.js' {
   }
 }
 
+/** The default location. Caches, limits and backends tell callers apart by it, so a key with the scheme moves there. */
+export const KEY_HEADER = 'x-api-key';
+/** The scheme that a 401 names. */
+export const SCHEME = 'ApiKey';
+export const WITH_SCHEME = { type: 'header', name: 'authorization', prefix: `${SCHEME} ` } as const;
+
 /** Authentication by a key that belongs to a named caller. */
 export interface ApiKeyAuth {
   readonly type: 'api-key';

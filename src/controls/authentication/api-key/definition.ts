@@ -6,7 +6,7 @@ import { type References, Unresolved } from '../../control-definition.js';
 import { flag, header, requestPartList, unknownParts } from '../../schema-parts.js';
 import { TOKEN_LOCATION, toTokenLocation } from '../jwt/definition.js';
 import type { MethodDefinition } from '../method-definition.js';
-import type { ApiKeyAuth } from './config.js';
+import { type ApiKeyAuth, WITH_SCHEME } from './config.js';
 
 export const apiKeySchema = Type.Optional(
   Type.Object(
@@ -21,7 +21,7 @@ export const apiKeySchema = Type.Optional(
         requestPartList(
           ['header', 'cookie', 'query'],
           [],
-          'Where to look for the key, in order. Defaults to header:X-API-Key.',
+          'Where to look for the key, in order. Defaults to header:X-API-Key, then Authorization with the scheme ApiKey.',
         ),
       ),
       userHeader: header("The request header that passes the caller's name to the backend."),
@@ -45,10 +45,10 @@ export const apiKeyMethod: MethodDefinition<Spec, ApiKeySettings, ApiKeyAuth> = 
   problems: ({ tokenFrom }) => unknownParts(`${FIELD}.tokenFrom`, tokenFrom, TOKEN_LOCATION),
   secrets: ({ keysFrom }) => keysFrom.map(({ name }) => name),
   resolve: ({ keysFrom, ...rest }, references) => ({ ...rest, users: readKeys(keysFrom, references) }),
-  build: ({ users, tokenFrom = ['header:X-API-Key'], userHeader, forwardCredentials = false }) => ({
+  build: ({ users, tokenFrom, userHeader, forwardCredentials = false }) => ({
     type: 'api-key',
     users,
-    locations: tokenFrom.map(toTokenLocation),
+    locations: tokenFrom?.map(toTokenLocation) ?? [toTokenLocation('header:X-API-Key'), WITH_SCHEME],
     forwardCredentials,
     ...(userHeader !== undefined && { userHeader }),
   }),

@@ -13,12 +13,11 @@ import type { Revealed } from '../../../shared/util/revealed.js';
 import { type MethodStep, usersOf } from '../authenticator.js';
 import type { TokenLocation } from '../jwt/config.js';
 import { headerOf, hiderOf, removeToken, tokenAt } from '../token-location.js';
-import type { ApiKeyAuth } from './config.js';
+import { type ApiKeyAuth, KEY_HEADER, SCHEME, WITH_SCHEME } from './config.js';
 
 /** RFC 9110 §15.5.2 requires a challenge with every 401. */
-const CHALLENGE = 'ApiKey';
-const MISSING = denial(401, 'the API key is missing', CHALLENGE);
-const INVALID = denial(401, 'the API key is invalid', CHALLENGE);
+const MISSING = denial(401, 'the API key is missing', SCHEME);
+const INVALID = denial(401, 'the API key is invalid', SCHEME);
 
 /** Keys are looked up by their digests, so the time of a lookup reveals nothing about a key. */
 class ApiKeyAuthenticator implements Authenticator {
@@ -27,22 +26,29 @@ class ApiKeyAuthenticator implements Authenticator {
   readonly stripOwn: ((request: RequestHead) => void) | undefined;
   readonly hideInUrl: ((url: string) => string) | undefined;
   readonly #locations: readonly TokenLocation[];
+  readonly #acceptsScheme: boolean;
   readonly #userHeader: string | undefined;
   readonly #callers = new Map<string, string>();
 
   constructor({ users, locations, userHeader, forwardCredentials }: Revealed<ApiKeyAuth>) {
+    const direct = locations.filter((one) => one.type !== 'header' || one.prefix !== WITH_SCHEME.prefix);
+    this.#acceptsScheme = direct.length < locations.length;
     // Clients send a key in `Authorization` with or without a scheme.
-    this.#locations = locations.flatMap((location) =>
-      location.type === 'header' && location.prefix !== ''
-        ? [location, { ...location, prefix: '' }]
+    this.#locations = direct.flatMap((location) =>
+      location.type === 'header' && location.prefix === 'Bearer '
+        ? [location, WITH_SCHEME, { ...location, prefix: '' }]
         : [location],
     );
     this.#userHeader = userHeader?.toLowerCase();
     for (const [caller, keys] of usersOf(users))
       for (const key of keys.split('\n')) this.#callers.set(digestOf(key), caller);
-    this.identityFields = new IdentityFields(userHeader === undefined ? [] : [userHeader]);
+    this.identityFields = new IdentityFields(
+      userHeader === undefined ? [] : [userHeader],
+      locations.flatMap((one) => headerOf(one) ?? []),
+    );
     this.hideInUrl = hiderOf(locations);
     const strip = (request: RequestHead): void => {
+      this.#moveKey(request);
       for (const location of this.#locations)
         if (this.#isKeyAt(location, request)) removeToken(location, request);
     };
@@ -52,13 +58,23 @@ class ApiKeyAuthenticator implements Authenticator {
 
   authenticate(exchange: AuthExchange): Verdict {
     if (this.hideInUrl) exchange.redactUrl(this.hideInUrl);
+    this.#moveKey(exchange.request);
     for (const location of this.#locations) {
       const key = tokenAt(location, exchange.request);
       if (key === undefined) continue;
       const caller = this.#callers.get(digestOf(key));
       return caller === undefined ? INVALID : this.#admissionOf(caller, location);
     }
-    return MISSING;
+    return this.#acceptsScheme && tokenAt(WITH_SCHEME, exchange.request) !== undefined ? INVALID : MISSING;
+  }
+
+  /** Beside `X-API-Key`, `Authorization` is meant for the backend, even if it has the same key. */
+  #moveKey(request: RequestHead): void {
+    if (!this.#acceptsScheme || request.fields.has(KEY_HEADER)) return;
+    const key = tokenAt(WITH_SCHEME, request);
+    if (key === undefined || !this.#callers.has(digestOf(key))) return;
+    removeToken(WITH_SCHEME, request);
+    request.fields.set(KEY_HEADER, key);
   }
 
   /** `Authorization` may hold the credentials of another method or of the backend, which must stay. */

@@ -36,6 +36,7 @@ import {
   serviceUserOf,
   stripperOf,
 } from '../../../engine/pipeline/exchange/authentication/auth-service.js';
+import { isVerifiedHeader } from '../../../engine/pipeline/exchange/client/caller.js';
 
 export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
@@ -103,7 +104,15 @@ export class ServiceAuthenticator implements Authenticator {
     this.#requestHeaders = requestHeaders && new Set(requestHeaders.map((name) => name.toLowerCase()));
     this.#responseFields = new IdentityFields(this.#responseHeaders);
     this.#snippetHeaders = (options.snippetHeaders ?? []).filter((name) => !this.#responseFields.has(name));
-    this.identityFields = new IdentityFields([...this.#responseHeaders, ...this.#snippetHeaders]);
+    this.identityFields = new IdentityFields(
+      [...this.#responseHeaders, ...this.#snippetHeaders],
+      [
+        ...this.#snippetHeaders,
+        ...(options.credentials?.headers ?? []).filter(
+          (name) => !this.#responseFields.has(name.toLowerCase()),
+        ),
+      ],
+    );
     this.strip = options.credentials && stripperOf(options.credentials, this.identityFields);
   }
 
@@ -181,7 +190,7 @@ export class ServiceAuthenticator implements Authenticator {
     const { request, client } = exchange;
     const fields = new FieldList();
     request.fields.forEach((name, value) => {
-      const isReported = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name);
+      const isReported = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name, exchange);
       if (isReported && (allowed?.has(name) ?? true)) fields.add(name, value);
     });
     // The names that services for nginx and for Traefik read.
@@ -203,8 +212,12 @@ export class ServiceAuthenticator implements Authenticator {
    * Headers that only the service may set must not reach it from the client, unless they carry the client's
    * credentials.
    */
-  #isClaim(name: string): boolean {
-    return name !== 'authorization' && name !== 'cookie' && this.#responseFields.has(name);
+  #isClaim(name: string, { caller }: SnippetExchange): boolean {
+    return (
+      this.#responseFields.has(name) &&
+      !this.#responseFields.isCredential(name) &&
+      !isVerifiedHeader(caller, name)
+    );
   }
 
   #evaluate(outcome: AuthOutcome, exchange: SnippetExchange, run: AuthSnippetRun | undefined): Verdict {

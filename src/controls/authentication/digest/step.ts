@@ -67,6 +67,8 @@ export class DigestAuthenticator implements Authenticator {
   readonly identityFields = new IdentityFields([]);
   readonly #options: DigestOptions;
   readonly #nobody = randomBytes(16).toString('hex');
+  /** A request that is checked again, as after a precheck, is no replay. */
+  readonly #allowed = new WeakSet<AuthExchange>();
 
   constructor(options: DigestOptions) {
     this.#options = options;
@@ -81,7 +83,8 @@ export class DigestAuthenticator implements Authenticator {
     if (given('realm') === this.#options.realm) this.strip(request);
   };
 
-  authenticate({ request, originalMethod, originalPath }: AuthExchange): Verdict {
+  authenticate(exchange: AuthExchange): Verdict {
+    const { request, originalMethod, originalPath } = exchange;
     const { users, nonces } = this.#options;
     const given = parametersOf(onlyValue(request.fields, 'authorization') ?? '');
     const user = Buffer.from(given('username'), 'latin1').toString();
@@ -98,7 +101,9 @@ export class DigestAuthenticator implements Authenticator {
     );
     if (!isRight || !isSameTarget(given('uri'), originalPath)) return this.#challenge('');
     // Section 3.3: with `stale`, a browser retries without prompting its user.
-    if (!nonces.use(given('nonce'), given('nc'))) return this.#challenge(', stale=true');
+    if (!this.#allowed.has(exchange) && !nonces.use(given('nonce'), given('nc')))
+      return this.#challenge(', stale=true');
+    this.#allowed.add(exchange);
     return { allowed: true, user, identity: [], principal: `password ${user}` };
   }
 

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import { decodeJwt, errors, jwtVerify, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
+import type { errors, JWTVerifyOptions, JWTVerifyResult } from 'jose';
+import { jose } from './jose.js';
 
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
@@ -78,7 +79,10 @@ export class JwtAuthenticator implements Authenticator {
         };
     this.hideInUrl = hiderOf(places);
     this.#challenge = `Bearer realm=${quoted(realm)}`;
-    this.identityFields = new IdentityFields(claimHeaders.map(({ header }) => header));
+    this.identityFields = new IdentityFields(
+      claimHeaders.map(({ header }) => header),
+      places.flatMap((one) => headerOf(one) ?? []),
+    );
     this.#keySets = [...new Set([options, ...additionalIssuers].map(({ keys }) => keys))];
   }
 
@@ -112,7 +116,7 @@ export class JwtAuthenticator implements Authenticator {
   /** The unverified `iss` only selects the keys, so one issuer cannot sign for another. */
   #verified(token: string): Promise<JWTVerifyResult> {
     const { additionalIssuers = [], algorithms, leewaySeconds, now } = this.#options;
-    const { iss } = decodeJwt(token);
+    const { iss } = jose().decodeJwt(token);
     const { issuer, audiences, keys } = additionalIssuers.find((one) => one.issuer === iss) ?? this.#options;
     return verified(token, keys, {
       algorithms: [...algorithms],
@@ -201,9 +205,9 @@ async function verified(
   options: JWTVerifyOptions,
 ): Promise<JWTVerifyResult> {
   try {
-    return await jwtVerify(token, find, options);
+    return await jose().jwtVerify(token, find, options);
   } catch (error) {
-    if (error instanceof errors.JWKSMultipleMatchingKeys) return verifiedByAny(token, error, options);
+    if (error instanceof jose().errors.JWKSMultipleMatchingKeys) return verifiedByAny(token, error, options);
     throw error;
   }
 }
@@ -216,22 +220,24 @@ async function verifiedByAny(
 ): Promise<JWTVerifyResult> {
   for await (const key of keys) {
     try {
-      return await jwtVerify(token, key, options);
+      return await jose().jwtVerify(token, key, options);
     } catch (fault) {
-      if (!(fault instanceof errors.JWSSignatureVerificationFailed)) throw fault;
+      if (!(fault instanceof jose().errors.JWSSignatureVerificationFailed)) throw fault;
     }
   }
-  throw new errors.JWSSignatureVerificationFailed();
+  throw new (jose().errors.JWSSignatureVerificationFailed)();
 }
 
 /** Tells the client what is wrong, without revealing the expected value. */
 function reasonOf(error: unknown): string {
-  if (error instanceof errors.JWTExpired) return 'the token has expired';
-  if (error instanceof errors.JWTClaimValidationFailed)
+  if (error instanceof jose().errors.JWTExpired) return 'the token has expired';
+  if (error instanceof jose().errors.JWTClaimValidationFailed)
     return CLAIM_FAULTS.get(error.claim) ?? 'the token has an invalid claim';
-  if (error instanceof errors.JOSEAlgNotAllowed) return "the token's signature algorithm is not allowed";
-  if (error instanceof errors.JWKSNoMatchingKey) return 'the token is signed with an unknown key';
-  if (error instanceof errors.JWSSignatureVerificationFailed) return "the token's signature is invalid";
+  if (error instanceof jose().errors.JOSEAlgNotAllowed)
+    return "the token's signature algorithm is not allowed";
+  if (error instanceof jose().errors.JWKSNoMatchingKey) return 'the token is signed with an unknown key';
+  if (error instanceof jose().errors.JWSSignatureVerificationFailed)
+    return "the token's signature is invalid";
   return 'the token is malformed';
 }
 

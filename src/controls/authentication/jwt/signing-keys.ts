@@ -1,4 +1,5 @@
-import { createLocalJWKSet, errors, type JWTVerifyGetKey } from 'jose';
+import type { JWTVerifyGetKey } from 'jose';
+import { jose } from './jose.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { publicKeysOf, type PublicKey } from '../../../shared/formats/credentials/public-keys.js';
 
@@ -33,7 +34,7 @@ function finderOf(keys: readonly PublicKey[]): JWTVerifyGetKey {
 }
 
 function keySetOf(keys: readonly PublicKey[]): JWTVerifyGetKey {
-  return createLocalJWKSet({ keys: keys.map(forBothNames) });
+  return jose().createLocalJWKSet({ keys: keys.map(forBothNames) });
 }
 
 /** `EdDSA` and `Ed25519` (RFC 9864) are one algorithm on this curve, and a key may carry either name. */
@@ -77,7 +78,7 @@ export class RemoteKeys implements SigningKeys {
         return await this.#finder()(header, token);
       } catch (error) {
         // The issuer may have started signing with a new key.
-        if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
+        if (!(error instanceof jose().errors.JWKSNoMatchingKey)) throw error;
         await this.#load();
         return this.#finder()(header, token);
       }

@@ -1,8 +1,9 @@
-import { type JWTPayload, jwtVerify } from 'jose';
+import type { JWTPayload } from 'jose';
 import type * as Client from 'openid-client';
 
 import type { ClientAuthMethod, ProviderOrigin } from './config.js';
 import { messageOf } from '../../../shared/util/errors.js';
+import { jose } from '../jwt/jose.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 import { claimText, exactClaimsOf, parseClaims } from '../jwt/claims.js';
 import { RemoteKeys } from '../jwt/signing-keys.js';
@@ -138,14 +139,16 @@ export class Provider {
     return this.#call(TOKEN_MAX_AGE_MS, async ({ configuration }) => {
       const { clientId, leewayMs } = this.#options;
       this.#keys.refresh();
-      await jwtVerify(token, this.#keys.find, {
-        issuer: configuration.serverMetadata().issuer,
-        audience: clientId,
-        clockTolerance: leewayMs / 1000,
-        maxTokenAge: LOGOUT_TOKEN_MAX_AGE_SECONDS,
-      }).catch((error: unknown) => {
-        throw invalid(messageOf(error));
-      });
+      await jose()
+        .jwtVerify(token, this.#keys.find, {
+          issuer: configuration.serverMetadata().issuer,
+          audience: clientId,
+          clockTolerance: leewayMs / 1000,
+          maxTokenAge: LOGOUT_TOKEN_MAX_AGE_SECONDS,
+        })
+        .catch((error: unknown) => {
+          throw invalid(messageOf(error));
+        });
       const claims = exactClaimsOf(token);
       const [sid, sub, jti = token] = ['sid', 'sub', 'jti'].map((name) => claimText(claims, name));
       const { events, nonce } = claims;

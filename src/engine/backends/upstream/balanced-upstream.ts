@@ -4,10 +4,11 @@ import type {
   BalancingSubject,
   EndpointConnector,
   EndpointSource,
+  SlotUsage,
   Unavailable,
 } from '../../pipeline/exchange/contracts/upstream.js';
 import type { ClientTlsOptions } from '../../transport/transport.js';
-import { chooseEndpoint } from './choose-endpoint.js';
+import { chooseEndpoint, type Pickers } from './choose-endpoint.js';
 import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { RoundRobin } from './endpoint-picker.js';
 import { EndpointReport } from './endpoint-report.js';
@@ -37,7 +38,7 @@ export interface UpstreamState {
   readonly fault: string | undefined;
 }
 
-type Rotations<C> = Readonly<Record<'near' | 'far', RoundRobin<C> | undefined>>;
+type Rotations<C> = Pickers<C> & Readonly<Record<'near' | 'far', RoundRobin<C> | undefined>>;
 
 /**
  * One upstream of a worker across all its revisions. Remaining endpoints keep their connections, and removed endpoints
@@ -46,6 +47,7 @@ type Rotations<C> = Readonly<Record<'near' | 'far', RoundRobin<C> | undefined>>;
 export class BalancedUpstream<C extends Connector = EndpointConnector> implements EndpointSource<C> {
   readonly key: string;
   endpointCount = 0;
+  endpointWaitMs = 0;
   versions: readonly string[] | undefined = undefined;
   readonly #create: ConnectorFactory<C>;
   #state: UpstreamState;
@@ -75,12 +77,20 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return this.#state.upstream.endpoints;
   }
 
+  get usableCount(): number {
+    return this.#watched?.usableCount ?? this.endpointCount;
+  }
+
   get isHttp2(): boolean {
     return this.#state.upstream.protocol === 'h2c';
   }
 
   get hasQueue(): boolean {
     return this.#state.upstream.concurrency !== undefined;
+  }
+
+  get callRetry(): Upstream['callRetry'] {
+    return this.#state.upstream.callRetry;
   }
 
   get sendTimeoutMs(): number | undefined {
@@ -102,6 +112,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
       state.upstream.protocol !== before.upstream.protocol ||
       state.upstream.connectTimeoutMs !== before.upstream.connectTimeoutMs;
     if (isOtherTransport) this.#retireAll();
+    this.endpointWaitMs = endpointWaitMsOf(state);
     this.#rebuild(state);
   }
 
@@ -109,25 +120,28 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     preferred: string | undefined,
     tried: readonly UpstreamEndpoint[] | undefined,
     subject?: BalancingSubject,
+    slots?: SlotUsage,
   ): C | Unavailable {
     if (this.#unavailable) return this.#unavailable;
-    if (this.#watched) return this.#watched.choose(preferred, tried, subject) ?? NO_ENDPOINT;
+    if (this.#watched) return this.#watched.choose(preferred, tried, subject, slots) ?? NO_ENDPOINT;
     if (preferred !== undefined) {
       const connector = this.#byAddress.get(preferred);
       if (connector) return connector;
     }
-    return chooseEndpoint(this.#pickers, tried, subject) ?? NO_ENDPOINT;
+    return chooseEndpoint(this.#pickers, tried, subject, slots) ?? NO_ENDPOINT;
   }
 
   /** Called when the upstream has been removed from the configuration. */
   retire(): void {
     this.#unavailable = NO_ENDPOINT;
+    this.endpointWaitMs = 0;
     this.#retireAll();
   }
 
   /** Ends every connection at once. */
   close(): void {
     this.#unavailable = NO_ENDPOINT;
+    this.endpointWaitMs = 0;
     for (const connector of this.#byAddress.values()) connector.close();
     this.#byAddress.clear();
   }
@@ -171,11 +185,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     const isFar = ({ endpoint }: C): boolean => far.size > 0 && far.has(addressOf(endpoint));
     const rotation = (members: readonly C[], before: RoundRobin<C> | undefined): RoundRobin<C> | undefined =>
       members.length === 0 ? undefined : new RoundRobin(toExactLength(members), before?.turn ?? 0);
+    const near = connectors.filter((one) => !isFar(one));
     this.#pickers = {
-      near: rotation(
-        connectors.filter((one) => !isFar(one)),
-        this.#pickers.near,
-      ),
+      near: rotation(near, this.#pickers.near),
+      nearCount: near.length,
       far: rotation(connectors.filter(isFar), this.#pickers.far),
     };
   }
@@ -231,4 +244,8 @@ function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavai
   if (upstream.refusal) return upstream.refusal;
   if (fault !== undefined) return { status: 500, reason: fault };
   return upstream.endpoints.every(({ isLeaving }) => isLeaving) ? NO_ENDPOINT : undefined;
+}
+
+function endpointWaitMsOf({ upstream: { concurrency, refusal }, fault }: UpstreamState): number {
+  return concurrency?.waitsForEndpoints && !refusal && fault === undefined ? concurrency.queueTimeoutMs : 0;
 }

@@ -1,9 +1,10 @@
 /** The order of preference among the endpoints of an upstream, whatever the balancing algorithm. */
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { isIdempotent } from '../../pipeline/exchange/attempts/retry-rules.js';
-import type { BalancingSubject, Reachable } from '../../pipeline/exchange/contracts/upstream.js';
+import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/contracts/upstream.js';
 import { isSameEndpoint } from '../../pipeline/exchange/attempts/endpoint-names.js';
-import type { Exclusion, Picker } from './endpoint-picker.js';
+import type { EndpointHealth } from '../../pipeline/exchange/attempts/reachability.js';
+import type { Picker } from './endpoint-picker.js';
 
 /** An endpoint with more requests than this since its last response takes none over from a silent endpoint. */
 const MAX_BACKLOG = 4;
@@ -13,102 +14,113 @@ export interface Pickers<M> {
   readonly near: Picker<M> | undefined;
   /** Endpoints in other zones, while there are nearer ones. */
   readonly far: Picker<M> | undefined;
+  readonly nearCount?: number;
 }
 
-/** Returns undefined only if there is no endpoint. `tried` lists the failed attempts of the request, in order. */
+/** The reasons against an endpoint. Each outweighs all those below it together. */
+const TRIED = 32;
+const AVOIDED = 16;
+const TRIED_LAST = 8;
+const SUSPECT = 4;
+const STALLED = 2;
+const RECOVERING = 1;
+
+interface Demand {
+  /** The failed attempts of the request, in order. */
+  readonly tried: readonly UpstreamEndpoint[];
+  /** The request cannot be repeated, so other requests must find out whether an endpoint works. */
+  readonly isSentOnce: boolean;
+  readonly slots: SlotUsage | undefined;
+  /** The number of endpoints that share the slots. */
+  readonly among: number;
+}
+
+/** 0 is best. A request has few attempts, so it spends at most its first on a trial. */
+function rankOf({ endpoint, reachability }: Reachable, { tried, isSentOnce, slots, among }: Demand): number {
+  const position = tried.findLastIndex((one) => isSameEndpoint(one, endpoint));
+  const rank =
+    (position < 0 ? 0 : TRIED + (position === tried.length - 1 ? TRIED_LAST : 0)) +
+    (slots?.isStalled(endpoint, among) ? STALLED : 0);
+  return rank + (reachability ? rankOfState(reachability.state, tried.length > 0, isSentOnce) : 0);
+}
+
+function rankOfState(state: EndpointHealth, isRetry: boolean, isSentOnce: boolean): number {
+  if (state === 'avoided') return AVOIDED;
+  if (state === 'suspect') return isRetry || isSentOnce ? SUSPECT : 0;
+  return state === 'recovering' && isRetry ? RECOVERING : 0;
+}
+
+/** The balancing algorithm picks among the endpoints of the best rank. Returns undefined only if there is no endpoint. */
 export function chooseEndpoint<M extends Reachable>(
   pickers: Pickers<M>,
   tried: readonly UpstreamEndpoint[] | undefined,
   subject: BalancingSubject | undefined,
+  slots?: SlotUsage,
 ): M | undefined {
-  const member = tried
-    ? chooseAgain(pickers, tried, subject)
-    : (nearest(pickers, isAvoided, subject) ?? nearest(pickers, never, subject));
-  if (!member || !subject || 'address' in subject || isIdempotent(subject.request.method)) return member;
-  return isRisky(member) ? (saferThan(member, pickers, tried ?? [], subject) ?? member) : member;
+  const isSentOnce = cannotBeRepeated(subject);
+  // Most requests end here, with an endpoint of rank 0 and without an allocation.
+  const first = tried || slots ? undefined : pickers.near?.pick(isAvoided, subject);
+  if (first && (!isSentOnce || isResponsive(first))) return first;
+  const demand = { tried: tried ?? [], isSentOnce, ...sharingOf(pickers, slots) };
+  const best = first && rankOf(first, demand) === 0 ? first : pickBest(pickers, demand, subject);
+  return best && insteadOfSilent(best, pickers, demand, subject);
 }
 
-/** A request that cannot be repeated would be lost at `member`, so other requests find out whether it works. */
-function saferThan<M extends Reachable>(
-  member: M,
-  pickers: Pickers<M>,
-  tried: readonly UpstreamEndpoint[],
-  subject: BalancingSubject,
-): M | undefined {
-  // Silence may be a long poll, which is no reason to leave the zone or the endpoint of a hash key.
-  const { near } = pickers;
-  // Nor is it a reason to pile a burst on an endpoint that has not responded to several requests itself.
-  const maxBacklog = isSuspect(member) ? Infinity : Math.min(backlogOf(member), MAX_BACKLOG);
-  const responsive = near?.isKeyed
-    ? undefined
-    : near?.pick(
-        (one) =>
-          isAmong(tried, one) ||
-          isRisky(one) ||
-          one.reachability?.isFailing === true ||
-          backlogOf(one) > maxBacklog,
-        subject,
-      );
-  if (responsive || !isSuspect(member)) return responsive;
-  return nearest(pickers, (one) => isAmong(tried, one) || isSuspect(one), subject);
+function cannotBeRepeated(subject: BalancingSubject | undefined): boolean {
+  return subject !== undefined && 'request' in subject && !isIdempotent(subject.request.method);
 }
 
-function nearest<M>(
+/** A request with a hash key belongs to its endpoint, and waits for it in the queue. */
+function sharingOf<M>(
+  { near, nearCount = 1 }: Pickers<M>,
+  slots?: SlotUsage,
+): Pick<Demand, 'slots' | 'among'> {
+  return { slots: near?.isKeyed ? undefined : slots, among: nearCount };
+}
+
+function pickBest<M extends Reachable>(
   { near, far }: Pickers<M>,
-  isExcluded: Exclusion<M>,
-  subject: BalancingSubject | undefined,
-): M | undefined {
-  return near?.pick(isExcluded, subject) ?? far?.pick(isExcluded, subject);
-}
-
-function chooseAgain<M extends Reachable>(
-  { near, far }: Pickers<M>,
-  tried: readonly UpstreamEndpoint[],
+  demand: Demand,
   subject: BalancingSubject | undefined,
 ): M | undefined {
   // The cause of a failure may affect a whole zone, so the attempts alternate between near and far endpoints.
-  const [first, second] = tried.length % 2 === 1 ? [far, near] : [near, far];
-  for (const isExcluded of exclusionsAfter(tried)) {
-    const member = first?.pick(isExcluded, subject) ?? second?.pick(isExcluded, subject);
+  const [first, second] = demand.tried.length % 2 === 1 ? [far, near] : [near, far];
+  for (let allowed = 0; allowed < Infinity;) {
+    let next = Infinity;
+    const isWorse = (member: M): boolean => {
+      const rank = rankOf(member, demand);
+      if (rank > allowed) next = Math.min(next, rank);
+      return rank > allowed;
+    };
+    const member = first?.pick(isWorse, subject) ?? second?.pick(isWorse, subject);
     if (member) return member;
+    allowed = next;
   }
   return undefined;
 }
 
-/** From the strictest to none. A request has few attempts, so it spends at most its first on a trial. */
-function exclusionsAfter(tried: readonly UpstreamEndpoint[]): readonly Exclusion<Reachable>[] {
-  const last = tried.slice(-1);
-  return [
-    (member) => isAmong(tried, member) || isSuspect(member) || member.reachability?.hasFailed === true,
-    (member) => isAmong(tried, member) || isAvoided(member),
-    (member) => isAmong(tried, member),
-    (member) => isAmong(last, member) || isAvoided(member),
-    isAvoided,
-    (member) => isAmong(last, member),
-    never,
-  ];
-}
-
-function isAmong(list: readonly UpstreamEndpoint[], { endpoint }: Reachable): boolean {
-  return list.some((one) => isSameEndpoint(one, endpoint));
+/**
+ * Silence has no rank, because it may be a long poll. It is no reason to leave the zone or the endpoint of a hash key, or to
+ * pile a burst on an endpoint that has not responded to several requests itself.
+ */
+function insteadOfSilent<M extends Reachable>(
+  member: M,
+  { near }: Pickers<M>,
+  demand: Demand,
+  subject: BalancingSubject | undefined,
+): M {
+  if (!demand.isSentOnce || member.reachability?.state !== 'silent' || near?.isKeyed) return member;
+  const maxBacklog = Math.min(member.reachability.backlog, MAX_BACKLOG);
+  const isNoBetter = (one: M): boolean =>
+    rankOf(one, demand) > 0 || !isResponsive(one) || one.reachability?.mayTakeOver(maxBacklog) === false;
+  return near?.pick(isNoBetter, subject) ?? member;
 }
 
 function isAvoided({ reachability }: Reachable): boolean {
   return reachability?.isAvoided === true;
 }
 
-function isSuspect(member: Reachable): boolean {
-  return isAvoided(member) || member.reachability?.isDoubted === true;
-}
-
-function isRisky(member: Reachable): boolean {
-  return isSuspect(member) || member.reachability?.isSilent === true;
-}
-
-function backlogOf({ reachability }: Reachable): number {
-  return reachability?.backlog ?? 0;
-}
-
-function never(): boolean {
-  return false;
+function isResponsive({ reachability }: Reachable): boolean {
+  const state = reachability?.state ?? 'healthy';
+  return state === 'healthy' || state === 'recovering';
 }

@@ -1,5 +1,3 @@
-import { performance } from 'node:perf_hooks';
-
 /** `performance.now()` counts from the start of its thread. This offset gives all threads a common origin. */
 const OFFSET_MS = Number(process.hrtime.bigint() / 1_000n) / 1_000 - performance.now();
 

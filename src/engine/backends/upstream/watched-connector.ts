@@ -2,7 +2,6 @@
  * Wraps the connector of a watched endpoint. Calls and callbacks pass through, and the outcome of each
  * request goes to the endpoint's report. Only upstreams with their own settings pay for it.
  */
-import { performance } from 'node:perf_hooks';
 
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
@@ -80,6 +79,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   readonly #clock: AttemptClock;
   #stream: UpstreamStream | undefined;
   #isOver = false;
+  #isOrphan = false;
   /** The time until the response head arrived, or -1 if it has not. */
   #headMs = -1;
   #isEvaluated = false;
@@ -109,10 +109,10 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
 
   override expire(): void {
     if (this.#headMs >= 0) return;
-    const isSlow =
-      this.#handler !== undefined || this.#clock.latencyMs(performance.now()) >= this.#report.slowMs;
+    const isSlow = !this.#isOrphan || this.#clock.latencyMs(performance.now()) >= this.#report.slowMs;
     this.#failed(isSlow ? 'too slow' : 'response timeout');
     if (!this.#handler) this.abort();
+    else if (this.#isOrphan) this.halfClose(0);
   }
 
   // — methods that the exchange calls —
@@ -172,19 +172,30 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   }
 
   orphan(timeoutMs: number): void {
+    if (this.#awaitsVerdict(timeoutMs)) this.#handler = undefined;
+    else this.abort();
+  }
+
+  halfClose(timeoutMs: number): void {
+    if (this.#awaitsVerdict(timeoutMs)) return;
+    // A close or an error is now the backend's way to cancel.
+    this.#isEvaluated = true;
+    this.#inner().halfClose?.(timeoutMs);
+  }
+
+  /** The client has left. Returns true if the request stays open to show whether the endpoint hangs. */
+  #awaitsVerdict(timeoutMs: number): boolean {
     const now = performance.now();
     const fairMs = this.#clock.isEndpointLate(now) ? timeoutMs : Infinity;
     const dueMs = Math.min(fairMs, this.#report.slowMs - this.#clock.latencyMs(now));
     const isUndecided = !this.#isOver && !this.#isEvaluated && this.#headMs < 0 && this.#clock.isComplete;
     if (isUndecided && dueMs > MAX_ORPHAN_MS)
       this.#report.abandoned(this.#wheel, dueMs, this.#clock.latencyMs(now));
-    if (!isUndecided || dueMs > MAX_ORPHAN_MS || !this.#report.wantsOrphan) {
-      this.abort();
-      return;
-    }
-    this.#handler = undefined;
+    if (!isUndecided || dueMs > MAX_ORPHAN_MS || !this.#report.wantsOrphan) return false;
+    this.#isOrphan = true;
     this.#report.orphans++;
     this.#wheel.arm(this, Math.max(dueMs, 0));
+    return true;
   }
 
   // — callbacks from the backend —
@@ -290,7 +301,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#wheel.remove(this);
-    if (!this.#handler) this.#report.orphans--;
+    if (this.#isOrphan) this.#report.orphans--;
     this.#report.end();
   }
 }

@@ -1,5 +1,5 @@
 import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import type { BalancingSubject, Reachable } from '../../pipeline/exchange/contracts/upstream.js';
+import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/contracts/upstream.js';
 import { chooseEndpoint, type Pickers } from './choose-endpoint.js';
 import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';
@@ -44,6 +44,7 @@ export class WatchedEndpoints<C extends Reachable> {
   #byName: ReadonlyMap<string, WatchedMember<C>> = new Map();
   #usable: ReadonlySet<WatchedMember<C>> = new Set();
   #pickers: Pickers<WatchedMember<C>> = { near: undefined, far: undefined };
+  #usableCount = 0;
   #version = -1;
   /** When the next ejected endpoint returns. */
   #dueAt = Infinity;
@@ -64,17 +65,23 @@ export class WatchedEndpoints<C extends Reachable> {
     this.#version = -1;
   }
 
+  get usableCount(): number {
+    this.#refresh();
+    return this.#usableCount;
+  }
+
   choose(
     preferred: string | undefined,
     tried: readonly UpstreamEndpoint[] | undefined,
     subject: BalancingSubject | undefined,
+    slots?: SlotUsage,
   ): C | undefined {
-    if (this.#version !== this.#options.states.version || this.#now() >= this.#dueAt) this.#refresh();
+    this.#refresh();
     if (preferred !== undefined) {
       const kept = this.#byName.get(preferred);
       if (kept && this.#usable.has(kept)) return kept.connector;
     }
-    return chooseEndpoint(this.#pickers, tried, subject)?.connector;
+    return chooseEndpoint(this.#pickers, tried, subject, slots)?.connector;
   }
 
   /** Called when an endpoint has exceeded its allowed number of failures. */
@@ -89,6 +96,10 @@ export class WatchedEndpoints<C extends Reachable> {
   }
 
   #refresh(): void {
+    if (this.#version !== this.#options.states.version || this.#now() >= this.#dueAt) this.#rebuild();
+  }
+
+  #rebuild(): void {
     const { settings, states, usesTable, random = Math.random } = this.#options;
     const errors = settings.ejection?.errors ?? 1;
     for (const { state } of this.#byName.values()) state.returnWhenDue(errors);
@@ -96,13 +107,16 @@ export class WatchedEndpoints<C extends Reachable> {
     const waits = [...this.#byName.values()].map(({ state }) => state.ejectedForMs).filter((ms) => ms > 0);
     this.#dueAt = waits.length > 0 ? this.#now() + Math.min(...waits) : Infinity;
     const usable = usableOf(this.#members, settings.panicPercent);
+    this.#usableCount = usable.length;
     this.#usable = new Set([...usable, ...this.#leaving.filter(isHealthy)]);
     const options = { slowStartMs: settings.slowStartMs ?? 0, usesTable, random };
     const pickerOf = (members: readonly WatchedMember<C>[]): Picker<WatchedMember<C>> | undefined =>
       members.length === 0 ? undefined : createPicker(members, settings.balancing ?? IN_TURN, options);
     const nearest = usable.reduce((least, { distance = 0 }) => Math.min(least, distance), Infinity);
+    const near = usable.filter(({ distance = 0 }) => distance === nearest);
     this.#pickers = {
-      near: pickerOf(usable.filter(({ distance = 0 }) => distance === nearest)),
+      near: pickerOf(near),
+      nearCount: near.length,
       far: pickerOf(usable.filter(({ distance = 0 }) => distance > nearest)),
     };
   }

@@ -1,3 +1,4 @@
+import { interned } from './interned.js';
 import { latin1Slice } from './latin1.js';
 import { hashAt, KnownBytes } from './known-bytes.js';
 
@@ -32,7 +33,7 @@ export class TextPool {
     const known = this.#texts[slot];
     if (known?.bytes.length === length && known.bytes.isAt(view, start)) return known;
     if (this.#hashes[slot] === hash) {
-      const text = latin1Slice(bytes, start, end);
+      const text = interned(latin1Slice(bytes, start, end));
       return this.#keep(slot, { bytes: new KnownBytes(view, start, length), text });
     }
     this.#hashes[slot] = hash;

@@ -1,8 +1,12 @@
 import { maskUrl } from '../../../shared/formats/http/mask-url.js';
 import type { MissCount } from '../../../shared/ir/cache-survey.js';
+import { hashText } from '../../../shared/util/hash.js';
+import { latin1Slice, latin1Write } from '../../base/text/latin1.js';
 
-/** The number of URIs in each of two generations, and the longest URI that is remembered. */
-const GENERATION = 1024;
+/** The number of URIs that are remembered. A URI replaces the oldest in its group of slots. */
+const SLOTS = 2048;
+const GROUP = 8;
+/** Longer URIs are not remembered. */
 const LONGEST = 1024;
 
 interface MissReason {
@@ -11,40 +15,63 @@ interface MissReason {
   readonly atMs: number;
 }
 
-interface CountedReason extends MissReason {
-  /** Misses in a row with the same `said`. */
-  readonly count: number;
-}
-
-/** Why recent requests went to the backend, by URI. Hits are not recorded, so they cost nothing here. */
+/**
+ * Why recent requests went to the backend, by URI. Hits are not recorded, so they cost nothing here. The records stay off
+ * the heap, where each would live long enough to be copied to the old generation.
+ */
 export class MissReasons {
-  #recent = new Map<string, CountedReason>();
-  /** Dropped as a whole, because finding the oldest entry of a Map gets slow after many deletions. */
-  #older = new Map<string, CountedReason>();
+  readonly #hashes = new Int32Array(SLOTS);
+  readonly #times = new Float64Array(SLOTS).fill(-1);
+  /** Misses in a row with the same reason. */
+  readonly #counts = new Uint32Array(SLOTS);
+  readonly #reasons: string[] = Array.from({ length: SLOTS }, () => '');
+  readonly #uris = Buffer.allocUnsafeSlow(SLOTS * LONGEST);
+  readonly #uriEnds = new Int32Array(SLOTS);
 
   record(uri: string, said: string, atMs: number): void {
     if (uri.length > LONGEST) return;
-    const before = this.#recent.get(uri) ?? this.#older.get(uri);
-    if (this.#recent.size >= GENERATION) {
-      this.#older = this.#recent;
-      this.#recent = new Map();
-    }
-    this.#recent.set(uri, { said, atMs, count: before?.said === said ? before.count + 1 : 1 });
+    const hash = hashText(uri) | 0;
+    const slot = this.#slotOf(hash);
+    const isRepeated = this.#hashes[slot] === hash && this.#reasons[slot] === said;
+    this.#counts[slot] = isRepeated ? (this.#counts[slot] ?? 0) + 1 : 1;
+    this.#hashes[slot] = hash;
+    this.#times[slot] = atMs;
+    this.#reasons[slot] = said;
+    this.#uriEnds[slot] = latin1Write(this.#uris, uri, slot * LONGEST);
   }
 
   of(uri: string): MissReason | undefined {
-    const miss = this.#recent.get(uri) ?? this.#older.get(uri);
-    return miss && { said: miss.said, atMs: miss.atMs };
+    const slot = this.#slotOf(hashText(uri) | 0);
+    const said = this.#reasons[slot] ?? '';
+    return said !== '' && this.#uriAt(slot) === uri ? { said, atMs: this.#times[slot] ?? 0 } : undefined;
   }
 
   /** Returns the number of misses for each reason, summed over the remembered URIs. */
   counts(): readonly MissCount[] {
-    const misses = [...new Map([...this.#older, ...this.#recent])].sort(([, a], [, b]) => b.count - a.count);
-    return [...Map.groupBy(misses, ([, { said }]) => reasonOf(said))].map(([reason, group]) => ({
+    const misses = this.#reasons
+      .map((said, slot) => ({ said, slot, count: this.#counts[slot] ?? 0, atMs: this.#times[slot] ?? 0 }))
+      .filter(({ count }) => count > 0)
+      .sort((a, b) => b.count - a.count || a.atMs - b.atMs);
+    return [...Map.groupBy(misses, ({ said }) => reasonOf(said))].map(([reason, group]) => ({
       reason,
-      requests: group.reduce((sum, [, { count }]) => sum + count, 0),
-      example: maskUrl(group[0]?.[0] ?? ''),
+      requests: group.reduce((sum, { count }) => sum + count, 0),
+      example: maskUrl(this.#uriAt(group[0]?.slot ?? 0)),
     }));
+  }
+
+  /** The slot with this hash, or else the one to replace. */
+  #slotOf(hash: number): number {
+    const first = hash & (SLOTS - GROUP);
+    let oldest = first;
+    for (let slot = first; slot < first + GROUP; slot++) {
+      if (this.#hashes[slot] === hash) return slot;
+      if ((this.#times[slot] ?? 0) < (this.#times[oldest] ?? 0)) oldest = slot;
+    }
+    return oldest;
+  }
+
+  #uriAt(slot: number): string {
+    return latin1Slice(this.#uris, slot * LONGEST, this.#uriEnds[slot] ?? 0);
   }
 }
 
@@ -55,5 +82,6 @@ function reasonOf(cacheStatus: string): string {
       .find((each) => each.startsWith(`${name}=`))
       ?.slice(name.length + 1);
   const reason = parameter('detail') ?? parameter('fwd') ?? 'other';
+  if (reason === 'personal') return `personal-${parameter('header')?.slice(1, -1) ?? ''}`;
   return reason === 'no-lifetime' && Number(parameter('fwd-status')) >= 400 ? 'error-response' : reason;
 }

@@ -28,12 +28,15 @@ const HOST_HEADERS = ['x-ban-host', 'x-purge-host', 'x-vc-purge-host'];
 const SOFT_HEADERS = ['fastly-soft-purge', 'xkey-softpurge'];
 /** The values of {@link METHOD_HEADERS} that plugins send. */
 const METHODS = ['default', 'exact', 'regex', 'tags'];
-/** The names of headers with which plugins select what to purge. Tracers add others, such as `X-Datadog-Tags`. */
+/**
+ * The names of headers with which plugins select what to purge. Similar names select nothing: tracers add
+ * `X-Datadog-Tags`, and `X-Purge-Key` and `X-Acquia-Purge` identify the sender.
+ */
 const SELECTORS = [
   /-(?:pattern|regex|expression)$/,
   /^(?!(?:x-)?(?:datadog|dd|b3|ot|sentry|instana|newrelic|amzn|envoy)-|uberctx-).*-tags?$/,
-  /(?<!^fastly-soft)-purge$/,
-  /^(?:x-)?(?:purge|ban|invalidate|surrogate)-(?:keys?|urls?|path|prefix|all)$/,
+  /(?:litespeed|keys?|tags?)-purge$|^(?:x-)?(?:invalidate|surrogate)-key$/,
+  /^(?:x-)?(?:purge|ban|invalidate|surrogate)-(?:keys|urls?|path|prefix|all)$/,
   /^(?:x-)?[xy]key(?:-|$)|^key$|^x-url$|^(?:x-)?cache-groups?$/,
 ];
 const MAX_TAGS = 1024;
@@ -77,14 +80,18 @@ export function readPurge(message: PurgeMessage, tagHeaders: readonly string[]):
 
 /** Ignoring such a header would purge the request's URL instead of what the sender meant, and report success. */
 function unknownSelectorOf(
-  { method, fields }: PurgeMessage,
+  { method, uri, target, fields }: PurgeMessage,
   tagHeaders: ReadonlySet<string>,
 ): string | undefined {
   const kinds = METHOD_HEADERS.flatMap((name) => fields.getAll(name)).map((kind) => kind.toLowerCase());
   const kind = kinds.find((one) => !METHODS.includes(one));
   if (kind !== undefined) return `the purge method "${kind.slice(0, 64)}"`;
+  // For Acquia, this path means the whole site.
+  if (method === 'BAN' && target === '/site' && fields.has('x-acquia-purge'))
+    return 'BAN /site with x-acquia-purge';
   let unknown: string | undefined;
-  fields.forEach((name) => {
+  fields.forEach((name, value) => {
+    if (/-(?:url|path)$/.test(name) && (value === target || value === uri)) return;
     const isRead = tagHeaders.has(name) || (method === 'BAN' && PATTERN_HEADERS.includes(name));
     if (!isRead && SELECTORS.some((selector) => selector.test(name))) unknown ??= `the header ${name}`;
   });

@@ -1,7 +1,7 @@
 import { forbidsTransform } from '../../pipeline/exchange/compression/compressible-head.js';
 import { preferredCodings } from '../../pipeline/exchange/message/content-codings.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
-import { type CacheRequest, hasTried, withAttempt } from '../cache-request.js';
+import { type CacheRequest, hasTried, tierAddressOf, withAttempt } from '../cache-request.js';
 import { gzipVariantOf } from '../keys/variants.js';
 import { candidateOf, permitDecoded, permitHit, type ServePermit } from '../sharing/gate.js';
 import { wholeOnly } from '../slices/sliced-response.js';
@@ -39,10 +39,10 @@ export class GzipReuse {
 
   /** Looks in the second tier. Returns false if there is nothing to wait for. */
   loadFromTier(request: CacheRequest): boolean {
-    const { exchange, store, plan } = request;
+    const { exchange, store } = request;
     const key = store.below && !hasTried(request, 'recall-gzip') && reusableKeyOf(request);
     if (!key) return false;
-    return store.below.loadFromTier({ key: key.text, uri: plan.keys.uriOf(exchange) }, () => {
+    return store.below.loadFromTier(tierAddressOf(request, key), () => {
       if (!exchange.closed) this.#services.again(withAttempt(request, 'recall-gzip'));
     });
   }

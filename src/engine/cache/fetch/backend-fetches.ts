@@ -91,6 +91,7 @@ export class BackendFetches {
     const { now, background, flights, fallback, ranges } = this.#services;
     if (!background || (isSliced(stale) && !ranges.admits(request, stale))) return false;
     if (flights.of(request.key) || fallback.isBackingOff(request, stale)) return true;
+    request.requester.readHeaders();
     const flight = flights.begin(request, request.key);
     if (!flight.isLedHere) return true;
     const { exchange } = request;
@@ -120,7 +121,7 @@ export class BackendFetches {
     const { request } = fetch;
     const object = wholeOnly(stale);
     const body = object && request.store.lease(object);
-    if (body && this.#services.flights.mayRevalidate(request)) addValidators(sent, object.response, request);
+    if (body) addValidators(sent, object.response, request);
     return new FetchTap(fetch, this.#services, object, body && { object, body });
   }
 }

@@ -6,7 +6,7 @@ import type { CacheRequest } from '../cache-request.js';
 import { selectorsOf } from '../keys/vary.js';
 import { dateOf, initialAge } from '../semantics/lifetime.js';
 import { withScopeTag } from '../semantics/response-tags.js';
-import { mayUpdate, permitStoring, unconfirmedHeaders, unconfirmedValue } from '../sharing/gate.js';
+import { permitStoring } from '../sharing/gate.js';
 import type { Description, StoredResponse } from '../stored-response.js';
 
 /** The head of a backend's response, after the policy's header operations. */
@@ -39,7 +39,7 @@ const NEVER_STORED: readonly string[] = [
 export function describeResponse(request: CacheRequest, arrival: Arrival): Description | CacheReason {
   const { plan } = request;
   const { status, fields, tags, sent, requestedAtMs, receivedAtMs } = arrival;
-  const terms = permitStoring(request, arrival, sent);
+  const terms = permitStoring(request, arrival);
   if (typeof terms === 'string') return terms;
   return {
     uri: plan.keys.uriOf(request.exchange),
@@ -97,19 +97,14 @@ interface Renewal {
 export function renewResponse(request: CacheRequest, stored: StoredResponse, reply: Arrival): Renewal {
   const isUpdated = (name: string): boolean => !KEPT_BY_304.has(name) && reply.fields.has(name);
   const before = new FieldList([...stored.fields]);
-  const unconfirmed = unconfirmedHeaders(stored, reply.fields);
   const fields = new FieldList([
-    ...fieldsWhere(before, (name) => !isUpdated(name) && !unconfirmed.includes(name)),
+    ...fieldsWhere(before, (name) => !isUpdated(name)),
     ...fieldsWhere(reply.fields, isUpdated),
   ]);
-  before.forEach((name, value) => {
-    const kept = unconfirmed.includes(name) ? unconfirmedValue(name, value) : undefined;
-    if (kept !== undefined) fields.add(name, kept);
-  });
   // The body keeps its version, because the validators of different versions are not comparable.
   const { version } = stored.terms;
   const renewed = describeResponse(request, { ...reply, status: stored.status, fields, version });
-  if (typeof renewed === 'string' || !mayUpdate(stored, reply.fields)) {
+  if (typeof renewed === 'string' || bringsSession(stored, before, reply.fields)) {
     const { requestedAtMs, receivedAtMs } = reply;
     const response = {
       ...stored,
@@ -129,4 +124,14 @@ export function renewResponse(request: CacheRequest, stored: StoredResponse, rep
   // The stored response was selected without the headers that Vary now adds.
   const isNarrower = renewed.selectors.some(({ name }) => !selectors.some((each) => each.name === name));
   return { response: { ...renewed, uri, length, selectors, tags }, refusal: isNarrower ? 'vary' : undefined };
+}
+
+const FRESHNESS_HEADERS =
+  /^(?:age|cache-control|connection|content-length|date|etag|expires|last-modified|set-cookie)$/;
+
+/** A 304 that sets a cookie may bring other headers of that session. */
+function bringsSession({ terms }: Description, stored: Fields, reply: Fields): boolean {
+  if (!reply.has('set-cookie') || terms.withheld.includes('set-cookie')) return false;
+  const isNew = (name: string): boolean => reply.getAll(name).join() !== stored.getAll(name).join();
+  return fieldsWhere(reply, (name) => !FRESHNESS_HEADERS.test(name) && isNew(name)).length > 0;
 }

@@ -3,7 +3,7 @@ import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
-import { isAboutRequest, mayRefresh, validatorsOf } from '../sharing/gate.js';
+import { isAboutRequest, mayRefresh, mayValidate } from '../sharing/gate.js';
 import { isSliced, slicedDescription, wholeOf } from '../slices/sliced-response.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
@@ -69,14 +69,10 @@ export function headTap(
       if (!isCurrent && mayRefresh(request, before)) store.remove(stored);
     } else if (!isCurrent || refusal !== undefined) store.remove(stored);
     // Without a validator, nothing has confirmed the stored body.
-    else if (!hasValidator(validatorsOf(before, request, arrival.sent))) return;
+    else if (!mayValidate(request, before)) return;
     else if (isSliced(stored)) store.replace(stored, slicedDescription(response), since);
     else renewWithVariants(store, { stale: stored, response, since, codings: plan.codings ?? [] });
   });
-}
-
-function hasValidator({ etag, lastModified }: Pick<StoredResponse, 'etag' | 'lastModified'>): boolean {
-  return (etag ?? lastModified) !== undefined;
 }
 
 function describes(

@@ -10,13 +10,7 @@ import { ALONE, ENDLESS, STALE, STORED } from '../flights/flight-table.js';
 import type { Lease } from '../hits/stored-body-source.js';
 import { isNotModified, toNotModified } from '../semantics/conditional.js';
 import { markMiss, receiveFields } from '../semantics/received-fields.js';
-import {
-  isAboutRequest,
-  needsWholeResponse,
-  permitConfirmed,
-  permitOnError,
-  unconfirmedHeaders,
-} from '../sharing/gate.js';
+import { isAboutRequest, permitConfirmed, permitOnError } from '../sharing/gate.js';
 import { responseVersionOf } from '../sharing/response-versions.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
@@ -29,6 +23,9 @@ import { headWaitOf, type ProgressHandler, ProgressWatch } from './progress-watc
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
 const MAX_DRAINED_BYTES = 64 * 1024;
 
+/** The longest name of a request header in `Cache-Status`. */
+const MAX_NAME_LENGTH = 64;
+
 /** The 4xx statuses that say nothing about the stored response. */
 const TRANSIENT: readonly number[] = [408, 412, 416, 429];
 /** The statuses which say that a stored response no longer exists, or is no longer public. */
@@ -40,6 +37,11 @@ export const REVALIDATED = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status
 function storedStatusOf(reason: string, status: number): string {
   const isUsual = reason === 'uri-miss' && status === 200;
   return isUsual ? 'fwd=uri-miss; fwd-status=200; stored' : `fwd=${reason}; fwd-status=${status}; stored`;
+}
+
+function detailOf(refusal: CacheReason, { request }: Fetch): string {
+  const header = refusal === 'personal' && request.requester.header?.slice(0, MAX_NAME_LENGTH);
+  return header ? `${refusal}; header="${header}"` : refusal;
 }
 
 /** Decides what becomes of the response to a GET: it is stored, renews the stored one, is replaced by it, or only passes. */
@@ -117,6 +119,10 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     this.fetch.handOver();
   }
 
+  get hasFallback(): boolean {
+    return this.services.fallback.canServeWithoutBackend(this.fetch.request, this.#held);
+  }
+
   onFailure(exchange: Exchange, status: number): boolean {
     const { isBackground } = this.fetch;
     if (this.#serveInstead(false)) return !isBackground;
@@ -182,7 +188,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     const { reason } = fetch;
     this.mark(exchange, fields, {
       status: 'kmiss',
-      cacheStatus: `fwd=${reason}; fwd-status=${status}; detail=${refusal}`,
+      cacheStatus: `fwd=${reason}; fwd-status=${status}; detail=${detailOf(refusal, fetch)}`,
     });
     if (this.stale && this.#outdatesStale(status, refusal)) fetch.request.store.remove(this.stale);
     // A range that is forwarded unchanged is not meant to be stored.
@@ -207,7 +213,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     if (status >= 500 || TRANSIENT.includes(status)) return false;
     // Its client has got the stale response, and so would the next one if every refresh were refused.
     if (isBackground) return refusal !== 'ignored-query';
-    return status >= 400 ? GONE.includes(status) && !request.requester.isPersonal : !isAboutRequest(refusal);
+    return status >= 400 ? GONE.includes(status) && !request.requester.credential : !isAboutRequest(refusal);
   }
 
   #recordRefusal(refusal: CacheReason): void {
@@ -239,12 +245,6 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     const { request, isBackground, conditions = arrival.sent, since } = this.fetch;
     const { store, plan } = request;
     const stale = held.object;
-    if (unconfirmedHeaders(stale.response, arrival.fields).length > 0)
-      this.services.flights.stopRevalidating(request);
-    if (needsWholeResponse(stale.response, arrival.fields)) {
-      if (!isBackground) this.services.startOver(request, conditions);
-      return SWALLOW;
-    }
     const next = this.confirm(stale, stale.response, arrival, (response) =>
       renewWithVariants(store, { stale, response, since, codings: plan.codings ?? [] }),
     );

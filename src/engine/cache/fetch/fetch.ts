@@ -47,6 +47,7 @@ export class Fetch {
     { conditions, flight, reason, isBackground }: FetchTerms,
     nowMs: number,
   ) {
+    request.requester.readHeaders();
     this.request = request;
     this.conditions = conditions;
     this.reason = reason;

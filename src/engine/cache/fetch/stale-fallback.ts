@@ -3,7 +3,7 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheRequest, Occasion } from '../cache-request.js';
 import type { HitOutcome } from '../hits/hit.js';
 import type { Lease } from '../hits/stored-body-source.js';
-import { candidateOf, permitOnError, type ServePermit } from '../sharing/gate.js';
+import { fallbackOf, permitOnError, type ServePermit } from '../sharing/gate.js';
 import type { StoredObject } from '../stores/cache-store.js';
 
 /** Sends a permitted object, whole or sliced. Returns false if nothing was sent. `held` is a lease that the caller hands over. */
@@ -32,7 +32,7 @@ interface Backoff {
   readonly untilMs: number;
   /** A request is trying the backend again. */
   readonly isRetried: boolean;
-  /** Only requests with cookies or credentials have failed, perhaps because of them. Anonymous ones still try. */
+  /** Only personal requests have failed, perhaps because of their credentials. Anonymous ones still try. */
   readonly isPersonal: boolean;
 }
 
@@ -61,7 +61,7 @@ export class StaleFallback {
 
   /** The backend has sent an error. Returns false if no stored response may replace it. */
   serve(request: CacheRequest, reserve: Reserve = {}): boolean {
-    const stored = reserve.held?.object ?? candidateOf(request);
+    const stored = reserve.held?.object ?? fallbackOf(request);
     if (!stored || !this.#serveInstead(request, stored, reserve)) return false;
     this.recordFailure(request, stored);
     return true;
@@ -69,7 +69,13 @@ export class StaleFallback {
 
   /** The backend has sent no response. */
   serveWithoutBackend(request: CacheRequest, reserve?: Reserve): boolean {
-    return request.plan.policy.serveOnOriginDown !== false && this.serve(request, reserve);
+    return this.canServeWithoutBackend(request, reserve?.held) && this.serve(request, reserve);
+  }
+
+  canServeWithoutBackend(request: CacheRequest, held: Lease | undefined): boolean {
+    if (request.plan.policy.serveOnOriginDown === false) return false;
+    const stored = held?.object ?? fallbackOf(request);
+    return stored !== undefined && permitOnError(request, stored, this.#now()) !== undefined;
   }
 
   /** Spares a backend that has just failed: until its pause is over, and while another request tries it again. */

@@ -7,7 +7,7 @@ import { headWaitOf } from '../fetch/progress-watch.js';
 import type { ServeStored, StaleFallback } from '../fetch/stale-fallback.js';
 import type { HitServer } from '../hits/hit-server.js';
 import type { Variants } from '../keys/variants.js';
-import { candidateOf, isReusable, permitCollapsed, suits } from '../sharing/gate.js';
+import { candidateOf, isReusable, mayRefresh, permitCollapsed, suits } from '../sharing/gate.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { STORED } from './flight-table.js';
@@ -53,7 +53,7 @@ export class CollapsedForwarding {
 
   /** Fetches a response from the backend, or waits for the fetch of another request. */
   fetch(request: CacheRequest, cause: FetchCause): CacheVerdict {
-    const { now, flights, fetches, variants, again } = this.#services;
+    const { now, fetches, variants, again } = this.#services;
     if (!this.#mayCollapse(request, cause.stale)) return fetches.begin(request, cause);
     const { reason, stale } = cause;
     const [nowMs, staleMs] = [now(), stale?.response.arrivedAtMs ?? 0];
@@ -78,7 +78,6 @@ export class CollapsedForwarding {
         }
       },
     };
-    if (!stale && !flights.mayLead(request) && !flights.of(request.key)) return fetches.begin(request, cause);
     return this.share(request, work, sinceMs);
   }
 
@@ -109,7 +108,8 @@ export class CollapsedForwarding {
     const { flights, fetches } = this.#services;
     const { exchange, plan } = request;
     if (plan.policy.collapsedForwarding === 'off' || flights.isUncacheable(request)) return false;
-    if (stale && !isReusable(stale.response, plan.policy)) return false;
+    if (stale ? !isReusable(stale.response, plan.policy) : !flights.expectsSharing(request)) return false;
+    if (!flights.of(request.key) && !mayLead(request, stale)) return false;
     // A backend may hold back the head of an event stream until its first event, so such a request waits for no other.
     if (exchange.request.fields.get('accept') === 'text/event-stream') return false;
     return !fetches.forwardsRange(request, stale);
@@ -186,6 +186,17 @@ export class CollapsedForwarding {
     body.follow(exchange, hits.wholeHead(hit));
     return true;
   }
+}
+
+/** A leader's conditions are removed. A personal request keeps them unless its response is known to be shared. */
+function mayLead(request: CacheRequest, stale: StoredObject | undefined): boolean {
+  if (stale) return mayRefresh(request, stale.response);
+  const { fields } = request.exchange.request;
+  return (
+    request.isPlain ||
+    !request.requester.isPersonal ||
+    !(fields.has('if-none-match') || fields.has('if-modified-since'))
+  );
 }
 
 /** A request that has passed through a gateway may be waiting for itself, if a route loops. */

@@ -151,6 +151,8 @@ export class Flight {
 
   /** The head has arrived, and the body is being stored. With `isPaced`, it arrives as fast as the leader's client reads. */
   announce(announcement: Announcement, isPaced: boolean): void {
+    // A replaced leader may have ended the flight. If it then moved to a variant's key, nothing would release that key.
+    if (this.#isOver) return;
     this.#announced = announcement;
     this.#isPaced = isPaced;
     this.#wasHeldUp = false;

@@ -2,10 +2,10 @@ import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { CachePlan } from '../cache-plan.js';
 import type { CacheRequest } from '../cache-request.js';
 import { RecentKeys } from '../keys/recent-keys.js';
-import { requiresPublic } from '../sharing/gate.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import { ALONE, ENDLESS, type FlightTable, STORED } from './flight-table.js';
 import { Flight } from './flight.js';
+import { OpenFlights } from './open-flights.js';
 
 /** How long requests are not collapsed for a key whose response could not be stored. */
 const UNCACHEABLE_MS = 5_000;
@@ -14,10 +14,8 @@ const UNCACHEABLE_MS = 5_000;
  */
 const STREAM_MS = 60_000;
 
-/** The same period for requests with cookies or credentials. A personal URL rarely becomes a shared one. */
+/** The same period for personal requests. A personal URL rarely becomes a shared one. */
 const PERSONAL_MS = 120_000;
-/** How long a key is fetched without validators after a 304 that did not confirm the stored headers. */
-const UNCONFIRMED_MS = 600_000;
 
 interface FlightServices {
   readonly now: () => number;
@@ -28,11 +26,10 @@ interface FlightServices {
 /** The flights that this thread knows of, and the keys for which requests are not collapsed. */
 export class Flights {
   readonly #services: FlightServices;
-  readonly #open = new Map<string, Flight>();
+  readonly #open = new OpenFlights<Flight>();
   readonly #uncacheable = new RecentKeys(UNCACHEABLE_MS);
-  /** The same for requests with cookies or credentials alone: anonymous clients may still get a shared response. */
+  /** The same for personal requests alone: anonymous clients may still get a shared response. */
   readonly #personal = new RecentKeys(PERSONAL_MS);
-  readonly #unconfirmed = new RecentKeys(UNCONFIRMED_MS);
   /** The plans under which a response to an authorized request was stored, as those of a registry are. */
   readonly #sharingPlans = new WeakSet<CachePlan>();
   readonly #fills = new Set<string>();
@@ -42,7 +39,7 @@ export class Flights {
   }
 
   of(key: CacheKey): Flight | undefined {
-    return this.#open.get(key.text);
+    return this.#open.get(key);
   }
 
   /** Whether the most recent response to such a request could not be shared. */
@@ -62,21 +59,12 @@ export class Flights {
   recordStored({ key, requester, plan }: CacheRequest): void {
     this.#uncacheable.delete(key.text);
     if (requester.isPersonal) this.#personal.delete(key.text);
-    if (requester.authorized !== false) this.#sharingPlans.add(plan);
+    if (isAuthorized(requester)) this.#sharingPlans.add(plan);
   }
 
-  /** Whether the first response for a key is likely to be stored for this request. If not, others would wait for it in vain. */
-  mayLead({ requester, plan }: CacheRequest): boolean {
-    if (requiresPublic(requester, plan.policy)) return false;
-    return requester.authorized === false || this.#sharingPlans.has(plan);
-  }
-
-  mayRevalidate({ key }: CacheRequest): boolean {
-    return !this.#unconfirmed.has(key.text, this.#services.now());
-  }
-
-  stopRevalidating({ key }: CacheRequest): void {
-    this.#unconfirmed.add(key.text, this.#services.now());
+  /** Whether the first response for a key is likely to be shared with this request. If not, waiting would be in vain. */
+  expectsSharing({ requester, plan }: CacheRequest): boolean {
+    return isAuthorized(requester) ? this.#sharingPlans.has(plan) : requester.consent === undefined;
   }
 
   begin(request: CacheRequest, key: CacheKey): Flight {
@@ -88,19 +76,19 @@ export class Flights {
       timers,
       onEnd: (outcome) => {
         const { text } = flight.key;
-        if (this.#open.get(text) === flight) this.#open.delete(text);
+        if (this.#open.get(flight.key) === flight) this.#open.delete(flight.key);
         if (outcome === ALONE) this.recordUncacheable({ ...request, key: flight.key });
         if (outcome === ENDLESS)
           this.#uncacheable.add(text, now(), Math.max(STREAM_MS, plan.policy.hitForMissMs ?? 0));
       },
-      onMove: ({ text }) => {
-        if (this.#open.has(text)) return false;
-        this.#open.delete(flight.key.text);
-        this.#open.set(text, flight);
+      onMove: (moved) => {
+        if (this.#open.get(moved)) return false;
+        this.#open.delete(flight.key);
+        this.#open.set(moved, flight);
         return true;
       },
     });
-    this.#open.set(key.text, flight);
+    this.#open.set(key, flight);
     return flight;
   }
 
@@ -117,4 +105,8 @@ export class Flights {
       claim.end(STORED);
     };
   }
+}
+
+function isAuthorized({ consent, hasGatewayCredential }: CacheRequest['requester']): boolean {
+  return hasGatewayCredential || (consent !== undefined && consent !== 'cookie');
 }

@@ -47,7 +47,8 @@ export class HitHeads {
   full(stored: StoredResponse, terms: HitTerms, lines?: string): PlainResponseHead {
     const added = addedFields(stored, terms);
     if (stored.length >= 0) added.push('content-length', String(stored.length));
-    const flat = stored.fields.concat(added);
+    const flat = [...stored.fields];
+    for (const text of added) flat.push(text);
     // Of the added fields, only an explanation and the client's own can contain text from a peer.
     const isEncoded = lines !== undefined && terms.explanation === '' && !terms.ownFields;
     const fields = isEncoded ? FieldList.encoded(flat, lines + fieldLinesOf(added)) : new FieldList(flat);

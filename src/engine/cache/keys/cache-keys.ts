@@ -91,7 +91,8 @@ export class CacheKeys {
     this.#isUrlAll = !this.#query && !this.#tenants && this.#headers.length === 0 && keyCookies.length === 0;
   }
 
-  of(exchange: Exchange): CacheKey {
+  /** @param conceal hides the parts that may hold credentials, because keys are written to disk. */
+  of(exchange: Exchange, conceal = digestPart): CacheKey {
     const { context, request, originalAuthority, originalPath } = exchange;
     const { forwardedOrigin } = exchange.client;
     if (
@@ -106,12 +107,17 @@ export class CacheKeys {
       this.#beginningHash = undefined;
     }
     const keyUrl = exchange.cacheDirectives?.keyUrl;
-    if (keyUrl) return this.#keyOfParts(exchange, this.#chosenUrlPart(exchange, keyUrl));
+    if (keyUrl)
+      return cacheKeyOf(
+        this.#beginning + conceal(this.#chosenUrlPart(exchange, keyUrl) + this.#addedParts(exchange)),
+      );
     const target = withoutParameters(originalPath, this.#isStripped);
     const isUrlAll = this.#isUrlAll && addedKeyOf(exchange) === '' && hasUrlDerivedAuthority(exchange);
-    return isUrlAll && request.path === target
-      ? this.#keyOfPath(target)
-      : this.#keyOfParts(exchange, this.#urlPart(exchange, target));
+    if (isUrlAll && request.path === target) return this.#keyOfPath(target);
+    const url = this.#query ? chosenQuery(target, this.#query) : keyPart(target);
+    return cacheKeyOf(
+      this.#beginning + url + conceal(this.#rewrittenPart(exchange, target) + this.#addedParts(exchange)),
+    );
   }
 
   /** Whether the key ignores or reorders parameters that the backend receives. A URL that a filter has chosen may ignore anything. */
@@ -142,14 +148,11 @@ export class CacheKeys {
     return key;
   }
 
-  #urlPart(exchange: Exchange, target: string): string {
+  #rewrittenPart(exchange: Exchange, target: string): string {
     const { request } = exchange;
-    const part = this.#query ? chosenQuery(target, this.#query) : keyPart(target);
-    if (request.path === target) return part;
+    if (request.path === target) return '';
     const expected = (this.#isStripped ? undefined : urlDerivedTargets.get(exchange)) ?? target;
-    return (
-      part + keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, expected)
-    );
+    return keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, expected);
   }
 
   /** What later steps have changed in the URL stays in the key, because the filter has not seen it. */
@@ -160,16 +163,16 @@ export class CacheKeys {
     return `u${keyPart(this.normalUri(target))}${keyPart(laterPath)}${laterQuery}`;
   }
 
-  #keyOfParts(exchange: Exchange, urlPart: string): CacheKey {
+  #addedParts(exchange: Exchange): string {
     const { request } = exchange;
-    let key = this.#beginning + urlPart;
+    let key = '';
     for (const name of this.#headers) key += headerPart(request.fields, name);
     if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
     if (!hasUrlDerivedAuthority(exchange)) key += `o${keyPart(request.authority)}`;
     // A digest, because the tenant's key holds credentials.
     const tenant = this.#tenants?.keyOf(exchange) ?? '';
     if (tenant !== '') key += `t${digestOf('sha256', tenant, 'base64url')}`;
-    return cacheKeyOf(key + this.hiddenPart(request.fields) + addedKeyOf(exchange));
+    return key + this.hiddenPart(request.fields) + addedKeyOf(exchange);
   }
 
   /**
@@ -232,6 +235,10 @@ export function chosenUriOf(exchange: Exchange): string | undefined {
 /** Prefixes the text with its length, so that different lists of parts never give the same key. */
 export function keyPart(text: string): string {
   return `${text.length}:${text}`;
+}
+
+function digestPart(text: string): string {
+  return text && `#${digestOf('sha256', text, 'base64url')}`;
 }
 
 function chosenQuery(path: string, choice: QueryChoice): string {

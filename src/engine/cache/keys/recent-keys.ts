@@ -20,7 +20,8 @@ export class RecentKeys {
   }
 
   has(key: string, nowMs: number): boolean {
-    const expiry = this.#expiryByKey.get(key);
+    // A lookup hashes the key, even in an empty map.
+    const expiry = this.#expiryByKey.size > 0 ? this.#expiryByKey.get(key) : undefined;
     if (expiry === undefined) return false;
     if (expiry > nowMs) return true;
     this.#expiryByKey.delete(key);

@@ -196,6 +196,6 @@ function selectorsWith(
   );
 }
 
-function namesOn({ fields: [, names = ''] }: StoredResponse): readonly string[] {
+export function namesOn({ fields: [, names = ''] }: StoredResponse): readonly string[] {
   return names.split(',');
 }

@@ -3,17 +3,30 @@ import { hash } from 'node:crypto';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { Description, Selector } from '../stored-response.js';
 import { hiddenCookiesOf, hiddenValuesOf } from './hidden-fields.js';
+import { roleOf } from '../sharing/known-headers.js';
 
 /** The values of the request headers that a response's Vary names (RFC 9111 §4.1). */
-export function selectorsOf(vary: readonly string[], request: Fields): readonly Selector[] {
+export function selectorsOf(
+  vary: readonly string[],
+  request: Fields,
+  conceal = concealed,
+): readonly Selector[] {
   if (vary.length === 0) return [];
   return varyNamesOf(vary).map((name) => {
     const [line, ...others] = request.getAll(name);
     const value = selectingValue(request, name);
-    return line !== undefined && others.length === 0 && isUntouched(request, name)
-      ? { name, value, line }
-      : { name, value };
+    return conceal(
+      line !== undefined && others.length === 0 && isUntouched(request, name)
+        ? { name, value, line }
+        : { name, value },
+    );
   });
+}
+
+/** Selectors are written to the second tier, so a value that may be a credential is replaced with its digest. */
+export function concealed(selector: Selector): Selector {
+  const { name, value } = selector;
+  return value === undefined || roleOf(name) ? selector : { name, value: hash('sha256', value, 'base64url') };
 }
 
 /** The distinct names in the lines of a Vary header, sorted and in lower case. */
@@ -32,7 +45,7 @@ export function varyNamesOf(vary: readonly string[]): readonly string[] {
 export function isSelected({ selectors }: Description, request: Fields): boolean {
   for (const { name, value, line } of selectors) {
     if (line !== undefined && isUntouched(request, name) && request.isExactly(name, line)) continue;
-    if (selectingValue(request, name) !== value) return false;
+    if (concealed({ name, value: selectingValue(request, name) }).value !== value) return false;
   }
   return true;
 }

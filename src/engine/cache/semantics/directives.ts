@@ -8,7 +8,8 @@ const DIRECTIVE = /([!#$%&'*+.^_`|~\w-]+)(?:=(?:"((?:[^"\\]|\\.)*)"?|([^\s,;"]*)
 
 /**
  * Parses all lines of a Cache-Control header as one list (RFC 9111 §5.2). Names are case-insensitive, and arguments are
- * tokens or quoted strings. If a directive is repeated, the first occurrence applies (§4.2.1).
+ * tokens or quoted strings. If a directive is repeated, the first occurrence applies (§4.2.1), except that
+ * the restrictions of `no-cache` and `private` add up.
  */
 export function parseDirectives(lines: readonly string[]): Directives {
   if (lines.length === 0) return NO_DIRECTIVES;
@@ -21,7 +22,11 @@ function directivesOf(text: string): Directives {
   const directives = new Map<string, string | true>();
   for (const [, name = '', quoted, token] of text.matchAll(DIRECTIVE)) {
     const key = name.toLowerCase();
-    if (!directives.has(key)) directives.set(key, quoted?.replace(/\\(.)/g, '$1') ?? token ?? true);
+    const before = directives.get(key);
+    const argument = quoted?.replace(/\\(.)/g, '$1') ?? token ?? true;
+    if (before === undefined) directives.set(key, argument);
+    else if (key === 'no-cache' || key === 'private')
+      directives.set(key, before === true || argument === true || `${before},${argument}`);
   }
   return directives;
 }

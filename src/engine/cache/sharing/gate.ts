@@ -5,52 +5,42 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
-import type { BackendEntry, Exchange } from '../../pipeline/exchange/exchange.js';
-import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import type { CacheKeys } from '../keys/cache-keys.js';
 import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected, varyNamesOf } from '../keys/vary.js';
-import { cacheControlOf } from '../semantics/cache-control.js';
+import { type CacheControl, cacheControlOf } from '../semantics/cache-control.js';
 import type { Directives } from '../semantics/directives.js';
-import { type ArrivedResponse, priorAge, takesDefaultLifetime } from '../semantics/lifetime.js';
+import {
+  type ArrivedResponse,
+  givenLifetime,
+  priorAge,
+  takesDefaultLifetime,
+} from '../semantics/lifetime.js';
 import type { Bypass, ReloadRules, RequestStripper } from '../semantics/request-rules.js';
 import { NO_TERMS, type RequestTerms, requestTermsOf } from '../semantics/request-terms.js';
-import type { Description } from '../stored-response.js';
+import { type Description, fieldOf } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
-import { mayHaveCredentials } from './credentials.js';
-import {
-  declarationOf,
-  directivesOf,
-  isPublic,
-  isZeroExtended,
-  type Lifetime,
-  storedDeclarationOf,
-} from './declaration.js';
+import type { Consent, Requester } from './requester.js';
 import {
   assess,
-  type AssessedTerms,
   assessResult,
+  consentRefusal,
   isPreconditionError,
   isShared,
+  lifetimeUnder,
   type SentResponse,
+  statusTtlOf,
   type StoringRules,
 } from './storability.js';
 import { isOfSibling } from './response-versions.js';
 import { tenantOf } from './tenants.js';
-import { graceMs, isNeverFresh, standsInForError, usabilityOf } from './usability.js';
-import type {
-  Grounds,
-  Permit,
-  QueryPermit,
-  Requester,
-  ResponseTerms,
-  SharedResult,
-  StoringTerms,
-} from './verdicts.js';
+import { graceMs, isNeverFresh, type StalePolicy, standsInForError, usabilityOf } from './usability.js';
+import type { Grounds, Permit, QueryPermit, ResponseTerms, SharedResult, StoringTerms } from './verdicts.js';
 
-export { mayUpdate, needsWholeResponse, unconfirmedHeaders, unconfirmedValue } from './confirmed-headers.js';
 export { isShared, type StoringRules };
 
 export type ServePermit = Permit<StoredObject>;
@@ -74,9 +64,9 @@ export interface StoringRequest {
   readonly exchange: Exchange;
   readonly requester: Requester;
   readonly uriKey: CacheKey;
-  readonly store?: CacheStore;
+  readonly key: CacheKey;
+  readonly store: CacheStore;
   readonly plan: ServingRequest['plan'] & {
-    readonly rules: StoringRules;
     readonly keys: Pick<CacheKeys, 'ignoresPartOfQuery'>;
   };
 }
@@ -90,7 +80,8 @@ interface OfferedResponse extends ArrivedResponse {
 const REQUEST_REASONS: ReadonlySet<CacheReason> = new Set([
   'authorization',
   'cookie',
-  'no-etag',
+  'personal',
+  'fragment',
   'ignored-query',
   'proxy-no-cache',
   'in-progress',
@@ -100,32 +91,59 @@ export function isAboutRequest(reason: CacheReason): boolean {
   return REQUEST_REASONS.has(reason);
 }
 
-/**
- * Returns the terms on which a response is stored, or why it is not. `sent` holds the headers of the backend request,
- * because those of the client are gone once it has disconnected.
- */
+/** Returns the terms on which a response is stored, or why it is not. */
 export function permitStoring(
   request: StoringRequest,
   response: OfferedResponse,
-  sent: Fields,
 ): StoringTerms | CacheReason {
-  const { requester } = request;
+  const { requester, plan } = request;
+  const { version, receivedAtMs, requestedAtMs = receivedAtMs } = response;
   const rules = rulesFor(request, response);
   if (typeof rules === 'string') return rules;
-  const assessed = assess(response, requester.authorized, rules);
+  const assessed = assess(response, requester.consent, rules);
   if (typeof assessed === 'string') return assessed;
+  if (lacksMark(requester, response)) return 'authorization';
   if (displacesAsset(request, response)) return 'temporary-status';
-  const refusal = consentRefusal(request, response, assessed);
-  if (refusal !== undefined) return refusal;
-  const { version } = response;
-  const isExpired = hasExpired(response, assessed) && !isAnonymousRequest(request, sent);
-  const terms = isExpired ? withoutLifetime(assessed) : assessed;
-  const isAnonymous = isNeverFresh(terms) && isAnonymousRequest(request, sent);
-  const known = { ...terms, isAnonymous, isCookieless: !requester.hasCookies };
+  const terms = {
+    ...assessed,
+    isAnonymous: false,
+    isCookieless: requester.credential !== 'cookie',
+    ...(version && { version }),
+  };
+  // A response may have expired in a cache behind the gateway.
+  const hasLifetime =
+    !isNeverFresh(terms, plan.policy) && priorAge(response, requestedAtMs) < terms.lifetimeMs;
+  return (hasLifetime ? terms : termsWithoutLifetime(request, response, terms)) as StoringTerms | CacheReason;
+}
+
+/** RFC 9111 §3.5. A backend that trusts the gateway's credentials may take the user from another header. */
+function lacksMark({ hasGatewayCredential }: Requester, { fields }: ArrivedResponse): boolean {
   return (
-    (isNeverFresh(terms) ? neverFreshRefusal(known, response) : undefined) ??
-    ((version ? { ...known, version } : known) as StoringTerms)
+    hasGatewayCredential && consentRefusal(cacheControlOf(fields).directives, 'authorization') !== undefined
   );
+}
+
+/** Frameworks send personal responses with a validator and without `private`, and the validators of two users can be equal. */
+function termsWithoutLifetime(
+  { requester, store, key }: StoringRequest,
+  { status, fields }: ArrivedResponse,
+  terms: ResponseTerms,
+): ResponseTerms | CacheReason {
+  // Express gives every error and redirect an ETag. The policy's `stale` settings would serve them to others.
+  if (!takesDefaultLifetime(status) && !allowsReuse(terms))
+    return status >= 400 ? 'no-lifetime' : 'temporary-status';
+  if (requester.isPersonal) return allowsReuse(terms) ? terms : 'personal';
+  const { fragment } = requester;
+  if (fragment === 0) return { ...terms, isAnonymous: true };
+  const displacesPage = store
+    .lookup(key)
+    .some(({ response }) => !response.terms.fragment && fieldOf(response, 'vary') === fields.get('vary'));
+  return displacesPage ? 'fragment' : { ...terms, isAnonymous: true, fragment };
+}
+
+/** With its own `stale-while-revalidate`, the backend allows serving a response unchecked, as it does with a lifetime. */
+function allowsReuse(terms: ResponseTerms): boolean {
+  return graceMs(terms, {}, 'staleWhileRevalidateMs') > 0;
 }
 
 /**
@@ -137,68 +155,14 @@ function displacesAsset(
   { status, fields, receivedAtMs }: ArrivedResponse,
 ): boolean {
   if (!plan.policy.followsRollouts || (status < 300 && !isHtml(fields))) return false;
-  const index = store?.lookup(uriKey)[0]?.response;
+  const index = store.lookup(uriKey)[0]?.response;
   if (index?.status !== VARIANT_INDEX_STATUS || !isRetiredAsset(plan, index)) return false;
   return usabilityOf(index, { nowMs: receivedAtMs, request: NO_TERMS, policy: plan.policy }) === 'fresh';
 }
 
-type Sender = Pick<ServingRequest, 'requester' | 'plan'>;
-
-export function isAnonymousRequest({ requester, plan }: Sender, sent: Fields): boolean {
-  return !requester.isPersonal && !mayHaveCredentials(sent, plan.policy, plan.constantHeaders);
-}
-
-function hasExpired(response: OfferedResponse, terms: Lifetime): boolean {
-  const { requestedAtMs = response.receivedAtMs } = response;
-  return !isNeverFresh(terms) && priorAge(response, requestedAtMs) >= terms.lifetimeMs;
-}
-
-/**
- * A user's response that has expired in a cache behind the gateway is never fresh here, so it is stored as one without a
- * lifetime. Its own stale periods end when they would have.
- */
-function withoutLifetime(terms: AssessedTerms): AssessedTerms {
-  const { lifetimeMs, staleWhileRevalidateMs, staleIfErrorMs } = terms;
-  const fromCreation = (ms: number | undefined): number | undefined => (ms ? ms + lifetimeMs : ms);
-  return {
-    ...terms,
-    lifetimeMs: 0,
-    staleWhileRevalidateMs: fromCreation(staleWhileRevalidateMs),
-    staleIfErrorMs: fromCreation(staleIfErrorMs),
-  };
-}
-
-/** Refuses the response to a user if it needs the backend's consent to be shared, and lacks it. */
-function consentRefusal(
-  { requester, plan }: Sender,
-  response: ArrivedResponse,
-  terms: Lifetime,
-): CacheReason | undefined {
-  if (requiresPublic(requester, plan.policy) && !isPublic(declarationOf(response), terms)) return 'cookie';
-  return requester.authorized !== false && isZeroExtended(declarationOf(response), terms)
-    ? 'authorization'
-    : undefined;
-}
-
-function neverFreshRefusal(
-  terms: ResponseTerms,
-  { status, fields }: ArrivedResponse,
-): CacheReason | undefined {
-  // Express gives every error and redirect an ETag. The policy's `stale` settings would serve them to others.
-  if (!takesDefaultLifetime(status) && !terms.staleWhileRevalidateMs)
-    return status >= 400 ? 'no-lifetime' : 'temporary-status';
-  // See `validatorsOf`.
-  return terms.isAnonymous || fields.has('etag') ? undefined : 'no-etag';
-}
-
 /** Predicts the terms for an anonymous request without filters and snippets. The result cannot be stored. */
 export function predictTerms(response: ArrivedResponse, rules: StoringRules): ReturnType<typeof assess> {
-  return assess(response, false, rules);
-}
-
-/** The response is stored only if it says `public`, because its request has cookies. */
-export function requiresPublic({ hasCookies }: Requester, { cookiesRequirePublic }: CachePolicy): boolean {
-  return hasCookies && cookiesRequirePublic === true;
+  return assess(response, undefined, rules);
 }
 
 /** Applies what filters and snippets have decided to the rules of the policy. */
@@ -249,19 +213,29 @@ export interface ServingRequest {
   readonly terms: RequestTerms;
   readonly plan: {
     readonly policy: CachePolicy;
-    readonly constantHeaders?: BackendEntry['constantHeaders'];
+    readonly rules: StoringRules;
     readonly upstream?: Pick<UpstreamTarget, 'versions'> | undefined;
     readonly siblings?: readonly Pick<UpstreamTarget, 'key' | 'versions'>[];
   };
 }
+
+type Sender = Pick<ServingRequest, 'requester' | 'plan'>;
 
 /** Selects the object that the request may get or revalidate (RFC 9111 §4.1). `found` holds the objects under its key. */
 export function candidateOf(
   request: ServingRequest,
   found: readonly StoredObject[] = request.store.lookup(request.key),
 ): StoredObject | undefined {
-  for (const stored of found) if (isFor(request, stored)) return stored;
+  for (const stored of found)
+    if (selects(request, stored) && admissionOf(request, stored.response)) return stored;
   return undefined;
+}
+
+/** Selects the object that may replace an error, once its age has been checked. It may be one for anonymous requests. */
+export function fallbackOf(request: ServingRequest): StoredObject | undefined {
+  return request.store
+    .lookup(request.key)
+    .find((stored) => selects(request, stored) && admissionOf(request, stored.response, true));
 }
 
 /** Permits a response that was stored before the request arrived. */
@@ -270,11 +244,12 @@ export function permitHit(
   stored: StoredObject,
   nowMs: number,
 ): ServePermit | undefined {
-  if (!isFor(request, stored) || isSuperseded(request, stored.response)) return undefined;
+  const policy = selects(request, stored) && admissionOf(request, stored.response);
+  if (!policy || isSuperseded(request, stored.response)) return undefined;
   const usability = usabilityOf(stored.response, {
     nowMs,
     request: isIrreplaceable(request, stored.response) ? NO_TERMS : request.terms,
-    policy: request.plan.policy,
+    policy,
   });
   if (
     usability === 'validate' ||
@@ -288,15 +263,19 @@ export function permitHit(
  * Whether a rollout has made the response stale. It may name files that no pod has any more, so it only replaces errors.
  * Its validators are not sent: a rollback has older dates, and an `ETag` may consist of a size and a fixed build time.
  */
-export function isSuperseded({ plan }: Pick<ServingRequest, 'plan'>, response: Description): boolean {
+function isSuperseded({ plan }: Pick<ServingRequest, 'plan'>, response: Description): boolean {
   const versions = plan.upstream?.versions;
   if (versions === undefined) return false;
   const { status, terms } = response;
   // Another version may have the file.
   if (status === 404 && versions.length + (plan.siblings?.length ?? 0) > 1) return true;
-  if (!hasLeft(plan, terms.version)) return false;
-  // Pages that are still open need the assets of their version (RFC 8246).
-  return status >= 300 || !directivesOf(response).has('immutable');
+  return hasLeft(plan, terms.version) && !isAsset(response);
+}
+
+/** Open pages need the assets of their version (RFC 8246). HTML at such a URL is the fallback page of a version that lacks the file. */
+function isAsset(response: Description): boolean {
+  const { status, fields, directives } = parsed(response);
+  return status < 300 && directives.has('immutable') && !isHtml(fields);
 }
 
 /** A reload would replace the immutable asset of a version that has left with a 404, for all clients. */
@@ -309,8 +288,7 @@ function isIrreplaceable({ plan, terms }: ServingRequest, response: Description)
 /** Whether this is an immutable asset, or its variant index, that no pod sends any more. */
 export function isRetiredAsset(plan: ServingRequest['plan'], response: Description): boolean {
   const { version } = response.terms;
-  if (version === undefined || response.status >= 300 || !hasLeft(plan, version)) return false;
-  return directivesOf(response).has('immutable');
+  return version !== undefined && hasLeft(plan, version) && isAsset(response);
 }
 
 function hasLeft({ upstream, siblings }: ServingRequest['plan'], version = ''): boolean {
@@ -318,15 +296,9 @@ function hasLeft({ upstream, siblings }: ServingRequest['plan'], version = ''): 
   return siblings === undefined || !isOfSibling(siblings, version);
 }
 
-/** A stale response is served while it is revalidated only if this request's revalidation could be stored. */
-export function mayRefresh({ requester, plan }: ServingRequest, response: Description): boolean {
-  const { terms } = response;
-  if (
-    requester.authorized !== false &&
-    (!isMarkedShared(response) || isZeroExtended(storedDeclarationOf(response), terms))
-  )
-    return false;
-  return !requiresPublic(requester, plan.policy) || isPublic(storedDeclarationOf(response), terms);
+/** Whether this request's revalidation could be stored. If not, it gets no stale response, and nobody waits for it. */
+export function mayRefresh({ requester: { consent } }: Sender, response: Description): boolean {
+  return consent === undefined || consentRefusal(parsed(response).directives, consent) === undefined;
 }
 
 /**
@@ -339,11 +311,13 @@ export function permitCollapsed(
   { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
 ): ServePermit | undefined {
   const { arrivedAtMs, terms } = stored.response;
+  const policy = selects(request, stored) && admissionOf(request, stored.response);
   const isNewEnough =
-    arrivedAtMs >= sinceMs && !isNeverFresh(terms) && !isSuperseded(request, stored.response);
-  return isNewEnough && isFor(request, stored)
-    ? permit(stored, 'collapsed')
-    : permitHit(request, stored, nowMs);
+    policy &&
+    arrivedAtMs >= sinceMs &&
+    !isNeverFresh(terms, policy) &&
+    !isSuperseded(request, stored.response);
+  return isNewEnough ? permit(stored, 'collapsed') : permitHit(request, stored, nowMs);
 }
 
 /** Permits a response in place of an error (RFC 5861 §4). */
@@ -352,8 +326,8 @@ export function permitOnError(
   stored: StoredObject,
   nowMs: number,
 ): ServePermit | undefined {
-  const context = { nowMs, request: request.terms, policy: request.plan.policy };
-  return isFor(request, stored) && standsInForError(stored.response, context)
+  const policy = selects(request, stored) && admissionOf(request, stored.response, true);
+  return policy && standsInForError(stored.response, { nowMs, request: request.terms, policy })
     ? permit(stored, 'stale-if-error')
     : undefined;
 }
@@ -370,51 +344,122 @@ export function permitDecoded({ grounds }: ServePermit, decoded: StoredObject): 
 
 /** Whether a response can ever be served without a backend request of its own. If not, no request waits for it. */
 export function isReusable({ terms }: Description, policy: CachePolicy): boolean {
-  return !isNeverFresh(terms) || graceMs(terms, policy, 'staleWhileRevalidateMs') > 0;
+  return !isNeverFresh(terms, policy) || graceMs(terms, policy, 'staleWhileRevalidateMs') > 0;
 }
 
 /** Whether the response is the variant that the request selects, and is meant for its requester. */
 export function suits(request: ServingRequest, response: Description): boolean {
-  return isSelected(response, request.exchange.request.fields) && admits(response, request);
+  return (
+    isSelected(response, request.exchange.request.fields) && admissionOf(request, response) !== undefined
+  );
 }
 
-/**
- * The validators with which the backend can confirm a stored response for a request. A date does not tell one user's
- * response from another's, so it cannot confirm one without a lifetime unless both requests are anonymous. `public`
- * changes nothing, because Express sends it with every file.
- */
-export function validatorsOf(
-  response: Description,
-  request: Sender,
-  sent: Fields,
-): Pick<Description, 'etag' | 'lastModified'> {
-  const { terms, etag } = response;
-  if (!isNeverFresh(terms)) return response;
-  return terms.isAnonymous && isAnonymousRequest(request, sent)
-    ? response
-    : { etag, lastModified: undefined };
+/** Whether the backend can confirm a stored response for a request. Validators do not tell users apart. */
+export function mayValidate(request: ServingRequest, response: Description): boolean {
+  const { terms } = response;
+  if ((response.etag ?? response.lastModified) === undefined || isSuperseded(request, response)) return false;
+  return terms.isAnonymous
+    ? !isForOthers(request, response)
+    : !isNeverFresh(terms, limitsOf(request, response, request.requester.consent));
 }
 
-function isFor(request: ServingRequest, { key, response }: StoredObject): boolean {
+/** A response without a lifetime is for anonymous requests that select the same content. */
+export function isForOthers({ requester }: Sender, { terms }: Description): boolean {
+  return requester.isPersonal || (terms.fragment ?? 0) !== requester.fragment;
+}
+
+function selects(request: ServingRequest, { key, response }: StoredObject): boolean {
   // Another thread may have put a variant index under the key since it was chosen.
   if (response.status === VARIANT_INDEX_STATUS) return false;
   // Earlier releases stored these.
   if (isPreconditionError(response.status)) return false;
   // The key of a variant includes the selecting headers.
   const isKeyed = request.key !== request.uriKey && key?.text === request.key.text;
-  return isKeyed ? admits(response, request) : suits(request, response);
+  return isKeyed || isSelected(response, request.exchange.request.fields);
 }
 
-function admits(response: Description, { requester, plan }: ServingRequest): boolean {
-  // It may have been stored before the policy required `public`, or by a release that did not record the cookies.
-  const mayBePersonal = plan.policy.cookiesRequirePublic === true && !response.terms.isCookieless;
-  if (mayBePersonal && !isPublic(storedDeclarationOf(response), response.terms)) return false;
+/** The table of docs/concepts/caching.md. Returns the limits within which a request may use a response, if it may at all. */
+function admissionOf(
+  request: ServingRequest,
+  response: Description,
+  isForError = false,
+): StalePolicy | undefined {
+  const [{ requester, plan }, { terms }] = [request, response];
+  // An earlier release may have stored it before the policy was tightened.
+  if (!terms.isCookieless && excludesCookies(plan.policy) && !parsed(response).directives.has('public'))
+    return undefined;
   // A page that was stored for anonymous clients is not what the backend sends to a user, unless it is marked as shared.
-  return requester.authorized !== 'identified' || isMarkedShared(response);
+  if (requester.isIdentified && !isShared(parsed(response).directives)) return undefined;
+  const policy = limitsOf(request, response, requester.consent);
+  if (terms.isAnonymous) return admissionWithoutLifetime(request, response, policy, isForError);
+  // The response's own `stale-if-error` holds with credentials too, as long as the policy would store the response.
+  const storing = isForError ? limitsOf(request, response, undefined) : policy;
+  return !isNeverFresh(terms, storing) || allowsReuse(terms) ? policy : undefined;
 }
 
-function isMarkedShared(response: Description): boolean {
-  return isShared(directivesOf(response));
+/** Other requests than anonymous ones for the same content get the response only as a stale one. */
+function admissionWithoutLifetime(
+  request: Sender,
+  response: Description,
+  policy: StalePolicy,
+  isForError: boolean,
+): StalePolicy | undefined {
+  if (!isForOthers(request, response)) return policy;
+  const [{ requester }, { terms }] = [request, response];
+  if (isForError ? !mayReplaceError(terms, requester) : !allowsReuse(terms)) return undefined;
+  return requester.consent ? { ...policy, staleIfErrorMs: 0 } : policy;
+}
+
+/** The backend's own `stale-if-error` also covers other versions of a page. A part never stands for anything else. */
+function mayReplaceError({ fragment = 0, staleIfErrorMs }: ResponseTerms, requester: Requester): boolean {
+  return fragment === 0 || fragment === requester.fragment || (fragment > 0 && (staleIfErrorMs ?? 0) > 0);
+}
+
+function excludesCookies(policy: CachePolicy): boolean {
+  return (
+    policy.cookiesRequirePublic === true ||
+    (policy.bypassCookies?.includes('*') === true && !policy.bypassExceptCookies?.length)
+  );
+}
+
+/** The policy, with `maxTtlMs` lowered to the lifetime that the response would get if this request fetched it now. */
+function limitsOf(
+  { exchange, plan: { policy, rules } }: ServingRequest,
+  response: Description,
+  consent: Consent | undefined,
+): StalePolicy {
+  const { terms } = response;
+  if (terms.isDeclared && (rules.overrideTtlMs ?? statusTtlOf(rules, wholeStatusOf(response))) === undefined)
+    return policy;
+  const head = parsed(response);
+  const maxTtlMs = Math.min(
+    // An edit of a snippet changes the key.
+    exchange.cacheDirectives?.snippet?.setsLifetime ? Infinity : (lifetimeUnder(rules, head, head) ?? 0),
+    consent ? (givenLifetime(head, head) ?? 0) : Infinity,
+  );
+  return maxTtlMs < Math.min(terms.lifetimeMs, policy.maxTtlMs ?? Infinity)
+    ? { ...policy, maxTtlMs }
+    : policy;
+}
+
+/** The description of a sliced response has the status 206. */
+function wholeStatusOf({ status }: Description): number {
+  return status === 206 ? 200 : status;
+}
+
+const parsedHeads = new WeakMap<Description, ArrivedResponse & CacheControl>();
+
+function parsed(response: Description): ArrivedResponse & CacheControl {
+  let head = parsedHeads.get(response);
+  if (!head) {
+    const fields = new FieldList([...response.fields]);
+    const status = wholeStatusOf(response);
+    parsedHeads.set(
+      response,
+      (head = { status, fields, receivedAtMs: response.arrivedAtMs, ...cacheControlOf(fields) }),
+    );
+  }
+  return head;
 }
 
 function permit(stored: StoredObject, grounds: Grounds): ServePermit {

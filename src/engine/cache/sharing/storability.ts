@@ -1,19 +1,21 @@
 /** The rules of RFC 9111 §3. Only the gate applies them. */
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import { cacheControlOf } from '../semantics/cache-control.js';
+import { type CacheControl, cacheControlOf } from '../semantics/cache-control.js';
 import { type Directives, fieldNamesOf, secondsOf } from '../semantics/directives.js';
 import {
   type ArrivedResponse,
   type FreshnessRules,
+  givenLifetime,
   lifetimeOf,
   takesDefaultLifetime,
 } from '../semantics/lifetime.js';
-import type { Authorization, ResponseTerms } from './verdicts.js';
+import type { Consent } from './requester.js';
+import type { ResponseTerms } from './verdicts.js';
 
 export type SentResponse = Pick<ArrivedResponse, 'status' | 'fields'>;
 
-export type AssessedTerms = Omit<ResponseTerms, 'isAnonymous' | 'isCookieless'>;
+type AssessedTerms = Omit<ResponseTerms, 'isAnonymous' | 'isCookieless'>;
 
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms. It applies whether or not the response specifies a lifetime itself. */
@@ -31,32 +33,51 @@ const UNDERSTOOD: ReadonlySet<number> = new Set([
   200, 203, 204, 300, 301, 302, 303, 307, 308, 404, 405, 410, 414, 421, 451, 501,
 ]);
 
+const DECLARED = { isDeclared: true } as const;
+
 /** Decides whether a shared cache may store the response to a GET (RFC 9111 §3). */
 export function assess(
   response: ArrivedResponse,
-  authorized: Authorization,
+  consent: Consent | undefined,
   rules: StoringRules,
 ): AssessedTerms | CacheReason {
   const { status, fields } = response;
   const control = cacheControlOf(fields);
   const { directives } = control;
   const withheld = withheldBy(directives, rules);
-  const refusal = refusalOf(response, directives, withheld) ?? authorizationRefusal(directives, authorized);
+  const refusal = refusalOf(response, directives, withheld) ?? consentRefusal(directives, consent);
   if (refusal !== undefined) return refusal;
-  const statusTtl = rules.statusTtls?.[status] ?? rules.negativeTtls.get(status);
-  const given = statusTtl ?? lifetimeOf(response, control, rules);
-  const lifetimeMs = given ?? 0;
+  const declaredMs = givenLifetime(response, control) ?? 0;
+  const given = lifetimeUnder(rules, response, control);
+  const lifetimeMs = Math.min(given ?? 0, consent ? declaredMs : Infinity);
   const alwaysValidate = isBare(directives, 'no-cache');
   // A response with neither a freshness lifetime nor a validator could never be reused.
   if ((lifetimeMs === 0 || alwaysValidate) && !hasValidator(fields))
     return alwaysValidate ? 'no-cache' : lifetimeRefusal(status, given);
   return {
+    ...(lifetimeMs === declaredMs && DECLARED),
     lifetimeMs,
     alwaysValidate,
-    negative: statusTtl !== undefined && status >= 300,
+    negative: isNegative(rules, status),
     withheld,
     ...staleTerms(directives),
   };
+}
+
+export function lifetimeUnder(
+  rules: StoringRules,
+  response: ArrivedResponse,
+  control: CacheControl,
+): number | undefined {
+  return statusTtlOf(rules, response.status) ?? lifetimeOf(response, control, rules);
+}
+
+function isNegative(rules: StoringRules, status: number): boolean {
+  return status >= 300 && statusTtlOf(rules, status) !== undefined;
+}
+
+export function statusTtlOf(rules: StoringRules, status: number): number | undefined {
+  return rules.statusTtls?.[status] ?? rules.negativeTtls.get(status);
 }
 
 /**
@@ -72,6 +93,8 @@ export function assessResult(response: SentResponse): readonly string[] | CacheR
 /** Each reason has another fix: `defaultTTL` changes neither a lifetime of zero nor a temporary redirect. */
 function lifetimeRefusal(status: number, givenMs: number | undefined): CacheReason {
   if (status >= 400) return 'no-lifetime';
+  // The policy's lifetime does not hold for this request.
+  if (givenMs) return 'personal';
   if (givenMs !== undefined) return 'zero-lifetime';
   return takesDefaultLifetime(status) ? 'no-lifetime' : 'temporary-status';
 }
@@ -127,9 +150,16 @@ export function isShared(directives: Directives): boolean {
 }
 
 /** RFC 9111 §3.5. Backends that rely on the gateway for authentication do not mean `must-revalidate` as a mark. */
-function authorizationRefusal(directives: Directives, authorized: Authorization): CacheReason | undefined {
-  const shared = isShared(directives) || (authorized !== 'identified' && directives.has('must-revalidate'));
-  return authorized !== false && !shared ? 'authorization' : undefined;
+export function consentRefusal(
+  directives: Directives,
+  consent: Consent | undefined,
+): CacheReason | undefined {
+  if (consent === undefined || directives.has('public')) return undefined;
+  // Next.js sends `s-maxage` for pages behind a login.
+  if (consent === 'cookie') return 'cookie';
+  return isShared(directives) || (consent === 'authorization' && directives.has('must-revalidate'))
+    ? undefined
+    : 'authorization';
 }
 
 /** The headers that only the requesting client gets. */

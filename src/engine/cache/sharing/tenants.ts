@@ -4,7 +4,7 @@ import type { Caller } from '../../pipeline/exchange/client/caller.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
-import { isIrrelevantHeader } from './irrelevant-headers.js';
+import { roleOf } from './known-headers.js';
 
 type Header = readonly [name: string, value: string];
 
@@ -31,6 +31,8 @@ const CREDENTIALS = ['authorization', 'cookie'];
 /** These headers have fixed positions in the key, which is a stored format. */
 const SCOPES = `origin x-scope-orgid thanos-tenant x-clickhouse-user x-clickhouse-key x-clickhouse-database
   x-clickhouse-format`.split(/\s+/);
+/** Proxies copy the client's URL into these headers. */
+const ORIGINAL_URLS = ['x-envoy-original-path', 'x-original-uri', 'x-original-url'];
 const ANONYMOUS: Caller = { user: '', identity: [] };
 
 const tenantsByPolicy = new WeakMap<CachePolicy, Tenants>();
@@ -47,7 +49,7 @@ export function tenantOf(exchange: Exchange, policy: CachePolicy, hidden: string
 
 export type TenantPolicy = Pick<
   CachePolicy,
-  'keyHeaders' | 'keyCookies' | 'keyAuthenticated' | 'seriesIgnoredHeaders'
+  'keyHeaders' | 'keyCookies' | 'keyAuthenticated' | 'keyIgnoredHeaders' | 'seriesIgnoredHeaders'
 > &
   Partial<Pick<CachePolicy, 'requestHeaders'>>;
 
@@ -63,21 +65,16 @@ export class Tenants {
   readonly #ignoredKey: string;
 
   constructor(policy: TenantPolicy) {
-    const {
-      keyHeaders,
-      keyCookies = [],
-      keyAuthenticated,
-      requestHeaders = [],
-      seriesIgnoredHeaders = [],
-    } = policy;
+    const { keyHeaders, keyCookies = [], keyAuthenticated, requestHeaders = [] } = policy;
+    const ignored = [...(policy.seriesIgnoredHeaders ?? []), ...(policy.keyIgnoredHeaders ?? [])];
     this.#headers = [...CREDENTIALS, ...SCOPES, ...keyHeaders];
     if (keyAuthenticated === 'shared')
       this.#sharedHeaders = [...(keyCookies.length > 0 ? ['cookie'] : []), ...SCOPES, ...keyHeaders];
     this.#constantHeaders = requestHeaders
       .filter(({ operation }) => operation !== 'append')
       .map(({ name }) => name.toLowerCase());
-    this.#isIgnored = anyNameTest(seriesIgnoredHeaders);
-    this.#ignoredKey = seriesIgnoredHeaders.length > 0 ? `i${JSON.stringify(seriesIgnoredHeaders)}` : '';
+    this.#isIgnored = anyNameTest(ignored);
+    this.#ignoredKey = ignored.length > 0 ? `i${JSON.stringify(ignored)}` : '';
   }
 
   of(exchange: Exchange, hidden: string): Tenant | undefined {
@@ -102,11 +99,13 @@ export class Tenants {
     const isFixed = (name: string): boolean =>
       (shared ?? this.#headers).includes(name) || this.#constantHeaders.includes(name);
     const isLeftOut = (name: string): boolean =>
-      isIrrelevantHeader(name) || this.#isIgnored(name) || (shared !== undefined && identifies(name, caller));
+      roleOf(name) === 'irrelevant' ||
+      this.#isIgnored(name) ||
+      (shared !== undefined && identifies(name, caller));
     const headers: Header[] = [];
     request.fields.forEach((name, value) => {
       if (!isLeftOut(name) && !isFixed(name) && !isImplied([name, value], exchange))
-        headers.push([name, value]);
+        headers.push([name, ORIGINAL_URLS.includes(name) ? withoutQuery(value, exchange) : value]);
     });
     if (!hasUrlDerivedAuthority(exchange)) headers.push(['host', request.authority]);
     // The sort is stable, so the lines of one header keep their order.
@@ -141,12 +140,18 @@ export class Tenants {
   }
 }
 
+/** The path may name a tenant. The query changes with every refresh, and adds nothing if it is that of the request. */
+function withoutQuery(url: string, { originalPath }: Exchange): string {
+  const at = url.indexOf('?');
+  return at >= 0 && originalPath.endsWith(url.slice(at)) ? url.slice(0, at) : url;
+}
+
 function valuesOf(fields: Fields, names: readonly string[]): readonly (readonly string[])[] {
   return names.map((name) => fields.getAll(name));
 }
 
 /** Whether a header carries the caller's credentials or identity. */
-function identifies(name: string, { credentialHeader, identity }: Caller): boolean {
+export function identifies(name: string, { credentialHeader, identity }: Caller): boolean {
   return (
     CREDENTIALS.includes(name) ||
     name === credentialHeader ||

@@ -24,11 +24,11 @@ export type StalePolicy = Pick<CachePolicy, 'maxTtlMs' | 'staleWhileRevalidateMs
  * The backend gave the response no lifetime. Frameworks send personal responses like this, with an `ETag` and without
  * `private`, so the permission to store it is no permission to share it.
  */
-export function isNeverFresh({
-  lifetimeMs,
-  alwaysValidate,
-}: Pick<ResponseTerms, 'lifetimeMs' | 'alwaysValidate'>): boolean {
-  return lifetimeMs <= 0 || alwaysValidate;
+export function isNeverFresh(
+  terms: Pick<ResponseTerms, 'lifetimeMs' | 'alwaysValidate'>,
+  { maxTtlMs }: StalePolicy,
+): boolean {
+  return terms.lifetimeMs <= 0 || terms.alwaysValidate || maxTtlMs === 0;
 }
 
 /** How long a stale response may be served by its own directive, or else by the policy. */
@@ -38,12 +38,17 @@ export function graceMs(
   kind: 'staleWhileRevalidateMs' | 'staleIfErrorMs',
 ): number {
   if (terms.mustRevalidate || terms.alwaysValidate) return 0;
-  return terms[kind] ?? (isNeverFresh(terms) && !terms.isAnonymous ? 0 : (policy[kind] ?? 0));
+  return terms[kind] ?? (isNeverFresh(terms, policy) && !terms.isAnonymous ? 0 : (policy[kind] ?? 0));
 }
 
 /** How long a stale response may be served because the client accepts it. It must have been fresh in this cache. */
-function acceptedStaleMs({ terms, ageAtArrivalMs }: StoredResponse, { maxStaleMs }: RequestTerms): number {
-  return terms.mustRevalidate || isNeverFresh(terms) || ageAtArrivalMs >= terms.lifetimeMs ? 0 : maxStaleMs;
+function acceptedStaleMs(
+  { terms, ageAtArrivalMs }: StoredResponse,
+  { request, policy }: FreshnessContext,
+): number {
+  const wasFresh =
+    !terms.alwaysValidate && ageAtArrivalMs < Math.min(terms.lifetimeMs, policy.maxTtlMs ?? Infinity);
+  return wasFresh && !terms.mustRevalidate ? request.maxStaleMs : 0;
 }
 
 /** RFC 9111 §4.2, §5.2.1. */
@@ -57,24 +62,18 @@ export function usabilityOf(stored: StoredResponse, context: FreshnessContext): 
   return request.minFreshMs > 0 ? 'validate' : staleUsability(-remaining, stored, context);
 }
 
-function staleUsability(
-  staleMs: number,
-  stored: StoredResponse,
-  { request, policy }: FreshnessContext,
-): Usability {
-  const whileRevalidateMs = graceMs(stored.terms, policy, 'staleWhileRevalidateMs');
+function staleUsability(staleMs: number, stored: StoredResponse, context: FreshnessContext): Usability {
+  const whileRevalidateMs = graceMs(stored.terms, context.policy, 'staleWhileRevalidateMs');
   if (whileRevalidateMs > 0 && staleMs <= whileRevalidateMs) return 'revalidate-behind';
-  const acceptedMs = acceptedStaleMs(stored, request);
+  const acceptedMs = acceptedStaleMs(stored, context);
   return acceptedMs > 0 && staleMs <= acceptedMs ? 'stale-allowed' : 'validate';
 }
 
 /** RFC 5861 §4: whether the stored response may replace an error. */
-export function standsInForError(
-  stored: StoredResponse,
-  { request, policy, nowMs }: FreshnessContext,
-): boolean {
+export function standsInForError(stored: StoredResponse, context: FreshnessContext): boolean {
+  const { request, policy, nowMs } = context;
   const { terms } = stored;
   if (request.noCache) return false;
-  const allowedMs = Math.max(graceMs(terms, policy, 'staleIfErrorMs'), acceptedStaleMs(stored, request));
+  const allowedMs = Math.max(graceMs(terms, policy, 'staleIfErrorMs'), acceptedStaleMs(stored, context));
   return allowedMs > 0 && -remainingMs(stored, policy, nowMs) <= allowedMs;
 }

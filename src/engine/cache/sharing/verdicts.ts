@@ -26,9 +26,13 @@ export interface ResponseTerms {
   readonly negative: boolean;
   /** Fields that must not be stored, in lower case (`private="x"`, `no-cache="x"`). */
   readonly withheld: readonly string[];
-  /** The response has no lifetime, and is known to have been fetched without cookies and credentials. */
+  /** The response has no lifetime, and was fetched for an anonymous request. */
   readonly isAnonymous: boolean;
-  /** The response is known to have been fetched without cookies. */
+  /** With `isAnonymous`: `Requester.fragment` of that request, unless it is 0. */
+  readonly fragment?: number;
+  /** The lifetime is known to be the backend's own, so most policies need not compute it again. */
+  readonly isDeclared?: true;
+  /** The response is known to have been fetched without cookies that make a request personal. */
   readonly isCookieless: boolean;
   /** The version of the application that sent the body, if the policy follows rollouts and the version is known. */
   readonly version?: string;
@@ -57,20 +61,6 @@ export type Grounds =
 export interface Permit<Stored> extends Verdict {
   readonly stored: Stored;
   readonly grounds: Grounds;
-}
-
-/** Whether the request has `Authorization`; `'identified'` if the gateway has authenticated it. */
-export type Authorization = boolean | 'identified';
-
-/** The sender of a request, as the request was received and as it is sent. */
-export interface Requester {
-  readonly authorized: Authorization;
-  readonly hasCookies: boolean;
-  /**
-   * The request certainly is a user's: it has cookies or known credentials, or the gateway has authenticated it. A request
-   * with an unknown header is neither personal nor anonymous, so it gets the safer treatment of the two.
-   */
-  readonly isPersonal: boolean;
 }
 
 /**

@@ -12,7 +12,7 @@ import { rangesOf } from '../hits/conditional-response.js';
 import type { HitOutcome } from '../hits/hit.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { dateOf } from '../semantics/lifetime.js';
-import { isReusable, needsWholeResponse, permitConfirmed, type ServePermit } from '../sharing/gate.js';
+import { isReusable, permitConfirmed, type ServePermit } from '../sharing/gate.js';
 import type { Description, Version } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { SlicedBodySource } from './sliced-body-source.js';
@@ -71,7 +71,6 @@ export class RangeTap extends FetchTap {
     if (head.status === 206) return this.#receivePart(exchange, head, arrival);
     if (this.#refusesChangedRange(head)) return this.#giveUp(exchange, head, 'status');
     if (!known || head.status !== 304) return super.receive(exchange, head, arrival);
-    if (needsWholeResponse(known.response, head.fields)) return this.#giveUp(exchange, head, 'status');
     this.#renew(known, arrival);
     return SWALLOW;
   }

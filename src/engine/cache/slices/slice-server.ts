@@ -26,7 +26,7 @@ import type { HitOutcome } from '../hits/hit.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { isNotModified } from '../semantics/conditional.js';
-import { isAnonymousRequest, type ServePermit } from '../sharing/gate.js';
+import type { ServePermit } from '../sharing/gate.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { rangeFieldOf, RangeTap, type SliceHost } from './range-tap.js';
@@ -107,10 +107,10 @@ export class SliceServer implements RangeFetcher, SliceHost {
   }
 
   #mayFetch(request: CacheRequest): boolean {
-    const { exchange, key, store, plan } = request;
+    const { exchange, store, plan } = request;
     const { background, now } = this.#services;
     if (!background || sliceBytesOf(store) === 0 || this.#spanCount >= MAX_SPANS) return false;
-    if (this.#unsliced.has(key.text, now()) || signsConditions(exchange)) return false;
+    if (this.#unsliced.has(unslicedKeyOf(request), now()) || signsConditions(exchange)) return false;
     const memory = new MemoryLease('ranges', plan.namespace);
     const hasRoom = memory.grow(sliceBytesOf(store));
     memory.release();
@@ -123,6 +123,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
   serve(request: CacheRequest, permit: ServePermit, outcome: HitOutcome, conditions: Fields): boolean {
     // Any slice may be lost and have to be fetched with another range, which the signature covers.
     if (signsConditions(request.exchange)) return false;
+    request.requester.readHeaders();
     const slices = new StoredSlices(request, wholeOf(permit.stored.response));
     const reading = { request, permit, outcome, conditions, slices };
     return this.#serveAvailable(reading) || this.#loadFromTier(reading) || this.#fetchMissing(reading);
@@ -267,8 +268,8 @@ export class SliceServer implements RangeFetcher, SliceHost {
     this.#services.startOver(request, conditions);
   }
 
-  stopSlicing({ key }: CacheRequest): void {
-    this.#unsliced.add(key.text, this.#services.now());
+  stopSlicing(request: CacheRequest): void {
+    this.#unsliced.add(unslicedKeyOf(request), this.#services.now());
   }
 
   // — the response —
@@ -314,13 +315,18 @@ export class SliceServer implements RangeFetcher, SliceHost {
   }
 }
 
+/** What a personal request gets says nothing about the responses to anonymous ones. */
+function unslicedKeyOf({ key, requester }: CacheRequest): string {
+  return requester.isPersonal ? `${key.text}/personal` : key.text;
+}
+
 /** After a 304, a missing slice takes a second request, which a backend refuses if the user's cookie or token is valid only once. */
 function needsPartAtOnce(
   { request, isBackground }: Fetch,
   stale: StoredObject,
   range: ByteRange | undefined,
 ): boolean {
-  if (!range || isBackground || isAnonymousRequest(request, request.exchange.request.fields)) return false;
+  if (!range || isBackground || !request.requester.isPersonal) return false;
   return new StoredSlices(request, wholeOf(stale.response)).missingOf(range) !== undefined;
 }
 

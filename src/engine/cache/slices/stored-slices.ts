@@ -2,9 +2,10 @@ import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
-import type { CacheStore } from '../stores/cache-store.js';
+import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import type { HeldSlice } from './held-slice.js';
 import { sliceAt, sliceBytesOf, slicedDescription, sliceKeyOf, versionOf } from './sliced-response.js';
+import { type CacheRequest, tierAddressOf } from '../cache-request.js';
 
 /** A backend may declare any length, so only this many slices are checked at a time. The others count as missing. */
 const MAX_SCANNED = 4096;
@@ -17,18 +18,15 @@ const EMPTY = Buffer.alloc(0);
 export class StoredSlices {
   readonly whole: StoredResponse;
   readonly #store: CacheStore;
-  readonly #uriKey: CacheKey;
+  readonly #request: CacheRequest;
   /** The key of the response's description. */
   readonly #key: CacheKey;
 
-  constructor(
-    { store, uriKey }: { readonly store: CacheStore; readonly uriKey: CacheKey },
-    whole: StoredResponse,
-  ) {
+  constructor(request: CacheRequest, whole: StoredResponse) {
     this.whole = whole;
-    this.#store = store;
-    this.#uriKey = uriKey;
-    this.#key = variantKeyOf(uriKey, whole.selectors);
+    this.#store = request.store;
+    this.#request = request;
+    this.#key = variantKeyOf(request.uriKey, whole.selectors);
   }
 
   /** Equal for responses whose slices are interchangeable. */
@@ -64,7 +62,7 @@ export class StoredSlices {
 
   lease(offset: number): HeldSlice | undefined {
     const store = this.#store;
-    const [object] = store.lookup(this.keyAt(offset));
+    const object = this.#find(offset);
     const body = object && store.lease(object);
     if (!body) return undefined;
     const release = (): void => {
@@ -90,7 +88,7 @@ export class StoredSlices {
       if (--open === 0) done(found === missing.length ? 'all' : found > 0 ? 'some' : 'none');
     };
     for (const offset of missing)
-      if (below.loadFromTier({ key: this.keyAt(offset).text, uri: this.whole.uri }, arrived)) open++;
+      if (below.loadFromTier(tierAddressOf(this.#request, this.keyAt(offset)), arrived)) open++;
     return open > 0;
   }
 
@@ -100,7 +98,7 @@ export class StoredSlices {
    */
   describe(since: number): void {
     if (this.#put(this.#key, slicedDescription(this.whole), EMPTY, since))
-      putVariantIndex(this.#store, this.#uriKey, this.whole);
+      putVariantIndex(this.#store, this.#request.uriKey, this.whole);
   }
 
   /** Returns false if there is no room for the slice, or if a purge has matched it. */
@@ -111,7 +109,7 @@ export class StoredSlices {
       return this.#has(first) || this.#put(this.keyAt(first), part, body, since);
     }
     const isStored = this.#put(this.#key, whole, body, since);
-    if (isStored) putVariantIndex(this.#store, this.#uriKey, whole);
+    if (isStored) putVariantIndex(this.#store, this.#request.uriKey, whole);
     return isStored;
   }
 
@@ -121,6 +119,12 @@ export class StoredSlices {
   }
 
   #has(offset: number): boolean {
-    return this.#store.lookup(this.keyAt(offset)).length > 0;
+    return this.#find(offset) !== undefined;
+  }
+
+  /** A user's file may have the same length and validator, and may have been stored while the policy gave it a lifetime. */
+  #find(offset: number): StoredObject | undefined {
+    const [slice] = this.#store.lookup(this.keyAt(offset));
+    return this.whole.terms.isAnonymous && !slice?.response.terms.isAnonymous ? undefined : slice;
   }
 }

@@ -8,6 +8,17 @@ export interface TierAddress {
   readonly key: string;
   /** As in `StoredResponse.uri`. */
   readonly uri: string;
+  /** Where a lookup continues if `key` has no record. */
+  readonly former?: FormerKey | undefined;
+}
+
+/** The key of an object in releases before 0.7.0, with the owner in that key and the current one. */
+export interface FormerKey {
+  readonly key: string;
+  readonly owner: string;
+  readonly successor: string;
+  /** See `CacheOwner`. */
+  readonly sharesUrls?: boolean | undefined;
 }
 
 /**

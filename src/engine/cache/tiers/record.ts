@@ -1,7 +1,7 @@
 /**
  * The format of an object in files and in Redis. It is stable: a later version of this program either reads a
  * record or ignores it, and never mistakes one format for another. A change to the content or its meaning
- * must raise the version and be listed under "Stored data" in CONTRIBUTING.md.
+ * must raise the version and be listed in docs/internals/stored-data.md.
  */
 import { crc32 } from 'node:zlib';
 import { restoredTerms } from '../sharing/restored-terms.js';
@@ -28,6 +28,28 @@ export function encodeRecord(key: string, { response, body }: StoredRecord): Buf
   copyBytes(body, record, copyBytes(description, record, DESCRIPTION_AT));
   record.writeUInt32LE(checksumOf(key, record), CHECKSUM_AT);
   return record;
+}
+
+/** A record of the tier's own bookkeeping. It has the form of a response, because every release reads all records as such. */
+export function encodeNote(key: string, text: string): Buffer {
+  const [body, nowMs] = [Buffer.from(text), Date.now()];
+  const terms = restoredTerms({
+    lifetimeMs: 0,
+    alwaysValidate: true,
+    mustRevalidate: true,
+    staleWhileRevalidateMs: 0,
+    staleIfErrorMs: 0,
+    negative: false,
+    withheld: [],
+    isAnonymous: false,
+    isCookieless: false,
+  });
+  const head = { uri: key, status: 200, fields: [], tags: [], namespace: '', selectors: [], terms };
+  const version = { length: body.length, etag: undefined, lastModified: undefined, dateMs: nowMs };
+  return encodeRecord(key, {
+    response: { ...head, ...version, ageAtArrivalMs: 0, arrivedAtMs: nowMs },
+    body,
+  });
 }
 
 /** Returns undefined if the record has another format, is corrupt, or was not stored under this key. */

@@ -35,6 +35,7 @@ import {
 } from './tier-protocol.js';
 import { PurgeArrivals } from './purge-arrivals.js';
 import { OperationCounts } from './tier-state.js';
+import { FormerRecords, inCurrentForm } from './former-records.js';
 
 /** A successor may be waiting for the files. */
 const MAX_CLOSING_MS = 5_000;
@@ -47,6 +48,9 @@ const MAX_REDIS_WRITES = 8;
 /** The URLs, and the keys of each, whose latest writes are remembered. */
 const RECENT_URLS = 1024;
 const RECENT_KEYS = 8;
+const MAX_FORMER_KEYS = 16_384;
+
+type Found = (StoredRecord | FileObject) & { readonly bytes: number; readonly isFormer?: boolean };
 
 export interface TierHostOptions {
   readonly memory: SharedStore;
@@ -62,6 +66,9 @@ export class TierHost {
   readonly #now: () => number;
   readonly #purges: TierPurges;
   readonly #recentKeys = new BoundedMap<readonly string[]>(RECENT_URLS);
+  readonly #former: FormerRecords;
+  /** The former keys of loaded objects. Their records must not return once the object is removed. */
+  readonly #formerKeys = new BoundedMap<string>(MAX_FORMER_KEYS);
   readonly #arrivals = new PurgeArrivals();
   readonly #running = new Set<Promise<void>>();
   readonly #queue: WriteQueue;
@@ -93,6 +100,7 @@ export class TierHost {
       covers: (response) => this.#purges.covers(response),
       isInMemory: (key) => memory.peek(cacheKeyOf(key)).some((object) => memory.hitsOf(object) > 0),
     });
+    this.#former = new FormerRecords(this.backing);
     this.#files = this.backing.hostFiles?.({ memory, keep: (address) => this.keep(address) });
     const maxWrites = this.#files ? MAX_DISK_WRITES : MAX_REDIS_WRITES;
     this.#queue = new WriteQueue((address) => this.#write(address), maxWrites);
@@ -143,11 +151,21 @@ export class TierHost {
     const found = await this.#read(address);
     const response = found && (await this.#applyPurges(found.response));
     if (!found || !response) return false;
-    const key = cacheKeyOf(address.key);
-    const [known] = this.#memory.peek(key);
+    const [known] = this.#memory.peek(cacheKeyOf(address.key));
     if (known && !replaces(address, response, known.response)) return false;
-    if ('location' in found) return this.#files?.load(key, { ...found, response }, since) ?? false;
-    const { body } = found;
+    if (address.former) this.#formerKeys.set(address.key, address.former.key);
+    return this.#load(address, { ...found, response }, since);
+  }
+
+  #load(address: TierAddress, found: Found, since: number): boolean {
+    const key = cacheKeyOf(address.key);
+    if ('location' in found) {
+      const isLoaded = this.#files?.load(key, found, since) ?? false;
+      // The eviction of a file finds the references in memory by the keys in the index.
+      if (isLoaded && found.isFormer) void this.keep(address);
+      return isLoaded;
+    }
+    const { body, response } = found;
     const writer = this.#memory.begin(key, { length: body.length, since, isCold: true });
     return writer?.write(body) === true && writer.commit(response) !== undefined;
   }
@@ -168,7 +186,8 @@ export class TierHost {
 
   async remove(address: TierAddress): Promise<void> {
     this.#queue.delete(address);
-    await this.#counted('del', this.backing.remove(address));
+    const key = this.#formerKeys.get(address.key);
+    await Promise.all([this.#drop(address), key && this.#drop({ key, uri: address.uri })]);
   }
 
   async purge(purge: Purge): Promise<void> {
@@ -222,20 +241,34 @@ export class TierHost {
     if (!keys.includes(key)) this.#recentKeys.set(uri, [key, ...keys].slice(0, RECENT_KEYS));
   }
 
-  async #read(address: TierAddress): Promise<StoredRecord | FileObject | undefined> {
+  async #read({ key, uri, former }: TierAddress): Promise<Found | undefined> {
+    const findFormer = async (): Promise<Found | undefined> => {
+      if (!former) return undefined;
+      const found = await this.#find({ key: former.key, uri });
+      // A claim takes a record, so without a find it is made only if a moved rule could get another's response.
+      if ((found ?? former.sharesUrls) && !(await this.#former.claim(former))) return undefined;
+      return found && { ...found, response: inCurrentForm(found.response), isFormer: true };
+    };
     try {
-      const found = await (this.#files ? this.#files.find(address) : this.backing.read(address));
-      if (found && !Buffer.isBuffer(found)) {
-        this.operations.count('get', 'hit', found.response.length);
-        return found;
-      }
-      const record = found && decodeRecord(address.key, found);
-      this.operations.count('get', record ? 'hit' : 'miss', record && found.length);
-      return record;
+      // Redis looks up both keys in one round trip.
+      const [current, other] = await Promise.all([
+        this.#find({ key, uri }),
+        this.#files ? undefined : findFormer(),
+      ]);
+      const found = current ?? (this.#files ? await findFormer() : other);
+      this.operations.count('get', found ? 'hit' : 'miss', found?.bytes);
+      return found;
     } catch {
       this.operations.count('get', 'error');
       return undefined;
     }
+  }
+
+  async #find(address: TierAddress): Promise<Found | undefined> {
+    const found = await (this.#files ? this.#files.find(address) : this.backing.read(address));
+    if (!Buffer.isBuffer(found)) return found && { ...found, bytes: found.response.length };
+    const record = decodeRecord(address.key, found);
+    return record && { ...record, bytes: found.length };
   }
 
   /** An object that was fetched just after a purge waits until that purge has a position, so that its record outlives it. */

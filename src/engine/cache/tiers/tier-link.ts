@@ -151,7 +151,8 @@ export class TierLink implements LowerTier {
       this.#pace.record(isLate, performance.now());
       const waiting = this.#tierLoads.get(address.key) ?? [];
       this.#tierLoads.delete(address.key);
-      for (const done of waiting) done(isFound);
+      // Old tables of the map keep the array alive, but then not the requests.
+      for (const done of waiting.splice(0)) done(isFound);
     };
     const timeout = setTimeout(end, this.#readTimeoutMs, false, true);
     channel.call(LOAD_FROM_TIER, address).then(

@@ -2,6 +2,7 @@ import { ASN, COUNTRY } from '../../../shared/ir/geoip.js';
 import { locate } from '../../pipeline/exchange/client/client-location.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import {
+  escaped,
   loggedTarget,
   ACCESS_LOG_EXTENSIONS,
   ACCESS_LOG_TOKENS,
@@ -75,11 +76,6 @@ function knownTokens(): readonly string[] {
     ...[...ACCESS_LOG_EXTENSIONS.keys()].map((name) => `%{${name}}x`),
     '%%',
   ];
-}
-
-/** Control characters and quotes come from clients: they must not break lines or fields apart. */
-function escaped(value: string): string {
-  return /["\\\u0000-\u001f\u007f]/.test(value) ? JSON.stringify(value).slice(1, -1) : value;
 }
 
 type JsonEntry = Readonly<Record<keyof typeof JSON_FIELDS, string | number | undefined>>;

@@ -36,8 +36,15 @@ export interface AccessLogToken {
   readonly write: Write;
   /** The allowed argument in braces before the letter. If absent, no argument is allowed. */
   readonly argument?: RegExp;
-  /** The value holds no text of a client or user, so it needs no escaping. */
+  /** The value holds no unescaped text of a client or user. */
   readonly isPlain?: true;
+}
+
+const NEEDS_ESCAPE = /["\\\u0000-\u001f\u007f]/;
+
+/** Control characters and quotes come from clients: they must not break lines or fields apart. */
+export function escaped(value: string): string {
+  return NEEDS_ESCAPE.test(value) ? JSON.stringify(value).slice(1, -1) : value;
 }
 
 /** A `state` this long is that of a login, not a word that happens to have the name. */
@@ -77,7 +84,9 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     },
     r: {
       meaning: 'The request line as the client sent it',
-      write: (record) => `${record.originalMethod} ${loggedTarget(record)} HTTP/${record.request.protocol}`,
+      write: (record) =>
+        `${escaped(record.originalMethod)} ${escaped(loggedTarget(record))} HTTP/${record.request.protocol}`,
+      isPlain: true,
     },
     m: { meaning: 'method', write: ({ originalMethod }) => originalMethod },
     U: { meaning: 'The path without the query', write: path },

@@ -16,8 +16,8 @@ export interface AccessLogSink {
   write(line: string): unknown;
 }
 
-/** Lines are passed on in blocks of at most this many characters, which one write takes, or after this time. */
-const BLOCK_LENGTH = 4096;
+/** Lines are passed on in blocks of at most this many characters, or after this time. */
+const BLOCK_LENGTH = 16_384;
 const BLOCK_MS = 250;
 
 let block = '';

@@ -1,8 +1,11 @@
 import type { TracePolicy } from '../../../shared/ir/http-filter.js';
-import { RETRYABLE_STATUSES, retryAfterMsOf } from '../../../shared/telemetry/tracing/otlp-client.js';
+import {
+  type ExportOutcome,
+  exportWithRetries,
+  outcomeOfResponse,
+} from '../../../shared/telemetry/tracing/otlp-client.js';
 import { toOtlpJson } from '../../../shared/telemetry/tracing/otlp-json.js';
 import type { Span } from '../../../shared/telemetry/tracing/span.js';
-import { doubledMs } from '../../../shared/util/async/backoff.js';
 import {
   BufferedCall,
   type ServiceFault,
@@ -26,7 +29,6 @@ const TIMEOUT_MS = 10_000;
 /** Further batches are dropped, so a collector that hangs costs a bounded amount of memory. */
 const MAX_EXPORTS = 4;
 const MAX_ATTEMPTS = 3;
-const PAUSE = { firstMs: 1_000, maxMs: 60_000 };
 /** CANCELLED, DEADLINE_EXCEEDED, ABORTED, OUT_OF_RANGE, UNAVAILABLE and DATA_LOSS (OTLP specification, "Failures"). */
 const RETRYABLE_GRPC_STATUSES: ReadonlySet<string> = new Set(['1', '4', '10', '11', '14', '15']);
 const HTTP_EXPORT = { path: '/v1/traces', type: 'application/json' };
@@ -81,34 +83,31 @@ export class PolicyCollector {
     const resource = { 'service.name': serviceName };
     const body = isGrpc ? toOtlpGrpc(spans, resource) : Buffer.from(toOtlpJson(spans, resource));
     this.#exports++;
-    this.#attempt(body, 1);
+    const attempt = async (): Promise<ExportOutcome> => {
+      const outcome = await this.#post(body);
+      this.#report(outcome.problem);
+      return outcome;
+    };
+    void exportWithRetries(attempt, MAX_ATTEMPTS).then(() => this.#exports--);
   }
 
-  /** A batch keeps its slot among the exports until its last attempt has ended. */
-  #retry(body: Buffer, attempt: number, pauseMs: number): void {
-    setTimeout(() => {
-      this.#attempt(body, attempt);
-    }, pauseMs).unref();
-  }
-
-  #attempt(body: Buffer, attempt: number): void {
-    const call = new BufferedCall({
-      wheel: this.#services.wheel,
-      timeoutMs: TIMEOUT_MS,
-      maxBytes: 4096,
-      needsBody: () => true,
-      done: (outcome) => {
-        this.#report(problemOf(outcome));
-        if (attempt < MAX_ATTEMPTS && isRetryable(outcome))
-          this.#retry(body, attempt + 1, pauseMsOf(outcome, attempt));
-        else this.#exports--;
-      },
+  #post(body: Buffer): Promise<ExportOutcome> {
+    return new Promise((resolve) => {
+      const call = new BufferedCall({
+        wheel: this.#services.wheel,
+        timeoutMs: TIMEOUT_MS,
+        maxBytes: 4096,
+        needsBody: () => true,
+        done: (response) => {
+          resolve(outcomeOf(response));
+        },
+      });
+      const upstream = this.#services.upstream(this.policy.upstream);
+      const unavailable = upstream
+        ? call.begin({ upstream, headFor: () => headOf(this.policy, body.length), body })
+        : { reason: 'the collector is no longer configured' };
+      if (unavailable) resolve({ type: 'refused', problem: unavailable.reason });
     });
-    const upstream = this.#services.upstream(this.policy.upstream);
-    const unavailable =
-      upstream && call.begin({ upstream, headFor: () => headOf(this.policy, body.length), body });
-    if (unavailable) this.#report(unavailable.reason);
-    if (unavailable ?? !upstream) this.#exports--;
   }
 
   #report(problem: string | undefined): void {
@@ -144,25 +143,15 @@ const OWN_HEADERS: ReadonlySet<string> = new Set([
   'upgrade',
 ]);
 
-function problemOf(outcome: ServiceResponse | ServiceFault): string | undefined {
-  if ('detail' in outcome) return outcome.detail;
-  const grpcStatus = outcome.fields.get('grpc-status') ?? '0';
-  if (grpcStatus !== '0') return `gRPC status ${grpcStatus}`;
-  return outcome.status < 300 ? undefined : `status ${outcome.status}`;
-}
-
-function isRetryable(outcome: ServiceResponse | ServiceFault): boolean {
-  if ('detail' in outcome) return true;
-  return (
-    RETRYABLE_STATUSES.has(outcome.status) ||
-    RETRYABLE_GRPC_STATUSES.has(outcome.fields.get('grpc-status') ?? '')
-  );
-}
-
-function pauseMsOf(outcome: ServiceResponse | ServiceFault, attempts: number): number {
-  const retryAfterMs =
-    'fields' in outcome ? retryAfterMsOf(outcome.fields.get('retry-after') ?? '') : undefined;
-  return Math.min(retryAfterMs ?? doubledMs(attempts - 1, PAUSE.firstMs), PAUSE.maxMs);
+function outcomeOf(response: ServiceResponse | ServiceFault): ExportOutcome {
+  if ('detail' in response) return { type: 'retryable', problem: response.detail };
+  const { status, fields } = response;
+  const grpcStatus = fields.get('grpc-status') ?? '0';
+  if (grpcStatus === '0' || status !== 200) return outcomeOfResponse(status, fields.get('retry-after') ?? '');
+  return {
+    type: RETRYABLE_GRPC_STATUSES.has(grpcStatus) ? 'retryable' : 'refused',
+    problem: `gRPC status ${grpcStatus}`,
+  };
 }
 
 const KINDS = { internal: 1, server: 2, client: 3 } as const;

@@ -26,8 +26,12 @@ export interface CompiledControl {
   readonly keyHeaders?: readonly string[];
   /** Like `admit`, for a limit that takes its keys from an earlier state of the request. */
   admitBy?(exchange: PipelineExchange, request: Snapshot): StepOutcome;
-  /** Edits the request as `admit` would, but never responds. */
+  /** Edits the request as a rewrite's `admit` would. It never responds, and has no other effect. */
   edit?(exchange: PipelineExchange): void;
+  /** The headers that a rewrite changes. Undefined if they are unknown, or it changes more than headers. */
+  readonly editedHeaders?: readonly string[] | undefined;
+  /** Like a filter's `admit`. Where that would respond or fail, it only returns `SUSPENDED` unless `isFinal` is true. */
+  attempt?(exchange: PipelineExchange, isFinal: () => boolean): StepOutcome;
   /** Whether it has allowed the request for a path that it treats differently from the current one. */
   guardsNewPath?(exchange: StepExchange): boolean;
   /** Whether it sends the request to a backend of its own. Less trusted steps then cannot change the URL. */

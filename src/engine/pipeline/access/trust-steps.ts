@@ -1,12 +1,7 @@
 /** Runs the controls of a rule at their trust levels, so that none has to check what it may see. */
 import { TRUST_LEVELS, type TrustLevel } from '../../../shared/ir/request-order.js';
-import {
-  Credentials,
-  type CredentialSource,
-  type PendingIdentity,
-  READ_TOO_EARLY,
-} from '../exchange/client/credentials.js';
-import { CONTINUE, RESPONDED } from '../exchange/contracts/step-outcome.js';
+import { Credentials, type CredentialSource } from '../exchange/client/credentials.js';
+import { CONTINUE } from '../exchange/contracts/step-outcome.js';
 import type { PipelineExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
 
@@ -55,40 +50,6 @@ export function claimForListener(
     credentials.showTo(level);
   };
 }
-
-/** Runs a step that precedes an authenticator or a snippet, but must see neither credentials nor a forged identity. */
-export function concealing(step: RequestStep, pending: PendingIdentity): readonly RequestStep[] {
-  const conceal: RequestStep['run'] = (exchange) => {
-    (exchange.credentials ??= new Credentials(exchange)).conceal(pending);
-    return CONTINUE;
-  };
-  return [{ run: conceal }, step, REVEAL];
-}
-
-/** Reads the key headers of limits as a TricksterFilter would, for use with {@link concealing}. */
-export function readingKeysOf(limits: readonly ControlSlot[]): RequestStep {
-  return {
-    run: ({ credentials }) => {
-      for (const name of limits.flatMap(({ control }) => control?.keyHeaders ?? [])) {
-        credentials?.noteRead(name);
-        credentials?.noteAbsent(name);
-      }
-      return CONTINUE;
-    },
-  };
-}
-
-const REVEAL: RequestStep = {
-  run: (exchange) => {
-    // Its verdict or its cache key would be that of an anonymous request, for every user.
-    if (exchange.credentials?.isReadTooEarly === true) {
-      exchange.refuse(500, READ_TOO_EARLY);
-      return RESPONDED;
-    }
-    exchange.credentials?.reveal();
-    return CONTINUE;
-  },
-};
 
 /**
  * Discards the step's change of the URL if one of the `trusted` controls sends the request to its own backend. That

@@ -75,6 +75,8 @@ export interface ExchangeObserver {
   onExchangeEnd(record: ExchangeRecord): void;
   /** An attempt at `record.endpoint` got no response. The exchange may go on with a retry or a stale response. */
   onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
+  /** The configuration makes a request fail. See `withFix` for `detail`. */
+  onMisconfigured?(rule: RuleInfo, status: number, detail: string): void;
   /** A request that a codec refused before there was an exchange: malformed, too large, too slow. */
   onRequestRefused(context: DownstreamContext, status: number, problem: string): void;
 }

@@ -1,5 +1,5 @@
 import type { Counters } from '../../../shared/telemetry/engine-counters.js';
-import type { DeadlineTimers } from '../../runtime/time/deadlines.js';
+import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ExchangeObserver } from './exchange-record.js';
 import type { ResponseCache } from './contracts/response-cache.js';
 import type { Router } from './contracts/router.js';
@@ -26,7 +26,7 @@ export interface ExchangeServices {
   readonly queues?: BackendQueues;
   readonly observer: ExchangeObserver;
   readonly counters: Counters;
-  readonly deadlines: DeadlineTimers;
+  readonly wheel: TimerWheel;
 }
 
 /** Samples traffic for `advise`. */

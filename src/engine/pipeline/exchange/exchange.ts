@@ -8,8 +8,8 @@
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
  * backend checks → attempts → tap → response steps (backend's, then rule's) → client.
  */
-import type { Compression, ContentCoding, RetryPolicy } from '../../../shared/ir/http.js';
-import type { Refusal } from '../../../shared/ir/upstream.js';
+import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
+import type { RetryPolicy, Refusal } from '../../../shared/ir/upstream.js';
 import type { HeaderValue } from '../../../shared/ir/http-filter.js';
 import type { CpuAccount } from '../../../shared/util/cpu-meter.js';
 import type { FileSpan, WriteOutcome } from '../../transport/transport.js';
@@ -18,7 +18,7 @@ import type { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
 import type { Credentials } from './client/credentials.js';
-import type { CacheDirectives } from './contracts/cache-directives.js';
+import type { CacheDirectives, CacheOwner } from './contracts/cache-directives.js';
 import type { DownstreamStream } from './contracts/downstream.js';
 import type { FilterEffects, RuleGuards } from './contracts/filter-effects.js';
 import type { PathCaptures } from './contracts/path-captures.js';
@@ -32,6 +32,7 @@ import type { RequestHead, ResponseHead, SharedResponseHead } from './message/he
 import type { TraceContext } from './message/trace-context.js';
 import type { ErrorPages } from './responses/error-pages.js';
 import type { QueuedMirror } from './mirror-queue.js';
+import type { StepHistory } from './client/step-history.js';
 
 /**
  * What every step may use of an exchange: the two requests, decisions for the later stages, and the ways to
@@ -50,6 +51,7 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   readonly caller: Caller | undefined;
   readonly credentials: Credentials | undefined;
   readonly endpoint: ExchangeRecord['endpoint'];
+  history?: StepHistory | undefined;
 
   /** Set by filters, and by snippets that have cache directives. */
   cacheDirectives?: CacheDirectives | undefined;
@@ -271,7 +273,7 @@ export interface RouteEntry {
 export interface RuleEntry extends RuleInfo {
   /** If set, this response is sent regardless of the other fields. */
   readonly refusal: Refusal | undefined;
-  /** Runs first of all, and tells `exchange.credentials` what the rule's authenticators read. */
+  /** Runs first of all, removes the client's identity headers, and tells `exchange.credentials` what the rule's authenticators read. */
   readonly claimCredentials?: ((exchange: PipelineExchange) => void) | undefined;
   /** Undefined if nothing protects the rule. */
   readonly guards?: RuleGuards | undefined;
@@ -305,6 +307,8 @@ export interface BackendEntry extends BackendInfo {
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
   /** The headers that filters of the rule and the backend give every request. Only set with a cache policy. */
   readonly constantHeaders?: readonly HeaderValue[] | undefined;
+  /** Only set with a cache policy. It returns the same object until the owner changes. */
+  readonly cacheOwner?: (() => CacheOwner) | undefined;
   /** The backend has no steps but those of its cache policy. */
   readonly isUnfiltered?: boolean;
   /** Overrides the rule's value if the backend has its own policy. */
@@ -363,6 +367,8 @@ export interface ResponseTap {
    * the tap has responded to the client itself (stale-if-error). `onAbort` is called afterwards.
    */
   onFailure(exchange: Exchange, status: number): boolean;
+  /** Whether `onFailure` would serve a stale response now. */
+  readonly hasFallback?: boolean;
   /** Called when the client disconnects. Returns true to continue the fetch for the store. */
   wantsRest(): boolean;
 }

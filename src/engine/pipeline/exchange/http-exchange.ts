@@ -1,481 +1,530 @@
-import { performance } from 'node:perf_hooks';
-import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
-import * as counter from '../../../shared/telemetry/engine-counters.js';
-import type { DownstreamStream } from './contracts/downstream.js';
-import type { ExchangeServices } from './exchange-services.js';
-import type { Exchange, InboundExchange, ResponseTap } from './exchange.js';
-import type { Fields } from './message/fields.js';
-import type { RequestHead, ResponseHead } from './message/heads.js';
-import { keepUnattendedUpload } from './body/unattended-uploads.js';
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { TUNNELS_ACTIVE } from '../../../shared/telemetry/engine-counters.js';
+import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
+import type { BackendCheck, BackendChecks } from './backend-checks.js';
 import { BodyChunk } from './body/body-chunk.js';
-import { reportFailure } from './attempts/failed-attempt.js';
-import { Failover } from './attempts/failover.js';
+import type { ResponsePace } from './body/byte-allowance.js';
+import { DetachedStream } from './body/detached-stream.js';
+import { InboundBody, NO_BODY } from './body/inbound-body.js';
+import { keepUnattendedUpload } from './body/unattended-uploads.js';
+import type { Caller } from './client/caller.js';
+import type { Client } from './client/client.js';
+import type { Credentials } from './client/credentials.js';
+import { resolveClient, withoutForgedTrailers } from './client/resolve-client.js';
+import type { CacheDirectives } from './contracts/cache-directives.js';
+import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
+import type { Termination } from './exchange-record.js';
+import type { ExchangeServices } from './exchange-services.js';
+import type {
+  BackendEntry,
+  BodyFilter,
+  Exchange,
+  InboundExchange,
+  RequestBodyTap,
+  ResponseSource,
+  ResponseTap,
+  RouteEntry,
+  RuleEntry,
+} from './exchange.js';
+import type { Fields } from './message/fields.js';
 import {
-  DEFAULT_BACKOFF_MS,
-  isFairTimeout,
-  isIdempotent,
-  isRetriedStatus,
-  isUnsent,
-  mayReplay,
-  type RetryDecision,
-  statusOf,
-} from './attempts/retry-rules.js';
-import { TERMINATING_HEAD_MS, type VersionAttempt, VersionSearch } from './attempts/version-search.js';
-import { QueuedExchange } from './queued-exchange.js';
+  PlainRequestHead,
+  type RequestHead,
+  type ResponseHead,
+  type SharedResponseHead,
+} from './message/heads.js';
+import type { TraceContext } from './message/trace-context.js';
+import type { QueuedMirror } from './mirror-queue.js';
+import { BackendFetch } from './parts/backend-fetch.js';
+import { ClientResponse, UNTIL_DRAINED } from './parts/client-response.js';
+import { ExchangeClock } from './parts/exchange-clock.js';
+import type { ExchangeState } from './parts/exchange-state.js';
+import { RequestStages } from './parts/request-stages.js';
+import type { ErrorPages } from './responses/error-pages.js';
 import { Tunnel } from './tunnel.js';
-import {
-  ANY,
-  CERTAIN,
-  type EndpointConnector,
-  FRESH,
-  isUnavailable,
-  type Unavailable,
-  type UpstreamFailure,
-  type UpstreamHandler,
-  type UpstreamStream,
-} from './contracts/upstream.js';
-import type { Retention } from './body/inbound-body.js';
-import { applyBackendHooks } from './responses/response-steps.js';
-import { withoutForgedTrailers } from './client/resolve-client.js';
+import type { StepHistory } from './client/step-history.js';
 
-const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };
+/**
+ * The implementation of {@link Exchange}. It holds the record of a request, receives its body and ends it. Everything else
+ * is left to its parts. The fetch and the clock are created on first use, so a cache hit has neither.
+ */
+export class HttpExchange implements ExchangeState, InboundExchange {
+  readonly context: DownstreamContext;
+  client: Client;
+  request: RequestHead;
+  readonly originalMethod: string;
+  readonly originalAuthority: string;
+  originalPath: string;
+  route: RouteEntry | undefined = undefined;
+  rule: RuleEntry | undefined = undefined;
+  backend: BackendEntry | undefined = undefined;
+  endpoint: UpstreamEndpoint | undefined = undefined;
+  attempts = 0;
+  status = 0;
+  responseBytes = 0;
+  readonly startedAt: number;
+  upstreamStartedAt = 0;
+  upstreamHeadAt = 0;
+  responseHeadAt = 0;
+  endedAt = 0;
+  cacheResult = '';
+  cacheDirectives: CacheDirectives | undefined = undefined;
+  urlDerivedAuthority: string | undefined = undefined;
+  filterEffects: Exchange['filterEffects'] = undefined;
+  cdnLoop = '';
+  rateLimit = '';
+  errorPages: ErrorPages | undefined = undefined;
+  trace: TraceContext | undefined = undefined;
+  caller: Caller | undefined = undefined;
+  credentials: Credentials | undefined = undefined;
+  history: StepHistory | undefined = undefined;
+  sessionCookies: Map<object, readonly string[]> | undefined = undefined;
+  checks: BackendChecks | undefined = undefined;
+  cpuMs = 0;
+  termination: Termination = 'complete';
+  detail = '';
+  /** Nothing more can be delivered to the client. */
+  closed = false;
+  recorded = false;
+  tap: ResponseTap | undefined = undefined;
+  preferred: string | undefined = undefined;
+  otherBackend: BackendEntry | undefined = undefined;
+  hasProxyPass = false;
+  listenerGuards: RuleEntry['guards'] = undefined;
 
-/** Passed down within one call, never kept. */
-const scratch = new BodyChunk();
-
-/** The implementation of {@link Exchange}. `HttpExchangeRunner` creates one per request. */
-export class HttpExchange extends QueuedExchange implements InboundExchange, UpstreamHandler {
-  #upstream: UpstreamStream | undefined = undefined;
+  readonly services: ExchangeServices;
+  stream: DownstreamStream;
+  readonly body: InboundBody;
+  readonly response: ClientResponse;
+  tunnel: Tunnel | undefined = undefined;
+  readonly #stages: RequestStages;
+  #fetch: BackendFetch | undefined = undefined;
+  #clock: ExchangeClock | undefined = undefined;
   /** The codec has paused the body, or waits for the signal to deliver it. */
-  #held: boolean;
+  #isBodyPaused: boolean;
   /** The codec received `PENDING` and must be resumed. */
   #owesResume = false;
-  #beginning = false;
-  /** The body is too large for a retry, and is kept only because no connection has taken it yet. */
-  #keepsUnsent = false;
-  /** Of the endpoint of the latest attempt. */
-  #reachability: EndpointConnector['reachability'] = undefined;
-  /** Undefined until an attempt has failed. */
-  #failover: Failover | undefined = undefined;
-  /** Undefined until a backend that follows rollouts has responded with 404. */
-  #search: VersionSearch | undefined = undefined;
+  #isBeginning = false;
+  #onEnd: (() => void) | undefined = undefined;
 
   constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: BodyChunk) {
-    super(services, stream, request, first);
-    this.#held = request.expectContinue;
+    this.services = services;
+    this.stream = stream;
+    this.context = stream.context;
+    this.client = resolveClient(stream.context, request);
+    this.request = request;
+    this.originalMethod = request.method;
+    this.originalAuthority = request.authority;
+    this.originalPath = request.path;
+    this.startedAt = performance.now();
+    // The bytes after an upgrade are counted as the body.
+    const hasNone = first.last && first.length === 0 && request.upgrade === '';
+    this.body = hasNone ? NO_BODY : new InboundBody(first, this);
+    this.#isBodyPaused = request.expectContinue;
+    this.response = new ClientResponse(this);
+    this.#stages = new RequestStages(this);
   }
-
-  // — the beginning —
 
   /** Routes the request and runs as far as it can synchronously. */
   begin(): void {
-    this.#beginning = true;
-    this.findRoute();
-    this.#beginning = false;
+    this.#isBeginning = true;
+    this.#stages.findRoute();
+    this.#isBeginning = false;
     this.body.detach();
-    if (!this.closed && !this.#upstream && !this.responded) this.hold();
+    if (!this.closed && !this.#fetch?.stream && !this.response.responded) this.pauseBody();
   }
 
-  /** Sends a request to the backend of another exchange, on behalf of the cache. */
+  /** Sends a request of the cache to the backend of `like`, whose steps have run. */
   beginLike(like: Exchange, tap: ResponseTap): void {
-    this.takeRouteOf(like, tap);
+    this.client = like.client;
+    this.route = like.route;
+    this.rule = like.rule;
+    this.backend = like.backend;
+    this.filterEffects = like.filterEffects;
+    // Filters decide by the caller whether a response is private.
+    if (like.filterEffects) this.caller = like.caller;
+    this.tap = tap;
+    this.recorded = true;
+    this.checks = like.checks;
     // The head of an exchange that has ended may belong to another request, so the fetch itself is checked then.
     const client = like instanceof HttpExchange && !like.closed ? like : this;
     if (this.checks && this.#forwardAfterChecks(client)) this.body.detach();
     else this.forward();
   }
 
+  // — routing and steps —
+
+  redactUrl(redact: (url: string) => string): void {
+    this.originalPath = redact(this.originalPath);
+  }
+
+  proceed(): void {
+    this.#stages.proceed();
+  }
+
+  reroute(): boolean {
+    return this.#stages.reroute();
+  }
+
+  matchingRule(): RuleEntry | undefined {
+    return this.#stages.matchingRule();
+  }
+
+  isFirstPass(key: string): boolean {
+    return this.#stages.isFirstPass(key);
+  }
+
+  limitBody(maxBytes: number, setting: string): boolean {
+    return this.#stages.limitBody(maxBytes, setting);
+  }
+
+  addCheck(check: BackendCheck): void {
+    this.#stages.addCheck(check);
+  }
+
+  addMirror(mirror: QueuedMirror): void {
+    this.#stages.addMirror(mirror);
+  }
+
+  respondForBackend(head: ResponseHead, body?: Buffer): void {
+    this.#stages.respondForBackend(head, body);
+  }
+
+  // — time —
+
+  get clock(): ExchangeClock {
+    return (this.#clock ??= new ExchangeClock(this, this.services.wheel));
+  }
+
+  now(): number {
+    return this.#isBeginning ? this.startedAt : performance.now();
+  }
+
+  startClock(rule: RuleEntry): void {
+    if (this.#clock || rule.requestMs > 0 || this.request.acceptsTrailers) this.clock.startRequest(rule);
+  }
+
+  stopClock(): void {
+    this.#clock?.stop();
+  }
+
+  extendTimeout(): void {
+    this.#clock?.restartRequest(Infinity);
+  }
+
+  restartTimeout(): void {
+    this.#clock?.restartRequest(performance.now());
+  }
+
+  // — the backend —
+
+  get fetch(): BackendFetch {
+    return (this.#fetch ??= new BackendFetch(this, this.response));
+  }
+
+  get isOnOtherVersion(): boolean {
+    return this.#fetch?.isOnOtherVersion === true;
+  }
+
+  get shedFields(): readonly string[] | undefined {
+    return this.#fetch?.shed?.shedFields;
+  }
+
+  forward(): void {
+    if (this.closed || this.response.responded) return;
+    if (!this.checks || !this.#forwardAfterChecks(this)) this.fetch.begin();
+  }
+
   #forwardAfterChecks(client: HttpExchange): boolean {
-    return this.awaitChecksOf(client, () => {
+    return this.#stages.awaitChecksOf(client.#stages, () => {
       this.forward();
     });
   }
 
-  // — attempts —
-
-  forward(): void {
-    if (this.closed || this.responded || this.#upstream) return;
-    if (this.checks && this.#forwardAfterChecks(this)) return;
-    this.restartFetch();
-    if (this.#search) [this.backend, this.#search] = [this.#search.backend, undefined];
-    if (this.awaitSlot()) return;
-    this.#attempt(this.backend?.upstream?.choose(this.preferred, undefined, this) ?? NO_UPSTREAM);
-  }
-
   forwardElsewhere(): boolean {
-    this.abortUpstream();
-    this.restartFetch();
-    this.#failover ??= new Failover();
-    return !this.closed && this.#repeatAtOnce('failover');
+    return this.fetch.beginElsewhere();
   }
 
-  /** Every attempt starts here, with an endpoint that was chosen for it alone. */
-  #attempt(choice: EndpointConnector | Unavailable): void {
-    if (isUnavailable(choice)) {
-      this.isUnavailable = true;
-      this.giveUp(choice.status, choice.reason);
-      return;
-    }
-    this.endpoint = choice.endpoint;
-    this.#reachability = choice.reachability;
-    this.#startClock();
-    const { body, request: head } = this;
-    body.fill(scratch);
-    const reuse = this.#failover?.hasReplaced === true ? FRESH : isIdempotent(head.method) ? ANY : CERTAIN;
-    const connectLimitMs = this.connectLimitMs(this.#failover?.attempt ?? 1);
-    const upstream = choice.open(
-      { head, chunk: scratch, reuse, namespace: this.rule?.namespace, connectLimitMs, sender: this },
-      this,
-    );
-    this.#upstream = upstream;
-    if (this.#mayReplay()) body.keepFirst();
-    else body.forget();
-    if (body.trailers) upstream.sendTrailers(body.trailers);
-    if (!body.done) this.#letFlow();
+  divert(source: ResponseSource): void {
+    this.fetch.isSwallowed = true;
+    this.response.source = source;
   }
 
-  #startClock(): void {
-    const now = this.#beginning ? this.startedAt : performance.now();
-    this.#reachability?.requested(now);
-    this.recordAttempt(now);
-    if (this.#search?.isOnTerminatingPod) this.limitHeadWait(now, TERMINATING_HEAD_MS);
+  resumeBackend(): void {
+    // A client that has not taken a relayed chunk still uses the backend's buffer.
+    if (this.fetch.isSwallowed || !this.isHeldUp) this.fetch.stream?.resume();
   }
 
-  /** The body is buffered while another attempt is possible. */
-  #mayReplay(): boolean {
-    const reused = this.#upstream?.reused ?? false;
-    if (mayReplay(this.body, { policy: this.rule?.retry, method: this.request.method, reused })) return true;
-    // A connection that is being opened pauses the client, which bounds the body.
-    this.#keepsUnsent = this.body.bytes > 0 && this.#upstream?.isConnecting === true;
-    return this.#keepsUnsent;
+  separateFetch(): void {
+    this.fetch.isSeparate = true;
   }
 
-  #forgetSent(): void {
-    if (!this.#keepsUnsent || this.#upstream?.isConnecting === true) return;
-    this.#keepsUnsent = false;
-    this.body.forget();
+  abandonFetch(): void {
+    this.#abortFetch();
+    if (this.recorded) this.finish('complete', '');
   }
 
-  onUpstreamFailure(failure: UpstreamFailure): void {
-    const reused = this.#upstream?.reused ?? false;
-    this.#upstream = undefined;
-    if (this.closed) return;
-    if (failure.unsentBody) this.body.restore(failure.unsentBody);
-    if (this.isCommitted) this.fetchFailed(failure.detail);
-    else this.#attemptFailed(failure, reused);
-  }
-
-  onUpstreamSilent(): void {
-    const { endpoint, backend } = this;
-    if (!endpoint || !backend?.upstream || this.#search || !this.mayLeaveConnection) return;
-    const reachability = this.#reachability;
-    const rules = { policy: this.rule?.retry, isPinned: this.preferred !== undefined };
-    this.#failover ??= new Failover();
-    const next = this.#failover.leaveSilent(backend.upstream, { endpoint, reachability }, rules, this);
-    if (!next) return;
-    this.abortUpstream(true);
-    reachability?.unanswered(this.upstreamStartedAt);
-    this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
-    this.#attempt(next);
-  }
-
-  #decide(failure: UpstreamFailure, reused: boolean): RetryDecision {
-    if (!this.body.isComplete) return 'give-up';
-    this.#failover ??= new Failover();
-    return this.#failover.decide(this.rule?.retry, { failure, method: this.request.method, reused });
-  }
-
-  #attemptFailed(failure: UpstreamFailure, reused: boolean, status = statusOf(failure)): void {
-    if (!isUnsent(failure)) this.#forgetSent();
-    // A backend may close an idle connection at any time, which is no failure of the endpoint.
-    if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
-    const attempt = { failure, reused, method: this.request.method, sentAt: this.upstreamStartedAt };
-    if (this.body.done) reportFailure(this.#reachability, attempt);
-    const decision = this.#decide(failure, reused);
-    if (decision !== 'replace' && this.#tryVersion(this.#search?.afterFailure())) return;
-    const isRepeated = decision === 'retry' ? this.#retryLater() : this.#repeatAtOnce(decision);
-    if (!isRepeated) this.giveUp(status, failure.detail, failure);
-  }
-
-  /** Returns false if there is no further attempt. */
-  #repeatAtOnce(decision: RetryDecision): boolean {
-    const { endpoint, backend } = this;
-    const next =
-      endpoint && backend?.upstream && this.#failover?.follow(decision, backend.upstream, endpoint, this);
-    if (!next) return false;
-    this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
-    this.#attempt(next);
-    return true;
-  }
-
-  get isOnOtherVersion(): boolean {
-    return this.#search?.isOnOtherVersion === true;
-  }
-
-  /** Returns false if there is no such attempt. `unwanted` is the response that it replaces, unless that has ended. */
-  #tryVersion(next: VersionAttempt | undefined, unwanted?: UpstreamStream): boolean {
-    if (!next) return false;
-    unwanted?.abort();
-    this.#upstream = undefined;
-    this.backend = next.backend;
-    this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
-    this.#attempt(next.choice);
-    return true;
-  }
-
-  /** Returns false if there is no time or budget for a retry. */
-  #retryLater(): boolean {
-    if (!this.takeRetry()) return false;
-    this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
-    this.hold();
-    this.awaitRetry(performance.now(), this.rule?.retry?.backoffMs ?? DEFAULT_BACKOFF_MS);
-    return true;
-  }
-
-  protected override retry(): void {
-    const { endpoint, backend } = this;
-    this.#failover ??= new Failover();
-    this.#attempt(
-      endpoint && backend?.upstream ? this.#failover.retry(backend.upstream, endpoint, this) : NO_UPSTREAM,
-    );
+  #abortFetch(): void {
+    const { tap } = this;
+    this.#fetch?.abort();
+    this.tap = undefined;
+    tap?.onAbort();
   }
 
   // — the body of the request —
 
+  get requestBytes(): number {
+    return this.body.bytes;
+  }
+
+  tapBody(tap: RequestBodyTap): void {
+    this.body.tap(tap, new BodyChunk());
+  }
+
+  collectBody(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): void {
+    if (this.body.collect(limit, done)) this.resumeBody();
+  }
+
   onRequestData(chunk: BodyChunk): WriteOutcome {
-    if (this.closed || this.awaitsPage) return WRITTEN;
-    const upstream = this.#upstream;
-    if (this.tunnel) return this.#sendIntoTunnel(chunk);
-    this.body.receive(chunk, this.#retention());
-    if (this.maxBodyBytes >= 0 && this.body.bytes > this.maxBodyBytes) {
-      this.refuseBody();
-      return WRITTEN;
-    }
+    if (this.closed || this.response.awaitsPage) return WRITTEN;
+    if (this.tunnel) return this.#sendIntoTunnel(this.tunnel, chunk);
+    const { fetch } = this;
+    // A step that has collected the body may start the first attempt within `receive`, and that attempt has this chunk.
+    const upstream = fetch.stream;
+    this.body.receive(chunk, fetch.retention());
+    if (!this.#stages.checkBodySize()) return WRITTEN;
     if (!upstream) {
-      if (!this.#upstream) this.hold();
+      if (!fetch.stream) this.pauseBody();
       return WRITTEN;
     }
-    if (chunk.last) this.requestSent();
-    return this.#sendBody(upstream, chunk);
-  }
-
-  #retention(): Retention {
-    if (!this.#upstream) return 'required';
-    return this.#mayReplay() ? 'for-retry' : 'none';
-  }
-
-  #sendBody(upstream: UpstreamStream, chunk: BodyChunk): WriteOutcome {
+    if (chunk.last) this.clock.requestSent();
     const outcome = upstream.sendData(chunk);
     if (outcome !== PENDING) return outcome;
     this.#owesResume = true;
-    if (!chunk.last && !this.isCommitted) this.awaitDrain();
+    if (!chunk.last && !fetch.isCommitted) this.clock.awaitDrain();
     return outcome;
   }
 
   onRequestTrailers(received: Fields): void {
-    if (this.closed || this.awaitsPage) return;
+    if (this.closed || this.response.awaitsPage) return;
     const trailers = withoutForgedTrailers(received);
-    this.body.receiveTrailers(trailers, scratch.clear(true));
-    this.#upstream?.sendTrailers(trailers);
+    this.body.receiveTrailers(trailers, new BodyChunk().clear(true));
+    this.#fetch?.stream?.sendTrailers(trailers);
   }
 
-  onUpstreamDrain(): void {
-    this.#forgetSent();
-    this.drainReceived();
-    if (this.closed || !(this.#owesResume || this.tunnel?.joined)) return;
-    this.#owesResume = false;
-    this.stream.resumeBody();
-    this.tunnel?.join(this.stream, this.#upstream);
-  }
-
-  collectBody(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): void {
-    if (this.body.collect(limit, done)) this.#letFlow();
-  }
-
-  #sendIntoTunnel(chunk: BodyChunk): WriteOutcome {
-    this.body.bytes += chunk.length;
-    const outcome = this.#upstream?.sendData(chunk) ?? FAILED;
-    if (outcome === PENDING) this.#owesResume = true;
-    if (chunk.last && this.tunnel?.endDirection()) this.finish('complete', '');
-    return outcome;
-  }
-
-  protected override hold(): void {
-    if (this.#held || this.body.done || this.body.isCollecting) return;
-    this.#held = true;
+  pauseBody(): void {
+    if (this.#isBodyPaused || this.body.done || this.body.isCollecting) return;
+    this.#isBodyPaused = true;
     this.stream.pauseBody();
   }
 
-  #letFlow(): void {
-    if (this.closed || (!this.#held && !this.#owesResume)) return;
-    this.#held = false;
+  resumeBody(): void {
+    if (this.closed || (!this.#isBodyPaused && !this.#owesResume)) return;
+    this.#isBodyPaused = false;
+    this.#resumeCodec();
+  }
+
+  onBodyDrain(): void {
+    this.clock.drainReceived();
+    if (!this.closed && (this.#owesResume || this.tunnel?.joined)) this.#resumeCodec();
+  }
+
+  #resumeCodec(): void {
     this.#owesResume = false;
     this.stream.resumeBody();
-    this.tunnel?.join(this.stream, this.#upstream);
+    this.tunnel?.join(this.stream, this.fetch.stream);
+  }
+
+  /** A tunnel lives as long as its ends. Request timeouts do not apply to it. */
+  enterTunnel(): void {
+    this.tunnel = new Tunnel();
+    this.count(TUNNELS_ACTIVE, 1);
+    this.#isBodyPaused = true;
+    this.stopClock();
+  }
+
+  #sendIntoTunnel(tunnel: Tunnel, chunk: BodyChunk): WriteOutcome {
+    this.body.bytes += chunk.length;
+    const outcome = this.fetch.stream?.sendData(chunk) ?? FAILED;
+    if (outcome === PENDING) this.#owesResume = true;
+    if (chunk.last && tunnel.endDirection()) this.finish('complete', '');
+    return outcome;
   }
 
   // — the response —
 
-  onUpstreamInformational(head: ResponseHead): void {
-    if (!this.responded && !this.closed) this.stream.sendInformational(head);
+  get isHeldUp(): boolean {
+    return this.response.isHeldUp;
   }
 
-  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    if (this.closed) return FAILED;
-    this.upstreamHeadAt = performance.now();
-    if (this.trace) this.trace.backendStatus = head.status;
-    this.headReceived();
-    this.#reachability?.responded(head.status, this.upstreamHeadAt);
-    this.#forgetSent();
-    if (head.status === 408 && this.#isOfIdleness(head, chunk.last)) return FAILED;
-    if (this.#retriesResponse(head.status, chunk.last)) return FAILED;
-    if (this.filterEffects && !this.#passesFilters(head, chunk.last)) return FAILED;
-    if (head.status === 101) this.#enterTunnel();
-    else if (chunk.last) this.#upstream = undefined;
-    const outcome = this.relayHead(head, chunk);
-    if (this.tunnel) this.#letFlow();
-    return outcome;
+  refuse(status: number, detail: string, fields?: readonly string[]): void {
+    const shed = this.#fetch?.shed;
+    // The cache would report a response that it must revalidate as 504, but the queue's 503 tells the client what to do.
+    if (shed) this.response.refuse(shed.status, shed.reason, shed.shedFields);
+    else this.response.refuse(status, detail, fields);
   }
 
-  /**
-   * RFC 9110 section 15.5.9: a backend sends 408 on a connection that was idle for too long. A request that
-   * was in transit is sent again on another connection.
-   */
-  #isOfIdleness({ protocol }: ResponseHead, isOver: boolean): boolean {
-    const upstream = this.#upstream;
-    if (!upstream?.reused || protocol === '2.0') return false;
-    const failure = { kind: 'early', detail: 'the backend closed the connection with 408' } as const;
-    if (this.#decide(failure, true) !== 'replace') return false;
-    if (!isOver) upstream.abort();
-    this.#upstream = undefined;
-    this.#attemptFailed(failure, true);
-    return true;
+  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void {
+    this.response.sendResponse(head, body, isError);
   }
 
-  /** Every response of a backend passes here, also one that the cache has requested. */
-  #passesFilters(head: ResponseHead, isOver: boolean): boolean {
-    const failure = applyBackendHooks(this, head);
-    if (!failure) return true;
-    if (!isOver) this.#upstream?.abort();
-    this.#upstream = undefined;
-    this.giveUp(failure.status, failure.message);
-    return false;
+  drop(detail: string): void {
+    this.response.drop(detail);
   }
 
-  #triesOtherVersion(status: number, isOver: boolean): boolean {
-    if (status !== 404 && status < 500) return false;
-    if (status === 404) this.#search ??= VersionSearch.begin(this);
-    const next = status === 404 ? this.#search?.afterNotFound() : this.#search?.afterFailure();
-    return this.#tryVersion(next, isOver ? undefined : this.#upstream);
+  limitPace(pace: ResponsePace): void {
+    this.response.limitPace(pace);
   }
 
-  /** Another version or the rule's retry policy may give a better response, so another attempt follows. */
-  #retriesResponse(status: number, isOver: boolean): boolean {
-    if (this.#triesOtherVersion(status, isOver)) return true;
-    const policy = this.rule?.retry;
-    if (!policy) return false;
-    const hasResponse = { status, method: this.request.method, attempts: this.#failover?.attempt ?? 1 };
-    if (!isRetriedStatus(policy, hasResponse) || !this.body.isComplete || !this.#retryLater()) return false;
-    if (!isOver) this.#upstream?.abort();
-    this.#upstream = undefined;
-    return true;
+  filterBody(filter: BodyFilter): void {
+    this.response.filterBody(filter);
   }
 
-  onUpstreamData(chunk: BodyChunk): WriteOutcome {
-    if (this.closed) return FAILED;
-    if (chunk.length > 0) this.tap?.onData(chunk);
-    if (chunk.last && !this.tunnel) this.#upstream = undefined;
-    return this.relayData(chunk);
+  respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
+    return this.response.respondHead(head, chunk, source);
   }
 
-  onUpstreamTrailers(trailers: Fields): void {
-    if (this.closed) return;
-    this.#upstream = undefined;
-    this.relayTrailers(trailers);
+  respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
+    return this.response.respondShared(head, chunk, source);
+  }
+
+  respondData(chunk: BodyChunk): WriteOutcome {
+    return this.response.respondData(chunk);
+  }
+
+  respondFile(span: FileSpan): WriteOutcome | undefined {
+    return this.response.respondFile(span);
+  }
+
+  respondTrailers(trailers: Fields): void {
+    this.response.respondTrailers(trailers);
+  }
+
+  respondAbort(detail: string): void {
+    this.response.respondAbort(detail);
+  }
+
+  respondWithoutBody(head: ResponseHead): void {
+    this.separateFetch();
+    // The client's connection may start its next request at once, while the backend's is still delivering a chunk.
+    queueMicrotask(() => this.respondHead(head, new BodyChunk().clear(true), UNTIL_DRAINED));
   }
 
   onResponseDrain(): void {
-    if (this.paced?.drained() === false || this.compressed?.drained() === false) return;
-    this.isHeldUp = false;
+    if (!this.response.drained()) return;
     // Read before the source resumes, because it may send the end only then.
-    const { isSent } = this;
-    if (this.source) this.source.resume();
-    else this.#upstream?.resume();
+    const { isSent, source } = this.response;
+    if (source) source.resume();
+    else this.#fetch?.stream?.resume();
     if (isSent) this.finish('complete', '');
-    this.tunnel?.join(this.stream, this.#upstream);
-  }
-
-  /** A tunnel lives as long as its ends. Request timeouts do not apply to it. */
-  #enterTunnel(): void {
-    this.tunnel = new Tunnel();
-    this.count(counter.TUNNELS_ACTIVE, 1);
-    this.#held = true;
-    this.stopClock();
+    this.tunnel?.join(this.stream, this.fetch.stream);
   }
 
   // — ends —
 
   outlivesClient(): boolean {
+    const { fetch, body } = this;
     return keepUnattendedUpload(this, {
-      isComplete: this.body.done && this.body.bytes > 0,
-      upstream: this.#upstream,
-      hasResponse: this.isCommitted,
-      cancel: this.cancelUnattended.bind(this),
+      isComplete: body.done && body.bytes > 0,
+      upstream: fetch.stream,
+      hasResponse: fetch.isCommitted,
+      cancel: () => {
+        if (this.closed || fetch.isCommitted) return;
+        this.stream.abort();
+        this.onRequestAbort('the client closed before the response');
+      },
     });
   }
 
   onRequestAbort(detail: string): void {
     if (this.closed) return;
     this.body.abort();
-    if (this.#upstream && !this.tunnel && this.tap?.wantsRest()) {
+    if (this.#fetch?.stream && !this.tunnel && this.tap?.wantsRest()) {
       this.#owesResume = false;
-      this.detach('client', detail);
+      this.#detach('client', detail);
       return;
     }
-    if (this.#upstream && this.body.done && this.upstreamHeadAt < this.upstreamStartedAt)
-      this.#reachability?.abandoned(this.timeLeftMs());
-    if (this.#upstream?.orphan) {
-      this.#upstream.orphan(this.timeLeftMs());
-      this.#upstream = undefined;
-    }
+    this.#fetch?.orphan();
     this.abandon();
     this.finish('client', detail);
   }
 
-  protected override resumeUpstream(): void {
-    this.#upstream?.resume();
+  abandon(): void {
+    this.#fetch?.release();
+    this.#fetch?.abort();
+    this.response.source?.cancel();
+    this.#abortFetch();
   }
 
-  protected override abortUpstream(isLate = false): void {
-    this.#upstream?.abort(isLate);
-    this.#upstream = undefined;
+  /** The client's part is over, and the fetch continues for the store. */
+  #detach(termination: Termination, detail: string): void {
+    const { stream, response, fetch } = this;
+    const { source } = response;
+    this.#record(termination, detail, performance.now());
+    this.request = PlainRequestHead.of(this.request);
+    response.responded = true;
+    this.stream = new DetachedStream(this.context);
+    if (fetch.isSeparate) this.stopClock();
+    stream.release();
+    // A source that waits for the client would never release its body.
+    if (fetch.isSwallowed) {
+      response.source = undefined;
+      source?.cancel();
+    } else if (response.isHeldUp) source?.resume();
+    fetch.stream?.resume();
   }
 
-  // — time —
-
-  protected override requestTimedOut(): void {
-    if (this.responded) {
-      this.breakOff('the request timed out', 'timeout');
-      return;
-    }
-    const failure = { kind: 'timeout', detail: 'the request timed out' } as const;
-    const isFair = isFairTimeout(this.rule?.requestMs ?? 0, performance.now() - this.startedAt);
-    if (this.#upstream && this.body.done) {
-      this.services.observer.onAttemptFailed?.(this, failure);
-      if (isFair) this.#reachability?.unanswered();
-    }
-    this.abortUpstream(isFair);
-    this.giveUp(504, failure.detail, failure);
+  atEnd(callback: () => void): void {
+    const earlier = this.#onEnd;
+    this.#onEnd = earlier
+      ? () => {
+          earlier();
+          callback();
+        }
+      : callback;
   }
 
-  protected override attemptTimedOut(detail: string): void {
-    if (this.isCommitted) {
-      this.breakOff(detail, 'timeout');
-      return;
+  finish(termination: Termination, detail: string, now = 0): void {
+    if (this.closed) return;
+    if (this.tap && this.#fetch?.isSeparate === true) {
+      if (termination === 'complete' && !this.recorded && this.tap.wantsRest()) {
+        this.#detach(termination, detail);
+        return;
+      }
+      this.#abortFetch();
     }
-    // Whichever timeout has passed, a request that has not left may go to another endpoint.
-    const kind = this.#upstream?.isConnecting === true ? 'connect' : 'timeout';
-    this.abortUpstream(true);
-    this.#attemptFailed({ kind, detail }, false, 504);
+    this.#close(termination, detail, now);
+  }
+
+  #close(termination: Termination, detail: string, now: number): void {
+    // An aborted tap may have ended the exchange.
+    if (this.closed) return;
+    this.closed = true;
+    this.stopClock();
+    this.#fetch?.release();
+    if (this.body.bytes > 0) this.body.forget();
+    if (this.tunnel) {
+      this.body.bytes += this.tunnel.received;
+      this.responseBytes += this.tunnel.sent;
+      this.count(TUNNELS_ACTIVE, -1);
+    }
+    this.#onEnd?.();
+    this.#record(termination, detail, now === 0 ? performance.now() : now);
+    this.stream.release();
+  }
+
+  #record(termination: Termination, detail: string, now: number): void {
+    if (this.recorded) return;
+    this.recorded = true;
+    this.termination = termination;
+    this.detail = detail;
+    this.endedAt = now;
+    this.credentials?.hideInUrl();
+    this.services.observer.onExchangeEnd(this);
+  }
+
+  count(cell: number, by: number): void {
+    const { counters } = this.services;
+    counters[cell] = (counters[cell] ?? 0) + by;
   }
 }

@@ -22,12 +22,13 @@ import { FieldBlock, FieldList } from '../exchange/message/fields.js';
 import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';
 import { setUrlDerivedAuthority } from '../exchange/sent-authority.js';
 import { CorsPolicy, isPreflight } from './cors.js';
-import type { CompiledAuthorization } from './external-auth/external-auth.js';
+import { type AuthorizationService, ExternalAuthorization } from './external-auth/external-auth.js';
 import { HeaderOperations, modifierOperations } from './header-operations.js';
 import { Mirror, type MirrorSender } from './mirror.js';
 import { compileOrigins, type OriginTest } from './origin-pattern.js';
 import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifier.js';
 import { responseChangesOf } from './policy-response-headers.js';
+import { withFix } from '../exchange/responses/proxy-status.js';
 
 export interface CompiledFilters {
   readonly requestSteps: readonly RequestStep[];
@@ -41,8 +42,8 @@ export interface FilterServices {
   readonly mirror: MirrorSender;
   /** Begins the trace of a request, for a tracer. */
   readonly trace: (filter: RequestTrace) => RequestStep;
-  /** Creates the steps that call an external service. The filter's `upstream` is passed in resolved form. */
-  readonly authorize: (filter: ExternalAuth, upstream: UpstreamTarget) => CompiledAuthorization;
+  /** Creates the client of an external service. The filter's `upstream` is passed in resolved form. */
+  readonly authorize: (filter: ExternalAuth, upstream: UpstreamTarget) => AuthorizationService;
 }
 
 export const NO_FILTERS: CompiledFilters = { requestSteps: [], responseSteps: [] };
@@ -78,8 +79,8 @@ function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFi
       const upstream = resolve(filter.upstream, services);
       // GEP-1494: if the service cannot be called, the request is denied.
       if (!upstream) return onRequest(DENY);
-      const { requestStep, responseStep } = services.authorize(filter, upstream);
-      return { requestSteps: [requestStep], responseSteps: responseStep ? [responseStep] : [] };
+      const step = new ExternalAuthorization(filter, services.authorize(filter, upstream));
+      return { requestSteps: [step], responseSteps: step.responseSteps };
     }
   }
 }
@@ -99,7 +100,13 @@ function resolve(key: string | undefined, services: FilterServices): UpstreamTar
 
 const DENY: RequestStep = {
   run: (exchange) => {
-    exchange.refuse(500, 'the external authorization service of the rule cannot be resolved');
+    exchange.refuse(
+      500,
+      withFix(
+        'the external authorization service of the rule cannot be resolved',
+        'Correct the backendRef of ExternalAuth.',
+      ),
+    );
     return RESPONDED;
   },
 };

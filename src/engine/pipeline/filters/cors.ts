@@ -88,8 +88,11 @@ export class CorsPolicy {
   }
 
   #allowOrigin(origin: string | undefined, fields: Fields): boolean {
-    if (origin === undefined || !this.#permits(origin)) return false;
-    fields.add('access-control-allow-origin', this.#anyOrigin ? '*' : origin);
+    // A browser may cache the response to a request without `Origin`, and use it for one with it. Without `Vary`, it
+    // therefore needs the header too (Fetch, "CORS protocol and HTTP caches").
+    const allowed = this.#anyOrigin ? '*' : origin;
+    if (allowed === undefined || !(this.#anyOrigin || this.#permits(allowed))) return false;
+    fields.add('access-control-allow-origin', allowed);
     if (this.#cors.allowCredentials) fields.add('access-control-allow-credentials', 'true');
     return true;
   }

@@ -1,6 +1,6 @@
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import { fairRoom, isWithinFairShare } from '../../../shared/util/fair-share.js';
-import { isUnavailable, type UpstreamTarget } from '../exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { MirrorExchange } from '../exchange/exchange.js';
 import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 import type { RequestHead } from '../exchange/message/heads.js';
@@ -35,17 +35,16 @@ export class MirrorClient implements MirrorSender {
     if (this.#isMirrored(exchange.cdnLoop)) return;
     const { counters, wheel, signer } = this.#services;
     const namespace = exchange.rule?.namespace ?? '';
-    const connector = upstream.choose(undefined, undefined);
-    if (isUnavailable(connector) || !this.#slots.take(namespace, upstream.key)) {
+    if (!this.#slots.take(namespace, upstream.key)) {
       counters.count('mirrorsDropped', 1);
       return;
     }
     writeCdnLoop(head.fields, exchange.cdnLoop, MARK + signer.sign('1', PURPOSE));
-    const mirrored = new MirroredRequest(wheel, namespace, (isCompleted) => {
+    const mirrored = new MirroredRequest(wheel, namespace, head, (isCompleted) => {
       this.#slots.give(namespace, upstream.key);
       counters.count(isCompleted ? 'mirrorsSent' : 'mirrorsDropped', 1);
     });
-    mirrored.open(upstream, connector, head);
+    mirrored.open(upstream);
     if (head.contentLength !== 0) exchange.tapBody(mirrored);
   }
 

@@ -1,12 +1,10 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { Failover } from '../exchange/attempts/failover.js';
-import { isUnanswered } from '../exchange/attempts/retry-rules.js';
+import { Attempts, reportFailure, type Sender } from '../exchange/attempts/attempts.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { BodyStore } from '../exchange/body/body-store.js';
 import {
   CERTAIN,
   type EndpointConnector,
-  FRESH,
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
@@ -23,14 +21,11 @@ const MAX_QUEUED_BYTES = 256 * 1024;
 const TIMEOUT_MS = 30_000;
 const NOTHING = Buffer.alloc(0);
 
-interface Attempt {
-  readonly upstream: UpstreamTarget;
-  readonly connector: EndpointConnector;
-  readonly head: RequestHead;
-}
-
 /** One mirrored request. It is dropped as soon as it would cost more than its limits. */
-export class MirroredRequest extends Timer implements UpstreamHandler, RequestBodyTap {
+export class MirroredRequest
+  extends Timer
+  implements Sender<EndpointConnector>, UpstreamHandler, RequestBodyTap
+{
   readonly #wheel: TimerWheel;
   readonly #namespace: string;
   readonly #onEnd: (isCompleted: boolean) => void;
@@ -38,8 +33,8 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   /** Bytes that the connection has accepted but not sent yet. */
   readonly #unsent: MemoryLease;
   #stream: UpstreamStream | undefined;
-  #attempt: Attempt | undefined;
-  #failover: Failover | undefined;
+  readonly #head: RequestHead;
+  readonly #attempts: Attempts<EndpointConnector>;
   /** The body that a new connection was given, until that connection is known to be open. */
   #replay: BodyStore | undefined;
   /** The bytes given to the connection, and whether they were the last. */
@@ -50,31 +45,40 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   #hasResponse = false;
   #isOver = false;
 
-  constructor(wheel: TimerWheel, namespace: string, onEnd: (isCompleted: boolean) => void) {
+  constructor(
+    wheel: TimerWheel,
+    namespace: string,
+    head: RequestHead,
+    onEnd: (isCompleted: boolean) => void,
+  ) {
     super();
     this.#wheel = wheel;
     this.#namespace = namespace;
     this.#onEnd = onEnd;
+    this.#head = head;
+    this.#attempts = new Attempts(this, wheel);
     this.#queue = new BodyStore('mirror', namespace);
     this.#unsent = new MemoryLease('mirror', namespace);
   }
 
-  open(upstream: UpstreamTarget, connector: EndpointConnector, head: RequestHead): void {
-    this.#isEndSent = head.contentLength === 0;
-    this.#open({ upstream, connector, head });
+  open(upstream: UpstreamTarget): void {
+    this.#isEndSent = this.#head.contentLength === 0;
+    if (this.#attempts.begin(upstream)) {
+      this.#end(false);
+      return;
+    }
     if (!this.#isEndSent && this.#stream?.reused === false)
       this.#replay = new BodyStore('mirror', this.#namespace);
     this.#wheel.arm(this, TIMEOUT_MS);
   }
 
-  #open(attempt: Attempt): void {
-    const { connector, head } = attempt;
+  sendTo(connector: EndpointConnector): void {
     const sent = this.#replay?.join() ?? NOTHING;
     const chunk = new BodyChunk().set(sent, 0, sent.length, this.#isEndSent);
-    const reuse = this.#failover?.hasReplaced === true ? FRESH : CERTAIN;
-    this.#attempt = attempt;
+    const reuse = this.#attempts.reuse(CERTAIN);
     connector.reachability?.requested();
-    this.#stream = connector.open({ head, chunk, reuse, namespace: this.#namespace }, this);
+    this.#stream = connector.open({ head: this.#head, chunk, reuse, namespace: this.#namespace }, this);
+    if (this.#isBlocked) this.#sendQueued();
   }
 
   onBody(chunk: BodyChunk): void {
@@ -90,13 +94,13 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   }
 
   override expire(): void {
-    this.#blameEndpoint();
+    if (this.#awaitsResponse) this.#attempts.current?.reachability?.unanswered();
     this.#drop();
   }
 
   /** An endpoint that still waits for the body is not to blame. */
-  #blameEndpoint(): void {
-    if (this.#isEndSent && !this.#hasResponse) this.#attempt?.connector.reachability?.unanswered();
+  get #awaitsResponse(): boolean {
+    return this.#isEndSent && !this.#hasResponse;
   }
 
   onUpstreamDrain(): void {
@@ -119,7 +123,7 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
 
   onUpstreamHead({ status }: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.#hasResponse = true;
-    this.#attempt?.connector.reachability?.responded(status);
+    this.#attempts.current?.reachability?.responded(status);
     return this.onUpstreamData(chunk);
   }
 
@@ -134,25 +138,10 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   }
 
   onUpstreamFailure(failure: UpstreamFailure): void {
-    const attempt = this.#attempt;
-    if (isUnanswered(failure, this.#stream?.reused ?? false)) this.#blameEndpoint();
-    const next = attempt && this.#nextAfter(attempt, failure);
-    if (!next) {
-      this.#end(false);
-      return;
-    }
-    this.#open({ ...attempt, connector: next });
-    this.#sendQueued();
-  }
-
-  #nextAfter(
-    { upstream, connector, head }: Attempt,
-    failure: UpstreamFailure,
-  ): EndpointConnector | undefined {
-    if (this.#isOver || this.#hasResponse || this.#sentBytes !== (this.#replay?.bytes ?? 0)) return undefined;
-    const failover = (this.#failover ??= new Failover());
-    const outcome = { failure, method: head.method, reused: this.#stream?.reused ?? false };
-    return failover.follow(failover.decide(undefined, outcome), upstream, connector.endpoint);
+    const outcome = { failure, method: this.#head.method, reused: this.#stream?.reused ?? false };
+    if (this.#awaitsResponse) reportFailure(this.#attempts.current, outcome);
+    const mayRepeat = !this.#isOver && !this.#hasResponse && this.#sentBytes === (this.#replay?.bytes ?? 0);
+    if (!mayRepeat || !this.#attempts.repeatAfter(outcome)) this.#end(false);
   }
 
   #forgetReplay(): void {

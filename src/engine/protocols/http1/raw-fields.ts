@@ -6,6 +6,8 @@ import {
   type FieldNames,
   type Fields,
 } from '../../pipeline/exchange/message/fields.js';
+import { fieldNameAt, isNameAt } from '../../base/text/field-name.js';
+import { latin1Slice } from '../../base/text/latin1.js';
 import { HOST, idOf, maskOf } from '../../base/http/known-fields.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
@@ -30,6 +32,8 @@ export class RawFields implements Fields {
   count = 0;
   /** Bit per known id that is present and visible. */
   mask = 0;
+  /** A bit for the length of each received name, modulo 32. Most lookups are for absent names, and end here. */
+  #lengths = 0;
   readonly #capacity: number;
   readonly #offsets: Int32Array;
   #buffer: Buffer = EMPTY;
@@ -52,6 +56,7 @@ export class RawFields implements Fields {
     this.#buffer = buffer;
     this.count = 0;
     this.mask = 0;
+    this.#lengths = 0;
     this.#underscored = undefined;
     this.#removals = undefined;
     this.#added = 0;
@@ -68,6 +73,7 @@ export class RawFields implements Fields {
     offsets[at + VALUE_START] = valueStart;
     offsets[at + VALUE_END] = valueEnd;
     offsets[at + ID] = 0;
+    this.#lengths |= 1 << (nameEnd - nameStart);
     return true;
   }
 
@@ -114,7 +120,7 @@ export class RawFields implements Fields {
   }
 
   get(name: string): string | undefined {
-    const index = this.#find(idOf(name), name, 0);
+    const index = this.#find(name, 0);
     if (index >= 0) return this.#value(index);
     for (let i = 0; i < this.#added; i++) {
       const value = this.#addedAt(i, name);
@@ -125,9 +131,7 @@ export class RawFields implements Fields {
 
   getAll(name: string): string[] {
     const values: string[] = [];
-    const id = idOf(name);
-    for (let i = this.#find(id, name, 0); i >= 0; i = this.#find(id, name, i + 1))
-      values.push(this.#value(i));
+    for (let i = this.#find(name, 0); i >= 0; i = this.#find(name, i + 1)) values.push(this.#value(i));
     for (let i = 0; i < this.#added; i++) {
       const value = this.#addedValues[i];
       if (typeof value === 'object') collectFrom(value, name, values);
@@ -137,7 +141,7 @@ export class RawFields implements Fields {
   }
 
   has(name: string): boolean {
-    if (this.#find(idOf(name), name, 0) >= 0) return true;
+    if (this.#find(name, 0) >= 0) return true;
     for (let i = 0; i < this.#added; i++) if (this.#addedAt(i, name) !== undefined) return true;
     return false;
   }
@@ -154,14 +158,13 @@ export class RawFields implements Fields {
   }
 
   isExactly(name: string, value: string): boolean {
-    const id = idOf(name);
-    const index = this.#find(id, name, 0);
+    const index = this.#find(name, 0);
     if (index < 0) {
       if (this.#added === 0) return false;
       const values = this.getAll(name);
       return values.length === 1 && values[0] === value;
     }
-    if (this.#find(id, name, index + 1) >= 0 || !this.#hasValue(index, value)) return false;
+    if (this.#find(name, index + 1) >= 0 || !this.#hasValue(index, value)) return false;
     for (let i = 0; i < this.#added; i++) if (this.#addedAt(i, name) !== undefined) return false;
     return true;
   }
@@ -204,11 +207,10 @@ export class RawFields implements Fields {
 
   remove(name: string): void {
     this.#removals &&= this.#removals.with(name, this.getAll(name));
-    const id = idOf(name);
-    for (let i = this.#find(id, name, 0); i >= 0; i = this.#find(id, name, i + 1)) {
+    for (let i = this.#find(name, 0); i >= 0; i = this.#find(name, i + 1)) {
       this.#offsets[i * STRIDE + ID] = DROPPED;
+      this.mask &= ~(1 << idOf(name));
     }
-    if (id !== 0) this.mask &= ~(1 << id);
     if (this.#added > 0) this.#removeAdded(name);
   }
 
@@ -228,8 +230,8 @@ export class RawFields implements Fields {
       const id = this.#id(i);
       if (id === DROPPED || id === HOST) continue;
       const at = i * STRIDE;
-      const name = this.#buffer.toString('latin1', this.#offsets[at], this.#offsets[at + NAME_END]);
-      visit(name.toLowerCase(), this.#value(i));
+      const name = fieldNameAt(this.#buffer, this.#offsets[at] ?? 0, this.#offsets[at + NAME_END] ?? 0);
+      visit(name, this.#value(i));
     }
     for (let i = 0; i < this.#added; i++) {
       const value = this.#addedValues[i];
@@ -292,31 +294,25 @@ export class RawFields implements Fields {
 
   #value(index: number): string {
     const at = index * STRIDE;
-    return this.#buffer.toString('latin1', this.#offsets[at + VALUE_START], this.#offsets[at + VALUE_END]);
+    return latin1Slice(
+      this.#buffer,
+      this.#offsets[at + VALUE_START] ?? 0,
+      this.#offsets[at + VALUE_END] ?? 0,
+    );
   }
 
-  /** Returns the index of the next field with this name and `id`, starting at `from`, or -1. */
-  #find(id: number, name: string, from: number): number {
-    if (id !== 0) {
-      if ((this.mask & (1 << id)) === 0) return -1;
-      for (let i = from; i < this.count; i++) if (this.#id(i) === id) return i;
-      return -1;
+  /** Returns the index of the next field with this name, starting at `from`, or -1. */
+  #find(name: string, from: number): number {
+    const { length } = name;
+    if ((this.#lengths & (1 << length)) === 0) return -1;
+    const offsets = this.#offsets;
+    for (let i = from; i < this.count; i++) {
+      const start = offsets[i * STRIDE] ?? 0;
+      if (offsets[i * STRIDE + NAME_END] !== start + length) continue;
+      const id = this.#id(i);
+      if (id !== DROPPED && id !== HOST && isNameAt(this.#buffer, start, name)) return i;
     }
-    for (let i = from; i < this.count; i++) if (this.#id(i) !== DROPPED && this.#isNamed(i, name)) return i;
     return -1;
-  }
-
-  #isNamed(index: number, name: string): boolean {
-    const at = index * STRIDE;
-    const start = this.#offsets[at] ?? 0;
-    const length = (this.#offsets[at + NAME_END] ?? 0) - start;
-    if (length !== name.length || this.#id(index) === HOST) return false;
-    for (let i = 0; i < length; i++) {
-      const byte = this.#buffer[start + i] ?? 0;
-      const lower = byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte;
-      if (lower !== name.charCodeAt(i)) return false;
-    }
-    return true;
   }
 
   #addedAt(index: number, name: string): string | undefined {

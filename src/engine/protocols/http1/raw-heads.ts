@@ -8,7 +8,7 @@ import { Lease, poison, Pool, type Pooled } from '../../transport/pool.js';
 import { RawFields } from './raw-fields.js';
 
 /**
- * Interns request targets. A repeated target is the same string object, so a map lookup finds it already
+ * Interns request targets and hosts. A repeated target is the same string object, so a map lookup finds it already
  * hashed and compares one pointer.
  */
 export class TargetTexts {
@@ -152,7 +152,7 @@ export class RawRequestHead implements RequestHead, Pooled {
     let i = hostEnd - hostStart === known.length ? 0 : -1;
     while (i >= 0 && i < known.length) i = buffer[hostStart + i] === known.charCodeAt(i) ? i + 1 : -1;
     if (i < 0) {
-      this.#lastHost = buffer.toString('latin1', hostStart, hostEnd);
+      this.#lastHost = TARGETS.of(buffer, hostStart, hostEnd);
       this.#lastHostname = hostnameOf(this.#lastHost);
     }
     return this.#lastHost;

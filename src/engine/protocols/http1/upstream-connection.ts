@@ -238,6 +238,11 @@ export class Http1UpstreamConnection
     if (isUnanswered && (isLate || this.idleMs >= SILENT_MS)) this.#owner.onSilent(this.idleMs);
   }
 
+  halfClose(): void {
+    this.#ended = true;
+    this.#transport?.end();
+  }
+
   // — the backend —
 
   onConnect(): void {

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { isAuthority } from '../../base/http/authority.js';
 import { TARGET, TOKEN } from '../../base/http/characters.js';
@@ -109,6 +110,10 @@ function takePseudoField(draft: Draft, name: string, value: string): boolean {
   }
 }
 
+const LONGEST_KEPT_NAME = 64;
+/** Names that have passed the checks below, and would for any peer. */
+const ordinaryNames = new BoundedMap<true>(256);
+
 function takeField(draft: Draft, name: string, value: string, trusted: boolean): boolean {
   switch (name) {
     case 'host':
@@ -135,10 +140,12 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
       }
       break;
     default:
+      if (ordinaryNames.has(name)) break;
       // Pseudo-header fields after others are malformed (RFC 9113 §8.3).
       if (name.charCodeAt(0) === 0x3a || isConnectionSpecific(name)) return false;
       if (NEVER_FORWARDED_NAMES.has(name) || RESULT_NAMES.has(name)) return true;
       if (isForged(name, trusted)) return true;
+      if (name.length <= LONGEST_KEPT_NAME && !isForged(name, false)) ordinaryNames.set(name, true);
   }
   draft.fields.push(name, value);
   return true;

@@ -2,8 +2,7 @@ import * as counter from '../../../shared/telemetry/engine-counters.js';
 import { IdleWatch, type Carrier } from '../../base/time/idle-watch.js';
 import { Timer } from '../../base/time/timer-wheel.js';
 import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
-import { Failover } from '../../pipeline/exchange/attempts/failover.js';
-import { type BalancingSubject, isUnavailable } from '../../pipeline/exchange/contracts/upstream.js';
+import { Attempts, type Sender } from '../../pipeline/exchange/attempts/attempts.js';
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../../backends/upstream/balanced-upstream.js';
 import { RECEIVED, SENT, type ForwardedBytes } from '../../transport/forwarder.js';
@@ -42,18 +41,17 @@ export interface RelayInit {
  *
  * It connects to the endpoint at once, because in many protocols the server sends first.
  */
-export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
+export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, EndpointUser, Carrier {
   readonly #services: RelayServices;
   readonly #init: RelayInit;
   readonly #bytes: ForwardedBytes;
   readonly #client: RelaySide;
-  readonly #subject: BalancingSubject;
+  readonly #attempts: Attempts<StreamEndpoint>;
   /** The bytes that the client sent before the relay started. */
   #received: Buffer;
   readonly #ends: ProxyEnds;
   #upstream: RelaySide | undefined;
   #endpoint: StreamEndpoint | undefined;
-  #failover: Failover | undefined;
   #connectingSince = 0;
   #established = false;
   #idleWatch: IdleWatch | undefined;
@@ -64,7 +62,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     this.#init = init;
     this.#received = arrival.received;
     this.#ends = arrival.ends;
-    this.#subject = { address: arrival.ends.source.address };
+    this.#attempts = new Attempts(this, services.wheel, { address: arrival.ends.source.address });
     this.#bytes = services.counts.bytes(init.listener);
     this.#client = new RelaySide(this, {
       bytes: this.#bytes,
@@ -78,8 +76,8 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
 
   start(): void {
     this.#client.connection.pause();
-    const choice = this.#init.upstream?.choose(undefined, undefined, this.#subject);
-    this.#connect(choice && !isUnavailable(choice) ? choice : undefined);
+    const { upstream } = this.#init;
+    if (!upstream || this.#attempts.begin(upstream)) this.#reject();
   }
 
   /** Ends both connections at once. */
@@ -153,12 +151,12 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     this.close();
   }
 
-  #connect(choice: StreamEndpoint | undefined): void {
-    if (!choice) {
-      // Resets the connection, because an orderly close might be mistaken for an empty response.
-      this.#client.connection.reset();
-      return;
-    }
+  /** Resets the connection, because an orderly close might be mistaken for an empty response. */
+  #reject(): void {
+    this.#client.connection.reset();
+  }
+
+  sendTo(choice: StreamEndpoint): void {
     this.#endpoint = choice;
     choice.add(this);
     this.#connectingSince = performance.now();
@@ -183,14 +181,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     this.#leaveEndpoint();
     this.#upstream = undefined;
     if (this.#client.closed) this.#finish();
-    else this.#connect(failed && this.#nextAfter(failed));
-  }
-
-  #nextAfter({ endpoint }: StreamEndpoint): StreamEndpoint | undefined {
-    const { upstream } = this.#init;
-    const failover = (this.#failover ??= new Failover());
-    const decision = failover.decide(undefined, NOT_CONNECTED);
-    return upstream && failover.follow(decision, upstream, endpoint, this.#subject);
+    else if (!this.#attempts.repeatAfter(NOT_CONNECTED)) this.#reject();
   }
 
   #recordConnection(problem: string | undefined): void {

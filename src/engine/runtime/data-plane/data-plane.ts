@@ -20,6 +20,8 @@ import { evictIdle } from '../../base/time/idle-connections.js';
 import { TimerWheel } from '../../base/time/timer-wheel.js';
 import { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
+import { hostDialer } from '../../transport/host-dialer.js';
+import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { GuardedTransport } from '../../transport/guarded-transport.js';
 import { HandshakeGate } from '../../transport/tls/handshake-gate.js';
 import { SecureContexts } from '../../transport/tls/secure-contexts.js';
@@ -40,6 +42,7 @@ import { Revisions } from './revisions.js';
 import { StreamPlane } from './stream-plane.js';
 import { ThreadCaches } from './thread-caches.js';
 import { TrafficObserver } from './traffic-observer.js';
+import { RuleWatch } from './rule-watch.js';
 
 /** How often a draining worker checks whether all clients have disconnected, in ms. */
 const DRAIN_CHECK_MS = 20;
@@ -66,7 +69,8 @@ export class DataPlane {
     const { transport, options, counters, logger, bus } = init;
     this.#tracing = new RequestTracing(bus);
     const backends = new BackendWatch(bus);
-    this.#observer = new TrafficObserver(counters, backends, this.#tracing, new RequestTail(bus));
+    const watches = { backends, rules: new RuleWatch(bus) };
+    this.#observer = new TrafficObserver(counters, watches, this.#tracing, new RequestTail(bus));
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
 
@@ -75,6 +79,7 @@ export class DataPlane {
       contexts.setTicketKeys(Buffer.from(keys, 'hex'));
     });
     bus.subscribe(GEO_CONTENTS, useGeoContents);
+    shareLookups(bus);
     const shared = {
       wheel: this.#wheel,
       buffers: new BufferPool(),
@@ -314,4 +319,15 @@ function connectionCounts(
 
 function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
+}
+
+const LOOKUPS = new Topic<{ readonly name: string; readonly addresses: readonly string[] }>('DNS lookups');
+
+/** A worker that gets its first request for a name while DNS fails uses the addresses that another has found. */
+function shareLookups(bus: MessageBus): void {
+  const { resolver } = hostDialer;
+  bus.subscribe(LOOKUPS, ({ name, addresses }) => resolver.learn(name, { addresses }));
+  resolver.onLookup = (name, addresses) => {
+    bus.publish(LOOKUPS, { name, addresses });
+  };
 }

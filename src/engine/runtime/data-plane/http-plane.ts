@@ -10,7 +10,7 @@ import { HttpExchangeRunner } from '../../pipeline/exchange/http-exchange-runner
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { BackendQueues } from '../../pipeline/exchange/queue/backend-queues.js';
 import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
-import { compileExternalAuth } from '../../pipeline/filters/external-auth/external-auth.js';
+import { authorizationService } from '../../pipeline/filters/external-auth/external-auth.js';
 import { MirrorClient } from '../../pipeline/filters/mirror-client.js';
 import { SessionTokens } from '../../pipeline/filters/session-token.js';
 import type { ConnectionCounts } from '../listeners/connection-acceptor.js';
@@ -19,7 +19,6 @@ import { RoutingCompiler } from '../../pipeline/routing/routing-compiler.js';
 import { RoutingTables } from '../../pipeline/routing/routing-tables.js';
 import { TableRouter } from '../../pipeline/routing/table-router.js';
 import { TrafficSampler } from '../../observability/sampling/traffic-sampler.js';
-import { DeadlineTimers } from '../time/deadlines.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { CollectorServices } from '../../observability/tracing/policy-collector.js';
 import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
@@ -39,6 +38,7 @@ import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
 import { compileSteps } from '../../pipeline/access/compile-steps.js';
 import { mergeGuards } from '../../../shared/ir/merge-guards.js';
+import { CacheOwners } from './cache-owners.js';
 
 interface HttpPlaneServices {
   readonly wheel: TimerWheel;
@@ -67,6 +67,7 @@ export class HttpPlane {
   readonly #queues: BackendQueues;
   readonly #routing: RoutingCompiler<RuleEntry>;
   /** The tables that rules are compiled against. */
+  readonly #cacheOwners = new CacheOwners();
   #compiling = new ConfigurationTables(undefined, {});
 
   constructor(init: DataPlaneInit, services: HttpPlaneServices) {
@@ -103,6 +104,7 @@ export class HttpPlane {
   /** Requests that begin from now on follow these rules. */
   serve({ accessControls, upstreams }: ConfigurationTables, routing: RoutingTables<RuleEntry>): void {
     this.#controls.apply(accessControls);
+    this.#cacheOwners.serve((key) => accessControls.get(key));
     this.#router.swap(routing);
     this.#queues.serve(upstreams);
   }
@@ -164,12 +166,13 @@ export class HttpPlane {
       upstream: (key) => this.#upstreams.get(key),
       policy: (key) => this.#compiling.policies.get(key),
       steps: (rule) => compileSteps(rule, this.#controls.slotsFor(this.#compiling.accessControls), services),
+      cacheOwner: (cached) => this.#cacheOwners.of(cached, (key) => this.#compiling.accessControls.get(key)),
       mirror: this.#mirror,
       trace: (filter) =>
         filter.policy
           ? tracing.policyStepOf(filter, filter.policy, collectors)
           : tracing.stepOf(filter.tracer, filter.isRoot),
-      authorize: (filter, upstream) => compileExternalAuth(filter, upstream, wheel),
+      authorize: (filter, upstream) => authorizationService(filter, upstream, wheel),
       sessions: tokens,
       sessionTable: new SessionTable(sessions),
     };
@@ -189,7 +192,7 @@ export class HttpPlane {
       challenges: undefined as ExchangeServices['challenges'],
       observer,
       counters: counters.cells,
-      deadlines: new DeadlineTimers(wheel),
+      wheel,
     };
     const runner = new HttpExchangeRunner(services);
     services.cache = caches.responses(runner, wheel, ({ context, originalAuthority }) =>
@@ -217,10 +220,11 @@ function fromHex(text: string): Buffer {
  */
 function guardMerger(controls: AccessControls, services: FilterServices): GuardMerger {
   return ({ rule: entry, source: { rule } }, others) => {
-    const merged = mergeGuards(rule, others);
+    const slots = controls.slotsFor();
+    const merged = mergeGuards(rule, others, (key) => slots.slotOf(key).control?.editedHeaders);
     if (!merged) return undefined;
     if (merged === rule) return entry;
-    const steps = compileSteps(merged, controls.slotsFor(), services);
+    const steps = compileSteps(merged, slots, services);
     return { ...entry, ...steps, guards: guardsOf(merged, steps.guards) };
   };
 }

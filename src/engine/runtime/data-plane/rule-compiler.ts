@@ -18,16 +18,21 @@ import type { SessionTable } from '../../backends/upstream/session-table.js';
 import { TableAffinity } from '../../backends/upstream/table-affinity.js';
 import { WeightedBackends } from '../../backends/upstream/weighted-backends.js';
 import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
-import { type CompiledSteps, listsHeader } from '../../pipeline/access/compile-steps.js';
+import type { CompiledSteps } from '../../pipeline/access/compile-steps.js';
 import { neverForwards } from '../../pipeline/routing/guard-readings.js';
-import { pathsOf } from '../../../shared/ir/merge-guards.js';
-import { isPolicyRewrite, isRequestModifier } from '../../../shared/ir/request-order.js';
+import { isSeenBy, pathsOf } from '../../../shared/ir/merge-guards.js';
+import { isPolicyRewrite } from '../../../shared/ir/request-order.js';
+import { listsHeader } from '../../pipeline/access/identity-headers.js';
+import { reauthorizing } from '../../pipeline/access/interactions/reauthorization.js';
+import type { CachedBackend } from '../../../shared/ir/cache-owner.js';
+import { toExactLength } from '../../../shared/util/collections/collections.js';
 
 /** The default time in ms that a backend has to start its response. */
 const DEFAULT_AWAIT_HEAD_MS = 60_000;
 
 export interface RuleServices extends FilterServices {
   readonly policy: (key: string) => CachePolicy | undefined;
+  readonly cacheOwner?: (cached: CachedBackend) => BackendEntry['cacheOwner'];
   readonly sessions: SessionTokens;
   readonly sessionTable: SessionTable;
   readonly steps: (rule: HttpRule) => CompiledSteps;
@@ -48,7 +53,7 @@ export class RuleCompiler {
   compile(rule: HttpRule, route: HttpRoute): RuleEntry {
     const { requestSteps, responseSteps, claimCredentials, guards } = this.#services.steps(rule);
     const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
-    const backends = this.#backends(rule, policy);
+    const backends = this.#backends(rule, route.key, policy);
     const { timeouts } = rule;
     // The fields that every request reads come first, so that they are adjacent in memory.
     return {
@@ -74,15 +79,14 @@ export class RuleCompiler {
     };
   }
 
-  #backends(
-    { backends, timeouts, filters, balancingKey }: HttpRule,
-    policy: CachePolicy | undefined,
-  ): BackendChoice {
+  #backends(rule: HttpRule, route: string, policy: CachePolicy | undefined): BackendChoice {
+    const { backends, balancingKey } = rule;
     const [only, ...others] = backends;
     const upstream = only && others.length === 0 && !policy ? this.#plainUpstream(only) : undefined;
     if (!upstream) {
-      const common = { policy, timeouts, filters };
-      const entries = backends.map((backend) => compileBackend(backend, common, this.#services));
+      const entries = backends.map((backend) =>
+        compileBackend({ route, rule, backend }, policy, this.#services),
+      );
       return balancingKey && others.length > 0
         ? new KeyedBackends(entries, balancingKey)
         : new WeightedBackends(entries);
@@ -130,6 +134,7 @@ export function guardsOf(rule: HttpRule, ofControls: RuleEntry['guards']): RuleE
   if (neverForwards(rule)) others.push('closed');
   if (others.length === 0) return ofControls;
   return {
+    ...ofControls,
     names: [...(ofControls?.names ?? []), ...others],
     isIdentityHeader: (name) =>
       ofControls?.isIdentityHeader(name) === true ||
@@ -143,7 +148,7 @@ function authorizationNamesOf(rule: HttpRule): string[] {
     path.flatMap((step, index) => {
       if (step.type !== 'external-auth') return [];
       const earlier = path.slice(0, index);
-      const name = JSON.stringify([...earlier.filter(isRequestModifier), step]);
+      const name = JSON.stringify([...earlier.filter((one) => isSeenBy(step, one)), step]);
       const rewrites = earlier.filter((one) => one.type === 'control').filter(isPolicyRewrite);
       return [name, ...rewrites.map(({ key }) => name + key)];
     }),
@@ -192,24 +197,30 @@ function awaitHeadMsOf(
 }
 
 function compileBackend(
-  backend: WeightedBackend,
-  rule: Pick<HttpRule, 'timeouts' | 'filters'> & { readonly policy: CachePolicy | undefined },
+  { route, rule, backend }: Omit<CachedBackend, 'policy'>,
+  ofRule: CachePolicy | undefined,
   services: RuleServices,
 ): BackendEntry {
   const own = backend.policy === undefined ? undefined : services.policy(backend.policy);
-  const policy = own ?? rule.policy;
+  const policy = own ?? ofRule;
   const filters = compileFilters(backend.filters, services);
   const headers = policy ? compilePolicyHeaders(policy) : NO_FILTERS;
+  // A Service's policy is in the namespace of the Service.
+  const owner = own && backend.upstream?.split('/')[1];
   return {
     weight: backend.weight,
     ...destinationOf(backend, services),
-    requestSteps: joined(filters.requestSteps, headers.requestSteps),
+    requestSteps: joined(
+      filters.requestSteps,
+      headers.requestSteps.map((step) => reauthorizing(step, owner)),
+    ),
     responseSteps: joined(headers.responseSteps, filters.responseSteps),
     ownResponseSteps: joined(compileOwnResponseHeaders(policy), filters.responseSteps),
     awaitHeadMs: own && awaitHeadMsOf(rule.timeouts, own),
     policy,
     retryBudget: backend.retryBudget && new RetryBudget(backend.retryBudget, countsOf(backend.retryBudget)),
     isUnfiltered: backend.filters.length === 0,
+    cacheOwner: policy && services.cacheOwner?.({ route, rule, backend, policy }),
     constantHeaders:
       policy &&
       [...rule.filters, ...backend.filters].flatMap((filter) =>
@@ -219,8 +230,7 @@ function compileBackend(
 }
 
 function joined<T>(first: readonly T[], second: readonly T[]): readonly T[] {
-  if (first.length === 0) return second;
-  return second.length === 0 ? first : [...first, ...second];
+  return toExactLength([...first, ...second]);
 }
 
 type Destination = Pick<BackendEntry, 'upstream' | 'refusal'>;

@@ -6,6 +6,8 @@ import type { RequestTracing } from '../../observability/tracing/request-tracing
 import type { BackendWatch } from './backend-watch.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
 import type { RequestTail } from './request-tail.js';
+import type { RuleWatch } from './rule-watch.js';
+import type { RuleInfo } from '../../pipeline/exchange/contracts/rule-info.js';
 
 /** Gets one line of the access log for each exchange. */
 export interface AccessLog {
@@ -19,6 +21,7 @@ const NO_ROW = -1;
 export class TrafficObserver implements ExchangeObserver {
   readonly #counters: TrafficCounters;
   readonly #backends: BackendWatch;
+  readonly #rules: RuleWatch;
   readonly #tracing: Pick<RequestTracing, 'add'>;
   readonly #tail: RequestTail;
   #accessLog: AccessLog | undefined;
@@ -33,13 +36,14 @@ export class TrafficObserver implements ExchangeObserver {
 
   constructor(
     counters: TrafficCounters,
-    backends: BackendWatch,
+    { backends, rules }: { readonly backends: BackendWatch; readonly rules: RuleWatch },
     tracing: Pick<RequestTracing, 'add'>,
     tail: RequestTail,
   ) {
     this.#tail = tail;
     this.#counters = counters;
     this.#backends = backends;
+    this.#rules = rules;
     this.#tracing = tracing;
   }
 
@@ -77,6 +81,10 @@ export class TrafficObserver implements ExchangeObserver {
 
   onAttemptFailed(record: ExchangeRecord, failure: UpstreamFailure): void {
     this.#backends.recordFailure(record, failure);
+  }
+
+  onMisconfigured(rule: RuleInfo, status: number, detail: string): void {
+    this.#rules.record(rule, status, detail);
   }
 
   onExchangeEnd(record: ExchangeRecord): void {

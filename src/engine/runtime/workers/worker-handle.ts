@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import { type Transferable, Worker } from 'node:worker_threads';
 
 import { messageOf, OperatorError } from '../../../shared/util/errors.js';
@@ -26,6 +25,7 @@ import {
   type WorkerData,
   type WorkerStart,
 } from './protocol.js';
+import { shareLookupTurns } from '../../transport/background-lookups.js';
 import type { WatchedWorker } from './watchdog.js';
 
 /** The locks of the running threads, which `process.exit` terminates. */
@@ -48,9 +48,9 @@ export class WorkerHandle implements WatchedWorker {
   readonly started: Promise<string>;
 
   constructor(start: WorkerStart, onLost: (error: OperatorError) => void) {
-    inlineMore();
     const descriptors = new DescriptorSet();
     const budget = memoryBudget.share();
+    shareLookupTurns();
     this.#worker = new Worker(new URL(start.entry), {
       workerData: {
         ...start,
@@ -156,19 +156,4 @@ export class WorkerHandle implements WatchedWorker {
     this.#lock.seize();
     await this.#worker.terminate();
   }
-}
-
-/**
- * A request runs through about sixty small methods. With V8's default limits (920 bytes of bytecode in total, 460 for
- * one function), the compiler stops inlining halfway. These limits make the JavaScript part of a request 5 to 9 %
- * cheaper (`make bench-engine`).
- */
-export const INLINING_LIMITS = [
-  '--max-inlined-bytecode-size-cumulative=3000',
-  '--max-inlined-bytecode-size=1000',
-];
-
-/** Raises V8's inlining limits for all threads. */
-export function inlineMore(): void {
-  for (const flag of INLINING_LIMITS) setFlagsFromString(flag);
 }

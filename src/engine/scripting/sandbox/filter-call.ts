@@ -5,6 +5,7 @@ import { hidesParentSegment } from '../../../shared/formats/http/path-readings.j
 import type { FilterHook } from '../../../shared/ir/filter-program.js';
 import { backendNameOf } from '../../../shared/ir/upstream.js';
 import { hasOwnKey } from '../../cache/sharing/requester.js';
+import { isVerifiedHeader } from '../../pipeline/exchange/client/caller.js';
 import { directivesOf } from '../../pipeline/exchange/contracts/cache-directives.js';
 import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
 import type { BackendEntry, FilterExchange } from '../../pipeline/exchange/exchange.js';
@@ -50,7 +51,7 @@ export type FilterSubject = Pick<
   'request' | 'originalPath' | 'caller' | 'cacheDirectives' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
 > & {
   readonly context?: Pick<FilterExchange['context'], 'settings'>;
-  readonly credentials?: FilterExchange['credentials'];
+  readonly history?: FilterExchange['history'];
   readonly client: Pick<FilterExchange['client'], 'address' | 'scheme' | 'authority'>;
   readonly rule:
     | (Pick<NonNullable<FilterExchange['rule']>, 'guards'> & {
@@ -211,7 +212,8 @@ export class FilterCall implements MessageHost {
     const { caller } = this.#subject;
     const text = what === 'user' ? caller?.user : caller?.claim?.(Buffer.from(name, 'latin1').toString());
     if (caller?.principal !== undefined && text !== undefined) return toFieldValue(text);
-    this.#subject.credentials?.noteAbsent();
+    const watcher = this.#subject.history?.watcher;
+    if (watcher && caller?.principal === undefined) watcher.missesUser = true;
     return undefined;
   }
 
@@ -245,22 +247,24 @@ export class FilterCall implements MessageHost {
     }
     if (operation !== OPERATION.append) {
       removeEverySpelling(fields, name);
-      this.#subject.credentials?.noteWrite(name);
+      this.#subject.history?.noteWrite(name);
     }
     if (operation !== OPERATION.delete) fields.add(name, trimmed(value));
     return undefined;
   }
 
   #listHeaders(): string {
-    this.#subject.credentials?.noteRead();
-    return listOf(this.#subject.request.fields);
+    const { request, history, caller } = this.#subject;
+    if (!history?.watcher) return listOf(request.fields);
+    const isIdentity = (name: string): boolean => isVerifiedHeader(caller, name);
+    history.watcher.noteAll(request.fields, isIdentity);
+    return listOf(request.fields, isIdentity);
   }
 
   #readHeader(name: string): string | undefined {
-    this.#subject.credentials?.noteRead(name);
-    const value = valueOf(this.#subject.request.fields, name);
-    if (value === undefined) this.#subject.credentials?.noteAbsent(name);
-    return value;
+    const { request, history } = this.#subject;
+    history?.watcher?.note(request.fields, name);
+    return valueOf(request.fields, name);
   }
 
   #identityProblem(name: string): string | undefined {
@@ -307,7 +311,7 @@ export class FilterCall implements MessageHost {
     switch (operation) {
       case OPERATION.setTarget:
         return this.#setUrl(first, second, (target) => {
-          this.#subject.credentials?.noteUrlWrite(target);
+          this.#subject.history?.noteUrlWrite(this.#subject.request.path, target);
           this.#subject.request.path = target;
         });
       case OPERATION.setKeyUrl:
@@ -386,9 +390,11 @@ function valueOf(fields: Fields, name: string): string | undefined {
   return values.length < 2 ? values[0] : values.join(name === 'cookie' ? '; ' : ', ');
 }
 
-function listOf(fields: Fields): string {
-  const pairs: (readonly string[])[] = [];
-  fields.forEach((name, value) => pairs.push([name, value]));
+function listOf(fields: Fields, isWatched?: (name: string) => boolean): string {
+  const pairs: (readonly [name: string, value: string, isWatched?: true])[] = [];
+  fields.forEach((name, value) =>
+    pairs.push(isWatched?.(name) === true ? [name, value, true] : [name, value]),
+  );
   return JSON.stringify(pairs);
 }
 

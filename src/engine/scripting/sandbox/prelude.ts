@@ -41,11 +41,16 @@ const check = (problem) => { if (problem !== undefined) throw new TypeError(prob
 const read = (name) => host(${O.read}, name);
 const text = (value) => typeof value === 'string' ? value : String(value);
 
+// The value of an identity header counts as read only when it is used, so a loop over the names does not depend on it.
+const watched = (headers, name, value) => Object.defineProperty([name], 1, {
+  enumerable: true, configurable: true, get() { headers.get(name); return value; }, set(other) { value = other; },
+});
+
 class Pairs {
-  *entries() { for (const [name, value] of this._list()) yield [name, value]; }
+  *entries() { for (const [name, value, mark] of this._list()) yield mark === true ? watched(this, name, value) : [name, value]; }
   *keys() { for (const pair of this._list()) yield pair[0]; }
-  *values() { for (const pair of this._list()) yield pair[1]; }
-  forEach(visit) { for (const [name, value] of this._list()) visit(value, name, this); }
+  *values() { for (const pair of this) yield pair[1]; }
+  forEach(visit) { for (const [name, value] of this) visit(value, name, this); }
   [Symbol.iterator]() { return this.entries(); }
   has(name) { return this.get(name) !== null; }
 }

@@ -34,6 +34,7 @@ import {
 import { expandIdentity, exportVariables } from './auth-snippet.js';
 import type { SnippetIdentity } from '../../../shared/ir/access-control.js';
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
+import { withFix } from '../../pipeline/exchange/responses/proxy-status.js';
 
 export class SnippetAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
@@ -44,7 +45,9 @@ export class SnippetAuthenticator implements Authenticator {
   constructor(control: NginxCalls<string> & SnippetIdentity, services: ControlServices) {
     this.#control = control;
     this.#services = services;
-    this.identityFields = new IdentityFields(control.identityHeaders ?? []);
+    const names = control.identityHeaders ?? [];
+    // As in nginx, the subrequest gets the client's values, which the service may have to verify.
+    this.identityFields = new IdentityFields(names, [...names, ...(control.credentials?.headers ?? [])]);
     this.strip = control.credentials && stripperOf(control.credentials, this.identityFields);
   }
 
@@ -75,7 +78,14 @@ export class SnippetAuthenticator implements Authenticator {
     // `add_header` may pass on a cookie of the service, so the response leaves as private.
     if (outcome.fields.has('set-cookie')) exchange.sessionCookies ??= new Map();
     if (status === 401 || status === 403) return this.#denial(outcome, selection);
-    if (status >= 300) return denial(500, `auth_request got the unexpected status ${status}`);
+    if (status >= 300)
+      return denial(
+        500,
+        withFix(
+          `auth_request got the unexpected status ${status}`,
+          'Point auth_request at a URL that responds with 2xx, 401 or 403.',
+        ),
+      );
     const names = this.#identityHeadersOf(selection);
     const identity = expandIdentity(names, selection);
     return {

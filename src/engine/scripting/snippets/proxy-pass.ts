@@ -11,6 +11,8 @@ import { type RequestTarget, type Selection, SnippetRun, type SnippetState } fro
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
 import { encodePath, hasDotSegment, toTargetText, decodeUri } from './uri-text.js';
 import { findLocation } from './find-location.js';
+import { reauthorizing } from '../../pipeline/access/interactions/reauthorization.js';
+import { MISCONFIGURED, withFix } from '../../pipeline/exchange/responses/proxy-status.js';
 
 export class ProxyPassControl {
   readonly #control: NginxCalls<string>;
@@ -28,7 +30,14 @@ export class ProxyPassControl {
     if (!pass || exchange.otherBackend) return CONTINUE;
     const upstream = upstreamOf(pass, this.#control, this.#services);
     if (!upstream) {
-      exchange.refuse(503, `the backend ${pass.origin} of a snippet cannot be used`);
+      exchange.refuse(
+        503,
+        withFix(
+          `the backend ${pass.origin} of a snippet cannot be used`,
+          'Correct proxy_pass. The status of the policy or Ingress has details.',
+        ),
+        MISCONFIGURED,
+      );
       return RESPONDED;
     }
     exchange.otherBackend = {
@@ -36,7 +45,12 @@ export class ProxyPassControl {
       upstream,
       refusal: undefined,
       policy: undefined,
-      requestSteps: [{ run: () => failingClosed(exchange, () => address(pass, selection)) }],
+      requestSteps: [
+        reauthorizing(
+          { run: () => failingClosed(exchange, () => address(pass, selection)) },
+          selection.state.namespace,
+        ),
+      ],
       responseSteps: [],
     };
     return CONTINUE;

@@ -49,10 +49,12 @@ const BYPASS_REASONS: Partial<Record<Mode, CacheReason>> = {
 
 class SnippetCaching implements SnippetStoring {
   readonly hasConditions: boolean;
+  readonly setsLifetime: boolean;
   readonly #blocks: readonly SelectedBlock[];
 
   constructor(blocks: readonly SelectedBlock[]) {
     this.#blocks = blocks;
+    this.setsLifetime = blocks.some(({ settings }) => settings.cacheZone);
     this.hasConditions = blocks.some(({ settings }) => settings.noCache);
   }
 

@@ -35,6 +35,7 @@ import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-tex
 import { CpuLimitExceeded } from '../../../shared/util/cpu-meter.js';
 import { directCache } from './snippet-caching.js';
 import type { NginxSnippets } from '../../../shared/ir/snippet-controls.js';
+import { MISCONFIGURED, withFix } from '../../pipeline/exchange/responses/proxy-status.js';
 
 /** As in nginx. */
 const MAX_REROUTES = 10;
@@ -181,7 +182,15 @@ export class SnippetControl {
     const { exchange } = state;
     if (this.#control.keepsPath) return CONTINUE;
     if (settings.isClosed === true)
-      return refuse(state, 503, 'a snippet has an unsupported access restriction');
+      return refuse(
+        state,
+        503,
+        withFix(
+          'a snippet has an unsupported access restriction',
+          'Replace the directive that trickster-gateway validate names.',
+        ),
+        MISCONFIGURED,
+      );
     if (!isAllowed(settings, exchange)) return refuse(state, 403, ADDRESS_DENIED);
     if (!isProxied && !settings.proxyPass)
       return refuse(state, 404, 'the location of a snippet has no backend');
@@ -198,26 +207,49 @@ export class SnippetControl {
 export class ProxyHeaderControl {
   admit(exchange: SnippetExchange): StepOutcome {
     return failingClosed(exchange, () => {
-      const { states, selected } = SnippetRun.of(exchange);
-      const { request } = exchange;
-      for (const state of states) {
-        state.isAdmitted = true;
-        if (![...selected.values()].some((one) => one.state === state)) continue;
-        // ingress-nginx writes these two headers from variables, which snippets may set.
-        setAuthority(request, state.variables.get('best_http_host') ?? '');
-        const scheme = state.variables.get('pass_access_scheme');
-        if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
-      }
-      for (const { settings, state } of selected.values()) {
-        // Those headers are for that backend alone, so they are set after mirrors have their copy.
-        if (settings.proxyPass) continue;
-        const { proxyHeaders = [] } = settings;
-        setProxyHeaders(request, proxyHeaders, state);
-        noteUrlDerivedHost(proxyHeaders, state);
-      }
+      this.#setHeaders(exchange);
+      const { selected } = SnippetRun.of(exchange);
       if (selected.size > 0) directCache(exchange, selected.values());
       return CONTINUE;
     });
+  }
+
+  edit(exchange: SnippetExchange): void {
+    // A map is evaluated once, and its input may be an identity that is still to come.
+    const saved = Array.from(
+      SnippetRun.of(exchange).states,
+      ({ variables }) => [variables, new Map(variables)] as const,
+    );
+    try {
+      this.#setHeaders(exchange);
+    } catch (error) {
+      // `admit` refuses the request.
+      if (!(error instanceof SnippetFailure)) throw error;
+    }
+    for (const [variables, former] of saved) {
+      variables.clear();
+      for (const [name, value] of former) variables.set(name, value);
+    }
+  }
+
+  #setHeaders(exchange: SnippetExchange): void {
+    const { states, selected } = SnippetRun.of(exchange);
+    const { request } = exchange;
+    for (const state of states) {
+      state.isAdmitted = true;
+      if (![...selected.values()].some((one) => one.state === state)) continue;
+      // ingress-nginx writes these two headers from variables, which snippets may set.
+      setAuthority(request, state.variables.get('best_http_host') ?? '');
+      const scheme = state.variables.get('pass_access_scheme');
+      if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
+    }
+    for (const { settings, state } of selected.values()) {
+      // Those headers are for that backend alone, so they are set after mirrors have their copy.
+      if (settings.proxyPass) continue;
+      const { proxyHeaders = [] } = settings;
+      setProxyHeaders(request, proxyHeaders, state);
+      noteUrlDerivedHost(proxyHeaders, state);
+    }
   }
 }
 
@@ -252,8 +284,13 @@ function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client 
   return !rules || allowsAddress(rules, client.address);
 }
 
-function refuse({ exchange }: SnippetState, status: number, detail: string): StepOutcome {
-  exchange.refuse(status, detail);
+function refuse(
+  { exchange }: SnippetState,
+  status: number,
+  detail: string,
+  fields?: readonly string[],
+): StepOutcome {
+  exchange.refuse(status, detail, fields);
   return RESPONDED;
 }
 
@@ -262,7 +299,10 @@ export function failingClosed(exchange: SnippetExchange, run: () => StepOutcome)
     return run();
   } catch (error) {
     if (error instanceof CpuLimitExceeded) throw error;
-    exchange.refuse(500, `a snippet failed: ${messageOf(error)}`);
+    exchange.refuse(
+      500,
+      withFix(`a snippet failed: ${messageOf(error)}`, 'Correct the snippet of the policy or Ingress.'),
+    );
     return RESPONDED;
   }
 }

@@ -11,6 +11,7 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { type CacheVerdict, FETCH } from '../../pipeline/exchange/contracts/response-cache.js';
 import { withScopeTag } from '../../cache/semantics/response-tags.js';
 import type { QueryPermit } from '../../cache/sharing/verdicts.js';
+import type { FormerKey } from '../../cache/tiers/lower-tier.js';
 
 /** A client's query, and the scope in which its response may be shared. */
 export interface ClientQuery {
@@ -29,6 +30,8 @@ export interface SeriesIdentity {
   readonly store: CacheStore;
   /** A unique prefix for the keys of all data stored for the query. */
   readonly key: string;
+  /** The same prefix in earlier releases. */
+  readonly former?: FormerKey | undefined;
   /** The URL without the query string, by which the data is purged. */
   readonly uri: string;
   /** The namespace of the route that received the query. */
@@ -47,12 +50,21 @@ const digests = new TextMemo<string>(4096);
 export function identityOf({ exchange, plan, store, permit }: ClientQuery, query: string): SeriesIdentity {
   const { path, queryStart } = exchange.request;
   const authority = exchange.originalAuthority.toLowerCase();
-  const owner = [plan.owner, plan.entryPointOf(exchange), authority, path.slice(0, queryStart)];
-  if (exchange.cacheDirectives?.filterKey !== undefined) owner.push(exchange.cacheDirectives.filterKey);
-  const key = digests.get([...owner, query, permit.tenant.key].map(keyPart).join(''), digestOf);
+  const parts = [plan.entryPointOf(exchange), authority, path.slice(0, queryStart)];
+  if (exchange.cacheDirectives?.filterKey !== undefined) parts.push(exchange.cacheDirectives.filterKey);
+  const keyOf = (owner: string): string =>
+    digests.get([owner, ...parts, query, permit.tenant.key].map(keyPart).join(''), digestOf);
+  const key = keyOf(plan.owner);
+  const former = store.below &&
+    plan.former && {
+      key: keyOf(plan.former.owner),
+      owner: plan.former.owner,
+      successor: plan.owner,
+      sharesUrls: plan.former.sharesUrls,
+    };
   const [uri = ''] = cacheUriOf(exchange).split('?', 1);
   const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;
-  return { store, key, uri, namespace: plan.namespace, tags: withScopeTag([], plan.policy), ttlMs };
+  return { store, key, former, uri, namespace: plan.namespace, tags: withScopeTag([], plan.policy), ttlMs };
 }
 
 function digestOf(text: string): string {

@@ -3,12 +3,19 @@ import { lookup, Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 
+import { BoundedMap } from '../../util/collections/bounded-map.js';
 import { formatIp, parseIp } from './ip-range.js';
 
 /** How often a name that is in use is looked up again. */
 export const REFRESH_MS = 10_000;
 /** Further addresses of one name are ignored. */
 const MAX_ADDRESSES = 32;
+const MAX_NAMES = 10_000;
+/** Addresses that nobody has refreshed for this long may belong to another host by now. */
+const OUTDATED_MS = 6 * REFRESH_MS;
+/** How long a request waits for DNS if the known addresses are outdated, and if none of them connects. */
+const OUTDATED_WAIT_MS = 250;
+const RECHECK_WAIT_MS = 2000;
 const IPV6_WAIT_MS = 1000;
 const NO_SUCH_RECORD: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA']);
 
@@ -21,36 +28,58 @@ export interface Resolution {
   readonly error?: unknown;
 }
 
-/** Remembers the addresses of each name, so that they stay in use while DNS fails. */
+/**
+ * Caches the addresses of each name, and keeps them while DNS fails. Its user calls `refresh` periodically for the names in
+ * use. No method rejects, and concurrent calls for one name share a lookup.
+ */
 export class NameResolver {
+  /** Gets the result of each successful lookup, for the `learn` of other threads. */
+  onLookup: ((name: string, addresses: readonly string[]) => void) | undefined;
   readonly #resolve: ResolveName;
-  readonly #known = new Map<string, readonly string[]>();
-  readonly #running = new Map<string, Promise<Resolution>>();
+  readonly #known = new BoundedMap<Resolution & { readonly at: number }>(MAX_NAMES);
+  readonly #running = new Map<string, { readonly result: Promise<Resolution>; readonly at: number }>();
 
   constructor(resolve: ResolveName) {
     this.#resolve = resolve;
   }
 
-  /** Never rejects. Concurrent calls for one name share a lookup. */
-  resolve(name: string): Promise<Resolution> {
-    const running = this.#running.get(name) ?? this.#lookUp(name).finally(() => this.#running.delete(name));
-    this.#running.set(name, running);
-    return running;
+  /** Waits for DNS only if the name has no addresses, and briefly if it has been out of use. */
+  async resolve(name: string): Promise<Resolution> {
+    const known = this.#known.get(name);
+    if (!known?.addresses.length) return this.refresh(name);
+    return performance.now() - known.at < OUTDATED_MS ? known : this.recheck(name, OUTDATED_WAIT_MS);
   }
 
-  /** Drops the addresses of all other names. */
-  retain(names: Pick<ReadonlySet<string>, 'has'>): void {
-    for (const name of this.#known.keys()) if (!names.has(name)) this.#known.delete(name);
+  /** For addresses that are in doubt. Returns the known ones unless DNS responds within `waitMs` of the query. */
+  recheck(name: string, waitMs = RECHECK_WAIT_MS): Promise<Resolution> {
+    const result = this.refresh(name);
+    const leftMs = (this.#running.get(name)?.at ?? 0) + waitMs - performance.now();
+    const known = this.#known.get(name) ?? { addresses: [] };
+    return Promise.race([result, setTimeout(Math.max(leftMs, 0), known, { ref: false })]);
+  }
+
+  refresh(name: string): Promise<Resolution> {
+    const running = this.#running.get(name) ?? {
+      result: this.#lookUp(name).finally(() => this.#running.delete(name)),
+      at: performance.now(),
+    };
+    this.#running.set(name, running);
+    return running.result;
+  }
+
+  learn(name: string, resolution: Resolution): Resolution {
+    this.#known.set(name, { ...resolution, at: performance.now() });
+    return resolution;
   }
 
   async #lookUp(name: string): Promise<Resolution> {
     try {
       const distinct = new Set((await this.#resolve(name)).map(canonicalAddress));
       const addresses = [...distinct].slice(0, MAX_ADDRESSES);
-      this.#known.set(name, addresses);
-      return { addresses };
+      this.onLookup?.(name, addresses);
+      return this.learn(name, { addresses });
     } catch (error) {
-      return { addresses: this.#known.get(name) ?? [], error };
+      return this.learn(name, { addresses: this.#known.get(name)?.addresses ?? [], error });
     }
   }
 }

@@ -1,8 +1,11 @@
 /** The patterns of users. Only this module may import a matcher, and it charges every match to the CPU meter. */
-import { RE2JS, RE2Set } from 're2js';
+import type * as Re2 from 're2js';
 
 import { CHECK_STEPS, cpuMeter, MAX_CPU_MS } from '../../util/cpu-meter.js';
 import { hasLookaround, LookaroundRegex } from './lookaround-regex.js';
+import { lazyLibrary } from '../../util/lazy.js';
+
+const re2 = lazyLibrary<typeof Re2>('re2js');
 
 /** Returns the value of a group by number or name, or `''`. */
 type Groups = (group: string) => string;
@@ -44,7 +47,7 @@ export function compileSearch(source: string): Search {
 
 /** Throws unless the pattern is RE2 syntax, without lookarounds. */
 export function checkRe2Syntax(source: string): void {
-  RE2JS.compile(source);
+  re2().RE2JS.compile(source);
 }
 
 /**
@@ -52,6 +55,7 @@ export function checkRe2Syntax(source: string): void {
  * pattern is invalid, or if together they are too large.
  */
 export function compileWholeTextSet(sources: readonly string[]): (text: string) => number[] {
+  const { RE2Set } = re2();
   const set = new RE2Set(RE2Set.ANCHOR_BOTH);
   for (const source of sources) set.add(source);
   set.compile();
@@ -71,7 +75,7 @@ function compile(source: string, isAnchored: boolean): Matcher {
 }
 
 function withRe2(source: string, isAnchored: boolean): Matcher {
-  const regex = RE2JS.compile(source);
+  const regex = re2().RE2JS.compile(source);
   const size = regex.programSize();
   const names = new Map(Object.entries<number>(regex.namedGroups()));
   const length = regex.groupCount() + 1;

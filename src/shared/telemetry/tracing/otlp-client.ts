@@ -1,7 +1,9 @@
-/** One export request of OTLP/HTTP, and what its response means (OTLP specification, "OTLP/HTTP Response"). */
+/** Export requests, what their responses mean, and their retries (OTLP specification, "OTLP/HTTP Response"). */
+import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 
+import { doubledMs } from '../../util/async/backoff.js';
 import { messageOf } from '../../util/errors.js';
 import { isRecord } from '../../util/is-record.js';
 import type { TracerOptions } from './span.js';
@@ -9,7 +11,8 @@ import type { TracerOptions } from './span.js';
 const compress = promisify(gzip);
 
 /** The specification forbids retrying any other status. */
-export const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([429, 502, 503, 504]);
+const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([429, 502, 503, 504]);
+const PAUSE = { firstMs: 1_000, maxMs: 60_000 };
 const MAX_RESPONSE_BYTES = 64 * 1024;
 const MAX_MESSAGE_LENGTH = 256;
 
@@ -18,6 +21,28 @@ export type ExportOutcome =
   | { readonly type: 'accepted'; readonly rejected: number; readonly problem?: string }
   | { readonly type: 'retryable'; readonly problem: string; readonly retryAfterMs?: number | undefined }
   | { readonly type: 'refused'; readonly problem: string };
+
+/** Returns the outcome of the last attempt. `signal` ends the retries early. */
+export async function exportWithRetries(
+  attempt: () => Promise<ExportOutcome>,
+  maxAttempts: number,
+  signal?: AbortSignal,
+): Promise<ExportOutcome> {
+  for (let attempts = 1; ; attempts++) {
+    const outcome = await attempt();
+    if (outcome.type !== 'retryable' || attempts === maxAttempts) return outcome;
+    await wait(pauseMsOf(attempts, outcome.retryAfterMs), undefined, { ref: false, signal }).catch(
+      () => undefined,
+    );
+    if (signal?.aborted) return outcome;
+  }
+}
+
+/** Exponential backoff with jitter, so that replicas do not retry together. */
+export function pauseMsOf(attempts: number, retryAfterMs: number | undefined): number {
+  const backoffMs = doubledMs(attempts - 1, PAUSE.firstMs) * (0.8 + 0.4 * Math.random());
+  return Math.min(retryAfterMs ?? backoffMs, PAUSE.maxMs);
+}
 
 /** Never rejects. */
 export async function postSpans(json: string, options: TracerOptions): Promise<ExportOutcome> {
@@ -34,20 +59,22 @@ export async function postSpans(json: string, options: TracerOptions): Promise<E
       signal: AbortSignal.timeout(timeoutMs),
       redirect: 'manual',
     });
-    return await outcomeOf(response);
+    return outcomeOfResponse(
+      response.status,
+      response.headers.get('retry-after') ?? '',
+      await readJson(response),
+    );
   } catch (error) {
     const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
     return { type: 'retryable', problem: messageOf(cause) };
   }
 }
 
-async function outcomeOf(response: Response): Promise<ExportOutcome> {
-  const { ok, status, headers } = response;
-  const body = await readJson(response);
-  if (ok) return { type: 'accepted', ...partialSuccessOf(body) };
+export function outcomeOfResponse(status: number, retryAfter: string, body?: unknown): ExportOutcome {
+  if (status < 300) return { type: 'accepted', ...partialSuccessOf(body) };
   const problem = `the collector responded with status ${status}`;
   return RETRYABLE_STATUSES.has(status)
-    ? { type: 'retryable', problem, retryAfterMs: retryAfterMsOf(headers.get('retry-after') ?? '') }
+    ? { type: 'retryable', problem, retryAfterMs: retryAfterMsOf(retryAfter) }
     : { type: 'refused', problem };
 }
 
@@ -79,7 +106,7 @@ function partialSuccessOf(body: unknown): { readonly rejected: number; readonly 
 }
 
 /** Seconds or a date (RFC 9110 section 10.2.3). */
-export function retryAfterMsOf(value: string): number | undefined {
+function retryAfterMsOf(value: string): number | undefined {
   const ms = /^\d+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - Date.now();
   return ms > 0 ? ms : undefined;
 }

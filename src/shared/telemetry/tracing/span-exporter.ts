@@ -1,8 +1,7 @@
 import { hostname } from 'node:os';
 
-import { doubledMs } from '../../util/async/backoff.js';
 import type { Logger } from '../logger.js';
-import { type ExportOutcome, postSpans } from './otlp-client.js';
+import { type ExportOutcome, exportWithRetries, pauseMsOf, postSpans } from './otlp-client.js';
 import { toOtlpJson } from './otlp-json.js';
 import type { Span, TracerOptions } from './span.js';
 
@@ -10,9 +9,7 @@ import type { Span, TracerOptions } from './span.js';
 const MAX_QUEUED = 8_192;
 const BATCH = 512;
 const INTERVAL_MS = 1_000;
-/** Attempts for one batch. The pause doubles from `INTERVAL_MS` on, unless the collector sends `Retry-After`. */
 const MAX_ATTEMPTS = 6;
-const MAX_PAUSE_MS = 60_000;
 /** Clients choose the values of some attributes. */
 const MAX_ATTRIBUTE_LENGTH = 2_048;
 
@@ -33,9 +30,7 @@ export class SpanExporter {
   readonly #options: TracerOptions;
   readonly #context: SpanExporterContext;
   readonly #queue: Span[] = [];
-  /** The batch that is being sent or waits for its next attempt. */
-  #batch: readonly Span[] = [];
-  #attempts = 0;
+  readonly #closing = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   #sending: Promise<void> | undefined;
   #problem: string | undefined;
@@ -56,18 +51,17 @@ export class SpanExporter {
     this.#queue.push(...spans.slice(0, room).map((span) => this.#tag(span)));
     this.#count('dropped', spans.length - room);
     // A full queue must not cut the pause before a retry short.
-    if (this.#batch.length > 0) return;
+    if (this.#sending) return;
     if (this.#queue.length >= BATCH) this.#schedule(0);
     else if (!this.#timer) this.#schedule(INTERVAL_MS);
   }
 
   /** Makes one last attempt for everything that is queued. */
   async close(): Promise<void> {
+    this.#closing.abort();
     clearTimeout(this.#timer);
     await this.#sending;
-    clearTimeout(this.#timer);
-    const spans = [...this.#batch, ...this.#queue.splice(0)];
-    this.#batch = [];
+    const spans = this.#queue.splice(0);
     if (spans.length > 0) this.#settle(spans.length, await this.#post(spans));
   }
 
@@ -88,15 +82,14 @@ export class SpanExporter {
   }
 
   async #sendBatch(): Promise<void> {
-    if (this.#batch.length === 0) this.#batch = this.#queue.splice(0, BATCH);
-    const outcome = await this.#post(this.#batch);
-    const pauseMs = outcome.type === 'retryable' ? pauseMsOf(++this.#attempts, outcome.retryAfterMs) : 0;
-    if (outcome.type !== 'retryable' || this.#attempts === MAX_ATTEMPTS) {
-      this.#settle(this.#batch.length, outcome);
-      this.#batch = [];
-      this.#attempts = 0;
-    }
-    if (this.#batch.length + this.#queue.length > 0) this.#schedule(pauseMs);
+    const { signal } = this.#closing;
+    const batch = this.#queue.splice(0, BATCH);
+    const outcome = await exportWithRetries(() => this.#post(batch), MAX_ATTEMPTS, signal);
+    this.#sending = undefined;
+    if (signal.aborted && outcome.type === 'retryable') this.#queue.unshift(...batch);
+    else this.#settle(batch.length, outcome);
+    if (signal.aborted || this.#queue.length === 0) return;
+    this.#schedule(outcome.type === 'retryable' ? pauseMsOf(MAX_ATTEMPTS, outcome.retryAfterMs) : 0);
   }
 
   async #post(spans: readonly Span[]): Promise<ExportOutcome> {
@@ -140,12 +133,6 @@ function resourceOf(service: string, version: string): Span['attributes'] {
     ...(pod !== undefined && { 'k8s.pod.name': pod }),
     ...(namespace !== undefined && { 'k8s.namespace.name': namespace }),
   };
-}
-
-/** Exponential backoff with jitter, so that replicas do not retry together. */
-function pauseMsOf(attempts: number, retryAfterMs: number | undefined): number {
-  const backoffMs = doubledMs(attempts - 1, INTERVAL_MS) * (0.8 + 0.4 * Math.random());
-  return Math.min(retryAfterMs ?? backoffMs, MAX_PAUSE_MS);
 }
 
 /** Makes a copy: a slice would keep the whole string in memory. */

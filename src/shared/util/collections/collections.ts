@@ -20,12 +20,14 @@ export function sortedBy<V>(values: Iterable<V>, keyOf: (value: V) => string): V
   return [...values].sort((a, b) => compareText(keyOf(a), keyOf(b)));
 }
 
+const EMPTY: readonly never[] = [];
+
 /**
  * Trims a list for long-term storage. An array that was pushed to, filtered or flattened has room for 17 or more
- * elements.
+ * elements. Empty lists share one array, which stays in the CPU cache.
  */
 export function toExactLength<V>(values: readonly V[]): readonly V[] {
-  return values.slice();
+  return values.length === 0 ? EMPTY : values.slice();
 }
 
 /** Parts of a list with at most `size` values each, in order. */

@@ -1,10 +1,10 @@
-/** V8 heap settings. They affect only the timing of garbage collection, so they can be set at run time. */
+/** V8 settings. They affect only the timing of garbage collection and how code is optimized, so they can be set at run time. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 import { threadCpuMs } from './thread-cpu.js';
 
-export const HEAP_FLAGS = [
+export const V8_FLAGS = [
   // By default V8 collects the old generation when the heap has grown up to fourfold since the last
   // collection. This limits the growth to 30 %. V8 marks concurrently, so more frequent collections cause no
   // stalls, and memory stays close to what is in use.
@@ -25,6 +25,17 @@ export const HEAP_FLAGS = [
   // path that has not run for a while.
   '--retain-maps-for-n-gc=1000000',
   '--no-flush-bytecode',
+  // A request runs through about sixty small methods. With V8's default limits (920 bytes of bytecode in total, 460 for
+  // one function), the compiler stops inlining halfway. These limits make the JavaScript part of a request 5 to 9 %
+  // cheaper (`make bench-engine`).
+  '--max-inlined-bytecode-size-cumulative=3000',
+  '--max-inlined-bytecode-size=1000',
+  // Copies of loop bodies take time to compile, and room in the CPU cache. The loops of a request are short.
+  '--no-turbo-loop-peeling',
+  '--no-turboshaft-loop-unrolling',
+  '--no-maglev-loop-peeling',
+  // Timers, sockets and their handlers come in more classes than the four that V8 compiles a property access for.
+  '--max-valid-polymorphic-map-count=10',
 ];
 
 /** Less garbage than this is not worth a pause. */
@@ -33,9 +44,9 @@ const IDLE_CHECK_MS = 10_000;
 /** The share of a core below which a thread counts as idle. */
 const IDLE_SHARE = 0.01;
 
-/** Applies the settings to all threads from now on. */
-export function limitHeaps(): void {
-  for (const flag of HEAP_FLAGS) setFlagsFromString(flag);
+/** Applies the settings to all threads from now on. They are set together, because each change invalidates cached bytecode. */
+export function configureV8(): void {
+  for (const flag of V8_FLAGS) setFlagsFromString(flag);
 }
 
 /**

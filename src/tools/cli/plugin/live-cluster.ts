@@ -4,24 +4,32 @@ import {
   withForeignPolicies,
 } from '../../../control-plane/apis/cluster-snapshot.js';
 import { FOREIGN_POLICY_RESOURCES, readForeignPolicy } from '../../../control-plane/apis/foreign-policy.js';
-import { type Kind, KINDS } from '../../../control-plane/apis/kinds.js';
+import { isGatewayApi, type Kind, KINDS } from '../../../control-plane/apis/kinds.js';
 import { keyOf } from '../../../control-plane/apis/meta.js';
 import type { ObjectsByKind } from '../../../control-plane/apis/objects.js';
-import { listAt } from '../../../control-plane/kube/client/json.js';
+import { listAt, textAt } from '../../../control-plane/kube/client/json.js';
+import { withoutDefaults, withUnknownValues } from '../../../control-plane/kube/watch/crd-defaults.js';
 import { decodeObject } from '../../../control-plane/kube/watch/decode-object.js';
-import { messageOf } from '../../../shared/util/errors.js';
+import { loadOptions } from '../../../options/load-options.js';
+import type { Options } from '../../../options/options.js';
+import { parseOptions } from '../../../options/parse-options.js';
+import { messageOf, OperatorError } from '../../../shared/util/errors.js';
 import type { Kubectl } from './kubectl.js';
+import type { PodFlags } from './pod-forwards.js';
 
 export interface LiveCluster {
   readonly cluster: ClusterSnapshot;
   /** The kinds that the user may not list. */
   readonly forbidden: readonly string[];
+  /** The objects of a kind as the API server sent them. */
+  readonly itemsOf: (kind: Kind) => readonly unknown[];
 }
 
 /** These do not affect how a request is routed, and EndpointSlices are the largest list. */
 const SKIPPED: ReadonlySet<Kind> = new Set(['EndpointSlice', 'CachePurge']);
 /** Helm's release records are large, and no route refers to them. */
 const SECRET_SELECTOR = '--field-selector=type!=helm.sh/release.v1';
+const CONFIG_KEY = 'trickster-gateway.yaml';
 const PARALLEL_LISTS = 4;
 
 /** Lists the objects of all namespaces with the user's own permissions. */
@@ -47,6 +55,7 @@ export async function readLiveCluster(kubectl: Pick<Kubectl, 'json'>): Promise<L
       clusterOf((kind) => decodeAll(kind, itemsOf(kind))),
       FOREIGN_POLICY_RESOURCES.flatMap(itemsOf).flatMap((item) => readForeignPolicy(item) ?? []),
     ),
+    itemsOf,
     forbidden: [...resources.keys()].filter((name) => items.get(name) === 'forbidden'),
   };
 }
@@ -61,6 +70,7 @@ async function list(
         'get',
         resource,
         '--all-namespaces',
+        '--show-managed-fields',
         ...(resource === 'secrets' ? [SECRET_SELECTOR] : []),
       ]),
       'items',
@@ -77,8 +87,39 @@ function decodeAll<K extends Kind>(
   kind: K,
   items: readonly unknown[],
 ): ReadonlyMap<string, ObjectsByKind[K]> {
-  const decoded = items.map((item) => decodeObject(kind, item));
   return new Map(
-    decoded.flatMap((one) => ('object' in one ? [[keyOf(one.object), one.object] as const] : [])),
+    items.flatMap((item) => {
+      const decoded = decodeObject(kind, item);
+      if ('problem' in decoded) return [];
+      const { object } = decoded;
+      return [
+        [
+          keyOf(object),
+          isGatewayApi(kind) ? withoutDefaults(withUnknownValues(object, item)) : object,
+        ] as const,
+      ];
+    }),
+  );
+}
+
+/** The configuration file that the gateway's pods mount, unless `--config` names another. */
+export async function gatewayOptions(
+  kubectl: Pick<Kubectl, 'json'>,
+  { ConfigMap }: ClusterSnapshot,
+  { gatewayNamespace, selector, config }: PodFlags & { readonly config?: string },
+): Promise<Options> {
+  if (config !== undefined) return loadOptions(config).options;
+  const pods = listAt(
+    await kubectl.json(['get', 'pods', `--namespace=${gatewayNamespace}`, `--selector=${selector}`]),
+    'items',
+  );
+  for (const volume of pods.flatMap((pod) => listAt(pod, 'spec', 'volumes'))) {
+    const key = `${gatewayNamespace}/${textAt(volume, 'configMap', 'name') ?? ''}`;
+    const text = ConfigMap.get(key)?.data?.[CONFIG_KEY];
+    if (text !== undefined) return parseOptions(text, `ConfigMap ${key}`);
+  }
+  throw new OperatorError(
+    'ERR_ENVIRONMENT',
+    `No pod in namespace ${gatewayNamespace} with the labels ${selector} mounts a readable ConfigMap with ${CONFIG_KEY}. Use --gateway-namespace or --selector, or pass the file with --config.`,
   );
 }

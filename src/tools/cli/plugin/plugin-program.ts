@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 
 import { DASHBOARD_PATH } from '../../management/dashboard-files.js';
 import { tolerateLostOutput } from '../../../shared/telemetry/standard-output.js';
 import { productVersion } from '../../../shared/util/version.js';
-import { fromEnvironment, runCommandLine, toPort } from '../command-line.js';
+import { clusterOptions, runCommandLine, toPort, withClusterOptions } from '../command-line.js';
 import type { DiffOptions } from '../diff-command.js';
 import { withDiffFlags } from '../diff-flags.js';
 import { addQueryCommands, purgeDefinition } from '../operator-commands.js';
@@ -80,25 +80,6 @@ function addDiff(program: Command, exit: (code: number) => void): void {
       process.stdout.write(text);
       exit(exitCode);
     });
-}
-
-function clusterOptions(): readonly Option[] {
-  return [
-    new Option('--kubeconfig <file>', 'the kubeconfig file to use'),
-    new Option('--context <name>', 'the kubeconfig context to use'),
-    // Not all namespaces: any tenant could give a pod these labels, and would be sent the purge token.
-    fromEnvironment('--gateway-namespace <namespace>', 'the namespace of the gateway pods').default(
-      'trickster-gateway',
-    ),
-    new Option('-l, --selector <selector>', 'the labels of the gateway pods').default(
-      'app.kubernetes.io/name=trickster-gateway',
-    ),
-    new Option('--pod <name>', 'only this pod'),
-  ];
-}
-
-function withClusterOptions(command: Command): Command {
-  return clusterOptions().reduce((each, option) => each.addOption(option), command);
 }
 
 /** Calls `use` with the URL of a local management port that merges the replicas. */

@@ -1,6 +1,16 @@
 import { expect } from 'chai';
+import { setImmediate } from 'node:timers/promises';
 import { Resolver } from 'node:dns/promises';
-import { EMPTY, firstValueFrom, of, ReplaySubject, skip, Subject } from 'rxjs';
+import {
+  BehaviorSubject,
+  combineLatest,
+  EMPTY,
+  firstValueFrom,
+  of,
+  ReplaySubject,
+  skip,
+  Subject,
+} from 'rxjs';
 import type { EndpointSlice } from '../../../../src/control-plane/apis/core/endpoint-slice.js';
 import type { Service } from '../../../../src/control-plane/apis/core/service.js';
 import { keyOf } from '../../../../src/control-plane/apis/meta.js';
@@ -8,6 +18,7 @@ import type { ObjectSources } from '../../../../src/app/environment/environment.
 import { ExternalSlices } from '../../../../src/app/external-names/external-slices.js';
 import { type ResolveName, dnsResolver } from '../../../../src/shared/formats/network/name-resolver.js';
 import { withExternalNames } from '../../../../src/app/external-names/with-external-names.js';
+import { until } from '../../../support/until.js';
 
 const service = (namespace: string, name: string, spec: Partial<Service['spec']>): Service => ({
   apiVersion: 'v1',
@@ -93,6 +104,45 @@ describe('ExternalName Services', () => {
     );
     subscription.unsubscribe();
   });
+
+  for (const order of [
+    ['Service', 'EndpointSlice'],
+    ['EndpointSlice', 'Service'],
+  ] as const)
+    it(`keep their former endpoints until the first lookup ends, if the ${order[0]} changes first`, async () => {
+      const metadata = { namespace: 'shop', name: 'nas', labels: { 'kubernetes.io/service-name': 'nas' } };
+      const subjectOf = (object: object) => new BehaviorSubject(new Map([['shop/nas', object]]));
+      const subjects: Record<'Service' | 'EndpointSlice', ReturnType<typeof subjectOf>> = {
+        Service: subjectOf(service('shop', 'nas', {})),
+        EndpointSlice: subjectOf({ ...PODS, metadata }),
+      };
+      const lookup = Promise.withResolvers<string[]>();
+      const sources = withExternalNames(
+        {
+          sourceOf: (kind: keyof typeof subjects) => ({ kind, snapshots$: subjects[kind] }),
+        } as unknown as ObjectSources,
+        optionsWith(() => lookup.promise),
+        EMPTY,
+      );
+      let served = '';
+      const subscription = combineLatest([
+        sources.sourceOf('Service').snapshots$,
+        sources.sourceOf('EndpointSlice').snapshots$,
+      ]).subscribe({
+        error: (error: unknown) => (served = String(error)),
+        next: ([services, slices]) =>
+          (served = `${(services.get('shop/nas') as Service).spec.type} ${addressesIn(slices)}`),
+      });
+      await until(() => served !== '');
+      await setImmediate();
+      for (const kind of order)
+        subjects[kind].next(kind === 'Service' ? SERVICES : new Map<string, object>());
+      await setImmediate();
+      expect(served).to.equal('ClusterIP 10.244.0.7');
+      lookup.resolve(['192.0.2.1']);
+      await until(() => served === 'ExternalName 192.0.2.1');
+      subscription.unsubscribe();
+    });
 
   it('use IPv6 addresses if the name has no others', async () => {
     const resolver = Object.assign(new Resolver(), {

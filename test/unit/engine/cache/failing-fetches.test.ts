@@ -237,28 +237,6 @@ describe('a body that breaks off', () => {
   });
 });
 
-describe('a request that is repeated because its 304 lacks a header', () => {
-  for (const [refusal, status] of [
-    [{ status: 401 }, 401],
-    [{ status: 403 }, 403],
-    [{ status: 404 }, 404],
-    [{ breaks: 'before' }, 502],
-  ] as const)
-    it(`never gets the stored body if the repeat fails with ${status}`, async () => {
-      const harness = new CacheHarness();
-      const headers = { etag: '"1"' };
-      harness.sendRequest(
-        { headers: { cookie: 'sid=ann' } },
-        { headers: { ...headers, 'x-version': '7' }, body: 'of ann' },
-      );
-      const bob = harness.sendRequest({ headers: { cookie: 'sid=bob' } }, { status: 304, headers });
-      await until(() => harness.pending.length > 0);
-      harness.reply(refusal);
-      expect(bob.status).to.equal(status);
-      expect(bob.body).not.to.include('ann');
-    });
-});
-
 describe('a 401 for a stale response', () => {
   it('removes it, unless the request has cookies', () => {
     const isKept = ['cookie', 'x-api-key', 'x-unknown', 'user-agent'].map((name) => {

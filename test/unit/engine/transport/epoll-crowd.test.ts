@@ -12,6 +12,7 @@ import { PENDING } from '../../../../src/engine/transport/transport.js';
 import { until } from '../../../support/until.js';
 import { pattern, type Probe, TransportBench } from '../../../support/transport-probe.js';
 import { siteA, trusting } from '../../../support/transport-tls-bench.js';
+import { describeNeeding } from '../../../support/prerequisites.js';
 
 interface Pair {
   readonly client: Probe;
@@ -62,7 +63,7 @@ function speakTls(client: Probe, text: string): void {
   connect({ socket, secureContext: trusting, servername: 'a.test' }).write(text);
 }
 
-(hasEpoll() && hasIoContexts() ? describe : describe.skip)(
+describeNeeding('Linux with epoll and asynchronous I/O', () => hasEpoll() && hasIoContexts())(
   'epoll transport, with many sockets ready at once',
   () => {
     let bench: TransportBench;

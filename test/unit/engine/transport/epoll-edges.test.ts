@@ -9,13 +9,14 @@ import { DescriptorSet } from '../../../../src/engine/transport/epoll/descriptor
 import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-transport.js';
 import { ReadAllowance } from '../../../../src/engine/transport/epoll/read-allowance.js';
 import { decodeAddress, encodeAddress } from '../../../../src/engine/transport/epoll/socket-addresses.js';
-import { hasEpoll, loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
+import { loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
 import { until } from '../../../support/until.js';
 import { pattern, type Probe, TransportBench } from '../../../support/transport-probe.js';
+import { describeWithEpoll } from '../../../support/transports.js';
 
 const MSG_OOB = 1;
 
-(hasEpoll() ? describe : describe.skip)('epoll transport, where it differs from libuv', () => {
+describeWithEpoll('epoll transport, where it differs from libuv', () => {
   let bench: TransportBench;
 
   beforeEach(() => {
@@ -49,7 +50,7 @@ const MSG_OOB = 1;
       console.log(room, 'open:', readdirSync('/proc/self/fd').filter((fd) => fd >= 512));`;
     const limited =
       'ulimit -n 1000 && exec "$0" --import ./hack/register-typescript.mjs --input-type=module -e "$1"';
-    const printed = execFileSync('sh', ['-c', limited, process.execPath, program], { encoding: 'utf8' });
+    const printed = execFileSync('/bin/sh', ['-c', limited, process.execPath, program], { encoding: 'utf8' });
     expect(printed).to.equal('1024 open: []\n');
   }).timeout(30_000);
 

@@ -1,11 +1,12 @@
 import { constants } from 'node:os';
 import { expect } from 'chai';
 import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-transport.js';
-import { hasEpoll, loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
+import { loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
 import { until } from '../../../support/until.js';
 import { pattern, type Probe, TransportBench } from '../../../support/transport-probe.js';
+import { describeWithEpoll } from '../../../support/transports.js';
 
-(hasEpoll() ? describe : describe.skip)('epoll transport, with a peer that has sent everything', () => {
+describeWithEpoll('epoll transport, with a peer that has sent everything', () => {
   let bench: TransportBench;
 
   beforeEach(() => {

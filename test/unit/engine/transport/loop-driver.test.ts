@@ -4,15 +4,12 @@ import { promisify } from 'node:util';
 import { expect } from 'chai';
 import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-transport.js';
 import { loadLibuvLoop } from '../../../../src/engine/transport/epoll/libuv-loop.js';
-import {
-  hasEpoll,
-  loadSystemCalls,
-  SystemCalls,
-} from '../../../../src/engine/transport/epoll/system-calls.js';
+import { loadSystemCalls, SystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
 import { testTransport } from '../../../../src/engine/transport/self-test.js';
 import { type Probe, TransportBench } from '../../../support/transport-probe.js';
+import { describeWithEpoll } from '../../../support/transports.js';
 
-(hasEpoll() ? describe : describe.skip)("epoll transport, beside Node's event loop", () => {
+describeWithEpoll("epoll transport, beside Node's event loop", () => {
   let benches: TransportBench[];
   /** Of each call of `epoll_wait`. */
   let timeouts: number[];

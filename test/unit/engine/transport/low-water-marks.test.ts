@@ -5,13 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-transport.js';
 import { LowWaterMarks } from '../../../../src/engine/transport/epoll/low-water-marks.js';
-import { hasEpoll, loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
+import { loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
 import { pattern, TransportBench } from '../../../support/transport-probe.js';
 import { until } from '../../../support/until.js';
+import { describeWithEpoll } from '../../../support/transports.js';
 
 const MIB = 1024 * 1024;
 
-(hasEpoll() ? describe : describe.skip)('low-water marks during downloads', () => {
+describeWithEpoll('low-water marks during downloads', () => {
   const body = pattern(24 * MIB);
   let folder: string;
   let file: number;

@@ -4,7 +4,6 @@ import {
   isControl,
   isRequestModifier,
   orderResponseSteps,
-  orderSteps,
   restricts,
   type RuleControl,
   type RuleFilter,
@@ -12,6 +11,7 @@ import {
   stepsOf,
   type TrustLevel,
 } from '../../../../src/shared/ir/request-order.js';
+import { orderSteps } from '../../../../src/shared/ir/order-steps.js';
 
 const CONTROLS: Readonly<Record<string, Pick<RuleControl, 'stage' | 'role' | 'isSelfContained'>>> = {
   pages: { stage: 'errors', role: 'edit', isSelfContained: true },

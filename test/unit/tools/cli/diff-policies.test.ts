@@ -42,6 +42,17 @@ describe('diff, for policies', () => {
       else expect(shared?.message).to.contain(field);
     });
 
+  for (const [after, isEmptied] of [
+    ["bypass: {cookies: ['*']}", true],
+    ['key: {headers: [a]}', true],
+    [TTL, false],
+  ] as const)
+    it(`says that "${after}" ${isEmptied ? 'empties' : 'keeps'} the cache`, () => {
+      expect(
+        runDiff(cached(''), cached(after), OPTIONS).text.includes('starts with an empty cache'),
+      ).to.equal(isEmptied);
+    });
+
   it('fails the recipe of the guide when the cookie bypass is removed, and names the field of the manifest', () => {
     const failOn =
       /--fail-on (\S+) > comment/.exec(readFileSync('docs/guides/diff.md', 'utf8'))?.[1]?.split(',') ?? [];

@@ -46,7 +46,7 @@ describe('findLocalProxy', () => {
   });
 
   it('ignores ended processes, damaged records, links and directories that others can write', () => {
-    record('ended', { pid: spawnSync('true').pid });
+    record('ended', { pid: spawnSync(process.execPath, ['--version']).pid });
     record('damaged', { port: 'x' });
     record('open', {}, 0o777);
     record('open/inner');

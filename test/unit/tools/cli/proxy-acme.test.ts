@@ -14,10 +14,10 @@ import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
 import { selfSigned } from '../../../support/certificates.js';
 import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
 
-const FLAGS = { acme: true, hostname: 'shop.test' };
+const FLAGS = { acme: true, hostname: ['shop.test'] };
 const MANIFESTS = standaloneObjects({
   to: [new URL('http://127.0.0.1:3000')],
-  hostname: 'shop.test',
+  hostnames: ['shop.test'],
   hasTls: false,
   isCached: false,
   cookiesRequirePublic: true,
@@ -34,8 +34,8 @@ describe('asking for an automatic certificate', () => {
   const options = parseOptions('acme: { directory: "https://ca.test/dir" }', 'test');
 
   it('is opt-in, and uses the ports 443 and 80', () => {
-    expect(acmePortsOf({ hostname: 'shop.test' })).to.equal(undefined);
-    expect(acmePortsOf({ hostname: 'shop.test', acmeDirectory: 'https://ca.test/dir' })).to.eql({
+    expect(acmePortsOf({ hostname: ['shop.test'] })).to.equal(undefined);
+    expect(acmePortsOf({ hostname: ['shop.test'], acmeDirectory: 'https://ca.test/dir' })).to.eql({
       port: 443,
       httpPort: 80,
     });
@@ -43,8 +43,8 @@ describe('asking for an automatic certificate', () => {
 
   for (const [flags, message] of [
     [{ acme: true }, 'needs --hostname'],
-    [{ ...FLAGS, hostname: '*.shop.test' }, 'needs --hostname'],
-    [{ ...FLAGS, hostname: '192.0.2.1' }, 'needs --hostname'],
+    [{ ...FLAGS, hostname: ['shop.test', '*.shop.test'] }, 'needs --hostname'],
+    [{ ...FLAGS, hostname: ['192.0.2.1'] }, 'needs --hostname'],
     [{ ...FLAGS, tlsCert: 'tls.crt' }, 'mutually exclusive'],
     [{ ...FLAGS, print: 'cluster' }, 'cert-manager'],
     [{ ...FLAGS, port: 80 }, 'must differ'],

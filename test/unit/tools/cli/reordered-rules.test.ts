@@ -55,7 +55,7 @@ describe('validate', () => {
       text,
     ).to.deep.equal(['spec.rules[1]', 'spec.rules[2]']);
     expect(text).to.match(/rules\[3\].*The mirror now gets the rewritten URL/);
-    expect(text).to.match(/rules\[4\].*list ExternalAuth first.*checks the path after URLRewrite/);
+    expect(text).to.match(/rules\[4\].*rewrites the path before TricksterFilter/);
     const policy = {
       ...script,
       kind: 'TricksterTrafficPolicy',

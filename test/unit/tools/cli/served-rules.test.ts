@@ -22,6 +22,8 @@ describe('servedRules', () => {
   });
 
   it('calls nothing cached that has a policy for something else', () => {
-    expect(linesWith({ ...CACHING_POLICY, handler: 'proxy' }, [''])[0]).not.to.contain('cached');
+    expect(linesWith({ ...CACHING_POLICY, handler: 'proxy' }, ['a.test'])[0])
+      .to.contain('a.test/')
+      .and.not.contain('cached');
   });
 });

@@ -26,6 +26,11 @@ const route = (filters: string, ofBackend = '', parent = 'name: web'): string =>
     'shop',
     `parentRefs: [{${parent}}], rules: [{filters: [${filters}], backendRefs: [{${APP}, filters: [${ofBackend}]}]}]`,
   );
+const REWRITE = '{type: URLRewrite, urlRewrite: {path: {type: ReplaceFullPath, replaceFullPath: /a}}}';
+const OTHER = SCRIPT.replace('name: f', 'name: g');
+const other = (body: string): string =>
+  object('TricksterFilter', 'g', `source: 'export function onRequest({ url }) { ${body} }'`);
+const BLOCKER = other('if (url.pathname === "/admin") return new Response("", { status: 403 });');
 const BASE = [
   object('GatewayClass', 'ours', 'controllerName: trickstercache.org/gateway-controller'),
   object(
@@ -65,13 +70,13 @@ describe('steps that see other data than expected', () => {
   for (const [name, warning, ...objects] of [
     [
       'a rewriter that waits',
-      'request rewriter after ExternalAuth',
+      'result of the request rewriter',
       route(AUTH),
       policy(`${REWRITER}, ${FILTERS}`),
     ],
     [
       'proxy_set_header that waits',
-      'snippets after ExternalAuth',
+      'result of the proxy_set_header',
       route(`${SCRIPT}, ${AUTH}`),
       policy(snippet('proxy_set_header X-User "";')),
     ],
@@ -82,7 +87,43 @@ describe('steps that see other data than expected', () => {
       route(AUTH),
       policy(snippet('proxy_set_header X-Remote $http_x_user;')),
     ],
-    ['a mirror before an HTTP service', 'the mirror gets', route(MIRROR, AUTH)],
+    [
+      'a token for the service',
+      'changes authorization before',
+      route(`${TAG.replace('X-Tag', 'Authorization')}, ${AUTH}`),
+    ],
+    [
+      'a filter that serves content before the login',
+      'need no login',
+      route(`${OTHER}, ${AUTH}`),
+      other('return new Response("link");'),
+    ],
+    [
+      'a rewrite before a filter that checks the path',
+      'rewrites the path before',
+      route(`${REWRITE}, ${OTHER}`),
+      BLOCKER,
+    ],
+    [
+      'a limit by the identity of a backendRef',
+      'False (IdentityNotAvailable)',
+      route('', AUTH),
+      policy("rateLimits: [{limit: 1, window: 1s, keys: ['header:x-user']}]"),
+    ],
+    [
+      'a rewriter that sets a token',
+      'sets authorization before',
+      route(AUTH),
+      policy('requestRewriter: [[header, set, Authorization, a]]'),
+    ],
+    [
+      'a precheck that serves content',
+      'as a precheck before authentication',
+      route(''),
+      other('return new Response("link");'),
+      policy('filters: [{name: g}]', 'kind: Gateway, name: web').replace('name: p', 'name: q'),
+      policy(`authentication: {service: {backendRef: {${APP}}}}`),
+    ],
     ['a mirror before a gRPC service', 'the mirror gets', route(MIRROR, GRPC)],
     [
       "a ListenerSet's service",
@@ -97,12 +138,45 @@ describe('steps that see other data than expected', () => {
       expect(exitCode).to.equal(1);
     });
 
+  it('validate only notes that a common order can open access', () => {
+    for (const first of [REWRITE, OTHER]) {
+      const { text, exitCode } = validate([route(`${first}, ${AUTH}`), BLOCKER]);
+      expect(text).to.match(/note: .*before ExternalAuth. This can open access/);
+      expect(exitCode, text).to.equal(0);
+    }
+  });
+
+  it('validate notes the policies that can cause a second call of ExternalAuth', () => {
+    const { text, exitCode } = validate([
+      route(AUTH.replace('http: {', 'http: {allowedHeaders: [X-Key, X-Tenant], ')),
+      other('return new Response("link");'),
+      policy('filters: [{name: g}]'),
+      object(
+        'TricksterCachePolicy',
+        'c',
+        'targetRefs: [{kind: HTTPRoute, name: shop}], requestHeaders: {X-Key: a, X-Tag: b, X-Tenant: c}',
+      ),
+    ]);
+    expect(text).to.match(/second request if TricksterFilter default.g .* need the login/);
+    expect(text)
+      .to.contain('a cache policy changes x-tenant')
+      .and.not.match(/x-tag|x-key/);
+    expect(exitCode, text).to.equal(0);
+  });
+
+  it('validate notes that the headers for proxy_pass can cause a second call', () => {
+    const location = 'location /a { proxy_set_header X-Tenant a; proxy_pass http://shop.default.svc; }';
+    const { text } = validate([route(AUTH), policy(`nginx: {serverSnippets: [{snippet: '${location}'}]}`)]);
+    expect(text).to.match(/note: .*second request if proxy_set_header beside proxy_pass/);
+  });
+
   it('validate accepts the unambiguous forms', () => {
     for (const objects of [
       [route(AUTH), policy(REWRITER)],
       [route(`${SCRIPT}, ${AUTH}, ${TAG}, ${MIRROR}`)],
       [route(`${AUTH}, ${SCRIPT}`), policy(FILTERS)],
       [route(AUTH), policy(`${snippet('more_set_headers "X-A: 1";')}, ${FILTERS}`)],
+      [route(MIRROR, AUTH)],
       ON_SET,
     ]) {
       const { text, exitCode } = validate(objects);

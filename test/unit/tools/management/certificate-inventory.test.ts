@@ -55,6 +55,8 @@ describe('management/certificate-inventory', () => {
   });
 
   it('never shows a key', () => {
-    expect(JSON.stringify(certificateInventory(configuration))).not.to.contain('PRIVATE');
+    expect(JSON.stringify(certificateInventory(configuration)))
+      .to.contain('ns/soon')
+      .and.not.contain('PRIVATE');
   });
 });

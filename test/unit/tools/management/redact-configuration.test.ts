@@ -26,7 +26,9 @@ describe('the configuration on the management port', () => {
   it('shows nothing of nginx snippets', () => {
     const statements = [{ type: 'set', variable: 'key', value: ['canary'] }];
     const controls = [{ program: { servers: [{ statements }] } }, { ways: [{ snippet: { statements } }] }];
-    expect(JSON.stringify(redactConfiguration(controls))).not.to.contain('canary');
+    expect(JSON.stringify(redactConfiguration(controls)))
+      .to.contain('ways')
+      .and.not.contain('canary');
   });
 
   it('shows paths as they are', () => {

@@ -6,14 +6,19 @@ import { listDifference } from '../../../../shared/util/collections/differences.
 import type { List } from '../../../../shared/util/collections/list.js';
 import { ingressOfRoute } from '../../../apis/ingress/implied-names.js';
 import { DELETED_ROUTE } from '../../../apis/source-gaps.js';
-import { cutMessage } from '../../conditions/condition.js';
 import { routeConditions } from '../../conditions/route.js';
 import type { FilterNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import { describeAbsent } from '../../references/absence.js';
 import { isRequiredPolicyRef } from '../../references/filter-ref.js';
 import type { Policies } from '../policies.js';
-import { type Closure, policiesAt, RuleClosures, type RoutesWithPolicies } from '../rule-closures.js';
+import {
+  type Closure,
+  policiesAt,
+  RuleClosures,
+  type RoutesWithPolicies,
+  withConditions,
+} from '../rule-closures.js';
 
 const ANNOTATION = 'metadata.annotations["trickstercache.org/required-policies"]';
 
@@ -42,7 +47,12 @@ export class RequiredPolicies {
     const closed = [...this.#requiring.values()].flatMap((requiring) => {
       const closures = closuresOf(requiring, input.policies);
       return closures.length > 0
-        ? [{ resolved: withConditions(requiring.resolved, closures), closures }]
+        ? [
+            {
+              resolved: withConditions(requiring.resolved, closures, routeConditions.requiredPolicyMissing),
+              closures,
+            },
+          ]
         : [];
     });
     return this.#closures.apply(input, closed);
@@ -103,19 +113,4 @@ function describeUnattached(id: string, { tricksterTraffic }: Policies): string 
   return tricksterTraffic.policies.has(id)
     ? `TricksterTrafficPolicy ${id} does not apply here; correct its targetRefs or targetSelectors`
     : describeAbsent('TricksterTrafficPolicy', id);
-}
-
-function withConditions(resolved: ResolvedRoute, closures: readonly Closure[]): ResolvedRoute {
-  const parents = resolved.parents.map((parent) => {
-    const own = closures.filter(({ listener }) => parent.attached.some((one) => one.listener === listener));
-    if (own.length === 0) return parent;
-    const conditions = parent.conditions.map((condition) => {
-      if (condition.type !== 'ResolvedRefs') return condition;
-      const others = condition.status === 'False' ? [condition.message] : [];
-      const messages = new Set([...own.map(({ reason }) => reason), ...others]);
-      return routeConditions.requiredPolicyMissing(cutMessage([...messages].join('; ')));
-    });
-    return { ...parent, conditions };
-  });
-  return { ...resolved, parents };
 }

@@ -1,8 +1,11 @@
 import { hash, timingSafeEqual } from 'node:crypto';
-import { compareSync } from 'bcryptjs';
+import type * as Bcrypt from 'bcryptjs';
 
 import { passwordFormatOf } from '../../../../shared/formats/credentials/htpasswd.js';
 import { crypt64, repeated } from './crypt64.js';
+import { lazyLibrary } from '../../../../shared/util/lazy.js';
+
+const bcrypt = lazyLibrary<typeof Bcrypt>('bcryptjs');
 
 interface Variant {
   readonly algorithm: 'sha256' | 'sha512';
@@ -59,7 +62,7 @@ export function verifyPassword(password: string, stored: string): boolean {
   const [, , salt = '', digest = ''] = stored.split('$');
   switch (passwordFormatOf(stored)) {
     case 'bcrypt':
-      return compareSync(password, stored);
+      return bcrypt().compareSync(password, stored);
     case 'apr1':
       return isSame(md5Crypt(bytes, Buffer.from(salt), '$apr1$'), digest);
     case 'md5-crypt':

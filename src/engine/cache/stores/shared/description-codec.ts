@@ -17,6 +17,7 @@ import { expiredAt, type Purgeable } from '../purge.js';
 import { QUERY_FIELD } from '../series-key.js';
 import { type StoreMemory, UNIT } from './store-memory.js';
 import { NODE_CELLS } from './tag-chains.js';
+import type { ResponseTerms } from '../../sharing/verdicts.js';
 
 /** The attributes of a response that purges need. */
 export interface Facts extends Purgeable {
@@ -39,7 +40,8 @@ const FLAGS = 8;
 const FIELDS = 9;
 const SELECTORS = 10;
 const PLACEMENT = 11;
-const NUMBERS = 12;
+const FRAGMENT = 12;
+const NUMBERS = 13;
 
 const PLACEMENTS: readonly Placement[] = ['memory', 'either', 'disk'];
 
@@ -51,6 +53,7 @@ const ANONYMOUS = 16;
 const COOKIELESS = 32;
 const VERSIONED = 64;
 const PURGED = 128;
+const DECLARED = 256;
 
 /** The length of what follows a name and a value in a field line. */
 const SEPARATOR_LENGTH = 2;
@@ -151,9 +154,11 @@ function writeNumbers(floats: Float64Array, at: number, response: StoredResponse
     (terms.negative ? NEGATIVE : 0) |
     (terms.isAnonymous ? ANONYMOUS : 0) |
     (terms.isCookieless ? COOKIELESS : 0) |
+    (Number(terms.isDeclared === true) * DECLARED) |
     (terms.isPurged ? PURGED : 0) |
     (terms.version === undefined ? 0 : VERSIONED) |
     (areWritable(response.fields) ? WRITABLE : 0);
+  floats[at + FRAGMENT] = terms.fragment ?? 0;
   floats[at + FIELDS] = response.fields.length;
   floats[at + SELECTORS] = response.selectors.length;
 }
@@ -239,7 +244,7 @@ export class DescriptionReader {
   #terms(): StoredResponse['terms'] {
     const flags = this.#number(FLAGS);
     const version = (flags & VERSIONED) === 0 ? undefined : this.#string();
-    const terms = restoredTerms({
+    const terms: { -readonly [Name in keyof ResponseTerms]: ResponseTerms[Name] } = {
       isAnonymous: (flags & ANONYMOUS) !== 0,
       isCookieless: (flags & COOKIELESS) !== 0,
       lifetimeMs: this.#number(LIFETIME),
@@ -249,9 +254,12 @@ export class DescriptionReader {
       mustRevalidate: (flags & MUST_REVALIDATE) !== 0,
       staleWhileRevalidateMs: this.#optionalNumber(WHILE_REVALIDATE),
       staleIfErrorMs: this.#optionalNumber(IF_ERROR),
-    });
-    const versioned = version === undefined ? terms : { ...terms, version };
-    return (flags & PURGED) === 0 ? versioned : { ...versioned, isPurged: true };
+    };
+    if ((flags & DECLARED) !== 0) terms.isDeclared = true;
+    if (version !== undefined) terms.version = version;
+    if (this.#number(FRAGMENT) !== 0) terms.fragment = this.#number(FRAGMENT);
+    if ((flags & PURGED) !== 0) terms.isPurged = true;
+    return restoredTerms(terms);
   }
 
   #selectors(): readonly Selector[] {

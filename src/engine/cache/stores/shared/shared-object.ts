@@ -1,3 +1,4 @@
+import { interned } from '../../../base/text/interned.js';
 import type { StoredResponse } from '../../stored-response.js';
 import type { CacheKey } from '../cache-key.js';
 import type { Placement, StoredObject } from '../cache-store.js';
@@ -7,6 +8,9 @@ export interface Description {
   readonly placement: Placement;
   readonly fieldLines?: string | undefined;
 }
+
+/** Interning the fields of a response pays off only if more hits follow. */
+const HITS_BEFORE_INTERNING = 8;
 
 /** One thread's view of an object in a shared store. */
 export class SharedObject implements StoredObject {
@@ -21,6 +25,7 @@ export class SharedObject implements StoredObject {
   /** A view of the body, created by the first lease. */
   body: Buffer | undefined = undefined;
   isTransient = false;
+  #hits = 0;
 
   constructor(key: CacheKey, { response, placement, fieldLines }: Description, slot: number, stamp: number) {
     this.key = key;
@@ -29,6 +34,13 @@ export class SharedObject implements StoredObject {
     this.placement = placement;
     this.slot = slot;
     this.stamp = stamp;
+  }
+
+  countHit(): void {
+    if (++this.#hits !== HITS_BEFORE_INTERNING) return;
+    // The strings are replaced with equal ones, so the response stays the same.
+    const fields = this.response.fields as string[];
+    for (const [at, text] of fields.entries()) fields[at] = interned(text);
   }
 }
 

@@ -121,6 +121,7 @@ export class SharedStore implements CacheStore {
     const uses = this.#memory.uses.get(object.slot);
     if (uses < MAX_USES) this.#memory.uses.set(object.slot, uses + 1);
     this.#memory.hits.add(object.slot, 1);
+    object.countHit();
     return this.#bodyOf(object);
   }
 

@@ -1,6 +1,6 @@
 /**
  * Purges of a process that cannot use the cache directory, because it is shutting down or another process owns it. Each
- * is left in a file of its own for the directory's owner. The format is stable: see "Stored data" in CONTRIBUTING.md.
+ * is left in a file of its own for the directory's owner. The format is stable: see docs/internals/stored-data.md.
  */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';

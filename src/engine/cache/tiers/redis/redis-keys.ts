@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-/** The version of the key layout. It is part of every key: see "Stored data" in CONTRIBUTING.md. */
+/** The version of the key layout. It is part of every key: see docs/internals/stored-data.md. */
 export const REDIS_VERSION = 1;
 
 /** The names of the Redis keys of one cache. */

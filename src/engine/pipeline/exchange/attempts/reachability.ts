@@ -8,11 +8,24 @@ const MAX_AVOIDED_MS = 10_000;
 /** More than one, so that a single request that breaks every endpoint does not get them avoided. */
 const UNANSWERED_LIMIT = 3;
 /** Longer than any avoidance, so that an idempotent request is the trial if there is one. */
-const DOUBTED_MS = 15_000;
+const SUSPECT_MS = 15_000;
 /** An endpoint is silent if it has got this many requests since its last response, the first of them this long ago. */
 const SILENT_REQUESTS = 2;
 const SILENT_MS = 100;
 const FAILING_RESPONSES = 3;
+
+/** How long after a failed connection the requests that wait for an endpoint try again. */
+const RECONNECT_MS = 250;
+
+/**
+ * What a worker knows about an endpoint. A successful attempt makes it `healthy`.
+ *
+ * - `silent`: requests have been waiting for a moment, so it may hang.
+ * - `suspect`: it has lost a request.
+ * - `avoided`: it accepts no connections, or has lost several requests in a row.
+ * - `recovering`: its time of avoidance is over, and its next request is a trial.
+ */
+export type EndpointHealth = 'healthy' | 'silent' | 'suspect' | 'avoided' | 'recovering';
 
 const clock = (): number => performance.now();
 
@@ -32,9 +45,9 @@ export class Reachability {
   readonly #hasEjection: boolean;
   /** Consecutive requests without a response. */
   #unanswered = 0;
-  #doubtedUntil = 0;
+  #suspectUntil = 0;
   /** The timeouts of earlier requests must not postpone the next trial again and again. */
-  #isDoubtSpent = false;
+  #wasSuspected = false;
   /** Consecutive responses with an error status. */
   #errors = 0;
   #respondedAt = 0;
@@ -46,6 +59,7 @@ export class Reachability {
   #firstRequestAt = 0;
   #lastRequestAt = 0;
   #connecting = 0;
+  #reconnectAt = 0;
   /** Consecutive periods of avoidance. */
   #failures = 0;
   #avoidedUntil = 0;
@@ -58,22 +72,19 @@ export class Reachability {
     this.#now = now;
   }
 
-  /** The latest verdict was a failure, however long ago. */
-  get hasFailed(): boolean {
-    return this.#failures > 0;
-  }
-
-  /** The latest request got no response, a short time ago. */
-  get isDoubted(): boolean {
-    return this.#doubtedUntil > 0 && this.#now() < this.#doubtedUntil;
+  get state(): EndpointHealth {
+    if (this.isAvoided) return 'avoided';
+    if (this.#suspectUntil > 0 && this.#now() < this.#suspectUntil) return 'suspect';
+    if (this.#failures > 0) return this.#isSilent ? 'suspect' : 'recovering';
+    return this.#isSilent ? 'silent' : 'healthy';
   }
 
   /** The endpoint may hang, which would take a whole timeout to show. It may also just be slow, so trials follow at doubling intervals. */
-  get isSilent(): boolean {
+  get #isSilent(): boolean {
     if (this.#requests < SILENT_REQUESTS) return false;
     const now = this.#now();
     const pauseMs = Math.min(
-      DOUBTED_MS,
+      SUSPECT_MS,
       Math.max(FIRST_AVOIDED_MS, this.#lastRequestAt - this.#firstRequestAt),
     );
     return now - this.#firstRequestAt >= SILENT_MS && now - this.#lastRequestAt < pauseMs;
@@ -84,12 +95,21 @@ export class Reachability {
     return this.#requests;
   }
 
-  /** The latest responses were errors. Those are often fast, which must not attract requests. */
-  get isFailing(): boolean {
-    return this.#errors >= FAILING_RESPONSES;
+  /** Whether the endpoint may get a request in place of a silent one. Errors are often fast, which must not attract requests. */
+  mayTakeOver(maxBacklog = Infinity): boolean {
+    return this.#errors < FAILING_RESPONSES && this.#requests <= maxBacklog;
   }
 
-  /** Does not read the clock while the endpoint is reachable and no connection is being opened. */
+  /** After a failed connection, the requests that can wait try one at a time, with a pause. */
+  get mayConnect(): boolean {
+    return this.#reconnectAt === 0 || (this.#connecting === 0 && this.#now() >= this.#reconnectAt);
+  }
+
+  pauseConnecting(): void {
+    this.#reconnectAt = this.#now() + RECONNECT_MS;
+  }
+
+  /** Unlike `state`, it does not read the clock while the endpoint is reachable and no connection is being opened. */
   get isAvoided(): boolean {
     if (this.#connecting === 0) return this.#failures > 0 && this.#now() < this.#avoidedUntil;
     return this.#failures > 0 || this.#waitedMs + this.#now() - this.#countedAt >= SLOW_CONNECT_MS;
@@ -116,7 +136,7 @@ export class Reachability {
   requested(now = this.#now()): void {
     if (!this.#hasEjection && this.#requests++ === 0) this.#firstRequestAt = now;
     this.#lastRequestAt = now;
-    this.#isDoubtSpent = false;
+    this.#wasSuspected = false;
     for (; this.#abandoned > 0 && now >= this.#abandonedDueAt; this.#abandoned--) this.#countUnanswered();
     if (this.#unanswered >= UNANSWERED_LIMIT) this.failed();
   }
@@ -124,10 +144,11 @@ export class Reachability {
   responded(status = 200, now = this.#now()): void {
     this.#errors = status >= 400 ? this.#errors + 1 : 0;
     this.#respondedAt = now;
-    this.#isDoubtSpent = false;
+    this.#wasSuspected = false;
     this.#requests = 0;
     this.#abandoned = 0;
-    this.#doubtedUntil = 0;
+    this.#reconnectAt = 0;
+    this.#suspectUntil = 0;
     if (this.#unanswered === 0) return;
     this.#unanswered = 0;
     this.succeeded();
@@ -142,7 +163,7 @@ export class Reachability {
   }
 
   #countUnanswered(): void {
-    this.doubt();
+    this.suspect();
     if (++this.#unanswered === UNANSWERED_LIMIT) this.failed();
   }
 
@@ -154,16 +175,17 @@ export class Reachability {
   }
 
   /** A request was lost, although perhaps only to the end of an idle connection. */
-  doubt(): void {
-    if (this.#hasEjection || this.#isDoubtSpent) return;
-    this.#isDoubtSpent = true;
-    this.#doubtedUntil = this.#now() + DOUBTED_MS;
+  suspect(): void {
+    if (this.#hasEjection || this.#wasSuspected) return;
+    this.#wasSuspected = true;
+    this.#suspectUntil = this.#now() + SUSPECT_MS;
   }
 
   /** The endpoint has accepted a connection. */
   succeeded(): void {
     this.#count();
     this.#waitedMs = 0;
+    this.#reconnectAt = 0;
     if (this.#unanswered >= UNANSWERED_LIMIT) return;
     this.#failures = 0;
     this.#avoidedUntil = 0;

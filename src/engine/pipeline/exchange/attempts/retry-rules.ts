@@ -1,4 +1,4 @@
-import type { RetryPolicy } from '../../../../shared/ir/http.js';
+import type { RetryPolicy } from '../../../../shared/ir/upstream.js';
 import type { UpstreamFailure } from '../contracts/upstream.js';
 import { LOOP_DETECTED } from '../message/cdn-loop.js';
 

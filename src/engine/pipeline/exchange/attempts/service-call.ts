@@ -7,8 +7,6 @@ import { BodyChunk } from '../body/body-chunk.js';
 import {
   CERTAIN,
   type EndpointConnector,
-  FRESH,
-  isUnavailable,
   type OutboundRequest,
   type Unavailable,
   type UpstreamFailure,
@@ -17,9 +15,9 @@ import {
   type UpstreamTarget,
 } from '../contracts/upstream.js';
 import { BodyStore } from '../body/body-store.js';
-import { connectLimitMs, Failover } from './failover.js';
+import { Attempts, reportFailure, type Sender } from './attempts.js';
 import { HedgeBudget } from './hedge-budget.js';
-import { attemptsOf, isRepeatable, isUnanswered, type RetryDecision } from './retry-rules.js';
+import { attemptsOf, isRepeatable } from './retry-rules.js';
 
 /** Its parts must stay unchanged until the call has ended. */
 export interface ServiceRequest {
@@ -91,9 +89,11 @@ class Attempt implements UpstreamHandler {
  *
  * A call that may be repeated is hedged: if an endpoint responds to no call at all for a share of the timeout, the call
  * is also sent to another endpoint. Earlier attempts stay open, so a service that is merely slow still has the whole
- * timeout. No attempt follows a response head, because another endpoint must not overturn a denial.
+ * timeout. No attempt follows a denial, because another endpoint must not overturn it.
+ *
+ * A call takes no slot of a concurrency limit: it would wait behind the very requests that depend on it.
  */
-export abstract class ServiceCall extends Timer {
+export abstract class ServiceCall extends Timer implements Sender<EndpointConnector> {
   #isOver = false;
   readonly #options: ServiceCallOptions;
   readonly #startedAt = performance.now();
@@ -109,11 +109,12 @@ export abstract class ServiceCall extends Timer {
   #budget: HedgeBudget | undefined;
   #shareMs = 0;
   #sharesLeft = 0;
-  #failover: Failover | undefined;
+  readonly #attempts: Attempts<EndpointConnector>;
 
   constructor(options: ServiceCallOptions) {
     super();
     this.#options = options;
+    this.#attempts = new Attempts(this, options.wheel);
   }
 
   protected get isOver(): boolean {
@@ -123,10 +124,9 @@ export abstract class ServiceCall extends Timer {
   /** Returns the reason if the service has no endpoint. Nothing is called back then. */
   begin(request: ServiceRequest): Unavailable | undefined {
     const { upstream } = request;
-    const choice = upstream.choose(undefined, undefined);
-    if (isUnavailable(choice)) return choice;
     this.#request = request;
-    this.#send(request, choice);
+    const unavailable = this.#attempts.begin(upstream);
+    if (unavailable) return unavailable;
     const { wheel, timeoutMs, isQuery } = this.#options;
     if (isRepeatable({ method: this.#method, isQuery }) && (upstream.endpointCount ?? 1) > 1)
       this.#budget = HedgeBudget.of(upstream);
@@ -136,41 +136,49 @@ export abstract class ServiceCall extends Timer {
     return undefined;
   }
 
-  #send({ upstream, headFor, body }: ServiceRequest, connector: EndpointConnector): void {
+  sendTo(connector: EndpointConnector): void {
+    if (!this.#request) return;
+    const { headFor, body } = this.#request;
     const { namespace, timeoutMs } = this.#options;
     const head = headFor(connector.endpoint);
     this.#method = head.method;
     this.#latest = new Attempt(this, connector, {
       head,
       chunk: body ? new BodyChunk().set(body, 0, body.length, true) : new BodyChunk().clear(true),
-      reuse: this.#failover?.hasReplaced === true ? FRESH : CERTAIN,
+      reuse: this.#attempts.reuse(CERTAIN),
       namespace,
-      connectLimitMs: connectLimitMs(timeoutMs, upstream, undefined, this.#failover?.attempt ?? 1),
+      connectLimitMs: this.#attempts.connectLimitMs(timeoutMs),
     });
     this.#open = [...this.#open, this.#latest];
   }
 
-  /** Starts the attempt that follows `previous`, if there is one. */
-  #follow(previous: Attempt, decision: RetryDecision): void {
-    const request = this.#request;
-    this.#failover ??= new Failover();
-    const next = request && this.#failover.follow(decision, request.upstream, previous.connector.endpoint);
-    if (next) this.#send(request, next);
+  /** A check that fails closed has nothing better to do. Other calls have a fallback. */
+  get mayWait(): boolean {
+    return this.#options.isQuery === true && this.#options.failsOpen !== true && this.#open.length === 0;
+  }
+
+  takeRetry(): boolean {
+    return performance.now() - this.#startedAt <= (this.#request?.upstream.callRetry?.withinMs ?? Infinity);
+  }
+
+  onUnavailable({ status, reason }: Unavailable): void {
+    this.#fail(status, reason);
   }
 
   override expire(): void {
     if (--this.#sharesLeft > 0) {
       this.#options.wheel.arm(this, this.#shareMs);
-      if (this.#latest && this.#mayHedge()) this.#follow(this.#latest, 'failover');
+      if (this.#latest && this.#mayHedge()) this.#attempts.follow('failover');
       return;
     }
     for (const attempt of this.#open) attempt.timeOut();
-    this.#fail(504, 'timed out waiting for a response');
+    if (this.#attempts.isWaiting) this.#fail(503, 'timed out waiting for an endpoint');
+    else this.#fail(504, 'timed out waiting for a response');
   }
 
   /** An endpoint that responds to other calls is busy, and more calls would only add to the service's load. */
   #mayHedge(): boolean {
-    if (this.#winner) return false;
+    if (this.#winner || this.#attempts.isWaiting) return false;
     if (
       this.#open.some(({ connector }) => connector.reachability?.hasRespondedWithin(this.#shareMs) === true)
     )
@@ -198,11 +206,21 @@ export abstract class ServiceCall extends Timer {
   }
 
   onAttemptHead(attempt: Attempt, head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    if (this.#settle(attempt, this.isError(head))) return this.onUpstreamHead(head, chunk);
+    if (!this.#isRetried(head.status) && this.#settle(attempt, this.isError(head)))
+      return this.onUpstreamHead(head, chunk);
     attempt.connector.reachability?.responded(head.status);
     if (chunk.last) return WRITTEN;
     attempt.stream.abort();
     return FAILED;
+  }
+
+  /** Lower statuses are denials, which stand even if the Service's policy lists them. */
+  #isRetried(status: number): boolean {
+    if (status < 500 || this.#open.length > 1) return false;
+    const method = this.#options.isQuery === true ? 'GET' : this.#method;
+    if (!this.#attempts.repeatAfterStatus(this.#request?.upstream.callRetry, status, method)) return false;
+    this.#open = [];
+    return true;
   }
 
   /**
@@ -228,26 +246,19 @@ export abstract class ServiceCall extends Timer {
 
   onAttemptFailed(attempt: Attempt, failure: UpstreamFailure): void {
     if (this.#isOver) return;
-    const { reused } = attempt.stream;
     const { status } = failure;
-    if (isUnanswered(failure, reused)) attempt.connector.reachability?.unanswered();
+    const { isQuery } = this.#options;
+    const outcome = { failure, method: this.#method, isQuery, reused: attempt.stream.reused };
+    reportFailure(attempt.connector, outcome, attempt.sentAt);
     if (!this.#winner && this.#isDenial(status)) this.#settle(attempt, false);
     this.#open = this.#open.filter((one) => one !== attempt);
-    if (!this.#winner) this.#failOver(attempt, failure);
+    const mayRepeat = !this.#winner && (attempt === this.#latest || this.#open.length === 0);
+    if (mayRepeat && this.#attempts.repeatAfter(outcome, attempt.connector)) return;
     if (this.#open.length === 0) this.#fail(503, failure.detail, status);
   }
 
   #isDenial(status = 0): boolean {
     return this.#options.isQuery === true && status >= 300 && status < 500;
-  }
-
-  #failOver(attempt: Attempt, failure: UpstreamFailure): void {
-    const latest = this.#latest;
-    if (!latest || (attempt !== latest && this.#open.length > 0)) return;
-    const { reused } = attempt.stream;
-    const outcome = { failure, method: this.#method, isQuery: this.#options.isQuery, reused };
-    const decision = (this.#failover ??= new Failover()).decide(undefined, outcome);
-    this.#follow(decision === 'replace' ? attempt : latest, decision);
   }
 
   /** Discards the rest of the response. */
@@ -265,6 +276,7 @@ export abstract class ServiceCall extends Timer {
     if (this.#isOver) return false;
     this.#isOver = true;
     this.#options.wheel.remove(this);
+    this.#attempts.release();
     return true;
   }
 

@@ -7,7 +7,7 @@ import { type ResponseHead, PlainResponseHead } from '../message/heads.js';
 import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../contracts/step-outcome.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 import type { IdentityFields } from '../message/identity-fields.js';
-import { type CredentialSource, READ_TOO_EARLY } from '../client/credentials.js';
+import type { CredentialSource } from '../client/credentials.js';
 import { addSessionCookies } from '../responses/response-steps.js';
 import { CpuLimitExceeded } from '../../../../shared/util/cpu-meter.js';
 
@@ -28,7 +28,10 @@ export class AuthenticationGuard {
   }
 
   admit(exchange: AuthExchange): StepOutcome {
-    const verdict = this.#authenticator.authenticate(exchange);
+    return this.enforce(exchange, this.#authenticator.authenticate(exchange));
+  }
+
+  enforce(exchange: AuthExchange, verdict: Verdict | Promise<Verdict>): StepOutcome {
     if (!(verdict instanceof Promise)) return this.#settle(exchange, verdict) ? CONTINUE : RESPONDED;
     verdict
       .then((later) => {
@@ -58,21 +61,9 @@ export class AuthenticationGuard {
       refuse(exchange, verdict);
       return false;
     }
-    if (verdict.allowed) return this.#accept(exchange, verdict);
-    this.identityFields.removeFrom(exchange.request.fields);
+    if (verdict.allowed) this.#introduce(exchange, verdict);
+    else this.identityFields.removeFrom(exchange.request.fields);
     return true;
-  }
-
-  /** Some services name their headers only in the verdict, when an earlier filter has already trusted the client's. */
-  #accept(exchange: AuthExchange, admission: Admission): boolean {
-    const { credentials } = exchange;
-    const read = admission.editRequest && credentials?.earlyReads();
-    this.#introduce(exchange, admission);
-    const isReadTooEarly =
-      (read !== undefined && read !== credentials?.earlyReads()) ||
-      (admission.identity.length > 0 && credentials?.isListedTooEarly === true);
-    if (isReadTooEarly) exchange.refuse(500, READ_TOO_EARLY);
-    return !isReadTooEarly;
   }
 
   #introduce(exchange: AuthExchange, admission: Admission): void {

@@ -13,7 +13,7 @@ export interface Authenticator extends CredentialSource {
    */
   readonly identityFields: IdentityFields;
   /**
-   * Does not modify the request. Returns a promise only if the verdict is not known at once. A rejection fails closed.
+   * Returns a promise only if the verdict is not known at once. A rejection fails closed.
    */
   authenticate(exchange: AuthExchange): Verdict | Promise<Verdict>;
   /** Called when the authenticator is no longer used. */
@@ -30,6 +30,8 @@ export interface Admission extends Caller {
   readonly authorization?: string | undefined;
   /** Replaces the removal of `identityFields` and the addition of `identity`, if the names differ between requests. */
   readonly editRequest?: (fields: Fields) => void;
+  /** The headers that `editRequest` of an ExternalAuth service sets or removes. */
+  readonly editedHeaders?: readonly string[];
   /** For changes to the client's response other than additions. */
   readonly editResponse?: (fields: Fields) => void;
 }
@@ -51,6 +53,9 @@ export interface Denial {
 
 /** Allowed without an identity. */
 export const ANONYMOUS: Admission = { allowed: true, user: '', identity: [] };
+
+/** Allowed, with the identity headers that the request already has. */
+export const UNCHANGED: Admission = { ...ANONYMOUS, editRequest: () => undefined };
 
 export function denial(status: number, detail: string, ...challenges: readonly string[]): Denial {
   return { allowed: false, status, detail, challenges };

@@ -1,66 +1,35 @@
 import type { WriteOutcome } from '../../../transport/transport.js';
-import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
-import type { Fields } from '../message/fields.js';
+import type { DownstreamStream } from '../contracts/downstream.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 import type { TunnelEnd } from '../tunnel.js';
 import type { BodyChunk } from './body-chunk.js';
+import { StreamWrapper } from './stream-wrapper.js';
 
 /** How long clients may remember `Alt-Svc`, in seconds. */
 const MAX_AGE = 86_400;
 
 /** Adds `Alt-Svc` (RFC 7838) as the last step before the codec, so that the cache never stores it. */
-export class AdvertisingStream implements DownstreamStream {
-  readonly context: DownstreamContext;
-  readonly #stream: DownstreamStream;
+export class AdvertisingStream extends StreamWrapper {
   readonly #authority: string;
 
   /** `authority` is the request's, before any rewrite. */
   constructor(stream: DownstreamStream, authority: string) {
+    super(stream);
     this.#authority = authority;
-    this.context = stream.context;
-    this.#stream = stream;
-  }
-
-  sendInformational(head: ResponseHead): void {
-    this.#stream.sendInformational(head);
   }
 
   /** A value of the route or the backend wins: it may know of a port mapping that the gateway does not. */
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (!this.context.offersHttp3?.() || head.status === 101 || head.fields.has('alt-svc'))
-      return this.#stream.sendHead(head, chunk);
+      return this.stream.sendHead(head, chunk);
     const own = PlainResponseHead.of(head);
     // Behind a NodePort or a load balancer, only the authority has the port that the client used.
     const port = /:(\d{1,5})$/.exec(this.#authority)?.[1] ?? '443';
     own.fields.add('alt-svc', `h3=":${port}"; ma=${MAX_AGE}`);
-    return this.#stream.sendHead(own, chunk);
+    return this.stream.sendHead(own, chunk);
   }
 
-  sendData(chunk: BodyChunk): WriteOutcome {
-    return this.#stream.sendData(chunk);
-  }
-
-  sendTrailers(fields: Fields): void {
-    this.#stream.sendTrailers(fields);
-  }
-
-  abort(errorTrailers?: Fields): void {
-    this.#stream.abort(errorTrailers);
-  }
-
-  resumeBody(): void {
-    this.#stream.resumeBody();
-  }
-
-  pauseBody(): void {
-    this.#stream.pauseBody();
-  }
-
-  tunnelEnd(): TunnelEnd | undefined {
-    return this.#stream.tunnelEnd();
-  }
-
-  release(): void {
-    this.#stream.release();
+  override tunnelEnd(): TunnelEnd | undefined {
+    return this.stream.tunnelEnd();
   }
 }

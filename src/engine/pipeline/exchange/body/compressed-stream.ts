@@ -3,11 +3,12 @@ import type { Transform } from 'node:stream';
 import type { ContentCoding } from '../../../../shared/ir/http.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { ENCODERS } from '../compression/encoders.js';
-import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
+import type { DownstreamStream } from '../contracts/downstream.js';
 import type { InboundExchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import { BodyChunk } from './body-chunk.js';
+import { StreamWrapper } from './stream-wrapper.js';
 
 type Owner = Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
 
@@ -15,9 +16,7 @@ type Owner = Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
  * Compresses the body between an exchange and its client, off the event loop. Until a chunk is sent, its
  * producer waits as it would for a slow client.
  */
-export class CompressedStream implements DownstreamStream {
-  readonly context: DownstreamContext;
-  readonly #stream: DownstreamStream;
+export class CompressedStream extends StreamWrapper {
   readonly #exchange: Owner;
   readonly #encoder: Transform;
   readonly #output: Buffer[] = [];
@@ -33,8 +32,7 @@ export class CompressedStream implements DownstreamStream {
   #isReleased = false;
 
   constructor(stream: DownstreamStream, exchange: Owner, coding: ContentCoding) {
-    this.context = stream.context;
-    this.#stream = stream;
+    super(stream);
     this.#exchange = exchange;
     this.#encoder = ENCODERS[coding]
       .stream()
@@ -53,7 +51,7 @@ export class CompressedStream implements DownstreamStream {
     return this.sendData(chunk);
   }
 
-  sendData(chunk: BodyChunk): WriteOutcome {
+  override sendData(chunk: BodyChunk): WriteOutcome {
     // Copy the chunk, because it is released if the client disconnects while the encoder still reads it.
     const bytes = Buffer.allocUnsafe(chunk.length);
     chunk.copyTo(bytes, 0);
@@ -64,7 +62,7 @@ export class CompressedStream implements DownstreamStream {
   }
 
   /** Trailers are sent asynchronously, like a chunk. */
-  sendTrailers(fields: Fields): void {
+  override sendTrailers(fields: Fields): void {
     this.#trailers = fields.toList();
     this.sendData(new BodyChunk().clear(true));
   }
@@ -91,36 +89,21 @@ export class CompressedStream implements DownstreamStream {
     this.#head = undefined;
     this.#isDue = false;
     const chunk = new BodyChunk().set(bytes, 0, bytes.length, this.#encoder.writableEnded && !trailers);
-    const outcome = head ? this.#stream.sendHead(head, chunk) : this.#stream.sendData(chunk);
+    const outcome = head ? this.stream.sendHead(head, chunk) : this.stream.sendData(chunk);
     this.#isHeldUp = outcome === PENDING;
     if (outcome === FAILED) this.#exchange.onRequestAbort('the client disconnected');
-    else if (trailers) this.#stream.sendTrailers(trailers);
+    else if (trailers) this.stream.sendTrailers(trailers);
     return outcome === WRITTEN;
   }
 
-  sendInformational(head: ResponseHead): void {
-    this.#stream.sendInformational(head);
+  /** Error trailers would end a body whose last bytes are still held here. */
+  override abort(): void {
+    this.stream.abort();
   }
 
-  abort(): void {
-    this.#stream.abort();
-  }
-
-  resumeBody(): void {
-    this.#stream.resumeBody();
-  }
-
-  pauseBody(): void {
-    this.#stream.pauseBody();
-  }
-
-  tunnelEnd(): undefined {
-    return undefined;
-  }
-
-  release(): void {
+  override release(): void {
     this.#isReleased = true;
     this.#encoder.destroy();
-    this.#stream.release();
+    this.stream.release();
   }
 }

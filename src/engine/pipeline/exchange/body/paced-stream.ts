@@ -1,24 +1,37 @@
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { ByteAllowance, type ResponsePace } from './byte-allowance.js';
-import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
+import type { DownstreamStream } from '../contracts/downstream.js';
 import type { InboundExchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import { BodyChunk } from './body-chunk.js';
+import { StreamWrapper } from './stream-wrapper.js';
+
+class AllowanceTimer extends Timer {
+  readonly #stream: PacedStream;
+
+  constructor(stream: PacedStream) {
+    super();
+    this.#stream = stream;
+  }
+
+  override expire(): void {
+    this.#stream.onAllowance();
+  }
+}
 
 /**
  * Limits the bandwidth between an exchange and its client. A chunk that exceeds the current allowance is sent
  * in parts. Until the last part is sent, its producer waits as it would for a slow client.
  */
-export class PacedStream extends Timer implements DownstreamStream {
-  readonly context: DownstreamContext;
+export class PacedStream extends StreamWrapper {
   /** The number of body bytes sent. */
   sent = 0;
-  readonly #stream: DownstreamStream;
   readonly #exchange: Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
   readonly #wheel: TimerWheel;
   readonly #allowances: readonly ByteAllowance[];
+  readonly #timer = new AllowanceTimer(this);
   readonly #part = new BodyChunk();
   /** The data that remains to be sent. */
   readonly #rest = new BodyChunk();
@@ -33,9 +46,7 @@ export class PacedStream extends Timer implements DownstreamStream {
     wheel: TimerWheel,
     paces: readonly ResponsePace[],
   ) {
-    super();
-    this.context = stream.context;
-    this.#stream = stream;
+    super(stream);
     this.#exchange = exchange;
     this.#wheel = wheel;
     const now = wheel.now();
@@ -44,7 +55,7 @@ export class PacedStream extends Timer implements DownstreamStream {
 
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.#hold(chunk);
-    return this.#outcomeOf(this.#stream.sendHead(head, this.#cut()));
+    return this.#outcomeOf(this.stream.sendHead(head, this.#cut()));
   }
 
   /** Whether part of the body is still waiting for its allowance. */
@@ -52,7 +63,7 @@ export class PacedStream extends Timer implements DownstreamStream {
     return this.#isHolding;
   }
 
-  sendData(chunk: BodyChunk): WriteOutcome {
+  override sendData(chunk: BodyChunk): WriteOutcome {
     if (this.#isHolding) {
       // Trailers do not wait for a drain, and a body filter sends its last bytes ahead of them.
       const bytes = Buffer.concat([this.#rest.view(), chunk.view()]);
@@ -63,9 +74,9 @@ export class PacedStream extends Timer implements DownstreamStream {
     return this.#sendRest();
   }
 
-  sendTrailers(fields: Fields): void {
+  override sendTrailers(fields: Fields): void {
     if (this.#isHolding) this.#trailers = fields.toList();
-    else this.#stream.sendTrailers(fields);
+    else this.stream.sendTrailers(fields);
   }
 
   /** The client has accepted the last write. Returns true if the exchange may continue. */
@@ -75,7 +86,7 @@ export class PacedStream extends Timer implements DownstreamStream {
     return !this.#isHolding;
   }
 
-  override expire(): void {
+  onAllowance(): void {
     const outcome = this.#sendRest();
     if (outcome === FAILED) this.#exchange.onRequestAbort('the client disconnected');
     else if (outcome === WRITTEN) this.#exchange.onResponseDrain();
@@ -92,7 +103,7 @@ export class PacedStream extends Timer implements DownstreamStream {
       this.#wait();
       return PENDING;
     }
-    return this.#outcomeOf(this.#stream.sendData(part));
+    return this.#outcomeOf(this.stream.sendData(part));
   }
 
   /** The part of the rest that may be sent now. */
@@ -117,39 +128,22 @@ export class PacedStream extends Timer implements DownstreamStream {
       if (!this.#isHeldUp) this.#wait();
       return PENDING;
     }
-    if (this.#trailers) this.#stream.sendTrailers(this.#trailers);
+    if (this.#trailers) this.stream.sendTrailers(this.#trailers);
     return outcome;
   }
 
   #wait(): void {
     const now = this.#wheel.now();
-    this.#wheel.arm(this, Math.max(0, ...this.#allowances.map((allowance) => allowance.waitMs(now))));
+    this.#wheel.arm(this.#timer, Math.max(0, ...this.#allowances.map((allowance) => allowance.waitMs(now))));
   }
 
-  sendInformational(head: ResponseHead): void {
-    this.#stream.sendInformational(head);
+  override abort(errorTrailers?: Fields): void {
+    this.#wheel.remove(this.#timer);
+    this.stream.abort(errorTrailers);
   }
 
-  abort(errorTrailers?: Fields): void {
-    this.#wheel.remove(this);
-    this.#stream.abort(errorTrailers);
-  }
-
-  resumeBody(): void {
-    this.#stream.resumeBody();
-  }
-
-  pauseBody(): void {
-    this.#stream.pauseBody();
-  }
-
-  tunnelEnd(): undefined {
-    // Tunnels are not paced.
-    return undefined;
-  }
-
-  release(): void {
-    this.#wheel.remove(this);
-    this.#stream.release();
+  override release(): void {
+    this.#wheel.remove(this.#timer);
+    this.stream.release();
   }
 }

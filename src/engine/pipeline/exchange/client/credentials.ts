@@ -6,25 +6,7 @@
  */
 import { TRUST_LEVELS, type TrustLevel } from '../../../../shared/ir/request-order.js';
 import type { RequestHead } from '../message/heads.js';
-import {
-  difference,
-  type Edit,
-  exceptHeader,
-  exceptWritten,
-  restore,
-  type Snapshot,
-  snapshotOf,
-  type Withheld,
-  withhold,
-} from './request-edits.js';
-
-export const READ_TOO_EARLY =
-  'a TricksterFilter or rate limit reads the identity of an authentication that runs after it';
-
-const ALL_HEADERS = ':all';
-/** A step that reads more names, or a longer one, counts as having read all headers. */
-const MAX_READS = 256;
-const MAX_NAME_LENGTH = 256;
+import { difference, restore, type Snapshot, snapshotOf, type Withheld } from './request-edits.js';
 
 /** Where an authenticator finds its credentials. */
 export interface CredentialSource {
@@ -45,41 +27,16 @@ interface CredentialHolder {
   redactUrl(redact: (url: string) => string): void;
 }
 
-/** What the authenticators after a step have yet to decide. */
-export interface PendingIdentity {
-  /** Whether an identity header may still have the client's value. */
-  readonly isUnverified: (header: string) => boolean;
-  /** Whether a later authenticator sets this header, or without one, the user. */
-  readonly comesLater: (header?: string) => boolean;
-}
-
-interface Concealment {
-  readonly level: TrustLevel;
-  readonly parts: Withheld;
-  readonly pending: PendingIdentity;
-  isReadTooEarly: boolean;
-}
-
 const rankOf = (level: TrustLevel): number => TRUST_LEVELS.indexOf(level);
 
 export class Credentials {
-  /** What prechecks have removed, until the filters' regular steps have run. */
-  prechecked: Withheld | undefined = undefined;
-  /** During those steps, the part of it that no filter has written again. */
-  unchecked: Withheld | undefined = undefined;
-  /** The headers that the rule's own TricksterFilters have written since those of policies ran. */
-  overwritten: Set<string> | undefined = undefined;
-  /** The edits that a later guard of the current rule must not see, latest first. */
-  edits: Edit[] | undefined = undefined;
   readonly #exchange: CredentialHolder;
   readonly #sources = new Map<CredentialSource, TrustLevel>();
   /** The sources that count only until the request leaves the current rule. */
   readonly #temporary: CredentialSource[] = [];
   #level: TrustLevel = 'route';
   #withheld: Withheld | undefined = undefined;
-  #reads: Set<string> | undefined = undefined;
   #isSealed = false;
-  #concealed: Concealment | undefined = undefined;
 
   constructor(exchange: CredentialHolder) {
     this.#exchange = exchange;
@@ -104,9 +61,6 @@ export class Credentials {
 
   /** Called when the request moves on to another rule. The authenticators of the route no longer concern it. */
   leaveRule(): void {
-    // The filters run again, and need the key that they have removed.
-    if (this.prechecked) restore(this.#exchange.request, this.prechecked);
-    this.prechecked = this.unchecked = this.overwritten = this.edits = this.#reads = undefined;
     for (const source of this.#temporary.splice(0)) this.#sources.delete(source);
     for (const [source, level] of this.#sources) if (level === 'route') this.#sources.delete(source);
   }
@@ -128,89 +82,29 @@ export class Credentials {
     if (before) this.#withheld = difference(before, request);
   }
 
-  /** Shows all that is hidden until `verify` has its result. Only for built-in verifiers, which pass nothing on. */
-  lend<T>(verify: () => T | Promise<T>): T | Promise<T> {
-    const { prechecked } = this;
-    const exchange = this.#exchange;
-    if ((!this.#withheld && !prechecked) || exchange.closed) return verify();
+  /** Shows all credentials until the result is called. Only for built-in verifiers, which pass nothing on. */
+  showAll(): (() => void) | undefined {
+    if (!this.#withheld) return undefined;
     const level = this.#level;
-    const takeBack = (): void => {
-      if (prechecked && !exchange.closed) withhold(exchange.request, prechecked);
+    this.showTo('operator');
+    return () => {
       this.showTo(level);
     };
-    this.showTo('operator');
-    if (prechecked) restore(exchange.request, prechecked);
-    const result = verify();
-    if (result instanceof Promise) return result.finally(takeBack);
-    takeBack();
-    return result;
   }
 
-  /** Until {@link reveal}, hides all credentials, and the identity headers that no authenticator has verified yet. */
-  conceal(pending: PendingIdentity): void {
+  /** Hides all credentials until the result is called. */
+  hideAll(): (() => void) | undefined {
+    if (this.#isSealed) return undefined;
     const { request } = this.#exchange;
     const level = this.#level;
     this.showTo('operator');
     const before = snapshotOf(request);
-    if (!this.#isSealed) this.#stripAll();
-    before.fields.forEach((name) => {
-      if (pending.isUnverified(name)) request.fields.remove(name);
-    });
-    this.#concealed = { level, parts: difference(before, request), pending, isReadTooEarly: false };
-  }
-
-  /** Called when a step finds no such header, or without one, no user. */
-  noteAbsent(header?: string): void {
-    if (this.#concealed?.pending.comesLater(header) === true) this.#concealed.isReadTooEarly = true;
-  }
-
-  /** Called when a step reads a header, or without one, all headers. */
-  noteRead(header = ALL_HEADERS): void {
-    if (this.#concealed?.pending.comesLater() !== true) return;
-    const reads = (this.#reads ??= new Set());
-    reads.add(reads.size < MAX_READS && header.length <= MAX_NAME_LENGTH ? header : ALL_HEADERS);
-  }
-
-  /** Called when a filter sets or deletes a header. A comparison would miss that if the value is the same. */
-  noteWrite(header: string): void {
-    this.overwritten?.add(header);
-    this.unchecked &&= exceptHeader(this.unchecked, header);
-  }
-
-  /** Called before a filter sets the path and query. */
-  noteUrlWrite(target: string): void {
-    if (this.unchecked && this.unchecked.parameters.length > 0)
-      this.unchecked = exceptWritten(this.unchecked, this.#exchange.request.path, target);
-  }
-
-  /** Whether a step has listed the headers before an authenticator could add its own. */
-  get isListedTooEarly(): boolean {
-    return this.#reads?.has(ALL_HEADERS) === true;
-  }
-
-  /** The current values of the headers that steps have read before an authenticator, for comparison. */
-  earlyReads(): string {
-    const reads = this.#reads;
-    if (!reads) return '';
-    const lines: string[] = [];
-    this.#exchange.request.fields.forEach((name, value) => {
-      if (reads.has(name) || reads.has(ALL_HEADERS)) lines.push(`${name}:${value}`);
-    });
-    return lines.sort().join('\n');
-  }
-
-  /** Whether the concealed step has taken a caller for anonymous who is not yet authenticated. */
-  get isReadTooEarly(): boolean {
-    return this.#concealed?.isReadTooEarly === true;
-  }
-
-  reveal(): void {
-    if (!this.#concealed) return;
-    const { request } = this.#exchange;
-    const { level, parts } = this.#concealed;
-    this.#concealed = undefined;
-    restore(request, parts);
-    this.showTo(level);
+    this.#stripAll();
+    const hidden = difference(before, request);
+    return () => {
+      restore(request, hidden);
+      this.showTo(level);
+    };
   }
 
   /** Removes all credentials for good: no authenticator follows, because the request is allowed or refused. */

@@ -3,13 +3,6 @@ import { cookiePairsOf } from '../message/cookies.js';
 import type { Fields } from '../message/fields.js';
 import type { RequestHead } from '../message/heads.js';
 
-/** The request before and after a step. */
-export interface Edit {
-  readonly before: Snapshot;
-  readonly after: Snapshot;
-  readonly isOfPolicy: boolean;
-}
-
 /** The parts of a request that are moved out of it. */
 export interface Withheld {
   readonly headers: readonly (readonly [name: string, value: string])[];
@@ -21,7 +14,7 @@ export interface Withheld {
 
 export type Snapshot = Pick<RequestHead, 'fields' | 'path'>;
 
-export function snapshotOf({ fields, path }: RequestHead): Snapshot {
+export function snapshotOf({ fields, path }: Snapshot): Snapshot {
   return { fields: fields.toList(), path };
 }
 
@@ -120,7 +113,6 @@ export function partsOf(target: string): readonly [path: string, query: string] 
 /** Like {@link difference}, without the cookies and parameters that only have a new value. */
 export function removals(before: Snapshot, after: Snapshot): Withheld {
   const { headers, cookies, parameters } = difference(before, after);
-  const nameOf = (pair: string) => new URLSearchParams(pair).keys().next().value;
   const without = (pairs: readonly string[], kept: readonly string[]) => {
     const names = new Set(kept.map(nameOf));
     return pairs.filter((pair) => !names.has(nameOf(pair)));
@@ -131,6 +123,25 @@ export function removals(before: Snapshot, after: Snapshot): Withheld {
     cookies: without(cookies, cookiesOf(after.fields)),
     parameters: without(parameters, parametersOf(after.path)),
   };
+}
+
+function nameOf(pair: string): string | undefined {
+  return new URLSearchParams(pair).keys().next().value;
+}
+
+/** Gives `to` the selected query parameters as they are in `from`. */
+export function copyParameters(from: Snapshot, to: Snapshot, isSelected: (name: string) => boolean): void {
+  if (from.path === to.path) return;
+  const onlyIn = (source: Snapshot, other: Snapshot): Withheld => ({
+    source,
+    headers: [],
+    cookies: [],
+    parameters: missing(parametersOf(source.path), parametersOf(other.path)).filter((pair) =>
+      isSelected(nameOf(pair) ?? ''),
+    ),
+  });
+  withhold(to, onlyIn(to, from));
+  restore(to, onlyIn(from, to));
 }
 
 /** The opposite of {@link restore}. */

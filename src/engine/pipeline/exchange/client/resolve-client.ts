@@ -31,6 +31,11 @@ export function alignWithClient(request: RequestHead, client: Client, context: D
   } else if (clientAddressHeader !== undefined) request.fields.remove(clientAddressHeader);
 }
 
+/** Whether the client is resolved from this header. */
+export function isForwardingHeader(name: string): boolean {
+  return isForged(name, false) && !isProxyClaim(name);
+}
+
 /** Some backends merge trailers into the headers, and no proxy describes a client in them. */
 export function withoutForgedTrailers(trailers: Fields): Fields {
   const kept = trailers.toList();

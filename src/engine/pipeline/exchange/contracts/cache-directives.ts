@@ -1,10 +1,21 @@
 import type { CacheReason } from '../../../../shared/ir/cache-reasons.js';
 import type { Fields } from '../message/fields.js';
 
+/** The configuration's part of a cache key: see `cacheOwnerOf`. */
+export interface CacheOwner {
+  readonly current: string;
+  /** The rule matches more than the path, so other rules may serve the same URLs. */
+  readonly sharesUrls?: boolean;
+  /** The owner under which earlier releases stored the responses of this configuration. */
+  readonly former?: string | undefined;
+}
+
 /** How the `proxy_cache…` directives of snippets store a response. */
 export interface SnippetStoring {
   /** Whether `storing` may depend on the request. */
   readonly hasConditions: boolean;
+  /** The snippet's lifetimes replace those of the policy. */
+  readonly setsLifetime: boolean;
   /** Returns the lifetime of a response, or why it is not stored. Undefined leaves that to the policy. */
   storing(
     response: { readonly status: number; readonly fields: Fields; readonly receivedAtMs: number },

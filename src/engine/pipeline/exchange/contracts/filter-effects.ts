@@ -34,4 +34,6 @@ export interface RuleGuards {
   readonly names: readonly string[];
   /** Whether an authenticator of the rule or its host owns this request header. */
   readonly isIdentityHeader: (name: string) => boolean;
+  /** Whether an access control may read credentials from this request header. */
+  readonly isCredentialHeader?: (name: string) => boolean;
 }

@@ -1,4 +1,4 @@
-import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
+import type { RetryPolicy, UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import type { WriteOutcome } from '../../../transport/transport.js';
 import type { Reachability } from '../attempts/reachability.js';
 import type { Client } from '../client/client.js';
@@ -100,6 +100,11 @@ export interface UpstreamStream {
    * hangs. `timeoutMs` is the time left for the response to start, or `Infinity`.
    */
   orphan?(timeoutMs: number): void;
+  /**
+   * Tells the backend that the client of a completely sent request has left. The handler still gets the response or the
+   * close, which shows that the backend has stopped working. `timeoutMs` is as for `orphan`.
+   */
+  halfClose?(timeoutMs: number): void;
 }
 
 /**
@@ -151,19 +156,28 @@ export interface UpstreamFailure {
 export type BalancingSubject =
   { readonly client: Client; readonly request: RequestHead } | { readonly address: string };
 
+/** How the slots of a concurrency limit are spread over the endpoints. */
+export interface SlotUsage {
+  /** Whether the endpoint holds its share of the slots `among` so many endpoints, and does not respond while others do. */
+  isStalled(endpoint: UpstreamEndpoint, among: number): boolean;
+}
+
 /** The endpoints of a backend. */
 export interface EndpointSource<C extends Reachable> {
   /** The number of endpoints that accept new clients. */
   readonly endpointCount?: number;
+  /** How long a request may wait while no endpoint is ready and accepts connections. Absent or 0: not at all. */
+  readonly endpointWaitMs?: number;
   /**
    * Returns the next endpoint, or a substitute for one. `preferred` is the `address:port` from session
-   * persistence, used while it exists and is healthy. `tried` is undefined for the first attempt, and comes from a
-   * `Failover` for the others. Those endpoints are used only if there is no other.
+   * persistence, used while it exists and is healthy. `tried` is undefined for the first attempt, and comes from
+   * `Attempts` for the others. Those endpoints are used only if there is no other.
    */
   choose(
     preferred: string | undefined,
     tried: readonly UpstreamEndpoint[] | undefined,
     subject?: BalancingSubject,
+    slots?: SlotUsage,
   ): C | Unavailable;
 }
 
@@ -172,10 +186,14 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly key: string;
   /** The value from the backend's `BackendSettings`. */
   readonly sendTimeoutMs?: number | undefined;
+  /** See `BackendSettings.callRetry`. */
+  readonly callRetry?: RetryPolicy | undefined;
   /** Whether its endpoints speak HTTP/2, as gRPC requires. */
   readonly isHttp2?: boolean;
   /** Whether requests need a slot of the backend's concurrency limit. */
   readonly hasQueue?: boolean;
+  /** `endpointCount` without the endpoints that health checks or ejection have removed. */
+  readonly usableCount?: number;
   /** Includes those that are terminating. */
   readonly endpoints?: readonly UpstreamEndpoint[];
   /** The `Upstream.versions` that have a ready endpoint, or the last ones that had. Undefined if there has been none. */
@@ -186,6 +204,8 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
 export interface Unavailable {
   readonly status: number;
   readonly reason: string;
+  /** Set if the backend's queue has turned the request away: the headers of the response (name, value, …). */
+  readonly shedFields?: readonly string[];
 }
 
 export function isUnavailable(choice: object): choice is Unavailable {

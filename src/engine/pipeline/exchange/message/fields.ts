@@ -259,7 +259,7 @@ export class FieldList implements Fields {
       }
       kept += 2;
     }
-    flat.length = kept;
+    if (kept < flat.length) flat.length = kept;
   }
 
   removeUnderscored(): void {
@@ -339,6 +339,8 @@ export class FieldList implements Fields {
   }
 }
 
+/** Checking and writing a longer text with two calls is faster than a loop. */
+const LONGEST_LOOP = 48;
 /** What {@link writeLatin1} replaces. */
 // oxlint-disable-next-line no-control-regex -- NUL is one of them.
 const UNWRITABLE = /[\0\r\n\u0100-\uffff]/;
@@ -376,6 +378,7 @@ export function writeFieldLine(target: Buffer, offset: number, name: string, val
 export function writeLatin1(target: Buffer, offset: number, text: string): number {
   const { length } = text;
   checkRoom(target, offset, length);
+  if (length > LONGEST_LOOP && !UNWRITABLE.test(text)) return latin1Write(target, text, offset);
   for (let i = 0; i < length; i++) {
     const code = text.charCodeAt(i);
     target[offset + i] = code > 255 || code === 13 || code === 10 || code === 0 ? 0x3f : code;

@@ -178,7 +178,8 @@ export class SharedResponseHead extends PlainResponseHead {
 /** `Example.com.:8080` → `example.com`, `[::1]:80` → `[::1]`. */
 export function hostnameOf(authority: string): string {
   let end = authority.length;
-  const colon = authority.lastIndexOf(':');
+  let colon = end - 1;
+  while (colon >= 0 && authority.charCodeAt(colon) !== 0x3a) colon--;
   if (colon >= 0 && !authority.includes(']', colon)) end = colon;
   if (end > 1 && authority.charCodeAt(end - 1) === 0x2e) end--;
   return (end === authority.length ? authority : authority.slice(0, end)).toLowerCase();

@@ -1,28 +1,44 @@
 import { removeEverySpelling, withHyphens } from './field-spellings.js';
 import type { Fields } from './fields.js';
 
+export const CREDENTIAL_HEADERS: readonly string[] = ['authorization', 'cookie'];
+
+const normalize = (name: string): string => withHyphens(name.toLowerCase());
+
 /**
  * Request headers that only the gateway may set. Backends that read headers as CGI variables cannot
  * distinguish `x_user` from `x-user`, so all spellings count as one name.
  */
 export class IdentityFields {
-  readonly #names: readonly string[];
+  /** In lower case, with hyphens. */
+  readonly names: readonly string[];
+  readonly #credentials: readonly string[];
 
-  constructor(names: readonly string[]) {
-    this.#names = [...new Set(names.map((name) => withHyphens(name.toLowerCase())))];
+  /** @param credentials the headers of the client that the authenticator has to verify, besides the standard ones. */
+  constructor(names: readonly string[], credentials: readonly string[] = []) {
+    this.names = [...new Set(names.map(normalize))];
+    this.#credentials = credentials.map(normalize);
   }
 
   static joined(all: readonly IdentityFields[]): IdentityFields {
-    return new IdentityFields(all.flatMap((fields) => fields.#names));
+    return new IdentityFields(
+      all.flatMap(({ names }) => names),
+      all.flatMap((fields) => fields.#credentials),
+    );
+  }
+
+  /** Whether the client's value has to stay until the authenticator has run. */
+  isCredential(name: string): boolean {
+    return CREDENTIAL_HEADERS.includes(name) || this.#credentials.includes(withHyphens(name));
   }
 
   /** `name` is in lower case. */
   has(name: string): boolean {
-    return this.#names.includes(withHyphens(name));
+    return this.names.includes(withHyphens(name));
   }
 
   removeFrom(fields: Fields): void {
-    for (const name of this.#names) removeEverySpelling(fields, name);
+    for (const name of this.names) removeEverySpelling(fields, name);
   }
 }
 

@@ -1,7 +1,19 @@
+import { ExpiringMap } from '../../../../shared/util/collections/bounded-map.js';
 import type { Concurrency } from '../../../../shared/ir/backend-queue.js';
-import type { UpstreamTarget } from '../contracts/upstream.js';
+import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
+import { combine, hashText } from '../../../../shared/util/hash.js';
+import { type Admission, type Attempts, RECHECK_MS } from '../attempts/attempts.js';
+import {
+  type EndpointConnector,
+  isUnavailable,
+  type Unavailable,
+  type UpstreamTarget,
+} from '../contracts/upstream.js';
+import type { ResponseHead } from '../message/heads.js';
+import { isSameEndpoint } from '../attempts/endpoint-names.js';
+import { failureStatus, PROXY_STATUS } from '../responses/proxy-status.js';
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
-import type { QueueCounts, QueueResult } from './queue-counts.js';
+import { FOR_ENDPOINT, FOR_TURN, type Line, type QueueCounts, type QueueResult } from './queue-counts.js';
 
 /** An upstream with its settings. A policy edit replaces both while requests wait. */
 export interface QueuedUpstream {
@@ -10,29 +22,46 @@ export interface QueuedUpstream {
   readonly concurrency: Concurrency | undefined;
 }
 
-/** A request that waits. It gets at most one call, and never within a call that it made itself. */
-export interface Waiter {
-  onAdmitted(target: UpstreamTarget): void;
-  onQueueTimeout(): void;
-}
+/** A request that waits. `resume` is never called within a call that the request made itself. */
+type Waiter = Pick<Attempts<EndpointConnector>, 'choose' | 'resume'>;
+type Choice = EndpointConnector | Unavailable;
 
-/** Bounds how long the wait of an abandoned queue is kept alive. */
-const RECHECK_MS = 1_000;
+/** A slot may be free at any moment, so clients are asked for no more than a pause. */
+const RETRY_AFTER = ['retry-after', '1'];
+const OVER_LIMIT = [...RETRY_AFTER, PROXY_STATUS, failureStatus({ kind: 'exhausted', detail: '' })];
 
-/** A request's place in the queue, and then its slot. */
-export class Place extends Timer {
-  state: 'waiting' | 'active' | 'left' = 'active';
+/**
+ * The share of the slots, and of the queue, for an endpoint that does not respond while others do. Sessions and hash keys are
+ * not spread evenly, so it is generous. It is at least half, so while a slot is free, requests wait for at most one endpoint.
+ */
+const MAX_ENDPOINT_SHARE = 3 / 4;
+/** For this long after a server error, an endpoint's successes make no other endpoint lag: it would attract their requests. */
+const FAILING_MS = 1_000;
+const MAX_FAILING = 64;
+
+/** A request's place in the queue, and then its slot. A retry keeps the slot unless it has to wait for an endpoint. */
+export class Place extends Timer implements Admission<EndpointConnector> {
+  state: 'waiting' | 'active' | 'left' = 'left';
+  line: Line = FOR_TURN;
   ticket = 0;
+  /** The hash of the endpoint that the slot is counted for. */
+  endpoint: number | undefined = undefined;
   sinceMs = 0;
-  /** Set when the wait has ended. */
+  /** The total of the waits that have ended. */
   waitedMs = 0;
 
   constructor(
     readonly queue: BackendQueue,
     readonly waiter: Waiter,
-    public upstream: QueuedUpstream,
+    public target: UpstreamTarget,
+    /** Deducted from the queue's timeout, down to a quarter. */
+    readonly spentMs = 0,
   ) {
     super();
+  }
+
+  acquire(): Choice | undefined {
+    return this.queue.enter(this);
   }
 
   /** Gives up the place or the slot. Further calls do nothing. */
@@ -40,92 +69,184 @@ export class Place extends Timer {
     this.queue.leave(this, 'cancelled');
   }
 
+  /** Whether the slot still counts towards a limit that protects this endpoint. */
+  protects(endpoint: UpstreamEndpoint): boolean {
+    const { target, concurrency } = this.queue.current(this.target);
+    if (this.state !== 'active' || concurrency?.maxRequests === undefined) return false;
+    return target.endpoints?.some((one) => isSameEndpoint(one, endpoint)) === true;
+  }
+
   override expire(): void {
     this.queue.leave(this, 'timeout');
-    this.waiter.onQueueTimeout();
+    this.waiter.resume(refusalOf(this, "timed out in the backend's queue"));
   }
 }
 
 /**
- * One worker's part of the queue of a backend. A free slot goes to the oldest request of any worker. Each worker with
- * an older request reserves only one slot, so a blocked worker does not keep the others from the rest.
+ * One worker's part of the queue of a backend. A request leaves it with both a slot and an endpoint.
+ *
+ * A free slot goes to the oldest request of any worker. Each worker with an older request reserves only one slot, so a
+ * blocked worker does not keep the others from the rest. A request whose endpoint holds too many slots steps aside into a
+ * second line, so that it does not hold up the requests for other endpoints.
  */
 export class BackendQueue {
+  /** Returns an upstream, or its successor, as the served revision has it. */
+  readonly current: (target: UpstreamTarget) => QueuedUpstream;
   readonly #counts: QueueCounts;
   readonly #wheel: TimerWheel;
   /** Oldest first. */
-  readonly #waiting = new Set<Place>();
+  readonly #lines = [new Set<Place>(), new Set<Place>()] as const;
+  readonly #failing = new ExpiringMap<true>(MAX_FAILING);
   #isWatching = false;
 
-  constructor(counts: QueueCounts, wheel: TimerWheel) {
+  constructor(counts: QueueCounts, wheel: TimerWheel, current: BackendQueue['current']) {
     this.#counts = counts;
     this.#wheel = wheel;
+    this.current = current;
   }
 
   get isEmpty(): boolean {
-    return this.#waiting.size === 0;
+    return this.#lines.every(({ size }) => size === 0);
   }
 
-  /** Returns an active or a waiting place, or undefined if the queue is full. `waitedMs` is deducted from the timeout, down to a quarter. */
-  enter(
-    waiter: Waiter,
-    upstream: QueuedUpstream,
-    { queueSize, queueTimeoutMs }: Concurrency,
-    waitedMs = 0,
-  ): Place | undefined {
-    const place = new Place(this, waiter, upstream);
-    if (this.#takeSlot(upstream, this.#counts.waiting)) return place;
-    const ticket = this.#counts.enqueue(queueSize);
-    if (ticket === undefined) {
-      this.#counts.record('full', 0);
-      return undefined;
+  /** Returns undefined if the request waits. */
+  enter(place: Place): Choice | undefined {
+    const hadSlot = place.state === 'active';
+    this.#leaveEndpoint(place);
+    const outcome = this.#take(place, this.#counts.waitingIn(FOR_TURN), this.#counts.waitingIn(FOR_ENDPOINT));
+    if (typeof outcome !== 'number') {
+      if (!isUnavailable(outcome)) place.state = 'active';
+      return outcome;
     }
-    place.state = 'waiting';
-    place.ticket = ticket;
+    place.leave();
+    const { queueSize = 0, queueTimeoutMs = 0 } = this.current(place.target).concurrency ?? {};
+    const room = outcome === FOR_ENDPOINT ? Math.ceil(queueSize * MAX_ENDPOINT_SHARE) : queueSize;
+    // A request that had a slot has had its turn, and is not refused because others have filled the queue since.
+    const size = hadSlot && queueSize > 0 ? Infinity : room;
+    if (!this.#enqueue(place, hadSlot ? FOR_ENDPOINT : outcome, size)) {
+      this.#counts.record('full', 0);
+      return refusalOf(place, "the backend's queue is full");
+    }
     place.sinceMs = this.#wheel.now();
-    this.#waiting.add(place);
-    this.#wheel.arm(place, Math.ceil(Math.max(queueTimeoutMs - waitedMs, queueTimeoutMs / 4)));
-    if (!this.#isWatching) void this.#watch();
-    // A slot may have been released before the request was counted as waiting.
-    else if (this.#waiting.size === 1) this.#counts.wake();
-    return place;
+    const timeoutMs = Math.max(queueTimeoutMs - place.spentMs, queueTimeoutMs / 4);
+    this.#wheel.arm(place, Math.max(timeoutMs - place.waitedMs, 0));
+    return undefined;
   }
 
   leave(place: Place, result: QueueResult): void {
+    this.#leaveEndpoint(place);
     if (place.state === 'active') this.#counts.releaseSlot();
-    else if (place.state === 'waiting') this.#dequeue(place, result);
+    else if (place.state === 'waiting') this.#endWait(place, result);
     place.state = 'left';
   }
 
+  /** The response has begun. The request keeps its slot, but only those that await a response count against an endpoint. */
+  recordResponse(place: Place, { status, fields }: Pick<ResponseHead, 'status' | 'fields'>): void {
+    const { endpoint } = place;
+    if (endpoint === undefined) return;
+    const nowMs = this.#wheel.now();
+    if (status >= 500) this.#failing.set(String(endpoint), true, nowMs + FAILING_MS);
+    const isSuccess = status < 400 && (fields.get('grpc-status') ?? '0') === '0';
+    this.#counts.recordResponse(endpoint, isSuccess && !this.#failing.get(String(endpoint), nowMs));
+    this.#leaveEndpoint(place);
+  }
+
   /** Called when a revision is served, which may bring endpoints or other settings. */
-  update(current: (upstream: QueuedUpstream) => QueuedUpstream): void {
-    for (const place of this.#waiting) place.upstream = current(place.upstream);
+  wake(): void {
     this.#counts.wake();
   }
 
-  #takeSlot({ target, concurrency }: QueuedUpstream, reserved: number): boolean {
-    const { maxRequests = Infinity, waitsForEndpoints = false } = concurrency ?? {};
+  /**
+   * Takes a slot and an endpoint, or returns the line to wait in. The numbers are the slots to leave to older requests: of
+   * the backend, and of the endpoint that requests wait for.
+   */
+  #take(place: Place, reserved: number, reservedAtEndpoint: number): Choice | Line {
+    const counts = this.#counts;
+    const { target, concurrency } = this.current(place.target);
+    place.target = target;
+    const limit = concurrency?.maxRequests ?? Infinity;
+    const needsSlot = place.state !== 'active';
     // A request that cannot be sent fails at once, so it need not wait for its turn.
-    if (target.endpointCount === 0) return !waitsForEndpoints && this.#counts.takeSlot(Infinity);
-    return this.#counts.takeSlot(maxRequests - reserved);
+    if (needsSlot && target.endpointCount !== 0 && counts.active >= limit - reserved) return FOR_TURN;
+    const choice = this.#takeEndpoint(place, limit, reservedAtEndpoint);
+    if (place.endpoint === undefined || !needsSlot || counts.takeSlot(limit - reserved)) return choice;
+    this.#leaveEndpoint(place);
+    return FOR_TURN;
   }
 
-  #dequeue(place: Place, result: QueueResult): void {
-    this.#waiting.delete(place);
+  #takeEndpoint(place: Place, limit: number, reserved: number): Choice | Line {
+    const { target, waiter } = place;
+    const choice = waiter.choose(target, {
+      isStalled: (endpoint, among) => {
+        const hash = hashOf(endpoint);
+        return this.#counts.heldBy(hash) >= this.#boundOf(hash, limit, among);
+      },
+    });
+    if (!choice || isUnavailable(choice)) return choice ?? FOR_TURN;
+    const hash = hashOf(choice.endpoint);
+    // An idle endpoint has had no chance to respond.
+    if (this.#counts.heldBy(hash) === 0) this.#counts.recordResponse(hash, false);
+    const bound = target.usableCount === 1 ? Infinity : this.#boundOf(hash, limit);
+    if (!this.#counts.takeEndpoint(hash, bound, reserved)) return FOR_ENDPOINT;
+    place.endpoint = hash;
+    return choice;
+  }
+
+  /**
+   * The slots that an endpoint may hold, for a request that can choose `among` endpoints. Its lag is measured in responses,
+   * because under load a hanging endpoint would collect all slots before any timer fires.
+   */
+  #boundOf(hash: number, limit: number, among = 1): number {
+    const lag = this.#counts.lagOf(hash);
+    if (lag === 0) return Infinity;
+    const most = Math.max(1, Math.floor(limit * MAX_ENDPOINT_SHARE));
+    return lag < limit / 2 ? most : Math.min(most, limit / among);
+  }
+
+  #leaveEndpoint(place: Place): void {
+    if (place.endpoint !== undefined) this.#counts.releaseEndpoint(place.endpoint);
+    place.endpoint = undefined;
+  }
+
+  /** Returns false if `size` requests are waiting. */
+  #enqueue(place: Place, line: Line, size: number): boolean {
+    const ticket = this.#counts.enqueue(line, size);
+    if (ticket === undefined) return false;
+    if (place.state === 'waiting') this.#dequeue(place);
+    place.state = 'waiting';
+    place.line = line;
+    place.ticket = ticket;
+    this.#lines[line].add(place);
+    if (!this.#isWatching) void this.#watch();
+    // A slot may have been released before the request was counted as waiting.
+    else if (this.#lines[line].size === 1) this.wake();
+    return true;
+  }
+
+  #dequeue(place: Place): void {
+    const { line } = place;
+    this.#lines[line].delete(place);
+    const [oldest] = this.#lines[line];
+    if (oldest) this.#counts.setOldest(line, oldest.ticket);
+    this.#counts.dequeue(line);
+  }
+
+  #endWait(place: Place, result: QueueResult): void {
+    this.#dequeue(place);
     this.#wheel.remove(place);
-    const [oldest] = this.#waiting;
-    this.#counts.dequeue(oldest?.ticket);
-    place.waitedMs = this.#wheel.now() - place.sinceMs;
-    this.#counts.record(result, place.waitedMs);
+    const ms = this.#wheel.now() - place.sinceMs;
+    place.waitedMs += ms;
+    this.#counts.record(result, ms);
   }
 
   async #watch(): Promise<void> {
     this.#isWatching = true;
     try {
       await Promise.resolve();
-      while (this.#waiting.size > 0) {
+      while (!this.isEmpty) {
         const seen = this.#counts.signal;
-        this.#admit();
+        this.#admit(FOR_ENDPOINT);
+        this.#admit(FOR_TURN);
         await this.#counts.changeOf(seen, RECHECK_MS);
       }
     } finally {
@@ -133,12 +254,31 @@ export class BackendQueue {
     }
   }
 
-  #admit(): void {
-    for (const place of this.#waiting) {
-      if (!this.#takeSlot(place.upstream, this.#counts.workersAhead(place.ticket))) return;
-      this.#dequeue(place, 'admitted');
-      place.state = 'active';
-      place.waiter.onAdmitted(place.upstream.target);
+  #admit(line: Line): void {
+    const counts = this.#counts;
+    for (const place of this.#lines[line]) {
+      // A retry may wait in the queue of an earlier revision, which publishes its tickets in the same cell.
+      counts.setOldest(line, place.ticket);
+      const ahead = counts.workersAhead(line, place.ticket);
+      const outcome =
+        line === FOR_TURN
+          ? this.#take(place, ahead, counts.waitingIn(FOR_ENDPOINT))
+          : this.#take(place, 0, ahead);
+      if (outcome === FOR_TURN || outcome === line) return;
+      if (outcome === FOR_ENDPOINT) this.#enqueue(place, outcome, Infinity);
+      else {
+        this.#endWait(place, 'admitted');
+        place.state = isUnavailable(outcome) ? 'left' : 'active';
+        place.waiter.resume(outcome);
+      }
     }
   }
+}
+
+function hashOf({ address, port }: UpstreamEndpoint): number {
+  return combine(hashText(address), port);
+}
+
+function refusalOf({ target }: Place, reason: string): Unavailable {
+  return { status: 503, reason, shedFields: target.endpointCount === 0 ? RETRY_AFTER : OVER_LIMIT };
 }

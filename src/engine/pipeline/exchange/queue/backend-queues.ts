@@ -34,7 +34,7 @@ export class BackendQueues {
     this.#upstreams = upstreams;
     this.#entrances.clear();
     for (const [backend, queue] of this.#queues) if (queue.isEmpty) this.#queues.delete(backend);
-    for (const queue of this.#queues.values()) queue.update(({ target }) => this.entranceOf(target));
+    for (const queue of this.#queues.values()) queue.wake();
   }
 
   /** A policy edit changes the key of an upstream, so `target` may have a successor. */
@@ -63,7 +63,10 @@ export class BackendQueues {
     const backend = backendPortOf(upstream.key);
     const memory = joinedQueueMemory(upstream) ?? QueueCounts.allocate(this.#thread + 1);
     const queue =
-      this.#queues.get(backend) ?? new BackendQueue(new QueueCounts(memory, this.#thread), this.#wheel);
+      this.#queues.get(backend) ??
+      new BackendQueue(new QueueCounts(memory, this.#thread), this.#wheel, (target) =>
+        this.entranceOf(target),
+      );
     this.#queues.set(backend, queue);
     return queue;
   }

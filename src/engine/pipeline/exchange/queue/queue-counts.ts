@@ -6,14 +6,33 @@ const WAITING = 1;
 const NEXT_TICKET = 2;
 /** Changes whenever a waiting request may have become the next one. */
 const SIGNAL = 3;
-const COMMON_CELLS = 4;
+/** The hash of the endpoint that was last found to hold all the slots that one endpoint may. */
+const CONTENDED = 4;
+/** The number of successful responses, and in the buckets of each endpoint that number at its latest response. */
+const SUCCESSES = 5;
+const RESPONDED_AT = 6;
+const BUCKETS = 512;
+const COMMON_CELLS = RESPONDED_AT + 2 * BUCKETS;
 
-/** The cells of each worker. The first two say what to take back if the worker dies. */
+/** Requests wait for their turn in one line. Those that have had it wait in the other, for their endpoint. */
+export const FOR_TURN = 0;
+export const FOR_ENDPOINT = 1;
+export type Line = typeof FOR_TURN | typeof FOR_ENDPOINT;
+
+/** The cells of each worker. The counts say what to take back if the worker dies. */
 const OWN_ACTIVE = 0;
+/** For each line: the number of waiting requests, and the ticket of the oldest. */
 const OWN_WAITING = 1;
-/** The ticket of the worker's oldest waiting request. */
-const OWN_OLDEST = 2;
-const OWN_CELLS = 3;
+const OWN_OLDEST = 3;
+/**
+ * The slots by endpoint, as a count-min sketch: an endpoint counts in two buckets, and the smaller one is read. That needs
+ * no list of endpoints, which differs between revisions and between the upstreams of a backend.
+ */
+const OWN_BUCKETS = 5;
+const OWN_CELLS = OWN_BUCKETS + 2 * BUCKETS;
+
+const firstBucket = (hash: number): number => hash & (BUCKETS - 1);
+const secondBucket = (hash: number): number => firstBucket(hash >>> 16) + BUCKETS;
 
 /** How a request's wait ends: with a slot, in a full queue, by the queue's timeout, or because the request has ended. */
 const RESULTS = ['admitted', 'full', 'timeout', 'cancelled'] as const;
@@ -47,6 +66,61 @@ export class QueueCounts {
     return Atomics.load(this.#cells, WAITING);
   }
 
+  get active(): number {
+    return Atomics.load(this.#cells, ACTIVE);
+  }
+
+  waitingIn(line: Line): number {
+    return this.#sum(OWN_WAITING + line);
+  }
+
+  /** The slots that the endpoint with this hash holds. */
+  heldBy(hash: number): number {
+    return Math.min(this.#sum(OWN_BUCKETS + firstBucket(hash)), this.#sum(OWN_BUCKETS + secondBucket(hash)));
+  }
+
+  /** Errors are often fast, so they do not make the other endpoints lag. */
+  recordResponse(hash: number, isSuccess: boolean): void {
+    const successes = Atomics.add(this.#cells, SUCCESSES, Number(isSuccess)) + Number(isSuccess);
+    Atomics.store(this.#cells, RESPONDED_AT + firstBucket(hash), successes);
+    Atomics.store(this.#cells, RESPONDED_AT + secondBucket(hash), successes);
+  }
+
+  /** The successful responses of other endpoints since the latest response of this one. The count wraps around. */
+  lagOf(hash: number): number {
+    const first = Atomics.load(this.#cells, RESPONDED_AT + firstBucket(hash));
+    const second = Atomics.load(this.#cells, RESPONDED_AT + secondBucket(hash));
+    const successes = Atomics.load(this.#cells, SUCCESSES);
+    return Math.max((successes - first) >>> 0, (successes - second) >>> 0);
+  }
+
+  /** Counts a slot for an endpoint that holds fewer than `max`. If requests wait for that endpoint, `reserved` are left to them. */
+  takeEndpoint(hash: number, max: number, reserved: number): boolean {
+    const isContended = Atomics.load(this.#cells, CONTENDED) === (hash | 0);
+    // Count first, so that two workers that compete for the last slot both see each other.
+    this.#countEndpoint(hash, 1);
+    if (this.heldBy(hash) <= max - (isContended ? reserved : 0)) return true;
+    this.releaseEndpoint(hash);
+    Atomics.store(this.#cells, CONTENDED, hash);
+    return false;
+  }
+
+  releaseEndpoint(hash: number): void {
+    this.#countEndpoint(hash, -1);
+  }
+
+  #countEndpoint(hash: number, by: number): void {
+    Atomics.add(this.#cells, this.#own + OWN_BUCKETS + firstBucket(hash), by);
+    Atomics.add(this.#cells, this.#own + OWN_BUCKETS + secondBucket(hash), by);
+  }
+
+  #sum(own: number): number {
+    let sum = 0;
+    for (let at = COMMON_CELLS; at < this.#cells.length; at += OWN_CELLS)
+      sum += Atomics.load(this.#cells, at + own);
+    return sum;
+  }
+
   get signal(): number {
     return Atomics.load(this.#cells, SIGNAL);
   }
@@ -66,27 +140,29 @@ export class QueueCounts {
   }
 
   /** Returns the request's ticket, or undefined if `size` requests are waiting. */
-  enqueue(size: number): number | undefined {
+  enqueue(line: Line, size: number): number | undefined {
     const ticket = Atomics.add(this.#cells, NEXT_TICKET, 1);
-    if (Atomics.load(this.#cells, this.#own + OWN_WAITING) === 0)
-      Atomics.store(this.#cells, this.#own + OWN_OLDEST, ticket);
-    return this.#take(WAITING, OWN_WAITING, size) ? ticket : undefined;
+    if (Atomics.load(this.#cells, this.#own + OWN_WAITING + line) === 0) this.setOldest(line, ticket);
+    return this.#take(WAITING, OWN_WAITING + line, size) ? ticket : undefined;
   }
 
-  /** `oldest` is the ticket of the first request that still waits in this worker. */
-  dequeue(oldest: number | undefined): void {
-    if (oldest !== undefined) Atomics.store(this.#cells, this.#own + OWN_OLDEST, oldest);
-    this.#release(WAITING, OWN_WAITING, 1);
+  /** Publishes the ticket of the first request that waits in this worker. */
+  setOldest(line: Line, ticket: number): void {
+    Atomics.store(this.#cells, this.#own + OWN_OLDEST + line, ticket);
+  }
+
+  dequeue(line: Line): void {
+    this.#release(WAITING, OWN_WAITING + line, 1);
   }
 
   /** The number of workers in which an older request waits. */
-  workersAhead(ticket: number): number {
+  workersAhead(line: Line, ticket: number): number {
     const cells = this.#cells;
     let ahead = 0;
     for (let at = COMMON_CELLS; at < cells.length; at += OWN_CELLS) {
       // Tickets wrap around.
-      const isOlder = ((Atomics.load(cells, at + OWN_OLDEST) - ticket) | 0) < 0;
-      if (isOlder && Atomics.load(cells, at + OWN_WAITING) > 0) ahead++;
+      const isOlder = ((Atomics.load(cells, at + OWN_OLDEST + line) - ticket) | 0) < 0;
+      if (isOlder && Atomics.load(cells, at + OWN_WAITING + line) > 0) ahead++;
     }
     return ahead;
   }
@@ -98,8 +174,10 @@ export class QueueCounts {
 
   /** Takes back everything that this worker held when it died. */
   forgetWorker(): void {
+    this.#cells.fill(0, this.#own + OWN_BUCKETS, this.#own + OWN_CELLS);
     this.#release(ACTIVE, OWN_ACTIVE, Atomics.load(this.#cells, this.#own + OWN_ACTIVE));
-    this.#release(WAITING, OWN_WAITING, Atomics.load(this.#cells, this.#own + OWN_WAITING));
+    for (const own of [OWN_WAITING + FOR_TURN, OWN_WAITING + FOR_ENDPOINT])
+      this.#release(WAITING, own, Atomics.load(this.#cells, this.#own + own));
   }
 
   /** Makes every worker check its waiting requests. */
@@ -113,7 +191,7 @@ export class QueueCounts {
     const total = (index: number): number => Number(Atomics.load(this.#totals, index));
     const of = (result: QueueResult): number => total(RESULTS.indexOf(result));
     return {
-      active: Atomics.load(this.#cells, ACTIVE),
+      active: this.active,
       waiting: this.waiting,
       results: {
         admitted: of('admitted'),

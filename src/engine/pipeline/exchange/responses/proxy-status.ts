@@ -17,6 +17,16 @@ export function refusalStatus(status: number, cause: RefusalCause = 'request'): 
   return withError(status >= 400 && status < 500 ? 'http_request_error' : 'proxy_internal_response');
 }
 
+/** The fields for a refusal other than 500 that the configuration causes. It is then reported like a 500. */
+export const MISCONFIGURED: readonly string[] = [PROXY_STATUS, refusalStatus(500)];
+
+export const FIX_SEPARATOR = '. Fix: ';
+
+/** The detail of such a refusal. `status` and the log show both parts. */
+export function withFix(cause: string, fix: string): string {
+  return cause + FIX_SEPARATOR + fix;
+}
+
 export function failureStatus(failure: UpstreamFailure): string {
   return withError(errorTypeOf(failure));
 }

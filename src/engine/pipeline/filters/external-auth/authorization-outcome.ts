@@ -24,6 +24,7 @@ export function authorized(given: Fields, names: readonly string[]): Admission {
       names.filter((name) => !INCIDENTAL.has(name)),
     ),
     editRequest: replacing(names, given),
+    editedHeaders: names,
   };
 }
 

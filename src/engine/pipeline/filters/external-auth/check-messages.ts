@@ -36,7 +36,7 @@ export interface Denial {
 
 /** Encodes a `service.auth.v3.CheckRequest` for a request, with the headers that may be forwarded. */
 export function encodeCheckRequest(
-  exchange: AuthExchange,
+  exchange: Pick<AuthExchange, 'client' | 'context' | 'request'>,
   headers: Iterable<readonly [string, string]>,
   body: Buffer | undefined,
 ): Buffer {

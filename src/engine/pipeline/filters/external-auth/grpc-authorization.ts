@@ -1,10 +1,10 @@
-import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
+import { type ExternalAuth, receivesHeader } from '../../../../shared/ir/http-filter.js';
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { authorityOf } from '../../exchange/attempts/endpoint-names.js';
 import type { AuthExchange } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
-import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
+import { PlainRequestHead, type RequestHead, type ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
@@ -45,25 +45,28 @@ export class GrpcAuthorization implements Authenticator {
   readonly #filter: ExternalAuth;
   readonly #upstream: UpstreamTarget;
   readonly #wheel: TimerWheel;
-  /** If empty, all headers are sent. */
-  readonly #requestHeaders: ReadonlySet<string>;
 
   constructor(filter: ExternalAuth, upstream: UpstreamTarget, wheel: TimerWheel) {
     this.#filter = filter;
     this.#upstream = upstream;
     this.#wheel = wheel;
-    this.#requestHeaders = new Set(filter.allowedRequestHeaders.map((name) => name.toLowerCase()));
   }
 
-  authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: AuthExchange, request = exchange.request): Verdict | Promise<Verdict> {
     return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
-      this.#callService(exchange, body),
+      this.#callService(exchange, request, body),
     );
   }
 
-  async #callService(exchange: AuthExchange, body: Buffer | undefined): Promise<Verdict> {
-    const message = framed(encodeCheckRequest(exchange, this.#allowedHeaders(exchange.request.fields), body));
-    const { cdnLoop, rule } = exchange;
+  async #callService(
+    exchange: AuthExchange,
+    request: RequestHead,
+    body: Buffer | undefined,
+  ): Promise<Verdict> {
+    const { client, context, cdnLoop, rule } = exchange;
+    const message = framed(
+      encodeCheckRequest({ client, context, request }, this.#allowedHeaders(request.fields), body),
+    );
     const headFor = (endpoint: UpstreamEndpoint): PlainRequestHead => checkHead(endpoint, cdnLoop);
     const result = await new Promise<AuthorizedChanges | Denial>((done) => {
       const call = new GrpcCall(
@@ -74,13 +77,13 @@ export class GrpcAuthorization implements Authenticator {
       if (unavailable) done(failed({ status: unavailable.status, detail: unavailable.reason }));
     });
     if (exchange.closed) return CLIENT_LEFT;
-    return 'detail' in result ? result : toAdmission(exchange.request.fields, result);
+    return 'detail' in result ? result : toAdmission(request.fields, result);
   }
 
   #allowedHeaders(fields: Fields): ReadonlyMap<string, string> {
     const headers = new Map<string, string>();
     fields.forEach((name, value) => {
-      if (this.#requestHeaders.size > 0 && !this.#requestHeaders.has(name)) return;
+      if (!receivesHeader(this.#filter, name)) return;
       const before = headers.get(name);
       // RFC 9110 section 5.3; RFC 9113 section 8.2.3 for cookies.
       headers.set(name, before === undefined ? value : `${before}${name === 'cookie' ? '; ' : ','}${value}`);
@@ -191,6 +194,7 @@ function toAdmission(request: Fields, changes: AuthorizedChanges): Admission {
   return {
     ...authorized(edited, forwardableNames(requestHeaders.map(({ name }) => name))),
     editRequest,
+    editedHeaders: forwardableNames([...requestHeadersToRemove, ...requestHeaders.map(({ name }) => name)]),
     response: responseHeaders.flatMap(({ name, value }) => (name === 'set-cookie' ? [name, value] : [])),
     editResponse: (fields) => {
       change(fields, others);

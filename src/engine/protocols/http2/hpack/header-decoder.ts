@@ -1,3 +1,4 @@
+import { fieldNameAt } from '../../../base/text/field-name.js';
 import { latin1Slice } from '../../../base/text/latin1.js';
 import { decodeHuffman } from './huffman.js';
 import { ENTRY_OVERHEAD, STATIC_FIELDS, STATIC_LENGTH } from './static-table.js';
@@ -31,7 +32,8 @@ export class HeaderDecoder {
   // The dynamic table: a ring, newest entry at `#newest`.
   readonly #names: string[] = [];
   readonly #values: string[] = [];
-  readonly #bad: boolean[] = [];
+  /** The size of each entry, negated if the field is malformed. */
+  readonly #sizes: number[] = [];
   #newest = RING - 1;
   #count = 0;
   #size = 0;
@@ -72,7 +74,7 @@ export class HeaderDecoder {
           if (slot < 0) return undefined;
           name = this.#names[slot];
           value = this.#values[slot];
-          if (this.#bad[slot]) this.malformed = true;
+          if ((this.#sizes[slot] ?? 0) < 0) this.malformed = true;
         }
       } else if ((first & 0xe0) === 0x20) {
         // RFC 7541 §4.2: size updates come before the first field, and stay within what we allowed.
@@ -95,7 +97,7 @@ export class HeaderDecoder {
           const slot = this.#slot(index);
           if (slot < 0) return undefined;
           name = this.#names[slot];
-          bad = this.#bad[slot] ?? false;
+          bad = (this.#sizes[slot] ?? 0) < 0;
         }
         value = this.#string(block, end, VALUE_BYTES);
         if (name === undefined || value === undefined) return undefined;
@@ -128,7 +130,7 @@ export class HeaderDecoder {
     this.#newest = (this.#newest + 1) % RING;
     this.#names[this.#newest] = name;
     this.#values[this.#newest] = value;
-    this.#bad[this.#newest] = bad;
+    this.#sizes[this.#newest] = bad ? -size : size;
     this.#count++;
     this.#size += size;
   }
@@ -136,7 +138,7 @@ export class HeaderDecoder {
   #evict(room: number): void {
     while (this.#count > 0 && this.#size + room > this.#capacity) {
       const slot = (this.#newest - this.#count + 1 + RING) % RING;
-      this.#size -= (this.#names[slot] ?? '').length + (this.#values[slot] ?? '').length + ENTRY_OVERHEAD;
+      this.#size -= Math.abs(this.#sizes[slot] ?? 0);
       this.#names[slot] = '';
       this.#values[slot] = '';
       this.#count--;
@@ -164,14 +166,15 @@ export class HeaderDecoder {
     const start = this.#at;
     if (length < 0 || start + length > end) return undefined;
     this.#at = start + length;
-    if (!huffman) {
-      this.#stringBad = isBad(block, start, this.#at, allowed);
-      return latin1Slice(block, start, this.#at);
-    }
+    if (!huffman) return this.#text(block, start, this.#at, allowed);
     if (length * 2 > scratch.length) scratch = Buffer.allocUnsafeSlow(length * 2);
     const decoded = decodeHuffman(block, start, this.#at, scratch);
-    if (decoded < 0) return undefined;
-    this.#stringBad = isBad(scratch, 0, decoded, allowed);
-    return latin1Slice(scratch, 0, decoded);
+    return decoded < 0 ? undefined : this.#text(scratch, 0, decoded, allowed);
+  }
+
+  #text(bytes: Buffer, start: number, end: number, allowed: Uint8Array): string {
+    this.#stringBad = isBad(bytes, start, end, allowed);
+    const isName = allowed === NAME_BYTES && !this.#stringBad;
+    return isName ? fieldNameAt(bytes, start, end) : latin1Slice(bytes, start, end);
   }
 }

@@ -1,3 +1,4 @@
+import { fnv1a } from '../../../../shared/util/hash.js';
 import type { FieldBlock, Fields } from '../../../pipeline/exchange/message/fields.js';
 import { FieldList } from '../../../pipeline/exchange/message/fields.js';
 import { latin1Write } from '../../../base/text/latin1.js';
@@ -17,12 +18,10 @@ const MAX_NAMES = 256;
 /** The indexing state of a name on one connection. */
 interface SeenName {
   readonly name: HeaderName;
-  /** Value → number of the dynamic entry, counted from the connection's first. */
-  readonly entries: Map<string, number>;
-  /** The newest dynamic entry with this name, -1 for none; it may be evicted. */
+  /** The newest dynamic entry with this name, counted from the connection's first, or -1. It may be evicted. */
   newest: number;
-  /** The last value that did not enter the table. */
-  last: string;
+  /** The hash of the last value that did not enter the table. */
+  last: number;
   /** The last value that was found in the table, and the number of its entry. */
   found: string;
   foundAt: number;
@@ -61,6 +60,7 @@ export class HeaderEncoder {
   readonly #owners: SeenName[] = [];
   readonly #values: string[] = [];
   readonly #sizes: number[] = [];
+  readonly #hashes: number[] = [];
   #next = 0;
   #count = 0;
   #size = 0;
@@ -117,7 +117,7 @@ export class HeaderEncoder {
   /** @param name in lower case. @param sensitive the field must never be indexed, on any hop. */
   field(name: string, value: string, sensitive = false): void {
     this.#reserve(name.length + value.length + 16);
-    const seen = this.#seen.get(name) ?? this.#remember(headerName(name));
+    const seen = this.#seenName(headerName(name));
     const { policy } = seen.name;
     if (sensitive || policy === NEVER) this.#literal(0x10, seen, value);
     else if (policy === PLAIN) this.#literal(0, seen, value);
@@ -151,29 +151,43 @@ export class HeaderEncoder {
   }
 
   #indexable(seen: SeenName, value: string): void {
-    if (seen.found === value && seen.foundAt >= this.#next - this.#count) {
+    if (seen.foundAt >= this.#next - this.#count && seen.found === value) {
       this.#integer(0x80, 0x7f, this.#indexOf(seen.foundAt));
       return;
     }
-    const staticIndex = seen.name.staticValues.get(value);
+    const { staticValues } = seen.name;
+    // A lookup hashes the value, even in an empty map.
+    const staticIndex = staticValues.size > 0 ? staticValues.get(value) : undefined;
     if (staticIndex !== undefined) {
       scratch[this.length++] = 0x80 | staticIndex;
       return;
     }
-    const entry = seen.entries.get(value);
-    if (entry !== undefined) {
+    const hash = fnv1a(value) >> 1;
+    const entry = this.#find(seen, value, hash);
+    if (entry >= 0) {
       seen.found = value;
       seen.foundAt = entry;
       this.#integer(0x80, 0x7f, this.#indexOf(entry));
       return;
     }
-    if (seen.name.policy === EAGER || seen.last === value) {
+    if (seen.name.policy === EAGER || seen.last === hash) {
       this.#literal(0x40, seen, value);
-      this.#add(seen, value);
+      this.#add(seen, value, hash);
     } else {
-      seen.last = value;
+      seen.last = hash;
       this.#literal(0, seen, value);
     }
+  }
+
+  /** Returns the number of the field's dynamic entry, or -1. A scan of the hashes reads less memory than a Map would. */
+  #find(seen: SeenName, value: string, hash: number): number {
+    const oldest = this.#next - this.#count;
+    for (let entry = seen.newest; entry >= oldest; entry--) {
+      const slot = entry % RING;
+      if (this.#hashes[slot] === hash && this.#owners[slot] === seen && this.#values[slot] === value)
+        return entry;
+    }
+    return -1;
   }
 
   #block(block: FieldBlock): void {
@@ -256,7 +270,7 @@ export class HeaderEncoder {
 
   #remember(name: HeaderName): SeenName {
     if (this.#seen.size >= MAX_NAMES) this.#forget();
-    const seen: SeenName = { name, entries: new Map(), newest: -1, last: '', found: '', foundAt: -1 };
+    const seen: SeenName = { name, newest: -1, last: 0, found: '', foundAt: -1 };
     this.#seen.set(name.text, seen);
     if (name.id >= 0) this.#known[name.id] = seen;
     return seen;
@@ -264,12 +278,12 @@ export class HeaderEncoder {
 
   /** A hostile peer can send unlimited names, so names without a live entry are dropped. */
   #forget(): void {
-    for (const [text, { name, entries }] of this.#seen) {
-      if (entries.size === 0 && name.id < 0) this.#seen.delete(text);
+    for (const [text, { name, newest }] of this.#seen) {
+      if (newest < this.#next - this.#count && name.id < 0) this.#seen.delete(text);
     }
   }
 
-  #add(seen: SeenName, value: string): void {
+  #add(seen: SeenName, value: string, hash: number): void {
     const size = seen.name.text.length + value.length + ENTRY_OVERHEAD;
     this.#evict(size);
     if (size > this.#capacity) return;
@@ -278,7 +292,7 @@ export class HeaderEncoder {
     this.#owners[slot] = seen;
     this.#values[slot] = value;
     this.#sizes[slot] = size;
-    seen.entries.set(value, this.#next);
+    this.#hashes[slot] = hash;
     seen.newest = this.#next++;
     this.#count++;
     this.#size += size;
@@ -287,7 +301,6 @@ export class HeaderEncoder {
   #evict(room: number): void {
     while (this.#count > 0 && this.#size + room > this.#capacity) {
       const slot = (this.#next - this.#count) % RING;
-      this.#owners[slot]?.entries.delete(this.#values[slot] ?? '');
       this.#size -= this.#sizes[slot] ?? 0;
       this.#count--;
       this.#generation++;

@@ -35,6 +35,7 @@ const NO_VALUES: ReadonlyMap<string, number> = new Map();
 function knownNames(): ReadonlyMap<string, HeaderName> {
   const policies = new Map<string, number>();
   for (const [names, policy] of [
+    ['cache-status x-trickster-result', ADAPTIVE],
     [PLAIN_NAMES, PLAIN],
     [EAGER_NAMES, EAGER],
     [NEVER_NAMES, NEVER],

@@ -1,3 +1,5 @@
+import { interned } from '../../../base/text/interned.js';
+
 /** RFC 7541 appendix A; entry `i` of the table is name `[2i]` and value `[2i + 1]`. Index 0 is not used. */
 export const STATIC_FIELDS: readonly string[] = (
   '|:authority|:method GET|:method POST|:path /|:path /index.html|:scheme http|:scheme https|:status 200|' +
@@ -13,7 +15,8 @@ export const STATIC_FIELDS: readonly string[] = (
   .flatMap((entry) => {
     const space = entry.indexOf(' ');
     return space < 0 ? [entry, ''] : [entry.slice(0, space), entry.slice(space + 1)];
-  });
+  })
+  .map(interned);
 
 /** Entries of the static table; the first entry of the dynamic table has the next index. */
 export const STATIC_LENGTH = 61;

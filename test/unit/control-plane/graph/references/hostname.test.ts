@@ -1,5 +1,4 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
 
 import {
   coversHostname,
@@ -7,13 +6,15 @@ import {
   intersectHostnames,
 } from '../../../../../src/control-plane/graph/references/hostname.js';
 
-const label = fc.constantFrom('a', 'b', 'c');
-const name = fc.array(label, { minLength: 1, maxLength: 3 }).map((labels) => labels.join('.'));
-const hostname = fc.oneof(
-  fc.constant(''),
-  name,
-  name.map((suffix) => `*.${suffix}`),
-);
+/** One label ends in the other, so a suffix need not begin at a dot. */
+const LABELS = ['a', 'ba'];
+const namesUpTo = (labels: number): readonly string[] =>
+  labels === 0
+    ? []
+    : LABELS.flatMap((label) => [label, ...namesUpTo(labels - 1).map((rest) => `${label}.${rest}`)]);
+const HOSTNAMES = ['', ...namesUpTo(3).flatMap((name) => [name, `*.${name}`])];
+const PAIRS = HOSTNAMES.flatMap((a) => HOSTNAMES.map((b) => [a, b] as const));
+const HOSTS = namesUpTo(4);
 
 /** What a person would say a hostname matches. */
 function matches(pattern: string, host: string): boolean {
@@ -23,50 +24,21 @@ function matches(pattern: string, host: string): boolean {
 }
 
 describe('hostname', () => {
-  const cases: readonly (readonly [string, string, string | undefined])[] = [
-    ['', '', ''],
-    ['', 'a.test', 'a.test'],
-    ['*.example.test', 'a.example.test', 'a.example.test'],
-    ['*.example.test', 'x.y.example.test', 'x.y.example.test'],
-    ['*.example.test', 'example.test', undefined],
-    ['*.example.test', '*.deep.example.test', '*.deep.example.test'],
-    ['*.example.test', '*.test', '*.example.test'],
-    ['*.example.test', 'badexample.test', undefined],
-    ['*.a.test', '*.b.test', undefined],
-  ];
-  for (const [a, b, common] of cases) {
-    it(`"${a}" and "${b}" have ${common === undefined ? 'nothing' : `"${common}"`} in common`, () => {
-      expect(intersectHostnames(a, b)).to.equal(common);
-    });
-  }
-
-  it('intersects without regard to order, and with itself to itself', () => {
-    fc.assert(
-      fc.property(hostname, hostname, (a, b) => {
-        expect(intersectHostnames(a, b)).to.equal(intersectHostnames(b, a));
-        expect(intersectHostnames(a, a)).to.equal(a);
-      }),
-    );
-  });
-
   it('has in common exactly the hosts that both match', () => {
-    fc.assert(
-      fc.property(hostname, hostname, name, (a, b, host) => {
-        const common = intersectHostnames(a, b);
-        const expected = matches(a, host) && matches(b, host);
-        expect(common !== undefined && matches(common, host)).to.equal(expected);
-      }),
-    );
+    for (const [a, b] of PAIRS) {
+      const both = HOSTS.filter((host) => matches(a, host) && matches(b, host)).join();
+      const expected = HOSTNAMES.find((one) => HOSTS.filter((host) => matches(one, host)).join() === both);
+      expect(intersectHostnames(a, b), `"${a}" and "${b}"`).to.equal(expected);
+    }
   });
 
   it('lists in its chain what covers it, most specific first', () => {
     expect(hostnameChain('a.b.test')).to.deep.equal(['a.b.test', '*.b.test', '*.test', '']);
     expect(hostnameChain('*.b.test')).to.deep.equal(['*.b.test', '*.test', '']);
     expect(hostnameChain('')).to.deep.equal(['']);
-    fc.assert(
-      fc.property(hostname, hostname, (outer, inner) => {
-        expect(hostnameChain(inner).includes(outer)).to.equal(coversHostname(outer, inner));
-      }),
-    );
+    for (const [outer, inner] of PAIRS)
+      expect(hostnameChain(inner).includes(outer), `"${outer}" and "${inner}"`).to.equal(
+        coversHostname(outer, inner),
+      );
   });
 });

@@ -58,14 +58,14 @@ describe('createPicker', () => {
     for (const { state } of members.slice(1)) state.succeeded(20, undefined);
     expect(count(pick({ method: 'lt' }, 8), 'a')).to.equal(2);
     members[0]!.state.begin();
-    expect(pick({ method: 'lt' }, 8)).not.to.include('a');
+    expect(pick({ method: 'lt' }, 8)).to.match(/^[^a]{8}$/);
   });
 
   it('lt takes an endpoint that fails fast for a slow one', () => {
     for (const { state } of members) state.succeeded(20, undefined);
     members[2]!.state.reset(true);
     members[2]!.state.failed(1, 500, undefined);
-    expect(pick({ method: 'lt' }, 8)).not.to.include('c');
+    expect(pick({ method: 'lt' }, 8)).to.match(/^[^c]{8}$/);
   });
 
   it('lt gives an endpoint its share again within 30 s of one response that took a minute', () => {
@@ -98,7 +98,7 @@ describe('createPicker', () => {
     for (let waiting = 0; waiting < 3; waiting++) members[0]!.state.begin();
     now += 50_000;
     for (const { state } of members.slice(1)) state.succeeded(20, undefined);
-    expect(pick({ method: 'lt' }, 8)).not.to.include('a');
+    expect(pick({ method: 'lt' }, 8)).to.match(/^[^a]{8}$/);
   });
 
   it('p2c gives the busiest nothing and leaves out nobody else', () => {

@@ -11,6 +11,25 @@ function read(headers: Record<string, string>, method = 'BAN', hasBody = false) 
 }
 
 describe('readPurge', () => {
+  for (const [name, value] of Object.entries({
+    'x-purge-key': 'secret',
+    'x-ban-key': 'secret',
+    'x-acquia-purge': 'site',
+    'x-varnish-purge': 'yes',
+    'x-url': '/',
+    'x-purge-url': 'http://a.test/',
+  }))
+    it(`purges the URL despite ${name}: ${value}, which selects nothing else`, () => {
+      expect(read({ [name]: value }, 'PURGE')).to.deep.include({ urls: ['http://a.test/'] });
+    });
+
+  it("does not take Acquia's purge of a whole site for one of a path", () => {
+    const fields = new FieldList(['x-acquia-purge', 'shop']);
+    expect(
+      readPurge({ method: 'BAN', uri: 'http://a.test/site', target: '/site', fields, hasBody: false }, []),
+    ).to.include('not supported');
+  });
+
   for (const [header, value, tags] of [
     ['x-magento-tags-pattern', '((^|,)cms_b_18+(,|$))|((^|,)cat_p_1(,|$))', ['cms_b_18+', 'cat_p_1']],
     ['xkey-purge', 'App\\Entity\\Post p2', ['App\\Entity\\Post', 'p2']],

@@ -31,7 +31,7 @@ function snippet(value: Template, variable = 'tenant'): Step {
 
 /** A request rule calls `rewrite` for the case that matches. */
 const ruleCase: Step = (exchange, tenant) => {
-  rewriterOf('host', 'set', tenant).rewrite(exchange);
+  rewriterOf('host', 'set', tenant).edit(exchange);
 };
 
 const CONSTANT: Readonly<Record<string, Step>> = {

@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { VARIANT_INDEX_STATUS } from '../../../../../src/engine/cache/keys/variants.js';
 import { NO_TERMS } from '../../../../../src/engine/cache/semantics/request-terms.js';
 import * as gate from '../../../../../src/engine/cache/sharing/gate.js';
-import type { Requester, SharedResult } from '../../../../../src/engine/cache/sharing/verdicts.js';
+import type { SharedResult } from '../../../../../src/engine/cache/sharing/verdicts.js';
 import type { StoredResponse } from '../../../../../src/engine/cache/stored-response.js';
 import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../../../../src/engine/cache/stores/cache-store.js';
@@ -16,11 +16,16 @@ import type { Exchange } from '../../../../../src/engine/pipeline/exchange/excha
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+import { Requester, RequesterRules } from '../../../../../src/engine/cache/sharing/requester.js';
 
 const [URI_KEY, VARIANT_KEY] = [cacheKeyOf('page'), cacheKeyOf('variant')];
 const RULES = { negativeTtls: new Map<number, number>() };
-const ANONYMOUS: Requester = { authorized: false, hasCookies: false, isPersonal: false };
-const USER: Requester = { authorized: 'identified', hasCookies: false, isPersonal: true };
+const requesterOf = (exchange: Exchange) => new Requester(exchange, new RequesterRules(CACHING_POLICY));
+const ANONYMOUS = requesterOf(new FakeExchange({}));
+const USER = requesterOf(
+  Object.assign(new FakeExchange({}), { caller: { user: '', identity: [], principal: 'ann' } }),
+);
+const BEARER = requesterOf(new FakeExchange({ headers: { authorization: 'Bearer ann' } }));
 const FRESH = 'max-age=60, stale-if-error=60';
 
 const headersOf = (control: string, ...more: string[]) =>
@@ -38,9 +43,8 @@ function offer(
 ) {
   const plan = { policy: CACHING_POLICY, rules: RULES, keys: { ignoresPartOfQuery: () => ignoresQuery } };
   return gate.permitStoring(
-    { exchange, requester, uriKey: URI_KEY, plan },
+    { exchange, requester, uriKey: URI_KEY, key: URI_KEY, store: {} as CacheStore, plan },
     { status, fields, receivedAtMs: 0 },
-    new FieldList(),
   );
 }
 
@@ -61,7 +65,7 @@ function objectOf(fields: FieldList, changes: Partial<StoredResponse> = {}, key 
 }
 
 function requestOf(changes: Partial<gate.ServingRequest> = {}): gate.ServingRequest {
-  const [exchange, plan] = [exchangeOf(), { policy: CACHING_POLICY }];
+  const [exchange, plan] = [exchangeOf(), { policy: CACHING_POLICY, rules: RULES }];
   return {
     exchange,
     plan,
@@ -76,7 +80,7 @@ function requestOf(changes: Partial<gate.ServingRequest> = {}): gate.ServingRequ
 
 describe('the permission to store', () => {
   it('is withheld if a filter or a snippet refuses it', () => {
-    const snippet = { hasConditions: true, storing: () => 'proxy-no-cache' as const };
+    const snippet = { setsLifetime: true, hasConditions: true, storing: () => 'proxy-no-cache' as const };
     expect(offer(headersOf(FRESH), { exchange: exchangeOf({ refusal: 'set-cookie' }) })).to.equal(
       'set-cookie',
     );
@@ -84,7 +88,11 @@ describe('the permission to store', () => {
   });
 
   it("takes a snippet's lifetime, and withholds the cookie that it ignores", () => {
-    const snippet = { hasConditions: false, storing: () => ({ lifetimeMs: 5, ignoresSetCookie: true }) };
+    const snippet = {
+      setsLifetime: true,
+      hasConditions: false,
+      storing: () => ({ lifetimeMs: 5, ignoresSetCookie: true }),
+    };
     expect(
       offer(headersOf(FRESH, 'set-cookie', 'a=1'), { exchange: exchangeOf({ snippet }) }),
     ).to.deep.include({ lifetimeMs: 5, withheld: ['set-cookie'], negative: false });
@@ -177,9 +185,7 @@ describe('the permission to serve', () => {
   });
 
   it('is given for a fresh response to a request that could not refresh it', () => {
-    expect(groundsOf(objectOf(headersOf(FRESH)), { requester: { ...USER, authorized: true } })).to.deep.equal(
-      ALL,
-    );
+    expect(groundsOf(objectOf(headersOf(FRESH)), { requester: BEARER })).to.deep.equal(ALL);
   });
 
   it('is not given for a variant index or a failed precondition', () => {
@@ -217,11 +223,23 @@ describe('the permission to serve', () => {
   for (const [versions, status, control, isCurrent] of rollouts)
     it(`is given ${isCurrent ? 'always' : 'only on errors'} for an old ${status} with "${control}" among the versions ${versions.join()}`, () => {
       const terms = { ...objectOf(headersOf(control)).response.terms, version: 'old' };
-      const plan = { policy: CACHING_POLICY, upstream: { versions } };
+      const plan = { policy: CACHING_POLICY, rules: RULES, upstream: { versions } };
       expect(groundsOf(objectOf(headersOf(control), { status, terms }), { plan })).to.deep.equal(
         isCurrent ? ALL : ['candidate', 'stale-if-error'],
       );
     });
+
+  it('is given only on errors for the immutable fallback page of an old version', () => {
+    const fields = headersOf(`${FRESH}, immutable`, 'content-type', 'text/html');
+    const terms = { ...objectOf(fields).response.terms, version: 'old' };
+    const plan = { policy: CACHING_POLICY, rules: RULES, upstream: { versions: ['new'] } };
+    expect(groundsOf(objectOf(fields, { terms }), { plan })).to.deep.equal(['candidate', 'stale-if-error']);
+  });
+
+  it("is not given for a user's response without a lifetime that an earlier release has stored", () => {
+    const terms = { ...objectOf(headersOf('')).response.terms, isAnonymous: false };
+    expect(groundsOf(objectOf(headersOf(''), { terms }))).to.deep.equal([]);
+  });
 
   it('extends to a decompressed copy', () => {
     const [stored, decoded] = [
@@ -232,29 +250,6 @@ describe('the permission to serve', () => {
       stored: decoded,
       grounds: 'confirmed',
     });
-  });
-});
-
-describe('the permission to update with a 304', () => {
-  const storedWith = (control: string, status = 200) =>
-    objectOf(headersOf(control, 'x-user', 'ann'), { status }).response;
-
-  it('needs every header of a response without a lifetime', () => {
-    expect(
-      ['no-cache', FRESH].map((control) => gate.mayUpdate(storedWith(control), headersOf(control))),
-    ).to.deep.equal([false, true]);
-  });
-
-  it('is withheld if a new cookie comes with other headers', () => {
-    const mayUpdate = (user: string) =>
-      gate.mayUpdate(storedWith(FRESH), headersOf('max-age=5', 'set-cookie', 'a=1', 'x-user', user));
-    expect(['ann', 'bob'].map(mayUpdate)).to.deep.equal([true, false]);
-  });
-
-  it('does not let a cookie spare the fetch of a redirect', () => {
-    expect(gate.needsWholeResponse(storedWith('no-cache', 301), headersOf('', 'set-cookie', 'a=1'))).to.equal(
-      true,
-    );
   });
 });
 
@@ -278,7 +273,7 @@ describe('the permission to query', () => {
     { bypass: 'proxy-cache-bypass' },
     { isRefresh: true },
     { snippetKey: 'ann' },
-    { snippet: { hasConditions: true, storing: () => undefined } },
+    { snippet: { setsLifetime: true, hasConditions: true, storing: () => undefined } },
   ];
   for (const directives of snippets)
     it(`is withheld after a snippet's ${JSON.stringify(directives)}`, () => {

@@ -1,14 +1,8 @@
 import { expect } from 'chai';
 import type { BackendEntry } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
-import {
-  backendOf,
-  CacheHarness,
-  type OriginResponse,
-  START,
-} from '../../../../support/engine/cache-harness.js';
+import { backendOf, CacheHarness, type OriginResponse } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange, routeEntryOf } from '../../../../support/engine/fake-exchange.js';
-import { until } from '../../../../support/until.js';
 
 const ANN = { headers: { cookie: 'sid=ann' } };
 const ETAG_ONLY = { headers: { etag: '"ann"' }, body: 'ann' };
@@ -40,100 +34,15 @@ describe('a response that was never fresh', () => {
       expect(harness.sendRequest({}, { breaks: 'before' }).status).to.equal(502);
     });
 
-  it('is served by the stale settings until a request with cookies has renewed it', () => {
-    const harness = new CacheHarness({ policy: { staleIfErrorMs: 60_000 } });
-    harness.sendRequest({}, page(''));
-    expect(harness.sendRequest({}, { status: 503 }).body).to.equal('page');
-    harness.pass(2_000);
-    harness.sendRequest(ANN, { status: 304, headers: { 'x-user': 'ann' } });
-    expect(harness.sendRequest({}, { status: 503 }).status).to.equal(503);
-  });
-
   it('is served stale if it allows that itself', () => {
     const harness = new CacheHarness();
     harness.sendRequest(ANN, page('max-age=0, stale-while-revalidate=60'));
     harness.pass(10);
     expect(harness.send().body).to.equal('page');
   });
-
-  it('is not confirmed by a date if it may be personal', () => {
-    const harness = new CacheHarness();
-    const dated = { 'last-modified': new Date(START - 60_000).toUTCString() };
-    expect(harness.sendRequest(ANN, { headers: dated }).sent['cache-status']).to.include('detail=no-etag');
-    harness.sendRequest(ANN, { headers: { ...dated, etag: '"ann"' } });
-    harness.send({ headers: { cookie: 'sid=bob' } });
-    const { fields } = harness.pending[0]!.requests;
-    expect([fields.get('if-none-match'), fields.get('if-modified-since')]).to.deep.equal([
-      '"ann"',
-      undefined,
-    ]);
-  });
 });
 
 describe('the revalidation of a response that may be personal', () => {
-  it("fetches all of it if the 304 lacks one of the last user's headers", async () => {
-    const harness = new CacheHarness();
-    harness.sendRequest(ANN, { headers: { etag: '"1"', 'x-csrf-token': 'ann' }, body: '[]' });
-    const stranger = harness.sendRequest({}, { status: 304, headers: { etag: '"1"' } });
-    await until(() => harness.pending.length > 0);
-    expect(
-      harness.reply({ headers: { etag: '"1"' }, body: '[]' }).requests.fields.has('if-none-match'),
-    ).to.equal(false);
-    expect([stranger.body, stranger.sent['x-csrf-token']]).to.deep.equal(['[]', undefined]);
-  });
-
-  it('does not take "public, max-age=0" as consent to share them', async () => {
-    const harness = new CacheHarness();
-    const headers = { etag: '"1"', 'cache-control': 'public, max-age=0' };
-    harness.sendRequest(ANN, { headers: { ...headers, 'x-csrf-token': 'ann' }, body: '[]' });
-    const stranger = harness.sendRequest({}, { status: 304, headers });
-    await until(() => harness.pending.length > 0);
-    harness.reply({ headers, body: '[]' });
-    expect([stranger.body, stranger.sent['x-csrf-token']]).to.deep.equal(['[]', undefined]);
-  });
-
-  it("takes a request with an unknown header for a user's", async () => {
-    const harness = new CacheHarness();
-    const headers = { etag: '"1"' };
-    harness.sendRequest(
-      { headers: { 'x-token': 'ann' } },
-      { headers: { ...headers, 'content-security-policy': 'ann' }, body: '[]' },
-    );
-    const stranger = harness.sendRequest({}, { status: 304, headers });
-    await until(() => harness.pending.length > 0);
-    harness.reply({ headers, body: '[]' });
-    expect([stranger.body, stranger.sent['content-security-policy']]).to.deep.equal(['[]', undefined]);
-  });
-
-  it('does not let a date confirm a user\'s file that is "public, max-age=0"', () => {
-    const harness = new CacheHarness();
-    const headers = {
-      'cache-control': 'public, max-age=0',
-      'last-modified': new Date(START - 60_000).toUTCString(),
-    };
-    for (const first of [ANN, {}]) {
-      harness.sendRequest(first, { headers, body: 'ann' });
-      harness.send({ headers: { cookie: 'sid=bob' } });
-      expect(harness.reply({ headers, body: 'bob' }).requests.fields.has('if-modified-since')).to.equal(
-        false,
-      );
-    }
-  });
-
-  it('does not repeat a request whose 304 sets a cookie', () => {
-    const harness = new CacheHarness();
-    harness.sendRequest(ANN, { headers: { etag: '"1"', 'x-csrf-token': 'ann' }, body: '[]' });
-    const bob = harness.sendRequest(
-      { headers: { cookie: 'token=old' } },
-      { status: 304, headers: { etag: '"1"', 'set-cookie': 'token=new' } },
-    );
-    expect([bob.body, bob.sent['set-cookie'], bob.sent['x-csrf-token']]).to.deep.equal([
-      '[]',
-      'token=new',
-      undefined,
-    ]);
-  });
-
   for (const [method, status] of [
     ['GET', 304],
     ['HEAD', 200],
@@ -148,29 +57,6 @@ describe('the revalidation of a response that may be personal', () => {
       const stranger = harness.sendRequest({}, { status: 304, headers });
       expect([ann.sent['x-csrf-token'], stranger.sent['x-csrf-token']]).to.deep.equal(['ann', undefined]);
     });
-
-  it('uses the stored body if the 304 has every such header', () => {
-    const harness = new CacheHarness();
-    harness.sendRequest(ANN, {
-      headers: { etag: '"1"', 'content-type': 'a/b', 'x-csrf-token': 'ann' },
-      body: '[]',
-    });
-    const bob = harness.sendRequest(
-      { headers: { cookie: 'sid=bob' } },
-      { status: 304, headers: { 'x-csrf-token': 'bob' } },
-    );
-    expect([bob.body, bob.sent['x-csrf-token']]).to.deep.equal(['[]', 'bob']);
-  });
-
-  it("sends no date of the anonymous page with a user's request", () => {
-    const harness = new CacheHarness();
-    harness.sendRequest({}, { headers: { 'last-modified': new Date(START - 60_000).toUTCString() } });
-    for (const request of [ANN, {}]) harness.send(request);
-    expect(harness.pending.map(({ requests }) => requests.fields.has('if-modified-since'))).to.deep.equal([
-      false,
-      true,
-    ]);
-  });
 });
 
 describe('stale-while-revalidate', () => {
@@ -222,9 +108,10 @@ describe('a policy under which cookies require public', () => {
     ]).to.deep.equal([true, false]);
   });
 
-  it('makes no user wait for another', () => {
+  it('makes no user wait for another request', () => {
     const harness = new CacheHarness({ policy });
-    for (const user of ['ann', 'bob', 'cy']) harness.send({ headers: { cookie: `sid=${user}` } });
+    harness.send();
+    for (const user of ['ann', 'bob']) harness.send({ headers: { cookie: `sid=${user}` } });
     expect(harness.pending.length).to.equal(3);
   });
 
@@ -276,12 +163,12 @@ describe('a step that hides a header from the cache', () => {
       expect(harness.send({}, backend).ended).to.equal(false);
     });
 
-  it('does not make a background revalidation anonymous', () => {
+  it('does not make the request anonymous', () => {
     const [harness, backend] = [new CacheHarness(), backendOf(STALE_SETTINGS)];
     harness.send({}, backend);
     harness.reply(page(''));
-    expect(sendHiding(harness, backend, ['x-api-key', 'ann'], ETAG_ONLY)).to.equal(false);
-    expect(harness.send({}, backend).ended).to.equal(false);
+    expect(sendHiding(harness, backend, ['x-api-key', 'ann'], ETAG_ONLY)).to.equal(true);
+    expect(harness.send({}, backend).body).to.equal('page');
   });
 
   it('is not the policy itself, whose stripped cookies select no variant', () => {

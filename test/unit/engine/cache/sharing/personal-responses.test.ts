@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { backendOf, CacheHarness, START } from '../../../../support/engine/cache-harness.js';
-import { until } from '../../../../support/until.js';
+import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+import { Tenants } from '../../../../../src/engine/cache/sharing/tenants.js';
 
 const ANN = { headers: { cookie: 'sid=ann' } };
 const BOB = { headers: { cookie: 'sid=bob' } };
@@ -27,7 +28,7 @@ describe('a request header', () => {
     const names = `accept accept-encoding accept-language origin priority referer sec-ch-ua sec-fetch-dest sec-purpose
       traceparent upgrade-insecure-requests user-agent x-forwarded-for x-forwarded-host x-request-id
       akamai-origin-hop fastly-ff fastly-ssl x-appgw-trace-id x-azure-fdid x-azure-requestchain x-original-host
-      x-original-url x-timer`;
+      x-original-url x-timer cf-warp-tag-id cf-ipcity x-envoy-peer-metadata-id hx-request turbo-frame x-newrelic-id`;
     expect(isConfirmedByDate(Object.fromEntries(names.split(/\s+/).map((name) => [name, 'a'])))).to.equal(
       true,
     );
@@ -58,7 +59,7 @@ describe('"public, max-age=0" with a lifetime from the policy', () => {
       const isShared = (headers: Record<string, string>, control = FILE['cache-control']): boolean => {
         const harness = new CacheHarness({ policy: { cookiesRequirePublic: true, ...lifetime } });
         harness.sendRequest({ headers }, { headers: { 'cache-control': control, etag: '"1"' } });
-        return harness.send(BOB).ended;
+        return harness.send().ended;
       };
       expect([isShared(ANN.headers), isShared({ authorization: 'Bearer ann' })]).to.deep.equal([
         false,
@@ -133,33 +134,229 @@ for (const age of [{ age: '100' }, { date: new Date(START - 100_000).toUTCString
     });
   });
 
-describe('a 304 with only an ETag', () => {
-  const headers = { etag: '"1"' };
-  const named = (user: string) => ({
-    ...headers,
-    'content-disposition': `attachment; filename="${user}.pdf"`,
+describe('a response without a lifetime', () => {
+  const page = (body: string) => ({ headers: { etag: '"1"' }, body });
+  const policy = { staleWhileRevalidateMs: 60_000, staleIfErrorMs: 60_000 };
+
+  for (const name of ['cookie', 'x-token'])
+    it(`is neither stored from nor revalidated for a request with ${name}`, () => {
+      const harness = new CacheHarness({ policy });
+      const headers = { [name]: 'ann', 'if-none-match': '"own"' };
+      for (const _ of ['without an entry', 'with the anonymous entry']) {
+        const ann = harness.send({ headers });
+        expect(harness.reply(page('ann')).requests.fields.get('if-none-match')).to.equal('"own"');
+        expect(ann.sent['cache-status']).to.include(`detail=personal; header="${name}"`);
+        expect(harness.sendRequest({}, page('all')).body).to.equal('all');
+      }
+      expect(harness.sendRequest({ headers }, { status: 503 }).body).to.equal('all');
+    });
+
+  it('replaces an error for a request with Authorization only by its own directive', () => {
+    const statuses = ['', 'stale-if-error=60'].map((control) => {
+      const harness = new CacheHarness({ policy });
+      harness.sendRequest({}, { headers: { etag: '"1"', 'cache-control': control } });
+      return harness.sendRequest({ headers: { authorization: 'a' } }, { status: 503 }).status;
+    });
+    expect(statuses).to.deep.equal([503, 200]);
   });
 
-  it("does not confirm another user's file name", async () => {
-    const harness = new CacheHarness();
-    harness.sendRequest(ANN, { headers: named('ann') });
-    const bob = harness.sendRequest(BOB, { status: 304, headers });
-    await until(() => harness.pending.length > 0);
-    harness.reply({ headers: named('bob') });
-    expect(bob.sent).to.include(named('bob'));
+  it('replaces only the failure of a personal request itself', () => {
+    const harness = new CacheHarness({ policy });
+    harness.sendRequest({}, page('all'));
+    expect(harness.sendRequest(ANN, { status: 500 }).body).to.equal('all');
+    expect(harness.sendRequest(BOB, page('bob')).body).to.equal('bob');
   });
 
-  it('confirms the file name that anonymous clients get', () => {
-    const harness = new CacheHarness();
-    harness.sendRequest({}, { headers: named('all') });
-    expect(harness.sendRequest({}, { status: 304, headers }).sent).to.include(named('all'));
+  for (const name of ['hx-current-url', 'cf-ipcity', 'x-envoy-original-host'])
+    it(`is used only for the same ${name}`, () => {
+      const harness = new CacheHarness({ policy });
+      for (const value of ['one', 'two'])
+        expect(harness.sendRequest({ headers: { [name]: value } }, page(value)).body).to.equal(value);
+      expect(harness.send({ headers: { [name]: 'two' } }).body).to.equal('two');
+    });
+
+  for (const [names, control, status] of [
+    [['cf-ipcity'], 'stale-if-error=600', 200],
+    [['cf-ipcity'], 'public', 503],
+    [['hx-request', 'cf-ipcity'], 'stale-if-error=600', 503],
+    [['turbo-frame'], 'stale-if-error=600', 503],
+  ] as const)
+    it(`gives other clients ${status} in an outage if it was fetched with ${names.join()} and says ${control}`, () => {
+      for (const headers of [{}, { 'cf-ipcity': 'two' }, { 'cf-ipcity': 'one', ...ANN.headers }]) {
+        const harness = new CacheHarness({ policy });
+        harness.sendRequest(
+          { headers: Object.fromEntries(names.map((name) => [name, 'one'])) },
+          { headers: { etag: '"1"', 'cache-control': `max-age=0, ${control}` } },
+        );
+        expect(harness.sendRequest({ headers }, { status: 503 }).status).to.equal(status);
+      }
+    });
+
+  it('keeps no request for a part of it waiting', () => {
+    const harness = new CacheHarness({ policy });
+    harness.sendRequest({}, page('page'));
+    for (const _ of [1, 2, 3]) harness.send({ headers: { 'hx-request': 'true' } });
+    expect(harness.pending).to.have.length(3);
   });
 
-  it('and a cookie leaves the restrictions and CORS headers of the page', () => {
+  it('is fetched in slices for anonymous requests after a personal one', () => {
     const harness = new CacheHarness();
-    const kept = { 'content-security-policy': "default-src 'self'", 'access-control-allow-origin': '*' };
-    harness.sendRequest(ANN, { headers: { ...named('ann'), ...kept } });
-    const bob = harness.sendRequest(BOB, { status: 304, headers: { ...headers, 'set-cookie': 'sid=new' } });
-    expect(bob.sent).to.include({ ...kept, 'content-disposition': 'attachment' });
+    const headers = { etag: '"1"', 'content-range': 'bytes 0-65535/200000' };
+    harness.sendRequest(
+      { headers: { ...ANN.headers, range: 'bytes=0-65535' } },
+      { status: 206, headers, body: 'a'.repeat(65_536) },
+    );
+    for (const own of [BOB.headers, {}]) harness.send({ headers: { ...own, range: 'bytes=0-9' } });
+    expect(harness.pending.map(({ requests }) => requests.fields.get('range'))).to.deep.equal([
+      'bytes=0-9',
+      'bytes=0-65535',
+    ]);
+  });
+
+  it('keeps a page apart from the part that htmx requests', () => {
+    const harness = new CacheHarness({ policy });
+    const htmx = { headers: { 'hx-request': 'true' } };
+    harness.sendRequest(htmx, page('part'));
+    expect(harness.sendRequest(htmx, { status: 503 }).body).to.equal('part');
+    expect(harness.sendRequest({}, { status: 503 }).status).to.equal(503);
+    expect(harness.sendRequest({}, page('page')).body).to.equal('page');
+    expect(harness.sendRequest(htmx, page('part')).body).to.equal('part');
+    expect(harness.sendRequest({}, { status: 503 }).body).to.equal('page');
+  });
+
+  for (const [control, maxTtlMs] of [
+    ['max-age=60', 0],
+    ['max-age=60, no-cache="set-cookie", no-cache', 60_000],
+  ] as const)
+    it(`includes "${control}" under a maxTTL of ${maxTtlMs} ms`, () => {
+      const harness = new CacheHarness({ policy: { maxTtlMs } });
+      for (const first of [ANN, {}]) {
+        harness.sendRequest(first, { headers: { etag: '"1"', 'cache-control': control } });
+        expect(
+          harness.sendRequest({ headers: { 'cache-control': 'max-stale' } }, { status: 401 }).status,
+        ).to.equal(401);
+      }
+    });
+});
+
+describe('a request with Authorization', () => {
+  const bearer = { headers: { authorization: 'a' } };
+  const policy = { defaultTtlMs: 60_000 };
+
+  it('does not revalidate a response whose lifetime is from the policy', () => {
+    const harness = new CacheHarness({ policy });
+    harness.sendRequest({}, { headers: { etag: '"1"', 'cache-control': 'stale-while-revalidate=60' } });
+    harness.send(bearer);
+    expect(harness.reply().requests.fields.has('if-none-match')).to.equal(false);
+  });
+
+  for (const [control, current, status] of [
+    ['stale-if-error=60', policy, 200],
+    ['stale-if-error=60', {}, 503],
+    ['public', { ...policy, staleIfErrorMs: 60_000 }, 503],
+  ] as const)
+    it(`gets ${status} in an outage for "${control}" under ${JSON.stringify(current)}`, () => {
+      const harness = new CacheHarness({ policy });
+      harness.sendRequest({}, { headers: { 'cache-control': control } });
+      harness.send(bearer, backendOf(current));
+      expect(harness.reply({ status: 503 }).exchange.status).to.equal(status);
+    });
+
+  it('does not wait for another after a browser has stored an asset', () => {
+    const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
+    harness.sendRequest({ ...ANN, target: '/asset' }, { headers: { 'cache-control': 'public, max-age=60' } });
+    for (const _ of [1, 2]) harness.send(bearer);
+    expect(harness.pending).to.have.length(2);
+  });
+
+  for (const [value, control, isHit] of [
+    ['a', 'public', true],
+    ['a', 'max-age=60', false],
+    ['other', 'public', false],
+  ] as const)
+    it(`is ${isHit ? 'a hit' : 'a miss'} for "${control}" if the gateway's constant is "${value}"`, () => {
+      const harness = new CacheHarness();
+      const backend = { ...backendOf(policy), constantHeaders: [{ name: 'Authorization', value }] };
+      harness.send(bearer, backend);
+      harness.reply({ headers: { 'cache-control': control } });
+      expect(harness.send(bearer, backend).ended).to.equal(isHit);
+    });
+});
+
+describe("requests with the gateway's constant Authorization", () => {
+  it('wait for each other only after the backend has shared a response', () => {
+    const fetches = ['max-age=60', 'public, max-age=60'].map((control) => {
+      const harness = new CacheHarness();
+      const backend = { ...backendOf(), constantHeaders: [{ name: 'Authorization', value: 'a' }] };
+      const headers = { authorization: 'a' };
+      harness.send({ headers }, backend);
+      harness.reply({ headers: { 'cache-control': control } });
+      for (const _ of [1, 2]) harness.send({ target: '/other', headers }, backend);
+      return harness.pending.length;
+    });
+    expect(fetches).to.deep.equal([2, 1]);
+  });
+});
+
+describe("the policy's lifetime", () => {
+  it("ends with the backend's for a request with Authorization, in both directions", () => {
+    const bearer = { headers: { authorization: 'a' } };
+    for (const [first, second] of [
+      [bearer, {}],
+      [{}, bearer],
+    ]) {
+      const harness = new CacheHarness({ policy: { minTtlMs: 60_000 } });
+      harness.sendRequest(first, { headers: { 'cache-control': 'public, max-age=5' } });
+      expect(harness.send(second).ended).to.equal(true);
+      harness.pass(6_000);
+      expect(harness.send(second).ended).to.equal(false);
+    }
+  });
+
+  it('is shortened or removed without a purge', () => {
+    const harness = new CacheHarness({ policy: { defaultTtlMs: 60_000 } });
+    harness.sendRequest(ANN);
+    harness.pass(6_000);
+    const policies = [{ defaultTtlMs: 90_000 }, { defaultTtlMs: 9_000 }, { defaultTtlMs: 5_000 }, {}];
+    expect(policies.map((policy) => harness.send(BOB, backendOf(policy)).ended)).to.deep.equal([
+      true,
+      true,
+      false,
+      false,
+    ]);
+  });
+});
+
+describe('the key and the description of a stored response', () => {
+  it('hold no cookie or token in clear text', () => {
+    const harness = new CacheHarness({ policy: { keyCookies: ['sid'], keyHeaders: ['x-token'] } });
+    const [keys, begin] = [new Array<string>(), harness.store.begin.bind(harness.store)];
+    harness.store.begin = (key, body) => {
+      keys.push(key.text + JSON.stringify(body.description));
+      return begin(key, body);
+    };
+    const headers = { cookie: 'sid=secret', authorization: 'secret', 'x-token': 'secret' };
+    harness.sendRequest(
+      { headers },
+      { headers: { 'cache-control': 'public, max-age=60', vary: 'cookie, authorization' } },
+    );
+    expect(harness.send({ headers }).ended).to.equal(true);
+    expect(keys.join()).to.contain('authorization').and.not.contain('secret');
+  });
+});
+
+describe('the key of series behind a proxy', () => {
+  it("has the original path, but neither the window nor the proxy's request ID", () => {
+    const keyOf = (tenant: string, end: string): string => {
+      const target = `/query?end=${end}`;
+      const headers = {
+        'x-original-url': tenant + target,
+        'x-appgw-trace-id': end,
+        'x-varnish': end,
+        'cloudfront-viewer-address': end,
+      };
+      return new Tenants({ keyHeaders: [] }).keyOf(new FakeExchange({ target, headers }));
+    };
+    expect(keyOf('/a', '1')).to.equal(keyOf('/a', '2')).and.not.equal(keyOf('/b', '1'));
   });
 });

@@ -1,6 +1,10 @@
 import { expect } from 'chai';
 
-import { privateKeyOf, requesterOf } from '../../../../../src/engine/cache/sharing/requester.js';
+import {
+  privateKeyOf,
+  Requester,
+  RequesterRules,
+} from '../../../../../src/engine/cache/sharing/requester.js';
 import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
 import type { Caller } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
 import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
@@ -60,18 +64,38 @@ describe('the cache key of a caller', () => {
 });
 
 describe('a requester', () => {
-  it('is personal with any credentials, and needs no public response under a key of its own', () => {
-    expect(requesterOf(requestBy(ANN), PER_USER)).to.include({ authorized: false, isPersonal: true });
-    expect(requesterOf(requestBy({ principal: '' }), PER_USER)).to.include({
-      authorized: 'identified',
-      isPersonal: true,
+  const cases: readonly [
+    Partial<CachePolicy>,
+    Partial<Caller> | undefined,
+    Record<string, string>,
+    header?: string,
+    consent?: string,
+  ][] = [
+    [PER_USER, { ...ANN, identity: ['x-user', 'ann'] }, { authorization: 'a', 'x-user': 'ann' }],
+    [PER_USER, { principal: '' }, {}, 'authorization', 'identity'],
+    [SHARED, ANN, {}, 'authorization'],
+    [SHARED, {}, { authorization: 'a' }, 'authorization', 'authorization'],
+    [{ keyHeaders: ['authorization', 'cookie'] }, undefined, { authorization: 'a', cookie: 'a=1' }],
+    [{ keyCookies: ['a'], bypassExceptCookies: ['b*'] }, undefined, { cookie: 'a=1; bc=1' }],
+    [
+      { keyCookies: ['a'], cookiesRequirePublic: true },
+      undefined,
+      { cookie: 'a=1; b=1' },
+      'cookie',
+      'cookie',
+    ],
+    [{ keyIgnoredHeaders: ['x-a*'] }, undefined, { 'x-ab': '1', 'x-b': '1' }, 'x-b'],
+    [{ seriesIgnoredHeaders: ['x-user'] }, undefined, { 'x-user': 'ann' }, 'x-user'],
+    [{ keyIgnoredHeaders: ['*'] }, undefined, { cookie: 'a=1' }, 'cookie'],
+  ];
+  for (const [index, [policy, caller, headers, header, consent]] of cases.entries())
+    it(`is ${header ? `personal by ${header}` : 'anonymous'} (case ${index})`, () => {
+      const requester = new Requester(
+        requestBy(caller, headers),
+        new RequesterRules({ ...CACHING_POLICY, ...policy }),
+      );
+      expect([requester.header, requester.consent]).to.deep.equal([header, consent]);
     });
-    expect(requesterOf(requestBy({}, { authorization: 'a' }), SHARED)).to.include({
-      authorized: true,
-      isPersonal: true,
-    });
-    expect(requesterOf(requestBy({}), SHARED)).to.include({ authorized: false, isPersonal: false });
-  });
 
   // A popular response is served on a path of its own.
   for (const hits of [0, 20])

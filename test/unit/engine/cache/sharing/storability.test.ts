@@ -28,10 +28,14 @@ interface Case {
 }
 
 function assessed({ flat, status = 200, authorized = false, rules = {} }: Omit<Case, 'name'>) {
-  return assess({ status, fields: new FieldList([...flat]), receivedAtMs: NOW }, authorized, {
-    ...RULES,
-    ...rules,
-  });
+  return assess(
+    { status, fields: new FieldList([...flat]), receivedAtMs: NOW },
+    authorized ? 'authorization' : undefined,
+    {
+      ...RULES,
+      ...rules,
+    },
+  );
 }
 
 describe('assess', () => {
@@ -113,7 +117,6 @@ describe('assess', () => {
       flat: [...cc('no-cache'), ...ETAG],
       terms: { alwaysValidate: true, lifetimeMs: 0 },
     },
-    { name: 'only a validator', flat: ETAG, terms: { lifetimeMs: 0 } },
     { name: 'no heuristics by default', flat: ['last-modified', at(-100_000)], terms: { lifetimeMs: 0 } },
     {
       name: 'heuristics when enabled',

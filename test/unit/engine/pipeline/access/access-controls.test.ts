@@ -7,7 +7,7 @@ import { CONTINUE } from '../../../../../src/engine/pipeline/exchange/contracts/
 import { controlServices, ipAclOf } from '../../../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 import { toClassControl } from '../../../../../src/controls/definitions.js';
-import { orderSteps } from '../../../../../src/shared/ir/request-order.js';
+import { orderSteps } from '../../../../../src/shared/ir/order-steps.js';
 import { compileSteps } from '../../../../../src/engine/pipeline/access/compile-steps.js';
 import type { FilterServices } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
 import { CONTROL_REGISTRY } from '../../../../../src/controls/steps.js';

@@ -1,24 +1,32 @@
+import { setImmediate } from 'node:timers/promises';
+
 import { expect } from 'chai';
 
-import { BackendQueue, type Place } from '../../../../../src/engine/pipeline/exchange/queue/backend-queue.js';
-import { QueueCounts } from '../../../../../src/engine/pipeline/exchange/queue/queue-counts.js';
+import type { EndpointConnector } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import { BackendQueue, Place } from '../../../../../src/engine/pipeline/exchange/queue/backend-queue.js';
+import { FOR_TURN, QueueCounts } from '../../../../../src/engine/pipeline/exchange/queue/queue-counts.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
+import { Dice } from '../../../../support/seeded-random.js';
 import { until } from '../../../../support/until.js';
 
-const target = { key: 'backend', endpointCount: 1, choose: () => ({ status: 503, reason: 'unused' }) };
+const connector = { endpoint: { address: '10.0.0.1', port: 80 } } as EndpointConnector;
+const target = { key: 'backend', usableCount: 1, choose: () => connector };
 
 function workers(maxRequests: number, queueSize = 100) {
   const memory = QueueCounts.allocate(3);
   const concurrency = { maxRequests, queueSize, queueTimeoutMs: 60_000, waitsForEndpoints: false };
   const wheel = new TimerWheel();
-  const queues = [0, 1].map((thread) => new BackendQueue(new QueueCounts(memory, thread), wheel));
+  const queues = [0, 1].map(
+    (thread) => new BackendQueue(new QueueCounts(memory, thread), wheel, () => ({ target, concurrency })),
+  );
   const admitted: string[] = [];
-  const enter = (thread: number, name: string): Place | undefined =>
-    queues[thread]?.enter(
-      { onAdmitted: () => admitted.push(name), onQueueTimeout: () => undefined },
-      { target, concurrency },
-      concurrency,
-    );
+  const enter = (thread: number, name: string): Place | undefined => {
+    const waiter = { choose: () => connector, resume: () => admitted.push(name) };
+    const place = new Place(queues[thread]!, waiter, target);
+    place.acquire();
+    return place.state === 'left' ? undefined : place;
+  };
   // The third worker never runs.
   return { enter, admitted, stuck: new QueueCounts(memory, 2) };
 }
@@ -47,10 +55,107 @@ describe('BackendQueue', () => {
     for (const place of [third, second]) place?.leave();
   });
 
+  for (const [maxRequests, maxPerPod] of [
+    [2, 1],
+    [3, 2],
+    [8, 6],
+  ] as const)
+    it(`serves the sessions of other pods while one hangs, with ${maxRequests} slots and random retries and cancellations`, async () => {
+      const dice = new Dice(maxRequests);
+      const memory = QueueCounts.allocate(3);
+      const concurrency = { maxRequests, queueSize: 1000, queueTimeoutMs: 60_000, waitsForEndpoints: false };
+      const upstream = { target: { ...target, usableCount: 3 }, concurrency };
+      const queues = [0, 1, 2].map(
+        (thread) => new BackendQueue(new QueueCounts(memory, thread), new TimerWheel(), () => upstream),
+      );
+      const open = new Map<Place, number>();
+      const sent = new Set<Place>();
+      const peak = { total: 0, pod: 0 };
+      const send = (place: Place): void => {
+        // Only a fourth pod responds, so the bound applies to these three.
+        new QueueCounts(memory).recordResponse(0, true);
+        peak.total = Math.max(peak.total, sent.add(place).size);
+        peak.pod = Math.max(peak.pod, [...sent].filter((one) => open.get(one) === open.get(place)).length);
+      };
+      const attempt = (place: Place): void => {
+        sent.delete(place);
+        open.set(place, dice.roll(3));
+        if (place.acquire()) send(place);
+      };
+      const end = (place: Place): void => {
+        open.delete(place);
+        sent.delete(place);
+        place.leave();
+      };
+      for (let step = 0; step < 300; step++) {
+        const waiter = {
+          choose: () => ({ ...connector, endpoint: { address: '10.0.0.1', port: open.get(place)! } }),
+          resume: () => {
+            send(place);
+          },
+        };
+        const place: Place = new Place(queues[dice.roll(3)]!, waiter, upstream.target);
+        attempt(place);
+        for (const one of [...sent])
+          if (open.get(one) !== 0 && dice.chance(30)) dice.pick(end, end, attempt)(one);
+        if (open.size > 0 && dice.chance(10)) end([...open.keys()][dice.roll(open.size)]!);
+        if (dice.chance(50)) await setImmediate();
+      }
+      for (const hanging of [0, undefined])
+        await until(() => {
+          for (const one of [...sent]) if (open.get(one) !== hanging) end(one);
+          return [...open.values()].every((pod) => pod === hanging);
+        }, 1);
+      expect(peak).to.deep.equal({ total: maxRequests, pod: maxPerPod });
+      expect(new QueueCounts(memory).read()).to.include({ active: 0, waiting: 0 });
+    });
+
+  it('bounds a pod only while others succeed and it does not respond', () => {
+    const concurrency = { maxRequests: 8, queueSize: 0, queueTimeoutMs: 1, waitsForEndpoints: false };
+    const upstream = { target: { ...target, usableCount: 4 }, concurrency };
+    const queue = new BackendQueue(
+      new QueueCounts(QueueCounts.allocate(1)),
+      new TimerWheel(),
+      () => upstream,
+    );
+    let isStalled: boolean | undefined;
+    const enter = (port: number): Place => {
+      const endpoint = { address: '10.0.0.1', port };
+      const choose: Place['waiter']['choose'] = (_upstream, slots) => {
+        isStalled = slots?.isStalled(endpoint, 4);
+        return { ...connector, endpoint };
+      };
+      const place = new Place(queue, { choose, resume: () => undefined }, upstream.target);
+      place.acquire();
+      return place;
+    };
+    // Pod 1's open requests, the responses of other pods, then the slots that pod 1 gets by balancing, and by sessions.
+    let other = 1;
+    for (const [open, statuses, ...wanted] of [
+      [1, [503, 503, 503, 503], 8, 8],
+      [1, [503, 200, 200, 200, 200], 8, 8],
+      [1, [200, 200, 200], 6, 6],
+      [1, [200, 200, 200, 200], 2, 6],
+      [0, [200, 200, 200, 200], 8, 8],
+    ] as const) {
+      const burst = Array.from({ length: open }, () => ({ place: enter(1), isStalled }));
+      other++;
+      for (const status of statuses) {
+        const responding = enter(other);
+        queue.recordResponse(responding, { status, fields: new FieldList() });
+        responding.leave();
+      }
+      while (burst.length < 8) burst.push({ place: enter(1), isStalled });
+      const active = burst.filter(({ place }) => place.state === 'active');
+      expect([active.filter((one) => !one.isStalled).length, active.length]).to.deep.equal(wanted);
+      for (const { place } of burst) place.leave();
+    }
+  });
+
   it('keeps one slot for a blocked worker, and takes back what a dead worker held', async () => {
     const { enter, admitted, stuck } = workers(3);
     stuck.takeSlot(3);
-    for (let i = 0; i < 5; i++) stuck.enqueue(100);
+    for (let i = 0; i < 5; i++) stuck.enqueue(FOR_TURN, 100);
     const places = ['a', 'b', 'c'].map((name) => enter(0, name));
     await until(() => admitted.length > 0);
     expect(admitted).to.deep.equal(['a']);

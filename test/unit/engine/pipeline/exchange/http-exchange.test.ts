@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { RetryBudget } from '../../../../../src/engine/pipeline/exchange/attempts/retry-budget.js';
-import type { RetryPolicy } from '../../../../../src/shared/ir/http.js';
+import type { RetryPolicy } from '../../../../../src/shared/ir/upstream.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import {
   PlainRequestHead,
@@ -35,30 +35,30 @@ const policy = (extra: Partial<RetryPolicy> = {}): RetryPolicy => ({
 describe('HttpExchange', () => {
   it('relays a response and ends once', () => {
     const { client, ended, exchange } = setUp();
-    exchange.onUpstreamInformational(response(103));
-    expect(exchange.onUpstreamHead(response(200), part('a'))).to.equal(WRITTEN);
-    exchange.onUpstreamInformational(response(103));
+    exchange.fetch.onUpstreamInformational(response(103));
+    expect(exchange.fetch.onUpstreamHead(response(200), part('a'))).to.equal(WRITTEN);
+    exchange.fetch.onUpstreamInformational(response(103));
     exchange.onResponseDrain();
-    exchange.onUpstreamData(part('b', true));
+    exchange.fetch.onUpstreamData(part('b', true));
     expect(client.received).to.deep.equal(['interim 103', 'head 200', 'data a', 'data b.', 'release']);
     expect(ended).to.deep.equal(['complete 200']);
   });
 
   it('receives nothing after its end', () => {
     const { client, ended, exchange, tick } = setUp();
-    exchange.onUpstreamHead(response(200), part('a', true));
+    exchange.fetch.onUpstreamHead(response(200), part('a', true));
     const { length } = client.received;
     expect(exchange.onRequestData(part('x'))).to.equal(WRITTEN);
-    expect(exchange.onUpstreamHead(response(200), part('', true))).to.equal(FAILED);
-    expect(exchange.onUpstreamData(part('x'))).to.equal(FAILED);
+    expect(exchange.fetch.onUpstreamHead(response(200), part('', true))).to.equal(FAILED);
+    expect(exchange.fetch.onUpstreamData(part('x'))).to.equal(FAILED);
     expect(exchange.respondData(part('x'))).to.equal(FAILED);
     const source = { resume: () => undefined, cancel: () => undefined };
     expect(exchange.respondHead(response(200), part(), source)).to.equal(FAILED);
     exchange.onRequestTrailers(new FieldList());
-    exchange.onUpstreamTrailers(new FieldList());
-    exchange.onUpstreamDrain();
-    exchange.onUpstreamInformational(response(103));
-    exchange.onUpstreamFailure(failure('truncated'));
+    exchange.fetch.onUpstreamTrailers(new FieldList());
+    exchange.fetch.onUpstreamDrain();
+    exchange.fetch.onUpstreamInformational(response(103));
+    exchange.fetch.onUpstreamFailure(failure('truncated'));
     exchange.respondTrailers(new FieldList());
     exchange.respondAbort('late');
     exchange.onRequestAbort('late');
@@ -73,10 +73,10 @@ describe('HttpExchange', () => {
   it('ends a response that carries nothing for too long, except of gRPC', () => {
     const events = setUp({ streamIdleMs: 200 });
     const call = setUp({ streamIdleMs: 200, method: 'POST', isGrpc: true });
-    for (const { exchange } of [events, call]) exchange.onUpstreamHead(response(200), part('a'));
+    for (const { exchange } of [events, call]) exchange.fetch.onUpstreamHead(response(200), part('a'));
     for (let i = 0; i < 4; i++) {
       events.tick();
-      events.exchange.onUpstreamData(part('b'));
+      events.exchange.fetch.onUpstreamData(part('b'));
     }
     expect(events.ended).to.deep.equal([]);
     for (let i = 0; i < 4; i++) for (const { tick } of [events, call]) tick();
@@ -119,8 +119,8 @@ describe('HttpExchange', () => {
       expect(attempt?.body).to.equal('a');
       if (attempt) attempt.outcome = PENDING;
       expect(exchange.onRequestData(part('b'))).to.equal(PENDING);
-      exchange.onUpstreamDrain();
-      exchange.onUpstreamDrain();
+      exchange.fetch.onUpstreamDrain();
+      exchange.fetch.onUpstreamDrain();
       expect(client.received).to.deep.equal(['resume body']);
       exchange.onRequestTrailers(new FieldList(['x-sum', '1']));
       expect(attempt?.received).to.deep.equal(['data b', 'trailers']);
@@ -136,7 +136,7 @@ describe('HttpExchange', () => {
 
     it('breaks off what was served already', () => {
       const { client, ended, exchange } = setUp({ method: 'POST', last: false, limit: 2 });
-      exchange.onUpstreamHead(response(200), part('x'));
+      exchange.fetch.onUpstreamHead(response(200), part('x'));
       exchange.onRequestData(part('abc'));
       expect(client.received).to.include('abort');
       expect(ended).to.deep.equal(['gateway 200']);
@@ -149,7 +149,7 @@ describe('HttpExchange', () => {
         last: false,
         retry: policy(),
       });
-      exchange.onUpstreamHead(response(503), part('no', true));
+      exchange.fetch.onUpstreamHead(response(503), part('no', true));
       expect(client.received).to.deep.equal(['pause body']);
       expect(exchange.onRequestData(part('b'))).to.equal(WRITTEN);
       exchange.onRequestTrailers(new FieldList(['x-sum', '1']));
@@ -162,10 +162,10 @@ describe('HttpExchange', () => {
   describe('another attempt', () => {
     it('follows a response that the policy does not take', () => {
       const { attempts, client, exchange, tick } = setUp({ retry: policy() });
-      expect(exchange.onUpstreamHead(response(503), part('no'))).to.equal(FAILED);
+      expect(exchange.fetch.onUpstreamHead(response(503), part('no'))).to.equal(FAILED);
       expect(attempts[0]?.received).to.deep.equal(['abort']);
       tick();
-      exchange.onUpstreamHead(response(503), part('still', true));
+      exchange.fetch.onUpstreamHead(response(503), part('still', true));
       expect(client.received).to.deep.equal(['head 503', 'data still.', 'release']);
       expect(attempts).to.have.length(2);
     });
@@ -179,20 +179,20 @@ describe('HttpExchange', () => {
         ),
       });
       const hasResponse = setUp(budgeted(0));
-      hasResponse.exchange.onUpstreamHead(response(503), part('', true));
+      hasResponse.exchange.fetch.onUpstreamHead(response(503), part('', true));
       expect(hasResponse.ended).to.deep.equal(['complete 503']);
       const failed = setUp(budgeted(0));
-      failed.exchange.onUpstreamFailure(failure('timeout'));
+      failed.exchange.fetch.onUpstreamFailure(failure('timeout'));
       expect(failed.ended).to.deep.equal(['gateway 504']);
       const granted = setUp(budgeted(1));
-      granted.exchange.onUpstreamFailure(failure('early'));
+      granted.exchange.fetch.onUpstreamFailure(failure('early'));
       granted.tick();
       expect(granted.attempts).to.have.length(2);
     });
 
     it('is paced by default', () => {
       const { attempts, ended, exchange, tick } = setUp({ retry: { attempts: 1, codes: [] } });
-      exchange.onUpstreamFailure(failure('connect'));
+      exchange.fetch.onUpstreamFailure(failure('connect'));
       exchange.onRequestAbort('gone');
       tick();
       expect(attempts).to.have.length(1);
@@ -201,19 +201,19 @@ describe('HttpExchange', () => {
 
     it('replaces a dead connection, once', () => {
       const { attempts, ended, exchange } = setUp({ reused: true });
-      exchange.onUpstreamFailure(failure('early'));
+      exchange.fetch.onUpstreamFailure(failure('early'));
       expect(attempts).to.have.length(2);
-      exchange.onUpstreamFailure(failure('early'));
+      exchange.fetch.onUpstreamFailure(failure('early'));
       expect(attempts).to.have.length(2);
       expect(ended).to.deep.equal(['gateway 503']);
     });
 
     it('is made at another endpoint when there is one', () => {
       const other = setUp({ choices: [1, 2] });
-      other.exchange.onUpstreamFailure(failure('connect'));
+      other.exchange.fetch.onUpstreamFailure(failure('connect'));
       expect(other.attempts.map(({ endpoint }) => endpoint.port)).to.deep.equal([1, 2]);
       const none = setUp({ choices: [1, unavailable(500)] });
-      none.exchange.onUpstreamFailure(failure('connect'));
+      none.exchange.fetch.onUpstreamFailure(failure('connect'));
       expect(none.ended).to.deep.equal(['gateway 503']);
     });
 
@@ -221,7 +221,7 @@ describe('HttpExchange', () => {
       const large = 'a'.repeat(100_000);
       const { attempts, ended, exchange } = setUp({ method: 'POST', first: large, last: false });
       exchange.onRequestData(part('b', true));
-      exchange.onUpstreamFailure(failure('connect'));
+      exchange.fetch.onUpstreamFailure(failure('connect'));
       expect(attempts).to.have.length(1);
       expect(ended).to.deep.equal(['gateway 503']);
     });
@@ -231,9 +231,9 @@ describe('HttpExchange', () => {
       const options = { method: 'PUT', first, last: false, choices: [1, 2, 3], isConnecting: true };
       const { attempts, ended, exchange } = setUp(options);
       exchange.onRequestData(part('b', true));
-      exchange.onUpstreamFailure(failure('connect'));
+      exchange.fetch.onUpstreamFailure(failure('connect'));
       expect(attempts.map(({ body }) => body.length)).to.deep.equal([100_000, 100_001]);
-      exchange.onUpstreamFailure(failure('early'));
+      exchange.fetch.onUpstreamFailure(failure('early'));
       expect(ended).to.deep.equal(['gateway 503']);
     });
 
@@ -241,12 +241,12 @@ describe('HttpExchange', () => {
       const options = { method: 'POST', first: 'a', last: false, choices: [1, 2] };
       const unsent = setUp(options);
       unsent.exchange.onRequestData(part('b', true));
-      unsent.exchange.onUpstreamFailure(failure('connect'));
+      unsent.exchange.fetch.onUpstreamFailure(failure('connect'));
       expect(unsent.attempts.map(({ body }) => body)).to.deep.equal(['a', 'ab']);
       for (const kind of ['early', 'timeout'] as const) {
         const sent = setUp({ ...options, retry: policy({ attempts: 2 }) });
         sent.exchange.onRequestData(part('b', true));
-        sent.exchange.onUpstreamFailure(failure(kind));
+        sent.exchange.fetch.onUpstreamFailure(failure(kind));
         sent.tick();
         expect(sent.attempts, kind).to.have.length(1);
         expect(sent.ended).to.deep.equal([kind === 'timeout' ? 'gateway 504' : 'gateway 503']);
@@ -255,15 +255,15 @@ describe('HttpExchange', () => {
 
     it('follows a 408 on a connection that was idle, for what may be sent twice', () => {
       const { attempts, ended, exchange } = setUp({ reused: true });
-      expect(exchange.onUpstreamHead(response(408), part('bye'))).to.equal(FAILED);
+      expect(exchange.fetch.onUpstreamHead(response(408), part('bye'))).to.equal(FAILED);
       expect(attempts).to.have.length(2);
       expect(attempts[0]?.received).to.deep.equal(['abort']);
       // The same response to the request itself is one.
-      exchange.onUpstreamHead(response(408), part('', true));
+      exchange.fetch.onUpstreamHead(response(408), part('', true));
       expect(ended).to.deep.equal(['complete 408']);
       for (const options of [{ reused: false }, { reused: true, method: 'POST' }]) {
         const other = setUp(options);
-        other.exchange.onUpstreamHead(response(408), part('', true));
+        other.exchange.fetch.onUpstreamHead(response(408), part('', true));
         expect(other.ended).to.deep.equal(['complete 408']);
       }
     });
@@ -281,8 +281,8 @@ describe('HttpExchange', () => {
 
   it('breaks off a response that ends early', () => {
     const { client, ended, exchange } = setUp();
-    exchange.onUpstreamHead(response(200), part('a'));
-    exchange.onUpstreamFailure(failure('truncated'));
+    exchange.fetch.onUpstreamHead(response(200), part('a'));
+    exchange.fetch.onUpstreamFailure(failure('truncated'));
     expect(client.received.slice(2)).to.deep.equal(['abort', 'release']);
     expect(ended).to.deep.equal(['upstream 200']);
   });
@@ -290,7 +290,7 @@ describe('HttpExchange', () => {
   describe('a client that is gone', () => {
     it('ends the attempt', () => {
       for (const send of [
-        (exchange: HttpExchange) => exchange.onUpstreamHead(response(200), part('a')),
+        (exchange: HttpExchange) => exchange.fetch.onUpstreamHead(response(200), part('a')),
         (exchange: HttpExchange) => {
           exchange.sendResponse(response(200), Buffer.from('a'));
           return FAILED;
@@ -306,9 +306,9 @@ describe('HttpExchange', () => {
 
     it('is noticed within the body', () => {
       const { attempts, client, ended, exchange } = setUp();
-      exchange.onUpstreamHead(response(200), part('a'));
+      exchange.fetch.onUpstreamHead(response(200), part('a'));
       client.outcome = FAILED;
-      expect(exchange.onUpstreamData(part('b'))).to.equal(FAILED);
+      expect(exchange.fetch.onUpstreamData(part('b'))).to.equal(FAILED);
       expect(attempts[0]?.received).to.deep.equal(['abort']);
       expect(ended).to.deep.equal(['client 200']);
     });
@@ -317,12 +317,12 @@ describe('HttpExchange', () => {
       const tap = new Tap();
       tap.isWanted = true;
       const { attempts, client, ended, exchange } = setUp({ tap });
-      exchange.onUpstreamHead(response(200), part('a'));
+      exchange.fetch.onUpstreamHead(response(200), part('a'));
       exchange.onRequestAbort('gone');
       expect(client.received.at(-1)).to.equal('release');
       expect(attempts[0]?.received).to.deep.equal(['resume']);
-      expect(exchange.onUpstreamData(part('b'))).to.equal(WRITTEN);
-      exchange.onUpstreamTrailers(new FieldList(['x-sum', '1']));
+      expect(exchange.fetch.onUpstreamData(part('b'))).to.equal(WRITTEN);
+      exchange.fetch.onUpstreamTrailers(new FieldList(['x-sum', '1']));
       expect(tap.received).to.deep.equal(['head', 'data a', 'data b', 'end']);
       expect(ended).to.deep.equal(['client 200']);
       expect(client.received.filter((line) => line === 'release')).to.have.length(1);
@@ -375,8 +375,8 @@ describe('HttpExchange', () => {
       const tap = new Tap();
       tap.verdict = SWALLOW;
       const { client, exchange } = setUp({ tap });
-      expect(exchange.onUpstreamHead(response(304), part('a'))).to.equal(WRITTEN);
-      expect(exchange.onUpstreamData(part('b', true))).to.equal(WRITTEN);
+      expect(exchange.fetch.onUpstreamHead(response(304), part('a'))).to.equal(WRITTEN);
+      expect(exchange.fetch.onUpstreamData(part('b', true))).to.equal(WRITTEN);
       expect(tap.received).to.deep.equal(['head', 'data a', 'data b', 'end']);
       expect(client.received).to.deep.equal([]);
     });
@@ -385,8 +385,8 @@ describe('HttpExchange', () => {
       const tap = new Tap();
       tap.verdict = SWALLOW;
       const { client, ended, exchange } = setUp({ tap });
-      exchange.onUpstreamHead(response(200), part('a'));
-      exchange.onUpstreamFailure(failure('truncated'));
+      exchange.fetch.onUpstreamHead(response(200), part('a'));
+      exchange.fetch.onUpstreamFailure(failure('truncated'));
       expect(tap.received.at(-1)).to.equal('abort');
       expect(client.received).to.include('head 502');
       expect(ended).to.deep.equal(['gateway 502']);
@@ -396,7 +396,7 @@ describe('HttpExchange', () => {
   describe('a tunnel', () => {
     const opened = () => {
       const set = setUp({ upgrade: 'echo', last: false });
-      set.exchange.onUpstreamHead(response(101), part('hi'));
+      set.exchange.fetch.onUpstreamHead(response(101), part('hi'));
       return set;
     };
 
@@ -406,9 +406,9 @@ describe('HttpExchange', () => {
       const [attempt] = attempts;
       if (attempt) attempt.outcome = PENDING;
       expect(exchange.onRequestData(part('a', true))).to.equal(PENDING);
-      exchange.onUpstreamDrain();
+      exchange.fetch.onUpstreamDrain();
       expect(client.received.at(-1)).to.equal('resume body');
-      exchange.onUpstreamData(part('b', true));
+      exchange.fetch.onUpstreamData(part('b', true));
       expect(attempt?.received).to.deep.equal(['data a.']);
       expect(ended).to.deep.equal(['complete 101']);
     });

@@ -18,6 +18,8 @@ import {
 } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
 import { FakeExchange, fieldsOf } from '../../../../support/engine/fake-exchange.js';
 import { orderFilters } from '../../../../../src/shared/ir/request-order.js';
+import { IdentityFields } from '../../../../../src/engine/pipeline/exchange/message/identity-fields.js';
+import { ANONYMOUS } from '../../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
 
 const upstream: UpstreamTarget = { key: 'u', choose: () => ({ status: 503, reason: 'none' }) };
 
@@ -26,7 +28,7 @@ function servicesOf(services: Partial<FilterServices> = {}): FilterServices {
     upstream: (key) => (key === 'u' ? upstream : undefined),
     mirror: { send: () => undefined },
     trace: () => ({ run: () => CONTINUE }),
-    authorize: () => ({ requestStep: { run: () => CONTINUE } }),
+    authorize: () => ({ identityFields: new IdentityFields([]), authenticate: () => ANONYMOUS }),
     ...services,
   };
 }
@@ -208,7 +210,7 @@ describe('compileFilters', () => {
       const services = servicesOf({
         authorize: (_filter, { key }) => {
           received.push(key);
-          return { requestStep: { run: () => CONTINUE } };
+          return { identityFields: new IdentityFields([]), authenticate: () => ANONYMOUS };
         },
       });
       compileFilters([filter], services);
@@ -320,6 +322,11 @@ describe('CORS', () => {
       'access-control-allow-origin': '*',
       'access-control-expose-headers': '*',
     });
+  });
+
+  it('serves `*` without Origin too, because a browser may cache that response', () => {
+    const sent = runResponse([{ ...cors, allowOrigins: ['*'] }], new FakeExchange(), []);
+    expect(sent).to.include({ 'access-control-allow-origin': '*' });
   });
 
   it("forwards other requests and replaces the backend's fields", () => {

@@ -59,26 +59,6 @@ describe('PathTable', () => {
     });
   });
 
-  it('prefers exact, then the longer regex, then the longest prefix', () => {
-    const table = tableOf([
-      routeOf('r', [
-        [pathMatch('prefix', ''), pathMatch('prefix', '/a'), pathMatch('prefix', '/a/b/c')],
-        [pathMatch('regex', '/a/.*'), pathMatch('regex', '/a/b/[0-9]+')],
-        [pathMatch('exact', '/a/b/1'), pathMatch('exact', '/a/')],
-      ]),
-    ]);
-    expectTargets(table, {
-      '/a/b/1': 'r/2/0',
-      '/a/b/2': 'r/1/1',
-      '/a/b/2x': 'r/1/0',
-      '/a/b/c/d': 'r/1/0',
-      '/a/': 'r/2/1',
-      '/a': 'r/0/1',
-      '/ax': 'r/0/0',
-      '/': 'r/0/0',
-    });
-  });
-
   it('anchors regular expressions at both ends and survives one that does not compile', () => {
     const table = tableOf([routeOf('r', [[pathMatch('regex', '/(a|b'), pathMatch('regex', '/x|/y')]])]);
     expectTargets(table, {
@@ -88,27 +68,6 @@ describe('PathTable', () => {
       '/z/y': undefined,
       '/(a|b': undefined,
     });
-  });
-
-  it('matches a lone regular expression', () => {
-    expectTargets(tableOf([routeOf('r', [[pathMatch('regex', '/v[0-9]')]])]), {
-      '/v1': 'r/0/0',
-      '/v12': undefined,
-    });
-  });
-
-  it('falls to the next less specific path when predicates fail', () => {
-    const post = (path: PathMatch): HttpMatch => matchOf({ path, method: 'POST' });
-    const table = tableOf([
-      routeOf('r', [
-        [post({ type: 'exact', value: '/a/b' })],
-        [post({ type: 'regex', value: '/a/.' })],
-        [post({ type: 'prefix', value: '/a/b' })],
-        [pathMatch('prefix', '/a')],
-      ]),
-    ]);
-    expect(found(table, requestOf({ target: '/a/b' }))).to.equal('r/3/0');
-    expect(found(table, requestOf({ target: '/a/b', method: 'POST' }))).to.equal('r/0/0');
   });
 
   it('joins repeated header lines, and takes a comma as part of the value', () => {

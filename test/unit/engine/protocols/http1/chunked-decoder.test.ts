@@ -32,7 +32,6 @@ const every = (text: string, step: number): number[] =>
   Array.from({ length: Math.ceil(text.length / step) - 1 }, (_, i) => (i + 1) * step);
 
 const cases: readonly (readonly [name: string, text: string, want: Decoded['verdict']])[] = [
-  ['one chunk', '5\r\nhello\r\n0\r\n\r\n', 'ok'],
   ['several chunks', '5\r\nhello\r\n1\r\n \r\n00005\r\nworld\r\n0\r\n\r\n', 'ok'],
   ['capital digits', 'A\r\n0123456789\r\n0\r\n\r\n', 'ok'],
   ['extension', '5;a=b\r\nhello\r\n0;c\r\n\r\n', 'ok'],

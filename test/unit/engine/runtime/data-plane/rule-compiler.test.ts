@@ -10,6 +10,8 @@ import { SessionTable } from '../../../../../src/engine/backends/upstream/sessio
 import { toCachePolicy } from '../../../../../src/control-plane/translation/routes.js';
 import type { HttpRule, WeightedBackend } from '../../../../../src/shared/ir/http.js';
 import { matchOf, routeOf, ruleOf } from '../../../../support/engine/routing-fixture.js';
+import { IdentityFields } from '../../../../../src/engine/pipeline/exchange/message/identity-fields.js';
+import { ANONYMOUS } from '../../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
 
 const upstreams = new Map(
   ['one', 'two'].map((key) => [key, { key, choose: () => ({ status: 503, reason: 'none' }) }]),
@@ -23,7 +25,7 @@ const services: RuleServices = {
   policy: (key) => policies.get(key),
   mirror: { send: () => undefined },
   trace: () => ({ run: () => CONTINUE }),
-  authorize: () => ({ requestStep: { run: () => CONTINUE } }),
+  authorize: () => ({ identityFields: new IdentityFields([]), authenticate: () => ANONYMOUS }),
   sessionTable: new SessionTable(),
   sessions: new SessionTokens(Buffer.alloc(32)),
   steps: () => NO_FILTERS,

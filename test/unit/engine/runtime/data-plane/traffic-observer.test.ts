@@ -6,13 +6,14 @@ import { TrafficObserver } from '../../../../../src/engine/runtime/data-plane/tr
 import type { ExchangeRecord } from '../../../../../src/engine/pipeline/exchange/exchange-record.js';
 import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { TrafficCounters } from '../../../../../src/shared/telemetry/traffic-counters.js';
+import { RuleWatch } from '../../../../../src/engine/runtime/data-plane/rule-watch.js';
 
 describe('TrafficObserver', () => {
   it('forgets the row of a route that has gone, which may be given to another, and keeps that of a listener', () => {
     const counters = new TrafficCounters();
     const observer = new TrafficObserver(
       counters,
-      new BackendWatch(new BusNode()),
+      { backends: new BackendWatch(new BusNode()), rules: new RuleWatch(new BusNode()) },
       { add: () => undefined },
       new RequestTail(new BusNode()),
     );

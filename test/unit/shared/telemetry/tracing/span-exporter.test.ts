@@ -85,6 +85,14 @@ describe('the export of spans', function () {
     expect(arrivals[1]! - arrivals[0]!).to.be.at.least(990);
   });
 
+  it('sends a batch that waits for its retry once more when it closes', async () => {
+    script.push({ status: 503, headers: { 'retry-after': '60' } });
+    exporter.add([...FULL_BATCH, SPAN]);
+    await until(() => arrivals.length > 0);
+    await exporter.close();
+    expect(counts).to.deep.equal({ sent: 513 });
+  });
+
   for (const [response, expected] of [
     [
       { status: 200, body: '{"partialSuccess":{"rejectedSpans":"2"}}' },

@@ -1,12 +1,12 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { expect } from 'chai';
-import { HEAP_FLAGS } from '../../../../../src/shared/util/process/heap.js';
+import { V8_FLAGS } from '../../../../../src/shared/util/process/heap.js';
 
 /** What a new process prints, in MB. */
 function megabytes(program: string): number[] {
   const whole = `
     import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
-    import { collectWhenIdle, compactHeap, limitHeaps } from './src/shared/util/process/heap.ts';
+    import { collectWhenIdle, compactHeap, configureV8 } from './src/shared/util/process/heap.ts';
     const many = () => Array.from({ length: 2e6 }, (_, n) => ({ n }));
     const young = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size;
     ${program}`;
@@ -24,14 +24,14 @@ function megabytes(program: string): number[] {
 
 describe('heaps', () => {
   it('are limited by flags that this V8 knows', () => {
-    const { status, stderr } = spawnSync(process.execPath, [...HEAP_FLAGS, '-e', '0'], { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(process.execPath, [...V8_FLAGS, '-e', '0'], { encoding: 'utf8' });
     expect(stderr).to.equal('');
     expect(status).to.equal(0);
   });
 
   it('keep their space for young objects while all of them survive', () => {
     const [before = 0, after] = megabytes(
-      'limitHeaps(); const was = young(); many(); console.log(was, young());',
+      'configureV8(); const was = young(); many(); console.log(was, young());',
     );
     expect(after).to.be.at.most(2 * before);
     expect(megabytes('many(); console.log(young());')[0]).to.be.above(4 * before);

@@ -1,12 +1,17 @@
 import { expect } from 'chai';
 
-import { continuing, prechecking } from '../../../../../../src/engine/pipeline/access/edit-steps.js';
 import {
   Credentials,
   type CredentialSource,
 } from '../../../../../../src/engine/pipeline/exchange/client/credentials.js';
 import { removeCookies } from '../../../../../../src/engine/pipeline/exchange/message/cookies.js';
 import { FakeExchange, fieldsOf } from '../../../../../support/engine/fake-exchange.js';
+import { continuing } from '../../../../../../src/engine/pipeline/access/interactions/edits.js';
+import {
+  concealing,
+  prechecking,
+  withNothingHidden,
+} from '../../../../../../src/engine/pipeline/access/interactions/prechecks.js';
 
 const withoutToken = (url: string): string => url.replace(/[?&]token=.*/, '');
 const SOURCE: CredentialSource = {
@@ -29,8 +34,9 @@ function setUp({ path, ...headers }: Record<string, string> & { path: string } =
   const exchange = new FakeExchange({ target: path, headers });
   const seen = () => ({ path: exchange.request.path, ...fieldsOf(exchange.request.fields) });
   const credentials = new Credentials(exchange);
+  Object.assign(exchange, { credentials });
   const precheck = (edit: () => void) =>
-    prechecking([continuing(edit)]).run(Object.assign(exchange, { credentials }));
+    concealing(prechecking([continuing(edit)]), (name) => name === 'x-user').run(exchange);
   return { exchange, seen, credentials, precheck };
 }
 
@@ -63,11 +69,11 @@ describe('Credentials', () => {
   });
 
   it('are lent to a verifier only until it has its result', async () => {
-    const { credentials, seen } = setUp();
+    const { credentials, seen, exchange } = setUp();
     credentials.claim(SOURCE, 'operator');
     credentials.showTo('route');
-    expect([credentials.lend(seen), seen()]).to.deep.equal([SHOWN, HIDDEN]);
-    expect([await credentials.lend(() => Promise.resolve().then(seen)), seen()]).to.deep.equal([
+    expect([withNothingHidden(exchange, seen), seen()]).to.deep.equal([SHOWN, HIDDEN]);
+    expect([await withNothingHidden(exchange, () => Promise.resolve().then(seen)), seen()]).to.deep.equal([
       SHOWN,
       HIDDEN,
     ]);
@@ -75,15 +81,18 @@ describe('Credentials', () => {
 
   it('are lent with what a precheck has removed, in its original order and spelling', () => {
     const sent = { path: '/?a=1&exp=1&a=1&&sig=2&b', authorization: 'secret', cookie: 's=1;t=2' };
-    const { credentials, seen, exchange, precheck } = setUp(sent);
+    const { seen, exchange, precheck } = setUp(sent);
     precheck(() => {
       exchange.request.fields.remove('authorization');
       exchange.request.fields.set('cookie', 't=2');
       exchange.request.path = '/?a=1&a=1&b';
     });
-    expect([credentials.lend(seen), seen()]).to.deep.equal([sent, { path: '/?a=1&a=1&b', cookie: 't=2' }]);
+    expect([withNothingHidden(exchange, seen), seen()]).to.deep.equal([
+      sent,
+      { path: '/?a=1&a=1&b', cookie: 't=2' },
+    ]);
     exchange.request.path = '/x?lang=en&a=1&a=1&b';
-    expect(credentials.lend(seen)).to.have.property('path', '/x?lang=en&a=1&exp=1&a=1&&sig=2&b');
+    expect(withNothingHidden(exchange, seen)).to.have.property('path', '/x?lang=en&a=1&exp=1&a=1&&sig=2&b');
   });
 
   it('do not replace a header that a step has set', () => {
@@ -133,94 +142,25 @@ describe('Credentials', () => {
 });
 
 describe('Credentials around a step that precedes an authenticator', () => {
-  const pending = {
-    isUnverified: (name: string) => name === 'x-user',
-    comesLater: (name = 'x-user') => name === 'x-user',
-  };
-
-  function concealed(request: typeof SHOWN = SHOWN, owner: 'route' | 'gateway' = 'route') {
-    const given = setUp(request);
-    given.credentials.claim(SOURCE, owner);
-    given.credentials.showTo('route');
-    given.credentials.conceal(pending);
-    return { ...given, request: given.exchange.request };
-  }
-
   it('are hidden from the step, like an unverified identity', () => {
     const forged = { ...SHOWN, 'x-user': 'admin' };
-    const { credentials, seen } = concealed(forged, 'gateway');
-    expect(seen()).to.deep.equal(HIDDEN);
-    credentials.reveal();
-    credentials.reveal();
-    expect(seen()).to.deep.equal({ ...HIDDEN, 'x-user': 'admin' });
+    const { credentials, seen, precheck } = setUp(forged);
+    credentials.claim(SOURCE, 'gateway');
+    credentials.showTo('route');
+    let during = {};
+    precheck(() => (during = seen()));
+    expect([during, seen()]).to.deep.equal([HIDDEN, { ...HIDDEN, 'x-user': 'admin' }]);
     credentials.showTo('gateway');
     expect(seen()).to.deep.equal(forged);
   });
 
-  it("reach the authenticator unchanged, and the step's own reach later steps and the backend", () => {
-    const { credentials, seen, request, precheck } = concealed();
-    const edited = { ...HIDDEN, authorization: 'own' };
-    precheck(() => {
-      request.fields.set('authorization', 'own');
+  for (const sent of [SHOWN, HIDDEN])
+    it(`can be neither replaced nor supplied by the step: ${sent.path}`, () => {
+      const { credentials, seen, exchange, precheck } = setUp(sent);
+      credentials.claim(SOURCE, 'route');
+      precheck(() => {
+        exchange.request.fields.set('authorization', 'own');
+      });
+      expect(seen()).to.deep.equal(sent);
     });
-    credentials.reveal();
-    expect(seen()).to.deep.equal(SHOWN);
-    credentials.seal();
-    request.fields.set('authorization', 'own');
-    request.fields.set('x-user', 'ann');
-    credentials.conceal(pending);
-    expect(seen()).to.deep.equal(edited);
-    credentials.reveal();
-    expect(seen()).to.deep.equal({ ...edited, 'x-user': 'ann' });
-  });
-
-  it('cannot be supplied by the step for a client that has none', () => {
-    const { credentials, seen, exchange, precheck } = setUp(HIDDEN);
-    credentials.claim(SOURCE, 'route');
-    credentials.conceal(pending);
-    precheck(() => {
-      exchange.request.fields.set('authorization', 'own');
-    });
-    credentials.reveal();
-    expect(seen()).to.deep.equal(HIDDEN);
-  });
-
-  it('are not displaced by a value of the step that the authenticator would leave', () => {
-    const { credentials, seen, exchange, precheck } = setUp();
-    const strip: CredentialSource['strip'] = ({ fields }) => {
-      if (fields.get('authorization') === 'secret') fields.remove('authorization');
-    };
-    credentials.claim({ strip }, 'gateway');
-    credentials.showTo('route');
-    credentials.conceal(pending);
-    precheck(() => {
-      exchange.request.fields.set('authorization', 'own');
-    });
-    credentials.reveal();
-    expect(credentials.lend(seen)).to.deep.equal(SHOWN);
-  });
-
-  it('report a step that looks for the user too early', () => {
-    const { credentials } = concealed();
-    credentials.noteAbsent('x-team');
-    expect(credentials.isReadTooEarly).to.equal(false);
-    credentials.noteAbsent();
-    expect(credentials.isReadTooEarly).to.equal(true);
-    credentials.reveal();
-    credentials.noteAbsent();
-    expect(credentials.isReadTooEarly).to.equal(false);
-  });
-
-  it("return in the next rule with what the step has removed, and keep other steps' edits", () => {
-    const { credentials, seen, request, precheck } = concealed();
-    precheck(() => {
-      request.fields.remove('accept');
-      request.fields.set('x-checked', 'yes');
-      request.path = '/';
-    });
-    credentials.reveal();
-    request.fields.set('cookie', 'later=1');
-    credentials.leaveRule();
-    expect(seen()).to.deep.equal({ ...SHOWN, cookie: 'later=1', path: '/?token=a&token=b&page=1' });
-  });
 });

@@ -7,7 +7,10 @@ import {
   SUSPENDED,
 } from '../../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
-import { compileExternalAuth } from '../../../../../../src/engine/pipeline/filters/external-auth/external-auth.js';
+import {
+  authorizationService,
+  ExternalAuthorization,
+} from '../../../../../../src/engine/pipeline/filters/external-auth/external-auth.js';
 import { PlayedService } from '../../../../../support/engine/played-service.js';
 import { FakeExchange, fieldsOf } from '../../../../../support/engine/fake-exchange.js';
 
@@ -33,7 +36,8 @@ describe('external authorization over HTTP', () => {
   });
 
   function run(exchange: FakeExchange, filter: Partial<ExternalAuth> = {}): StepOutcome {
-    return compileExternalAuth({ ...FILTER, ...filter }, service, wheel).requestStep.run(exchange);
+    const whole = { ...FILTER, ...filter };
+    return new ExternalAuthorization(whole, authorizationService(whole, service, wheel)).run(exchange);
   }
 
   it('queries with host, method, path and the allowed headers', () => {

@@ -256,6 +256,15 @@ describe('HeaderEncoder', () => {
     expect(decoder.generation).to.equal(2);
   });
 
+  it('distinguishes values with the same hash, and equal values of different names', () => {
+    const [encoder, decoder] = [new HeaderEncoder(), new HeaderDecoder(65_536)];
+    const fields = ['server', 'vary'].flatMap((name) =>
+      ['costarring', 'liquid'].map((value) => [name, value] as const),
+    );
+    roundTrip(encoder, decoder, fields);
+    expect(roundTrip(encoder, decoder, fields)).to.equal(fields.length);
+  });
+
   it('puts credentials and what the sender marked as never indexed', () => {
     const encoder = new HeaderEncoder();
     const decoder = new HeaderDecoder(65_536);

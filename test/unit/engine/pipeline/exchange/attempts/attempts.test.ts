@@ -1,10 +1,12 @@
 import { expect } from 'chai';
 
-import { Failover } from '../../../../../../src/engine/pipeline/exchange/attempts/failover.js';
+import { Attempts } from '../../../../../../src/engine/pipeline/exchange/attempts/attempts.js';
+import type { Reachable } from '../../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
 import { Reachability } from '../../../../../../src/engine/pipeline/exchange/attempts/reachability.js';
-import type { RetryPolicy } from '../../../../../../src/shared/ir/http.js';
+import type { RetryPolicy } from '../../../../../../src/shared/ir/upstream.js';
 
-describe('Failover, when the connection of a request is silent', () => {
+describe('Attempts, when the connection of a request is silent', () => {
   const NO_RETRIES = { attempts: 0 } as RetryPolicy;
   for (const [what, pods, responding, rules, expected] of [
     ['stays at the only endpoint', 1, [], {}, undefined],
@@ -23,13 +25,17 @@ describe('Failover, when the connection of a request is silent', () => {
       for (const { reachability } of members) reachability.responded();
       now += 3_000;
       for (const port of responding) members[port]!.reachability.responded();
-      const upstream = { choose: (preferred?: string) => members.at(preferred === undefined ? -1 : 0)! };
-      const next = new Failover().leaveSilent(upstream, members[0]!, {
-        policy: undefined,
-        isPinned: false,
-        ...rules,
-      });
-      expect(next?.endpoint.port).to.equal(expected);
+      const upstream = {
+        choose: (preferred?: string, tried?: unknown) =>
+          members.at(preferred === undefined ? (tried ? -1 : 0) : Number(preferred.at(-1)))!,
+      };
+      const { policy, isPinned } = { policy: undefined, isPinned: false, ...rules };
+      const ports: number[] = [];
+      const sender = { retryPolicy: policy, sendTo: ({ endpoint }: Reachable) => ports.push(endpoint.port) };
+      const attempts = new Attempts(sender, new TimerWheel());
+      attempts.begin(upstream);
+      attempts.leaveSilent(isPinned, () => undefined);
+      expect(ports[1]).to.equal(expected);
     });
   }
 });

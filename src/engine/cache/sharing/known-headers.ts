@@ -1,0 +1,95 @@
+/** The request headers that name no user. Both caches assume that any other header may carry credentials. */
+
+/**
+ * - `irrelevant`: never changes the result of a query, so it is not in the key of series
+ * - `selecting`: may select content, so it is in that key. The HTTP cache relies on `Vary`
+ * - `fragment`: selects a part or a version of a page, often without `Vary`, so it also separates responses without a lifetime
+ */
+export const HEADER_ROLES = ['irrelevant', 'selecting', 'fragment'] as const;
+type HeaderRole = (typeof HEADER_ROLES)[number];
+
+/** By sender. A trailing `*` matches any suffix, unless the whole name is listed too. */
+export const KNOWN_HEADERS: Readonly<Record<string, Partial<Record<HeaderRole, string>>>> = {
+  HTTP: {
+    irrelevant: `accept-encoding cache-control connection content-length content-type expect if-modified-since
+      if-none-match if-range keep-alive pragma priority range te`,
+    selecting: 'accept accept-charset early-data from',
+  },
+  Browsers: {
+    irrelevant: `accept-language dnt referer sec-ch-* sec-fetch-* sec-gpc upgrade-insecure-requests user-agent
+      x-requested-with`,
+    selecting: `access-control-request-* available-dictionary device-memory downlink dpr ect origin purpose rtt save-data
+      sec-purpose sec-speculation-tags service-worker viewport-width width x-client-data x-moz x-purpose`,
+  },
+  'Next.js': { selecting: 'next-router-* next-url rsc x-middleware-prefetch x-nextjs-data' },
+  htmx: {
+    selecting: 'hx-preloaded',
+    fragment:
+      'hx-boosted hx-current-url hx-history-restore-request hx-request hx-target hx-trigger hx-trigger-name',
+  },
+  Turbo: { irrelevant: 'x-turbo-request-id', selecting: 'x-sec-purpose', fragment: 'turbo-frame' },
+  Tracing: {
+    irrelevant: `b3 baggage grpc-trace-bin newrelic request-id sentry-trace traceparent tracestate uber-trace-id
+      x-amzn-trace-id x-b3-* x-cloud-trace-context x-correlation-id x-datadog-* x-newrelic-id x-newrelic-transaction
+      x-ot-span-context x-request-id x-request-start`,
+  },
+  Proxies: {
+    irrelevant: `cdn-loop forwarded true-client-ip via x-forwarded-for x-forwarded-port x-forwarded-proto
+      x-forwarded-scheme x-forwarded-server x-original-forwarded-for x-real-ip x-scheme`,
+    selecting: 'x-forwarded-host x-forwarded-prefix x-original-uri',
+  },
+  'Envoy and Istio': {
+    irrelevant: `x-client-trace-id x-envoy-attempt-count x-envoy-decorator-operation x-envoy-expected-rq-timeout-ms
+      x-envoy-external-address x-envoy-force-trace x-envoy-internal x-envoy-is-timeout-retry x-envoy-peer-metadata
+      x-envoy-peer-metadata-id x-envoy-upstream-stream-duration-ms`,
+    selecting: 'x-envoy-original-path',
+    fragment: 'x-envoy-downstream-service-* x-envoy-ip-tags x-envoy-original-host',
+  },
+  Cloudflare: {
+    irrelevant: `cf-connecting-ip cf-connecting-ipv6 cf-ew-via cf-ipcountry cf-pseudo-ipv4 cf-ray cf-visitor
+      cf-warp-tag-id`,
+    fragment: `cf-bot-score cf-device-type cf-ipcity cf-ipcontinent cf-iplatitude cf-iplongitude cf-ja3-hash cf-ja4
+      cf-metro-code cf-postal-code cf-region cf-region-code cf-timezone cf-verified-bot cf-worker`,
+  },
+  CloudFront: {
+    irrelevant: 'cloudfront-forwarded-proto cloudfront-viewer-address cloudfront-viewer-tls x-amz-cf-id',
+    selecting: 'cloudfront-is-* cloudfront-viewer-*',
+  },
+  'Fastly and Varnish': {
+    irrelevant: `fastly-client fastly-client-ip fastly-ff fastly-orig-accept-encoding fastly-ssl fastly-temp-xff x-timer
+      x-varnish`,
+  },
+  Akamai: {
+    irrelevant: 'akamai-grn akamai-origin-hop x-akamai-config-log-detail',
+    selecting: 'x-akamai-edgescape',
+  },
+  Azure: {
+    irrelevant: `x-appgw-trace-id x-azure-clientip x-azure-ja4-fingerprint x-azure-ref x-azure-requestchain*
+      x-azure-socketip`,
+    selecting: 'x-azure-fdid x-original-host x-original-url',
+  },
+  Grafana: {
+    irrelevant: `fromalert x-cache-skip x-dashboard-id x-dashboard-title x-dashboard-uid x-datasource-uid
+      x-grafana-device-id x-grafana-from-expr x-grafana-internal-request x-grafana-nocache x-grafana-referer
+      x-grafana-request-id x-grafana-signed-request-id x-panel-id x-panel-plugin-id x-panel-title x-plugin-id
+      x-query-group-id x-rule-folder x-rule-name x-rule-source x-rule-type x-rule-uid x-rule-version`,
+  },
+};
+
+const ROLES: ReadonlyMap<string, HeaderRole> = new Map(
+  Object.values(KNOWN_HEADERS).flatMap((row) =>
+    HEADER_ROLES.flatMap((role) => (row[role]?.split(/\s+/) ?? []).map((name) => [name, role] as const)),
+  ),
+);
+const PREFIXES = [...ROLES].flatMap(([name, role]) =>
+  name.endsWith('*') ? { prefix: name.slice(0, -1), role } : [],
+);
+
+/** Whether a `fragment` header selects a part of a page, and not a version of the whole page. */
+export function selectsPart(name: string): boolean {
+  return name.startsWith('hx-') || name === 'turbo-frame';
+}
+
+export function roleOf(name: string): HeaderRole | undefined {
+  return ROLES.get(name) ?? PREFIXES.find(({ prefix }) => name.startsWith(prefix))?.role;
+}

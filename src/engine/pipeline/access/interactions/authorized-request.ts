@@ -1,0 +1,51 @@
+/** What ExternalAuth checks first on a rule with TricksterFilters: a copy without what the filters of policies have set. */
+import { isVerifiedHeader } from '../../exchange/client/caller.js';
+import {
+  copyHeaders,
+  hasSameValues,
+  partsOf,
+  removals,
+  snapshotOf,
+  withhold,
+} from '../../exchange/client/request-edits.js';
+import type { PipelineExchange } from '../../exchange/exchange.js';
+import { PlainRequestHead } from '../../exchange/message/heads.js';
+import { CREDENTIAL_HEADERS } from '../../exchange/message/identity-fields.js';
+import { checkpoint, revertHeaders } from './edits.js';
+import { type Edit, historyOf } from '../../exchange/client/step-history.js';
+
+export function firstRequest(exchange: PipelineExchange): PlainRequestHead {
+  const undo = checkpoint(exchange);
+  revertAdditions(
+    exchange,
+    historyOf(exchange).edits.filter(({ policyOwner }) => policyOwner),
+  );
+  const request = PlainRequestHead.of(exchange.request);
+  undo();
+  return request;
+}
+
+/** What the filters have removed stays hidden, except for credentials that only the route's own filters have touched. */
+function revertAdditions(exchange: PipelineExchange, edits: readonly Edit[]): void {
+  if (edits.length === 0) return;
+  const { request, caller } = exchange;
+  const { written } = historyOf(exchange);
+  const current = snapshotOf(request);
+  for (const edit of edits) {
+    const [before, after] = [partsOf(edit.before.path), partsOf(edit.after.path)];
+    const path = partsOf(request.path)
+      .map((part, index) => (part === after[index] ? before[index] : part))
+      .join('');
+    if (path !== request.path) request.path = path;
+    revertHeaders(request.fields, edit, (name) => written.includes(name) || isVerifiedHeader(caller, name));
+  }
+  const reverted = snapshotOf(request);
+  withhold(request, removals(reverted, current));
+  const shown = CREDENTIAL_HEADERS.filter((name) =>
+    edits.every(
+      ({ policyOwner, before, after }) =>
+        policyOwner === 'route' || hasSameValues(before.fields, after.fields, name),
+    ),
+  );
+  copyHeaders(reverted.fields, request.fields, shown);
+}

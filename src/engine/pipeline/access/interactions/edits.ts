@@ -1,0 +1,137 @@
+/** Records, reverts and overrides the edits of steps. All wrapped steps are synchronous. */
+import type { HttpFilter } from '../../../../shared/ir/http-filter.js';
+import type { TrustLevel } from '../../../../shared/ir/request-order.js';
+import { isVerifiedHeader } from '../../exchange/client/caller.js';
+import {
+  changedHeaders,
+  copyHeaders,
+  hasSameValues,
+  restore,
+  type Snapshot,
+  snapshotOf,
+} from '../../exchange/client/request-edits.js';
+import { CacheDirectives } from '../../exchange/contracts/cache-directives.js';
+import { CONTINUE, RESPONDED } from '../../exchange/contracts/step-outcome.js';
+import type { PipelineExchange, RequestStep } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import { PlainRequestHead } from '../../exchange/message/heads.js';
+import type { ControlSlot } from '../control-slot.js';
+import { type Edit, historyOf } from '../../exchange/client/step-history.js';
+
+export function continuing(run: (exchange: PipelineExchange) => void): RequestStep {
+  return {
+    run: (exchange) => {
+      run(exchange);
+      return CONTINUE;
+    },
+  };
+}
+
+/** Returns a function that undoes what steps do to the exchange from now on. */
+export function checkpoint(exchange: PipelineExchange): () => void {
+  const { request, filterEffects, cacheDirectives, urlDerivedAuthority } = exchange;
+  const history = historyOf(exchange);
+  const { edits, written, unchecked } = history;
+  const before = PlainRequestHead.of(request);
+  const cache = cacheDirectives && Object.assign(new CacheDirectives(), cacheDirectives);
+  exchange.cacheDirectives = cache;
+  exchange.filterEffects = filterEffects &&
+    cache && {
+      ...filterEffects,
+      cache,
+      backendHooks: [...filterEffects.backendHooks],
+      states: structuredClone(filterEffects.states),
+    };
+  return () => {
+    Object.assign(exchange, { filterEffects, cacheDirectives, urlDerivedAuthority });
+    Object.assign(history, { edits, written, unchecked });
+    copyHeaders(before.fields, request.fields, changedHeaders(before.fields, request.fields));
+    for (const part of ['method', 'authority', 'path'] as const)
+      if (request[part] !== before[part]) request[part] = before[part];
+    request.scheme = before.scheme;
+  };
+}
+
+/** Calls `finish` unless the step has responded. */
+function comparing(
+  step: RequestStep,
+  finish: (exchange: PipelineExchange, before: Snapshot) => void,
+): RequestStep {
+  return {
+    run: (exchange) => {
+      const before = snapshotOf(exchange.request);
+      const outcome = step.run(exchange);
+      if (outcome !== RESPONDED && !exchange.closed) finish(exchange, before);
+      return outcome;
+    },
+  };
+}
+
+/** @param written the headers that the step always sets or removes. */
+export function recording(
+  step: RequestStep,
+  policyOwner?: TrustLevel,
+  written: readonly string[] = [],
+): RequestStep {
+  const run: RequestStep['run'] = (exchange) => {
+    historyOf(exchange).isListedStep = policyOwner === undefined;
+    return step.run(exchange);
+  };
+  return comparing({ run }, (exchange, before) => {
+    const history = historyOf(exchange);
+    history.isListedStep = false;
+    history.written = [...history.written, ...written];
+    history.edits = [{ before, after: snapshotOf(exchange.request), policyOwner }, ...history.edits];
+  });
+}
+
+/** Leaves the headers that another step has changed since. */
+export function revertHeaders(
+  fields: Fields,
+  { before, after }: Edit,
+  isKept: (name: string) => boolean,
+): void {
+  const names = changedHeaders(before.fields, after.fields).filter(
+    (name) => hasSameValues(fields, after.fields, name) && !isKept(name),
+  );
+  copyHeaders(before.fields, fields, names);
+}
+
+/** A limit counts by the headers as they were before filters changed them, and by what prechecks have hidden. */
+export function withoutFilterEdits(limit: ControlSlot): RequestStep {
+  return {
+    run: (exchange) => {
+      const { history, caller, rule } = exchange;
+      if (!history || !limit.control?.admitBy) return limit.run(exchange);
+      const isIdentity = (name: string): boolean =>
+        isVerifiedHeader(caller, name) || rule?.guards?.isIdentityHeader(name) === true;
+      // A copy, because the error page of a refusal must not get a removed key.
+      const request = snapshotOf(exchange.request);
+      for (const edit of history.edits) revertHeaders(request.fields, edit, isIdentity);
+      if (history.prechecked) restore(request, history.prechecked);
+      return limit.control.admitBy(exchange, request);
+    },
+  };
+}
+
+export function replacedHeaders(filter: HttpFilter): readonly string[] {
+  if (filter.type !== 'request-headers') return [];
+  return [...filter.set.map(({ name }) => name), ...filter.remove].map((name) => name.toLowerCase());
+}
+
+/** A rule's modifier overrides the rewrite of a policy, also if that rewrite has waited for a TricksterFilter. */
+export function keepingEditsOf(filter: HttpFilter, step: RequestStep): RequestStep {
+  if (filter.type === 'rewrite')
+    return comparing(step, ({ request }) => {
+      request.authority = filter.hostname ?? request.authority;
+    });
+  if (filter.type !== 'request-headers') return step;
+  const names = replacedHeaders(filter);
+  const added = filter.add.map(({ name, value }) => [name.toLowerCase(), value] as const);
+  return comparing(step, ({ request: { fields } }, before) => {
+    copyHeaders(before.fields, fields, names);
+    for (const [name, value] of added)
+      if (before.fields.getAll(name).join().includes(value) && !fields.getAll(name).join().includes(value))
+        fields.add(name, value);
+  });
+}

@@ -1,0 +1,145 @@
+/** The additional, early run of a TricksterFilter in front of the steps of a less trusted owner. */
+import type { RuleControl } from '../../../../shared/ir/request-order.js';
+import { type Caller, isVerifiedHeader } from '../../exchange/client/caller.js';
+import {
+  containsAny,
+  difference,
+  removals,
+  restore,
+  type Snapshot,
+  snapshotOf,
+  withhold,
+} from '../../exchange/client/request-edits.js';
+import { CONTINUE, RESPONDED } from '../../exchange/contracts/step-outcome.js';
+import type { RequestStep, StepExchange } from '../../exchange/exchange.js';
+import { withFix } from '../../exchange/responses/proxy-status.js';
+import type { ControlSlot } from '../control-slot.js';
+import { checkpoint, continuing, revertHeaders } from './edits.js';
+import { historyOf } from '../../exchange/client/step-history.js';
+
+const KEPT_UNCHECKED = withFix(
+  'a TricksterFilter keeps a value that its precheck has hidden from other guards',
+  'Attach the filter and those guards at the same level.',
+);
+
+/** Filters need the key again that their precheck has removed. */
+export const SHOW_PRECHECKED = continuing(({ request, history }) => {
+  if (!history?.prechecked) return;
+  restore(request, history.prechecked);
+  history.unchecked = history.prechecked;
+});
+
+/** A client's value that the guards have not seen must not reach the backend. Dropping it would change the filter's result. */
+export const REFUSE_UNCHECKED: RequestStep = {
+  run: (exchange) => {
+    const { request, history } = exchange;
+    if (!history?.unchecked || !containsAny(request, history.unchecked)) return CONTINUE;
+    // The Service of an error page gets this request.
+    withhold(request, history.unchecked);
+    exchange.refuse(500, KEPT_UNCHECKED);
+    return RESPONDED;
+  },
+};
+
+/** Runs filters for their verdicts and removals. Each sees the edits of those before it. */
+export function prechecking(filters: readonly RequestStep[]): RequestStep {
+  return {
+    run: (exchange) => {
+      const { request } = exchange;
+      SHOW_PRECHECKED.run(exchange);
+      const before = snapshotOf(request);
+      const undo = checkpoint(exchange);
+      if (!filters.every((step) => step.run(exchange) === CONTINUE)) return RESPONDED;
+      const removed = removals(before, request);
+      undo();
+      historyOf(exchange).prechecked = removed;
+      withhold(request, removed);
+      return CONTINUE;
+    },
+  };
+}
+
+/** IP ACLs, GeoIP, limits and the built-in logins. Each may run twice for a request, and a limit counts it once. */
+export function isBuiltInGuard({ stage, role, isSelfContained }: RuleControl): boolean {
+  return stage === 'access' && isSelfContained === true && role !== 'edit';
+}
+
+/**
+ * A precheck responds only after the built-in guards, as the filter does on a rule without one. If it would respond, they
+ * run early, and it decides again with their identity.
+ *
+ * @param precheck builds the precheck from the step that runs a deciding filter.
+ */
+export function respondingAfter(
+  guards: readonly RequestStep[],
+  precheck: (decide: (slot: ControlSlot) => RequestStep) => RequestStep,
+): readonly RequestStep[] {
+  const final = precheck((slot) => slot);
+  if (guards.length === 0) return [final];
+  const responding = new WeakSet<StepExchange>();
+  const waiting = new WeakMap<
+    StepExchange,
+    { readonly before: Snapshot; readonly caller: Caller | undefined }
+  >();
+  const trial = precheck((slot) =>
+    continuing((exchange) => {
+      if (slot.control?.attempt?.(exchange, () => false) !== CONTINUE) responding.add(exchange);
+    }),
+  );
+  const begin = continuing((exchange) => {
+    trial.run(exchange);
+    if (responding.delete(exchange))
+      waiting.set(exchange, { before: snapshotOf(exchange.request), caller: exchange.caller });
+  });
+  const decide: RequestStep['run'] = (exchange) => {
+    const former = waiting.get(exchange);
+    if (!former) return CONTINUE;
+    waiting.delete(exchange);
+    const logins = { before: former.before, after: snapshotOf(exchange.request) };
+    if (final.run(exchange) !== CONTINUE) return RESPONDED;
+    // The guards run again at their own positions.
+    revertHeaders(exchange.request.fields, logins, () => false);
+    exchange.caller = former.caller;
+    return CONTINUE;
+  };
+  const early = guards.map((guard): RequestStep => ({
+    run: (exchange) => (waiting.has(exchange) ? guard.run(exchange) : CONTINUE),
+  }));
+  return [begin, ...early, { run: decide }];
+}
+
+/** Hides credentials from a step that precedes their authenticator, including those in identity headers. */
+export function concealing(step: RequestStep, isIdentityHeader: (name: string) => boolean): RequestStep {
+  return {
+    run: (exchange) => {
+      const { request, credentials, caller } = exchange;
+      const showCredentials = credentials?.hideAll();
+      const before = snapshotOf(request);
+      before.fields.forEach((name) => {
+        if (isIdentityHeader(name) && !isVerifiedHeader(caller, name)) request.fields.remove(name);
+      });
+      const hidden = difference(before, request);
+      const outcome = step.run(exchange);
+      if (outcome === RESPONDED || exchange.closed) return outcome;
+      restore(request, hidden);
+      showCredentials?.();
+      return outcome;
+    },
+  };
+}
+
+/** Shows all that is hidden until `verify` has its result. Only for built-in verifiers, which pass nothing on. */
+export function withNothingHidden<T>(exchange: StepExchange, verify: () => T | Promise<T>): T | Promise<T> {
+  const prechecked = exchange.history?.prechecked;
+  const hideCredentials = exchange.credentials?.showAll();
+  if ((!hideCredentials && !prechecked) || exchange.closed) return verify();
+  const hide = (): void => {
+    if (prechecked && !exchange.closed) withhold(exchange.request, prechecked);
+    hideCredentials?.();
+  };
+  if (prechecked) restore(exchange.request, prechecked);
+  const result = verify();
+  if (result instanceof Promise) return result.finally(hide);
+  hide();
+  return result;
+}

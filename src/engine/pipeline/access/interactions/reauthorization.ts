@@ -1,0 +1,179 @@
+/**
+ * If a policy changes a request that ExternalAuth has allowed, the service checks the changed request too, with the
+ * client's credentials. It must allow both, and the backend gets the identity of the last call.
+ */
+import { isCredentialName } from '../../../../shared/ir/credential-names.js';
+import { replacing, selectHeaders } from '../../exchange/authentication/auth-service.js';
+import {
+  ANONYMOUS,
+  UNCHANGED,
+  CLIENT_LEFT,
+  denial,
+  type Denial,
+  type Verdict,
+} from '../../exchange/authentication/authenticator.js';
+import {
+  changedHeaders,
+  copyHeaders,
+  copyParameters,
+  hasSameValues,
+} from '../../exchange/client/request-edits.js';
+import { CONTINUE, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
+import type { AuthExchange, RequestStep } from '../../exchange/exchange.js';
+import { FieldList } from '../../exchange/message/fields.js';
+import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
+import { CREDENTIAL_HEADERS } from '../../exchange/message/identity-fields.js';
+import { withFix } from '../../exchange/responses/proxy-status.js';
+import {
+  type ExternalAuthorization,
+  type Grant,
+  grantsOf,
+} from '../../filters/external-auth/external-auth.js';
+import { checkpoint } from './edits.js';
+
+/**
+ * Checks the edits of policies' filters and rewrites.
+ *
+ * @param rewrites those that wait for a TricksterFilter, as steps that only edit.
+ * @param isListed the rule also lists a policy's filter before ExternalAuth.
+ */
+export function reauthorization(
+  service: ExternalAuthorization,
+  rewrites: readonly RequestStep[],
+  isListed: boolean,
+): RequestStep {
+  const named = service.filter.allowedRequestHeaders
+    .map((name) => name.toLowerCase())
+    .filter((name) => !CREDENTIAL_HEADERS.includes(name));
+  return {
+    run: (exchange) => {
+      const own = grantsOf(exchange).filter(({ authorization }) => authorization === service);
+      return recheck(exchange, own, (grant) => {
+        const undo = checkpoint(exchange);
+        for (const step of rewrites) step.run(exchange);
+        const edited = PlainRequestHead.of(exchange.request);
+        undo();
+        // These edits usually precede the call, so a value that they set is meant for the service.
+        const { fields } = isListed ? grant.request : exchange.request;
+        const intended = named.filter(
+          (name) => edited.fields.has(name) && !hasSameValues(fields, edited.fields, name),
+        );
+        return requestFor(exchange, grant, edited, intended);
+      });
+    },
+  };
+}
+
+/**
+ * Checks the headers that a policy changes for one backend, after all filters.
+ *
+ * @param owner the namespace of that backend. Its headers may be secrets, which a route of another namespace must not get.
+ */
+export function reauthorizing(step: RequestStep, owner?: string): RequestStep {
+  return {
+    run: (exchange) => {
+      if (!exchange.caller || (owner !== undefined && owner !== exchange.rule?.namespace))
+        return step.run(exchange);
+      const grants = grantsOf(exchange);
+      if (grants.length === 0) return step.run(exchange);
+      const { fields } = exchange.request;
+      const before = fields.toList();
+      const outcome = step.run(exchange);
+      if (outcome !== CONTINUE || exchange.closed) return outcome;
+      return recheck(exchange, grants, (grant) => {
+        const edited = PlainRequestHead.of(grant.request);
+        copyHeaders(fields, edited.fields, changedHeaders(before, fields));
+        return requestFor(exchange, grant, edited, []);
+      });
+    },
+  };
+}
+
+/** The service gets the same credentials again, except the `intended` ones, and no result of its own or of a later service. */
+function requestFor(
+  exchange: AuthExchange,
+  grant: Grant,
+  edited: RequestHead,
+  intended: readonly string[],
+): RequestHead {
+  const all = grantsOf(exchange);
+  const results = all.slice(all.indexOf(grant)).flatMap((one) => {
+    const result = resultOf(one);
+    return headersOf(one).filter(
+      (name) => !edited.fields.has(name) || hasSameValues(result, edited.fields, name),
+    );
+  });
+  const credentials = changedHeaders(grant.request.fields, edited.fields).filter(
+    (name) => isCredentialName(name) && !intended.includes(name),
+  );
+  copyHeaders(grant.request.fields, edited.fields, [...credentials, ...results]);
+  copyParameters(grant.request, edited, isCredentialName);
+  return edited;
+}
+
+function recheck(
+  exchange: AuthExchange,
+  grants: readonly Grant[],
+  edit: (grant: Grant) => RequestHead,
+): StepOutcome {
+  const verdict = verdictOn(exchange, grants, edit);
+  return (verdict && grants[0]?.authorization.enforce(exchange, verdict)) ?? CONTINUE;
+}
+
+/** Undefined if no service would see a change. Each service sees the new identity of those before it. */
+function verdictOn(
+  exchange: AuthExchange,
+  [grant, ...later]: readonly Grant[],
+  edit: (grant: Grant) => RequestHead,
+): Promise<Verdict> | undefined {
+  if (!grant) return undefined;
+  const request = edit(grant);
+  if (grant.authorization.isSame(grant.request, request)) return verdictOn(exchange, later, edit);
+  return Promise.resolve(grant.authorization.check(exchange, request)).then((verdict) => {
+    if (!verdict.allowed) return verdict;
+    if (exchange.closed) return CLIENT_LEFT;
+    return (
+      renew(exchange, grant, { request, admission: verdict }) ?? verdictOn(exchange, later, edit) ?? UNCHANGED
+    );
+  });
+}
+
+type Call = Pick<Grant, 'request' | 'admission'>;
+
+/** Replaces the identity of the earlier call. A header that another step has changed since stays as it is. */
+function renew(exchange: AuthExchange, grant: Grant, call: Call): Denial | undefined {
+  const { request, history, caller = ANONYMOUS } = exchange;
+  const [former, result] = [
+    resultOf(grant),
+    new FieldList([...selectHeaders(resultOf(call), headersOf(call))]),
+  ];
+  const changed = [...new Set([grant, call].flatMap(headersOf))].filter(
+    (name) => !hasSameValues(former, result, name),
+  );
+  const misread = changed.find((name) => history?.reads?.differs(result, name));
+  if (misread !== undefined)
+    return denial(
+      500,
+      withFix(
+        `a TricksterFilter has read ${misread}, but ExternalAuth returns another value after the edits of a policy`,
+        "Make those edits in the rule's filters: before ExternalAuth, or after it if they are for the backend alone.",
+      ),
+    );
+  const names = changed.filter((name) => hasSameValues(former, request.fields, name));
+  const identity = new FieldList([...caller.identity]);
+  for (const fields of [request.fields, identity]) replacing(names, result)(fields);
+  exchange.caller = { ...caller, identity: identity.toFlat() };
+  Object.assign(grant, call);
+  return undefined;
+}
+
+function headersOf({ admission }: Call): readonly string[] {
+  return admission.editedHeaders ?? [];
+}
+
+/** The headers of the checked request, after the service's changes. */
+function resultOf({ request, admission }: Call): FieldList {
+  const fields = request.fields.toList();
+  admission.editRequest?.(fields);
+  return fields;
+}

@@ -1,0 +1,274 @@
+/**
+ * Wraps the steps that must see another request than the one at their position (docs/reference/step-order.md). The steps
+ * of an ordinary rule are returned as they are.
+ */
+import type { ExternalAuth, HttpFilter } from '../../../../shared/ir/http-filter.js';
+import {
+  controlsOf,
+  isBefore,
+  isControl,
+  isExternalAuth,
+  isPolicyFilter,
+  isPolicyRewrite,
+  isPrecheck,
+  isRequestModifier,
+  isTricksterFilter,
+  rewritesAfter,
+  type RuleControl,
+  type RuleFilter,
+  type RuleStep,
+  TRUST_LEVELS,
+} from '../../../../shared/ir/request-order.js';
+import { CONTINUE, RESPONDED } from '../../exchange/contracts/step-outcome.js';
+import type { RequestStep } from '../../exchange/exchange.js';
+import type { CompiledFilters } from '../../filters/compile-filters.js';
+import { ExternalAuthorization } from '../../filters/external-auth/external-auth.js';
+import type { ControlSlot, ControlSlots } from '../control-slot.js';
+import { listsHeader, maySetHeader } from '../identity-headers.js';
+import { keepingUrlOf } from '../trust-steps.js';
+import { firstRequest } from './authorized-request.js';
+import { type LaterService, watching, withdrawEarlyIdentity, withIdentity } from './early-identity.js';
+import { continuing, keepingEditsOf, recording, replacedHeaders, withoutFilterEdits } from './edits.js';
+import {
+  concealing,
+  isBuiltInGuard,
+  prechecking,
+  REFUSE_UNCHECKED,
+  respondingAfter,
+  SHOW_PRECHECKED,
+} from './prechecks.js';
+import { reauthorization } from './reauthorization.js';
+
+interface GuardedRule {
+  readonly steps: readonly RuleStep[];
+  readonly filters: readonly HttpFilter[];
+  /** One for each of `filters`. */
+  readonly compiled: readonly CompiledFilters[];
+  readonly authenticators: readonly ControlSlot[];
+  /** The ExternalAuth filters of backendRefs. They authenticate after every step of the rule. */
+  readonly ofBackends: readonly ExternalAuth[];
+}
+
+export class StepInteractions {
+  readonly #rule: GuardedRule;
+  readonly #steps: readonly RuleStep[];
+  readonly #slotOf: ControlSlots['slotOf'];
+
+  constructor(rule: GuardedRule, { slotOf }: ControlSlots) {
+    this.#rule = rule;
+    this.#steps = rule.steps;
+    this.#slotOf = slotOf;
+  }
+
+  compile(step: RuleControl | RuleFilter, position: number): readonly RequestStep[] {
+    const own = isControl(step) ? this.#control(step, position) : this.#ruleFilter(step, position);
+    return [...own, ...this.#rechecksAfter(position)];
+  }
+
+  /** A limit cannot wait for the ExternalAuth of a backendRef, which fails closed if it changes the limit's key. */
+  limitKeyReads(): readonly RequestStep[] {
+    const limits = controlsOf(this.#steps)
+      .filter(({ role }) => role === 'limit')
+      .map(({ key }) => this.#slotOf(key));
+    if (limits.length === 0 || this.#rule.ofBackends.length === 0) return [];
+    const read = continuing(({ request, history }) => {
+      for (const name of limits.flatMap(({ control }) => control?.keyHeaders ?? []))
+        history?.watcher?.note(request.fields, name);
+    });
+    return [watching(read)];
+  }
+
+  #control(step: RuleControl, position: number): readonly RequestStep[] {
+    if (step.precheck) return this.#precheck(position);
+    if (isTricksterFilter(step)) return this.#tricksterFilter(step, position);
+    if (step.role === 'limit') return [this.#limit(step, position)];
+    const slot = this.#slotOf(step.key);
+    return [isBefore(step, 'request') ? this.#keepingUrl(step, slot) : this.#rewrite(step, position, slot)];
+  }
+
+  #ruleFilter(step: RuleFilter, position: number): readonly RequestStep[] {
+    const authorization = this.#authorizationOf(step);
+    if (authorization && this.#steps.some(isTricksterFilter)) {
+      const run: RequestStep['run'] = (exchange) => {
+        withdrawEarlyIdentity(exchange);
+        return authorization.run(exchange, firstRequest(exchange));
+      };
+      return [{ run }];
+    }
+    const compiled = this.#rule.compiled[step.index]?.requestSteps ?? [];
+    return step.type === 'request-headers'
+      ? compiled.map((one) => this.#recorded(step, position, one))
+      : compiled;
+  }
+
+  /** A service checks the request again once it and all filters of policies have run. */
+  #rechecksAfter(position: number): readonly RequestStep[] {
+    const lastFilter = this.#steps.findLastIndex(isPolicyFilter);
+    const isListed = controlsOf(this.#steps).some((one) => one.isListedBeforeAuth);
+    return this.#steps.flatMap((step, index): readonly RequestStep[] => {
+      const authorization = this.#authorizationOf(step);
+      if (!authorization || Math.max(index, lastFilter) !== position) return [];
+      const rewrites = rewritesAfter(this.#steps, position).flatMap((one) => this.#preview(one, position));
+      return lastFilter < 0 && rewrites.length === 0
+        ? []
+        : [reauthorization(authorization, rewrites, isListed)];
+    });
+  }
+
+  /** Adjacent prechecks become one step. It repeats the earlier ones, because a filter may depend on their edits. */
+  #precheck(position: number): readonly RequestStep[] {
+    if (isPrecheck(this.#steps[position + 1])) return [];
+    const latest = new Map(
+      this.#steps
+        .slice(0, position + 1)
+        .filter(isPrecheck)
+        .map((one) => [one.key, one]),
+    );
+    const precheck = (decide: (slot: ControlSlot) => RequestStep): RequestStep => {
+      const filters = [...latest.values()].map((one) => {
+        const slot = this.#slotOf(one.key);
+        const edit = continuing((exchange) => slot.control?.attempt?.(exchange, () => false));
+        return this.#keepingUrl(one, one.precheck === 'verdict' ? decide(slot) : edit);
+      });
+      return this.#concealed(position, prechecking(filters));
+    };
+    const guards = controlsOf(this.#steps.slice(position))
+      .filter(isBuiltInGuard)
+      .flatMap((guard) => this.#control(guard, position));
+    return respondingAfter(guards, precheck);
+  }
+
+  #tricksterFilter(step: RuleControl, position: number): readonly RequestStep[] {
+    const prechecks = this.#steps.filter(isPrecheck);
+    const prechecked = controlsOf(this.#steps).filter(({ key }) => prechecks.some((one) => one.key === key));
+    const hidesFromGuards = prechecks.some(({ precheck }) => precheck === 'verdict');
+    const slot = this.#slotOf(step.key);
+    const wrap = (run: RequestStep): RequestStep => this.#wrapFilter(step, position, run);
+    return [
+      ...(step === prechecked[0] ? [SHOW_PRECHECKED] : []),
+      ...(this.#pendingServices(-1).length > 0
+        ? withIdentity(step, slot, this.#laterServices(position), wrap)
+        : [wrap(slot)]),
+      ...(hidesFromGuards && step === prechecked.at(-1) ? [REFUSE_UNCHECKED] : []),
+    ];
+  }
+
+  #wrapFilter(step: RuleControl, position: number, run: RequestStep): RequestStep {
+    return this.#recorded(step, position, this.#concealed(position, this.#keepingUrl(step, run)));
+  }
+
+  #laterServices(position: number): readonly LaterService[] {
+    const services: LaterService[] = [];
+    const edits: RequestStep[] = [];
+    for (const [index, step] of [...this.#steps.entries()].slice(position + 1)) {
+      const authorization = this.#authorizationOf(step);
+      edits.push(...this.#preview(step, index));
+      if (!authorization) continue;
+      const between = edits.splice(0);
+      services.push({
+        authorization,
+        preview: (exchange) =>
+          between.every((one) => one.run(exchange) === CONTINUE) ? firstRequest(exchange) : undefined,
+      });
+    }
+    return services;
+  }
+
+  /** Only the edits of a step. A more trusted filter that would respond ends the preview, because it may not have deleted its key. */
+  #preview(step: RuleStep, position: number): readonly RequestStep[] {
+    if (!isControl(step))
+      return step.type !== 'seal' && isRequestModifier(step) ? this.#ruleFilter(step, position) : [];
+    const slot = this.#slotOf(step.key);
+    if (isPolicyRewrite(step))
+      return [
+        this.#rewrite(
+          step,
+          position,
+          continuing((exchange) => slot.control?.edit?.(exchange)),
+        ),
+      ];
+    if (!isTricksterFilter(step)) return [];
+    const run: RequestStep['run'] = (exchange) =>
+      slot.control?.attempt?.(exchange, () => false) === CONTINUE || step.owner === 'route'
+        ? CONTINUE
+        : RESPONDED;
+    return [this.#wrapFilter(step, position, { run })];
+  }
+
+  #rewrite(step: RuleControl, position: number, run: RequestStep): RequestStep {
+    return this.#filtersIn(this.#steps.slice(0, position)).reduce(
+      (inner, filter) => keepingEditsOf(filter, inner),
+      this.#keepingUrl(step, run),
+    );
+  }
+
+  /** Of two steps for identified requests, the first that knows the key counts. */
+  #limit({ key, counts }: RuleControl, position: number): RequestStep {
+    const slot = this.#slotOf(key);
+    const limit = withoutFilterEdits(slot);
+    if (!counts) return this.#steps.some(isPrecheck) ? limit : slot;
+    const isIdentified = counts === 'identified';
+    const [services, pending] = [this.#servicesAfter(-1), isIdentified ? this.#servicesAfter(position) : []];
+    const isIdentityHeader = (name: string): boolean =>
+      this.#isSetByControl(name) || maySetHeader(services, name);
+    const isPending = (name: string): boolean => maySetHeader(pending, name);
+    const needs = (test: (name: string) => boolean): boolean => slot.control?.needsIdentity?.(test) ?? false;
+    const run: RequestStep['run'] = (exchange) =>
+      needs(isIdentityHeader) === isIdentified && !(pending.length > 0 && needs(isPending))
+        ? limit.run(exchange)
+        : CONTINUE;
+    return isIdentified && this.#isUnsealed(position) ? this.#concealed(position, { run }) : { run };
+  }
+
+  /** Records the edits of a step only if a later one has to do without them. */
+  #recorded(step: RuleStep, position: number, run: RequestStep): RequestStep {
+    const later = this.#steps.slice(position + 1);
+    const isNeeded =
+      later.some((one) => isControl(one) && one.counts === 'identified') ||
+      (later.some(isExternalAuth) && this.#steps.some(isTricksterFilter));
+    if (!isNeeded) return run;
+    const owner = isControl(step) && isPolicyFilter(step) ? step.owner : undefined;
+    return recording(run, owner, this.#filtersIn([step]).flatMap(replacedHeaders));
+  }
+
+  #concealed(position: number, run: RequestStep): RequestStep {
+    const [services, isUnsealed] = [this.#pendingServices(position), this.#isUnsealed(position)];
+    if (!isUnsealed && services.length === 0) return run;
+    return concealing(
+      run,
+      (name) => (isUnsealed && this.#isSetByControl(name)) || services.some((one) => listsHeader(one, name)),
+    );
+  }
+
+  #keepingUrl({ owner }: RuleControl, run: RequestStep): RequestStep {
+    const routers = controlsOf(this.#steps)
+      .filter((one) => one.role === 'router' && TRUST_LEVELS.indexOf(one.owner) > TRUST_LEVELS.indexOf(owner))
+      .map(({ key }) => this.#slotOf(key));
+    return keepingUrlOf(routers, run);
+  }
+
+  #isUnsealed(position: number): boolean {
+    return this.#steps.slice(position).some(({ type }) => type === 'seal');
+  }
+
+  #isSetByControl(name: string): boolean {
+    return this.#rule.authenticators.some(({ control }) => control?.identityFields?.has(name));
+  }
+
+  #authorizationOf(step: RuleStep): ExternalAuthorization | undefined {
+    const compiled = 'index' in step ? this.#rule.compiled[step.index]?.requestSteps[0] : undefined;
+    return compiled instanceof ExternalAuthorization ? compiled : undefined;
+  }
+
+  #pendingServices(position: number): readonly ExternalAuth[] {
+    return [...this.#servicesAfter(position), ...this.#rule.ofBackends];
+  }
+
+  #servicesAfter(position: number): readonly ExternalAuth[] {
+    return this.#filtersIn(this.#steps.slice(position + 1)).filter((one) => one.type === 'external-auth');
+  }
+
+  #filtersIn(steps: readonly RuleStep[]): readonly HttpFilter[] {
+    return steps.flatMap((one) => ('index' in one ? (this.#rule.filters[one.index] ?? []) : []));
+  }
+}

@@ -1,0 +1,329 @@
+/**
+ * The one way to a backend: wait for a usable endpoint and a slot, send, classify the outcome, repeat. Routes, fetches of the
+ * cache, service calls, mirrors and relays differ only in their {@link Sender}, which moves the bytes.
+ */
+import type { RetryPolicy, UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
+import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
+import {
+  type BalancingSubject,
+  type EndpointSource,
+  FRESH,
+  isUnavailable,
+  type Reachable,
+  type Reuse,
+  type SlotUsage,
+  type Unavailable,
+} from '../contracts/upstream.js';
+import { addressOf, isSameEndpoint } from './endpoint-names.js';
+import { SLOW_CONNECT_MS } from './reachability.js';
+import {
+  type AttemptOutcome,
+  attemptsOf,
+  decideRetry,
+  DEFAULT_BACKOFF_MS,
+  isIdempotent,
+  isRetriedStatus,
+  isUnanswered,
+  isUnreachable,
+  type RetryDecision,
+  statusOf,
+} from './retry-rules.js';
+
+/** Refused connections cost no time, so without a policy they get further attempts: this many in all, within this time. */
+const MAX_QUICK_ATTEMPTS = 10;
+const QUICK_MS = 1_000;
+/** Shorter than the silence after which a connection is reported, so that an earlier response proves nothing. */
+const RECENT_MS = 2_000;
+/** How often a waiting request looks for a usable endpoint. */
+export const RECHECK_MS = 100;
+
+const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };
+const ALL_TRIED: Unavailable = { status: 503, reason: 'no endpoint is usable' };
+
+/** The optional members are needed only with a retry policy or a queue. */
+export interface Sender<C> {
+  /** Connects if necessary, and sends the request. */
+  sendTo(connector: C): void;
+  readonly retryPolicy?: RetryPolicy | undefined;
+  /** Whether the backend's `waitForEndpoints` applies. Otherwise the sender has a fallback, which should not wait. */
+  readonly mayWait?: boolean;
+  /** Whether there is time and budget for a retry. If so, the retry is charged to the budget. */
+  takeRetry?(): boolean;
+  /** `sendTo` or `onUnavailable` follows after a backoff, or a wait in the queue. */
+  onWait?(): void;
+  onUnavailable?(reason: Unavailable): void;
+}
+
+/** A request's place in the queue of its backend, and then its slot. */
+export interface Admission<C> {
+  /** Returns undefined if the request waits. The queue then calls `Attempts.resume`. */
+  acquire(): C | Unavailable | undefined;
+  leave(): void;
+}
+
+type Cause = RetryDecision | 'first';
+type FailedAttempt = Omit<AttemptOutcome, 'attempts' | 'replaced'>;
+
+/** A timer with a callback. */
+export class Pause extends Timer {
+  constructor(override readonly expire: () => void) {
+    super();
+  }
+}
+
+/** The attempts of one request or relayed connection. */
+export class Attempts<C extends Reachable> {
+  /** The endpoint of the latest attempt. */
+  current: C | undefined = undefined;
+  isWaiting = false;
+  readonly #sender: Sender<C>;
+  readonly #wheel: TimerWheel;
+  readonly #subject: BalancingSubject | undefined;
+  #upstream: EndpointSource<C> | undefined = undefined;
+  #admission: Admission<C> | undefined = undefined;
+  /** Why the next attempt is made, and the `address:port` that it should go to. */
+  #cause: Cause = 'first';
+  #preferred: string | undefined = undefined;
+  #tried: readonly UpstreamEndpoint[] | undefined = undefined;
+  /** A dead connection was replaced, so further attempts use new connections. */
+  #hasReplaced = false;
+  #firstFailureAt: number | undefined = undefined;
+  #waitingSince: number | undefined = undefined;
+  #pause: Pause | undefined = undefined;
+
+  constructor(sender: Sender<C>, wheel: TimerWheel, subject?: BalancingSubject) {
+    this.#sender = sender;
+    this.#wheel = wheel;
+    this.#subject = subject;
+  }
+
+  /** The number of the current attempt. Replacing a dead connection does not count. */
+  get #number(): number {
+    return (this.#tried?.length ?? 0) + 1;
+  }
+
+  /** Returns the reason if the request is neither sent nor waiting. The sender gets no call then. */
+  begin(
+    upstream: EndpointSource<C> | undefined,
+    preferred?: string,
+    admission?: Admission<C>,
+  ): Unavailable | undefined {
+    this.#upstream = upstream;
+    this.#admission = admission;
+    return this.#acquire('first', preferred);
+  }
+
+  /** Every attempt starts here, so a retry waits for whatever a first attempt waits for. */
+  #acquire(cause: Cause, preferred?: string): Unavailable | undefined {
+    this.#cause = cause;
+    this.#preferred = preferred;
+    if (!this.#upstream) return NO_UPSTREAM;
+    const choice = this.#admission ? this.#admission.acquire() : this.choose(this.#upstream);
+    if (choice && isUnavailable(choice)) return choice;
+    if (choice) this.resume(choice);
+    else if (this.#admission) this.#wait();
+    else if (this.#hasTimeToWait()) this.#acquireAfter(RECHECK_MS, this.#cause);
+    else return ALL_TRIED;
+    return undefined;
+  }
+
+  #acquireOrFail(cause: Cause, preferred?: string): void {
+    const unavailable = this.#acquire(cause, preferred);
+    if (unavailable && !(cause === 'retry' && this.#retriesWithoutEndpoint(unavailable)))
+      this.resume(unavailable);
+  }
+
+  #acquireAfter(ms: number, cause: Cause): void {
+    this.#pause = new Pause(() => {
+      this.#acquireOrFail(cause);
+    });
+    this.#wheel.arm(this.#pause, ms);
+    this.#wait();
+  }
+
+  /**
+   * The endpoint for the next attempt, or undefined if the request should wait for one. The queue passes another upstream
+   * if a policy was edited during the wait.
+   */
+  choose(upstream: EndpointSource<C>, slots?: SlotUsage): C | Unavailable | undefined {
+    this.#upstream = upstream;
+    const tried = this.#cause === 'first' ? undefined : this.#tried;
+    const choice = upstream.choose(this.#preferred, tried, this.#subject, slots);
+    if (this.#waitMs > 0 && !mayConnect(choice)) {
+      // A session or a retry does not wait for one endpoint while another works.
+      const other = upstream.choose(undefined, undefined, this.#subject, slots);
+      if (mayConnect(other)) return other;
+      // An endpoint that has failed before the wait may be the one that returns.
+      this.#cause = 'first';
+      return undefined;
+    }
+    return this.#cause !== 'failover' || isUnavailable(choice) || this.#mayFailOverTo(choice)
+      ? choice
+      : ALL_TRIED;
+  }
+
+  get #waitMs(): number {
+    const ms = this.#upstream?.endpointWaitMs ?? 0;
+    return ms > 0 && this.#sender.mayWait === true ? ms : 0;
+  }
+
+  #hasTimeToWait(): boolean {
+    const now = performance.now();
+    this.#waitingSince ??= now;
+    return now - this.#waitingSince < this.#waitMs;
+  }
+
+  #mayFailOverTo({ endpoint, reachability }: C): boolean {
+    // In an outage of all endpoints, a request makes no more than the usual attempts.
+    if (this.#number > attemptsOf(undefined) && reachability?.isAvoided === true) return false;
+    return this.#tried?.some((one) => isSameEndpoint(one, endpoint)) !== true;
+  }
+
+  #wait(): void {
+    this.isWaiting = true;
+    this.#sender.onWait?.();
+  }
+
+  /** Ends the wait. */
+  resume(choice: C | Unavailable): void {
+    this.isWaiting = false;
+    if (isUnavailable(choice)) this.#sender.onUnavailable?.(choice);
+    else {
+      this.current = choice;
+      this.#sender.sendTo(choice);
+    }
+  }
+
+  /** Gives up the wait or the slot. */
+  release(): void {
+    this.isWaiting = false;
+    if (this.#pause) this.#wheel.remove(this.#pause);
+    this.#admission?.leave();
+  }
+
+  // — the current attempt —
+
+  reuse(usual: Reuse): Reuse {
+    return this.#hasReplaced ? FRESH : usual;
+  }
+
+  /**
+   * How long the attempt may take to connect, so that an endpoint that ignores connections leaves time for the others.
+   * `timeoutMs` is the sender's own timeout, or 0. Returns undefined if only the backend's connect timeout applies.
+   */
+  connectLimitMs(timeoutMs: number): number | undefined {
+    if (timeoutMs === 0) return undefined;
+    const attempts = Math.min(this.#upstream?.endpointCount ?? 1, attemptsOf(this.#sender.retryPolicy));
+    return this.#number < attempts ? Math.max(SLOW_CONNECT_MS, timeoutMs / attempts) : undefined;
+  }
+
+  // — the next attempt —
+
+  /** What follows a failure, if the sender still has the whole request. */
+  decide(outcome: FailedAttempt): RetryDecision {
+    const policy = this.#sender.retryPolicy;
+    const now = performance.now();
+    this.#firstFailureAt ??= now;
+    const isQuick = this.#number < MAX_QUICK_ATTEMPTS && now - this.#firstFailureAt < QUICK_MS;
+    if (!policy && isQuick && isUnreachable(outcome.failure.kind)) return 'failover';
+    return decideRetry(policy, { ...outcome, attempts: this.#number, replaced: this.#hasReplaced });
+  }
+
+  /** Returns false if there is no further attempt. `failed` is not the latest one if attempts run side by side. */
+  repeatAfter(outcome: FailedAttempt, failed: C | undefined = this.current): boolean {
+    const isUnconnected = outcome.failure.kind === 'connect';
+    if (isUnconnected) failed?.reachability?.pauseConnecting();
+    const mayWait = isUnconnected && this.#hasTimeToWait();
+    if (this.follow(this.decide(outcome), failed)) return true;
+    // Nothing was sent, so the request waits as if it had found no endpoint. That needs no retry.
+    if (mayWait) this.#acquireOrFail('first');
+    return mayWait;
+  }
+
+  /** Returns true if the policy retries this status. The retry starts later, so the sender can discard the response. */
+  repeatAfterStatus(policy: RetryPolicy | undefined, status: number, method: string): boolean {
+    const outcome = { status, method, attempts: this.#number };
+    return isRetriedStatus(policy, outcome) && this.follow('retry');
+  }
+
+  /** Carries out a decision. Returns false if there is no further attempt. */
+  follow(decision: RetryDecision, failed: C | undefined = this.current): boolean {
+    if (decision === 'give-up' || !failed) return false;
+    if (decision === 'retry') return this.#retryLater();
+    if (decision === 'failover') {
+      this.#countAttempt();
+      return !this.#acquire(decision);
+    }
+    // The end of an idle connection says nothing about the endpoint, and a session or hash key belongs there.
+    this.#hasReplaced = true;
+    return !this.#acquire(decision, addressOf(failed.endpoint));
+  }
+
+  #countAttempt(): void {
+    if (this.current) this.#tried = [...(this.#tried ?? []), this.current.endpoint];
+  }
+
+  #retryLater(): boolean {
+    if (this.#sender.takeRetry?.() === false) return false;
+    this.#countAttempt();
+    this.#acquireAfter(this.#sender.retryPolicy?.backoffMs ?? DEFAULT_BACKOFF_MS, 'retry');
+    return true;
+  }
+
+  /** A pod that has crashed is soon no longer listed. The remaining retries must still cover its restart. */
+  #retriesWithoutEndpoint({ status }: Unavailable): boolean {
+    const policy = this.#sender.retryPolicy;
+    if (!policy || status !== 503 || this.#upstream?.endpointCount !== 0) return false;
+    return this.#number < attemptsOf(policy) && this.#retryLater();
+  }
+
+  /** Makes an attempt at a particular endpoint, whatever the policy says. */
+  moveTo({ endpoint }: C, upstream: EndpointSource<C> | undefined = this.#upstream): void {
+    this.#upstream = upstream;
+    this.#acquireOrFail('retry', addressOf(endpoint));
+  }
+
+  /**
+   * The connection is silent. Lost packets may flow again, so the request only moves to an endpoint that is responding now,
+   * and `abort` is called first. `isPinned` rules out other endpoints.
+   */
+  leaveSilent(isPinned: boolean, abort: () => void): void {
+    const { current } = this;
+    if (!current) return;
+    const isAlive = current.reachability?.hasRespondedWithin(RECENT_MS) === true;
+    if (isAlive ? this.#hasReplaced : isPinned) return;
+    const next = isAlive ? current : this.#responsiveOtherThan(current);
+    if (!next) return;
+    if (isAlive) this.#hasReplaced = true;
+    else this.#countAttempt();
+    abort();
+    this.moveTo(next);
+  }
+
+  #responsiveOtherThan({ endpoint }: C): C | undefined {
+    if (!this.#upstream || this.#number >= attemptsOf(this.#sender.retryPolicy)) return undefined;
+    const choice = this.#upstream.choose(undefined, [...(this.#tried ?? []), endpoint], this.#subject);
+    if (isUnavailable(choice) || choice.reachability?.hasRespondedWithin(RECENT_MS) !== true)
+      return undefined;
+    return choice.reachability.mayTakeOver() ? choice : undefined;
+  }
+}
+
+function mayConnect(choice: Reachable | Unavailable): boolean {
+  return !isUnavailable(choice) && choice.reachability?.mayConnect !== false;
+}
+
+/** Records what the failure of a completely sent request says about its endpoint. */
+export function reportFailure(
+  failed: Reachable | undefined,
+  { failure, method, reused }: FailedAttempt,
+  sentAt = Infinity,
+): void {
+  const endpoint = failed?.reachability;
+  if (!endpoint) return;
+  const { kind, isLocal } = failure;
+  if (isUnanswered(failure, reused)) endpoint.unanswered(kind === 'timeout' ? sentAt : Infinity);
+  else if (kind === 'early' && !isIdempotent(method)) endpoint.suspect();
+  // An invalid response is still a response: the endpoint is not silent.
+  else if (kind === 'protocol' && !isLocal) endpoint.responded(statusOf(failure));
+}

@@ -1,0 +1,505 @@
+import type { RetryPolicy } from '../../../../shared/ir/upstream.js';
+import { UPSTREAM_RETRIES_TOTAL } from '../../../../shared/telemetry/engine-counters.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
+import { Attempts, Pause, reportFailure, type Sender } from '../attempts/attempts.js';
+import {
+  isFairTimeout,
+  isIdempotent,
+  isSafe,
+  isUnsent,
+  mayReplay,
+  statusOf,
+} from '../attempts/retry-rules.js';
+import { TERMINATING_HEAD_MS, type VersionAttempt, VersionSearch } from '../attempts/version-search.js';
+import { BodyChunk } from '../body/body-chunk.js';
+import type { Retention } from '../body/inbound-body.js';
+import { SWALLOW } from '../contracts/step-outcome.js';
+import {
+  ANY,
+  CERTAIN,
+  type EndpointConnector,
+  isUnavailable,
+  type Unavailable,
+  type UpstreamFailure,
+  type UpstreamHandler,
+  type UpstreamStream,
+  type UpstreamTarget,
+} from '../contracts/upstream.js';
+import type { Fields } from '../message/fields.js';
+import type { ResponseHead } from '../message/heads.js';
+import { Place } from '../queue/backend-queue.js';
+import { failureStatus, PROXY_STATUS } from '../responses/proxy-status.js';
+import { applyBackendHooks } from '../responses/response-steps.js';
+import type { ClientResponse } from './client-response.js';
+import type { ExchangeState } from './exchange-state.js';
+
+/** The longest time that a request keeps its slot after its client has left, and how often its endpoint is checked. */
+const MAX_ORPHAN_MS = 60_000;
+const ORPHAN_CHECK_MS = 1_000;
+/** Some backends close on a half-close and go on working, so an ordinary request gets time to finish first. */
+const HALF_CLOSE_AFTER_MS = 2_000;
+
+/** Passed down within one call, never kept. */
+const scratch = new BodyChunk();
+
+/** Sends the request of an exchange to the backend, and passes the response through the tap to the client. */
+export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler {
+  /** The attempt in progress. */
+  stream: UpstreamStream | undefined = undefined;
+  /** The response of the backend is for the tap alone. */
+  isSwallowed = false;
+  /** See `Exchange.separateFetch`. */
+  isSeparate = false;
+  /** Set if the backend's queue has turned the request away. */
+  shed: Unavailable | undefined = undefined;
+  readonly #exchange: ExchangeState;
+  readonly #response: ClientResponse;
+  readonly #attempts: Attempts<EndpointConnector>;
+  #place: Place | undefined = undefined;
+  /** Undefined until a backend that follows rollouts has responded with 404. */
+  #search: VersionSearch | undefined = undefined;
+  /** The body is too large for a retry, and is kept only because no connection has taken it yet. */
+  #keepsUnsent = false;
+  #isRepeat = false;
+  /** The attempt that outlives the exchange to keep its slot. */
+  #orphan: { readonly stream: UpstreamStream; readonly timer: Pause } | undefined = undefined;
+
+  constructor(exchange: ExchangeState, response: ClientResponse) {
+    this.#exchange = exchange;
+    this.#response = response;
+    this.#attempts = new Attempts(this, exchange.services.wheel, exchange);
+  }
+
+  /** Whether a response has started, for any recipient, so that no further attempt is possible. */
+  get isCommitted(): boolean {
+    return this.#response.responded || this.isSwallowed;
+  }
+
+  get isOnOtherVersion(): boolean {
+    return this.#search?.isOnOtherVersion === true;
+  }
+
+  // — the request —
+
+  /** The cache may begin again after it has swallowed a response. */
+  begin(): void {
+    if (this.stream || this.#attempts.isWaiting) return;
+    const exchange = this.#exchange;
+    this.isSwallowed = this.isSeparate = this.#isRepeat = false;
+    if (this.#search) [exchange.backend, this.#search] = [this.#search.backend, undefined];
+    const target = exchange.backend?.upstream;
+    if (target?.hasQueue === true) this.#joinQueue(target);
+    const unavailable = this.#attempts.begin(exchange.backend?.upstream, exchange.preferred, this.#place);
+    if (unavailable) this.onUnavailable(unavailable);
+  }
+
+  beginElsewhere(): boolean {
+    this.#abortStream();
+    this.isSwallowed = this.isSeparate = false;
+    return !this.#exchange.closed && this.#attempts.follow('failover');
+  }
+
+  #joinQueue(target: UpstreamTarget): void {
+    const { services, body, startedAt } = this.#exchange;
+    const entrance = services.queues?.entranceOf(target);
+    if (!entrance || this.#place?.state === 'active') return;
+    this.#useUpstream(entrance.target);
+    // A collapsed request has already waited for the fetches before it. The time of an upload is the client's own.
+    const spentMs = body.bytes === 0 ? performance.now() - startedAt : 0;
+    this.#place = entrance.queue && new Place(entrance.queue, this.#attempts, entrance.target, spentMs);
+  }
+
+  /** The policy may have been edited since the request was routed. */
+  #useUpstream(upstream: UpstreamTarget): void {
+    const { backend } = this.#exchange;
+    if (backend && backend.upstream !== upstream) this.#exchange.backend = { ...backend, upstream };
+  }
+
+  onWait(): void {
+    const exchange = this.#exchange;
+    exchange.clock.endAttempt();
+    exchange.body.detach();
+    exchange.pauseBody();
+  }
+
+  sendTo(connector: EndpointConnector): void {
+    const exchange = this.#exchange;
+    if (this.#place) {
+      // The cache may have responded during the wait.
+      if (this.#response.responded && !this.#isRepeat) {
+        this.release();
+        return;
+      }
+      this.#useUpstream(this.#place.target);
+    }
+    this.#recordAttempt(connector);
+    const { body, request: head, rule } = exchange;
+    body.fill(scratch);
+    const reuse = this.#attempts.reuse(isIdempotent(head.method) ? ANY : CERTAIN);
+    const connectLimitMs = this.#attempts.connectLimitMs(rule?.requestMs ?? 0);
+    const stream = connector.open(
+      { head, chunk: scratch, reuse, namespace: rule?.namespace, connectLimitMs, sender: exchange },
+      this,
+    );
+    this.stream = stream;
+    if (this.#mayReplay(stream)) body.keepFirst();
+    else body.forget();
+    if (body.trailers) stream.sendTrailers(body.trailers);
+    if (!body.done) exchange.resumeBody();
+  }
+
+  #recordAttempt({ endpoint, reachability }: EndpointConnector): void {
+    const exchange = this.#exchange;
+    const now = exchange.now();
+    reachability?.requested(now);
+    if (this.#isRepeat) exchange.count(UPSTREAM_RETRIES_TOTAL, 1);
+    this.#isRepeat = true;
+    if (exchange.attempts++ === 0) exchange.backend?.retryBudget?.recordRequest();
+    exchange.endpoint = endpoint;
+    exchange.upstreamStartedAt = now;
+    exchange.clock.startAttempt(now, this.#search?.isOnTerminatingPod ? TERMINATING_HEAD_MS : 0);
+  }
+
+  /** Whether the next chunk of the request body must be kept. */
+  retention(): Retention {
+    if (!this.stream) return 'required';
+    return this.#mayReplay(this.stream) ? 'for-retry' : 'none';
+  }
+
+  /** The body is buffered while another attempt is possible. */
+  #mayReplay(stream: UpstreamStream): boolean {
+    const { body, request } = this.#exchange;
+    if (mayReplay(body, { policy: this.retryPolicy, method: request.method, reused: stream.reused }))
+      return true;
+    // A connection that is being opened pauses the client, which bounds the body.
+    this.#keepsUnsent = body.bytes > 0 && stream.isConnecting === true;
+    return this.#keepsUnsent;
+  }
+
+  #forgetSent(): void {
+    if (!this.#keepsUnsent || this.stream?.isConnecting === true) return;
+    this.#keepsUnsent = false;
+    this.#exchange.body.forget();
+  }
+
+  onUpstreamDrain(): void {
+    this.#forgetSent();
+    this.#exchange.onBodyDrain();
+  }
+
+  // — failures —
+
+  get retryPolicy(): RetryPolicy | undefined {
+    return this.#exchange.rule?.retry;
+  }
+
+  /** A stale response does not wait for a crashed pod. A start from zero needs the waiting request as its signal. */
+  get mayWait(): boolean {
+    if (!this.#place) return false;
+    return this.#place.target.endpointCount === 0 || this.#exchange.tap?.hasFallback !== true;
+  }
+
+  takeRetry(): boolean {
+    const { startedAt, backend } = this.#exchange;
+    const elapsedMs = performance.now() - startedAt - (this.#place?.waitedMs ?? 0);
+    return elapsedMs <= (this.retryPolicy?.withinMs ?? Infinity) && backend?.retryBudget?.take() !== false;
+  }
+
+  onUpstreamFailure(failure: UpstreamFailure): void {
+    const exchange = this.#exchange;
+    const reused = this.stream?.reused ?? false;
+    this.stream = undefined;
+    this.#endOrphan();
+    if (exchange.closed) return;
+    if (failure.unsentBody) exchange.body.restore(failure.unsentBody);
+    if (!this.isCommitted) this.#attemptFailed(failure, reused);
+    else if (this.isSeparate) exchange.abandonFetch();
+    else this.#response.breakOff(failure.detail);
+  }
+
+  onUpstreamSilent(): void {
+    const { body, closed, request, preferred, upstreamStartedAt } = this.#exchange;
+    if (closed || this.isCommitted || this.#search || !body.done || !body.isComplete) return;
+    // The kernel may still deliver the abandoned copy, so a PUT or DELETE could undo a later write.
+    if (!isSafe(request.method)) return;
+    this.#attempts.leaveSilent(preferred !== undefined, () => {
+      this.#abortStream(true);
+      this.#attempts.current?.reachability?.unanswered(upstreamStartedAt);
+    });
+  }
+
+  requestTimedOut(): void {
+    const exchange = this.#exchange;
+    const failure = { kind: 'timeout', detail: 'the request timed out' } as const;
+    if (this.#response.responded) {
+      this.#response.breakOff(failure.detail, 'timeout');
+      return;
+    }
+    const isFair = isFairTimeout(exchange.rule?.requestMs ?? 0, performance.now() - exchange.startedAt);
+    if (this.stream && exchange.body.done) {
+      exchange.services.observer.onAttemptFailed?.(exchange, failure);
+      if (isFair) this.#attempts.current?.reachability?.unanswered();
+    }
+    this.#abortStream(isFair);
+    this.#giveUp(504, failure.detail, failure);
+  }
+
+  attemptTimedOut(detail: string): void {
+    if (this.isCommitted) {
+      this.#response.breakOff(detail, 'timeout');
+      return;
+    }
+    // Whichever timeout has passed, a request that has not left may go to another endpoint.
+    const kind = this.stream?.isConnecting === true ? 'connect' : 'timeout';
+    this.#abortStream(true);
+    this.#attemptFailed({ kind, detail }, false, 504);
+  }
+
+  #attemptFailed(failure: UpstreamFailure, reused: boolean, status = statusOf(failure)): void {
+    const exchange = this.#exchange;
+    const { body } = exchange;
+    if (!isUnsent(failure)) this.#forgetSent();
+    // A backend may close an idle connection at any time, which is no failure of the endpoint.
+    if (failure.kind !== 'early' || !reused) exchange.services.observer.onAttemptFailed?.(exchange, failure);
+    const outcome = { failure, reused, method: exchange.request.method };
+    if (body.done) reportFailure(this.#attempts.current, outcome, exchange.upstreamStartedAt);
+    const search = this.#search;
+    if (search && this.#attempts.decide(outcome) !== 'replace' && this.#tryVersion(search.afterFailure()))
+      return;
+    if (!body.isComplete || !this.#attempts.repeatAfter(outcome))
+      this.#giveUp(status, failure.detail, failure);
+  }
+
+  /** Returns false if there is no such attempt. */
+  #tryVersion(next: VersionAttempt | undefined, isOver = true): boolean {
+    if (!next) return false;
+    this.#discardResponse(isOver);
+    this.#exchange.backend = next.backend;
+    if (isUnavailable(next.choice)) this.onUnavailable(next.choice);
+    else this.#attempts.moveTo(next.choice, next.backend.upstream);
+    return true;
+  }
+
+  onUnavailable(unavailable: Unavailable): void {
+    if (unavailable.shedFields) this.shed = unavailable;
+    this.#response.isUnavailable = true;
+    this.#giveUp(unavailable.status, unavailable.reason);
+  }
+
+  /** No attempt has produced a response. The cache may send a stale one. */
+  #giveUp(status: number, detail: string, failure?: UpstreamFailure): void {
+    const exchange = this.#exchange;
+    const { tap } = exchange;
+    this.release();
+    exchange.tap = undefined;
+    const isResponded = tap?.onFailure(exchange, status) ?? false;
+    tap?.onAbort();
+    if (!isResponded && !this.#response.responded)
+      exchange.refuse(status, detail, failure && [PROXY_STATUS, failureStatus(failure)]);
+  }
+
+  // — the response —
+
+  onUpstreamInformational(head: ResponseHead): void {
+    if (!this.#response.responded && !this.#exchange.closed) this.#exchange.stream.sendInformational(head);
+  }
+
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const exchange = this.#exchange;
+    if (exchange.closed) return this.#discardLate(head, chunk.last);
+    const { status } = head;
+    exchange.upstreamHeadAt = performance.now();
+    if (exchange.trace) exchange.trace.backendStatus = status;
+    exchange.clock.headReceived();
+    this.#attempts.current?.reachability?.responded(status, exchange.upstreamHeadAt);
+    this.#forgetSent();
+    if (this.#isRepeated(head, chunk.last)) return FAILED;
+    if (exchange.filterEffects && !this.#passesFilters(head, chunk.last)) return FAILED;
+    this.#place?.queue.recordResponse(this.#place, head);
+    if (status === 101) {
+      exchange.enterTunnel();
+      // A WebSocket would hold its slot for hours.
+      this.release();
+    } else if (chunk.last) this.#endStream();
+    const outcome = this.#relayHead(head, chunk);
+    if (exchange.tunnel) exchange.resumeBody();
+    return outcome;
+  }
+
+  /** Whether another connection, another version or a retry may give a better response, and is tried. */
+  #isRepeated(head: ResponseHead, isOver: boolean): boolean {
+    const { status } = head;
+    if (status === 408 && this.#isIdleTimeout(head, isOver)) return true;
+    if ((status === 404 || status >= 500) && this.#tryVersion(this.#versionAfter(status), isOver))
+      return true;
+    const { body, request } = this.#exchange;
+    if (
+      !this.retryPolicy ||
+      !body.isComplete ||
+      !this.#attempts.repeatAfterStatus(this.retryPolicy, status, request.method)
+    )
+      return false;
+    this.#discardResponse(isOver);
+    return true;
+  }
+
+  /**
+   * RFC 9110 section 15.5.9: a backend sends 408 on a connection that was idle for too long. A request that
+   * was in transit is sent again on another connection.
+   */
+  #isIdleTimeout({ protocol }: ResponseHead, isOver: boolean): boolean {
+    const { body, request } = this.#exchange;
+    if (!this.stream?.reused || protocol === '2.0' || !body.isComplete) return false;
+    const failure = { kind: 'early', detail: 'the backend closed the connection with 408' } as const;
+    if (this.#attempts.decide({ failure, method: request.method, reused: true }) !== 'replace') return false;
+    this.#discardResponse(isOver);
+    this.#attemptFailed(failure, true);
+    return true;
+  }
+
+  #versionAfter(status: number): VersionAttempt | undefined {
+    if (status !== 404) return this.#search?.afterFailure();
+    this.#search ??= VersionSearch.begin(this.#exchange);
+    return this.#search?.afterNotFound();
+  }
+
+  /** Every response of a backend passes here, also one that the cache has requested. */
+  #passesFilters(head: ResponseHead, isOver: boolean): boolean {
+    const failure = applyBackendHooks(this.#exchange, head);
+    if (!failure) return true;
+    this.#discardResponse(isOver);
+    this.#giveUp(failure.status, failure.message);
+    return false;
+  }
+
+  #discardResponse(isOver: boolean): void {
+    if (!isOver) this.stream?.abort();
+    this.stream = undefined;
+  }
+
+  #relayHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const exchange = this.#exchange;
+    const isSwallowed = exchange.tap !== undefined && this.#swallows(head, chunk);
+    if (chunk.last) this.#endTap(undefined);
+    if (isSwallowed) return exchange.tap?.isBehind === true ? PENDING : WRITTEN;
+    this.#response.responded = true;
+    return this.#response.relay(head, chunk, exchange.upstreamHeadAt);
+  }
+
+  #swallows(head: ResponseHead, chunk: BodyChunk): boolean {
+    const exchange = this.#exchange;
+    this.isSwallowed = exchange.tap?.onHead(exchange, head) === SWALLOW;
+    if (chunk.length > 0) exchange.tap?.onData(chunk);
+    return this.isSwallowed;
+  }
+
+  /** The tap comes first, so by the time the client has the last byte, other clients get the same response. */
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
+    const exchange = this.#exchange;
+    if (exchange.closed) return FAILED;
+    if (chunk.length > 0) exchange.tap?.onData(chunk);
+    if (chunk.last && !exchange.tunnel) {
+      this.#endStream();
+      this.#endTap(undefined);
+    }
+    const outcome = this.isSwallowed ? WRITTEN : this.#response.send(chunk);
+    return outcome === WRITTEN && exchange.tap?.isBehind === true ? PENDING : outcome;
+  }
+
+  onUpstreamTrailers(trailers: Fields): void {
+    if (this.#exchange.closed) return;
+    this.#endStream();
+    this.#endTap(trailers);
+    if (!this.isSwallowed) this.#response.respondTrailers(trailers);
+  }
+
+  // — ends —
+
+  #endStream(): void {
+    this.stream = undefined;
+    this.release();
+  }
+
+  #endTap(trailers: Fields | undefined): void {
+    const exchange = this.#exchange;
+    const { tap } = exchange;
+    exchange.tap = undefined;
+    tap?.onEnd(trailers);
+    if (exchange.recorded && this.isSwallowed) exchange.finish('complete', '');
+  }
+
+  /** Gives up the wait for the backend, or the slot. */
+  release(): void {
+    if (!this.#orphan) this.#attempts.release();
+  }
+
+  /** Ends the attempt or the wait for it. A slot is kept, because the cache may begin again. */
+  abort(): void {
+    if (this.#attempts.isWaiting) this.release();
+    this.#abortStream();
+  }
+
+  #abortStream(isLate = false): void {
+    this.stream?.abort(isLate);
+    this.stream = undefined;
+  }
+
+  /** The client has left, and the response is not needed. It may still show whether the endpoint hangs. */
+  orphan(): void {
+    const { stream } = this;
+    if (!stream) return;
+    const { body, clock, upstreamHeadAt, upstreamStartedAt } = this.#exchange;
+    const leftMs = clock.timeLeftMs();
+    const awaitsHead = body.done && upstreamHeadAt < upstreamStartedAt;
+    if (awaitsHead) this.#attempts.current?.reachability?.abandoned(leftMs);
+    if (awaitsHead && this.#keepsSlot(stream)) this.#keepOrphan(stream, leftMs);
+    else if (stream.orphan) stream.orphan(leftMs);
+    else return;
+    this.stream = undefined;
+  }
+
+  /** Many backends go on working when a connection closes, so a free slot would exceed their limit. HTTP/2 has cancellation. */
+  #keepsSlot({ endpoint, isConnecting, isSending }: UpstreamStream): boolean {
+    return (
+      !isConnecting &&
+      !isSending &&
+      this.#place?.protects(endpoint) === true &&
+      this.#place.target.isHttp2 !== true
+    );
+  }
+
+  #keepOrphan(stream: UpstreamStream, leftMs: number): void {
+    const { wheel } = this.#exchange.services;
+    const endAt = wheel.now() + Math.min(leftMs, MAX_ORPHAN_MS);
+    let halfCloseAt = wheel.now() + HALF_CLOSE_AFTER_MS;
+    const timer = new Pause(() => {
+      const restMs = endAt - wheel.now();
+      if (restMs > 0 && this.#place?.protects(stream.endpoint)) {
+        wheel.arm(timer, Math.min(restMs, ORPHAN_CHECK_MS));
+        if (wheel.now() < halfCloseAt) return;
+        halfCloseAt = Infinity;
+        stream.halfClose?.(leftMs - HALF_CLOSE_AFTER_MS);
+      } else {
+        stream.abort(restMs <= 0 && leftMs <= MAX_ORPHAN_MS);
+        this.#endOrphan();
+      }
+    });
+    this.#orphan = { stream, timer };
+    timer.expire();
+  }
+
+  #discardLate({ status }: ResponseHead, isOver: boolean): WriteOutcome {
+    if (!this.#orphan) return FAILED;
+    this.#attempts.current?.reachability?.responded(status);
+    if (!isOver) this.#orphan.stream.abort();
+    this.#endOrphan();
+    return FAILED;
+  }
+
+  #endOrphan(): void {
+    if (!this.#orphan) return;
+    this.#exchange.services.wheel.remove(this.#orphan.timer);
+    this.#orphan = undefined;
+    this.release();
+  }
+}

@@ -1,0 +1,426 @@
+import type { Compression, ContentCoding } from '../../../../shared/ir/http.js';
+import { MemoryLease } from '../../../../shared/util/memory-budget.js';
+import { FAILED, PENDING, WRITTEN, type FileSpan, type WriteOutcome } from '../../../transport/transport.js';
+import type { ResponsePace } from '../body/byte-allowance.js';
+import { CompressedStream } from '../body/compressed-stream.js';
+import { alignNotModified, CompressibleHead } from '../compression/compressible-head.js';
+import { ENCODERS, MAX_WHOLE_BYTES } from '../compression/encoders.js';
+import { codingFor } from '../message/content-codings.js';
+import type { Termination } from '../exchange-record.js';
+import type { ResponseSource, StoredBody, BodyFilter } from '../exchange.js';
+import type { Fields } from '../message/fields.js';
+import type { ErrorResponse, PageCause } from '../responses/error-pages.js';
+import { gatewayResponse } from '../responses/gateway-response.js';
+import { grpcResponse, grpcTrailers, isGrpc } from '../responses/grpc-response.js';
+import { PlainResponseHead, type ResponseHead, type SharedResponseHead } from '../message/heads.js';
+import { addResponseFields, dateNow } from '../message/own-fields.js';
+import { PacedStream } from '../body/paced-stream.js';
+import { BodyChunk } from '../body/body-chunk.js';
+import { applyOwnResponseSteps, applyResponseSteps, changesResponses } from '../responses/response-steps.js';
+import { MISCONFIGURED, PROXY_STATUS, type RefusalCause, refusalStatus } from '../responses/proxy-status.js';
+import type { Carrier } from '../../../base/time/idle-watch.js';
+import type { ExchangeState } from './exchange-state.js';
+import { CPU_LIMIT_EXCEEDED } from '../../../../shared/util/cpu-meter.js';
+import { MeteredStream } from '../body/metered-stream.js';
+import type { StepFailure } from '../contracts/filter-effects.js';
+
+/** Passed down within one call, never kept. */
+const scratch = new BodyChunk();
+
+/**
+ * Sends the response of an exchange to the client. The response is generated here, streamed by another layer,
+ * or comes from a backend. The exchange ends with the response.
+ */
+export class ClientResponse implements Carrier {
+  isHeldUp = false;
+  source: ResponseSource | undefined = undefined;
+  /** A response was begun towards the client. */
+  responded = false;
+  /** Everything was written, but the client has not accepted the last chunk, which the source still owns. */
+  isSent = false;
+  /** No backend could be reached. */
+  isUnavailable = false;
+  /**
+   * The error is known, and its page is being fetched from a service. Other results of the request are
+   * ignored.
+   */
+  awaitsPage = false;
+  /** The pacing wrapper of the stream, if the response's bandwidth is limited. */
+  #paced: PacedStream | undefined = undefined;
+  /** The compressing wrapper, if the response is compressed. Compression comes before pacing. */
+  #compressed: CompressedStream | undefined = undefined;
+  #paces: readonly ResponsePace[] = NO_PACES;
+  #bodyFilter: BodyFilter | undefined = undefined;
+
+  readonly #exchange: ExchangeState;
+
+  constructor(exchange: ExchangeState) {
+    this.#exchange = exchange;
+  }
+
+  limitPace(pace: ResponsePace): void {
+    this.#paces = [...this.#paces, pace];
+  }
+
+  filterBody(filter: BodyFilter): void {
+    const earlier = this.#bodyFilter;
+    this.#bodyFilter = earlier ? (stream) => earlier(filter(stream)) : filter;
+  }
+
+  // — a whole response —
+
+  sendResponse(head: ResponseHead, body = EMPTY, isError = false): void {
+    const exchange = this.#exchange;
+    if (exchange.closed || this.responded) return;
+    exchange.credentials?.seal();
+    const failure = applyOwnResponseSteps(exchange, head, isError);
+    if (failure) exchange.refuse(failure.status, failure.message);
+    else this.#respondWith(head, body, 'complete', '');
+  }
+
+  refuse(status: number, detail: string, fields: readonly string[] = NO_FIELDS): void {
+    const exchange = this.#exchange;
+    // Error pages and response steps may belong to a lower trust level.
+    exchange.credentials?.seal();
+    this.#report(status, detail, fields);
+    const cause = {
+      status,
+      isUnavailable: this.isUnavailable,
+      isBlocked: exchange.checks?.refusal !== undefined,
+    };
+    const page: ErrorResponse = isGrpc(exchange.request)
+      ? { head: grpcResponse(status, detail), body: EMPTY }
+      : (exchange.errorPages?.pageFor(cause) ?? gatewayResponse(status, this.#publicCause(status, detail)));
+    const send = ({ head, body }: ErrorResponse): void => {
+      for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
+      if (status >= 400 && !fields.includes(PROXY_STATUS))
+        head.fields.add(PROXY_STATUS, refusalStatus(status, this.#refusalCause()));
+      applyOwnResponseSteps(exchange, head, true);
+      this.#respondWith(head, body, 'gateway', detail);
+    };
+    if (page.service) this.#awaitPage(page, cause, send);
+    else send(page);
+  }
+
+  /** Every refusal passes here, so none that the configuration causes goes unreported. */
+  #report(status: number, detail: string, fields: readonly string[]): void {
+    const exchange = this.#exchange;
+    if (
+      exchange.rule &&
+      (status === 500 || fields === MISCONFIGURED || this.#refusalCause() === 'configuration')
+    )
+      exchange.services.observer.onMisconfigured?.(exchange.rule, status, detail);
+  }
+
+  /** A 413 names the setting to change, and a check writes its refusal for the client. Other causes are only logged. */
+  #publicCause(status: number, detail: string): string {
+    return status === 413 || this.#exchange.checks?.refusal?.detail === detail ? detail : '';
+  }
+
+  #refusalCause(): RefusalCause {
+    const exchange = this.#exchange;
+    if (!exchange.rule) return 'no-route';
+    if (exchange.rule.refusal ?? exchange.backend?.refusal) return 'configuration';
+    return this.isUnavailable ? 'no-endpoint' : 'request';
+  }
+
+  /**
+   * Sends the page once its service has returned it. A failure of that service never triggers another page
+   * request.
+   */
+  #awaitPage(page: ErrorResponse, cause: PageCause, send: (page: ErrorResponse) => void): void {
+    const exchange = this.#exchange;
+    if (exchange.closed || this.responded) return;
+    this.responded = true;
+    this.awaitsPage = true;
+    exchange.abandon();
+    this.source = undefined;
+    exchange.stopClock();
+    void page.service?.fetchPage(exchange, cause).then((given) => {
+      if (exchange.closed) return;
+      this.responded = false;
+      send(given ?? page);
+    });
+  }
+
+  drop(detail: string): void {
+    const exchange = this.#exchange;
+    if (exchange.closed || this.responded) return;
+    this.responded = true;
+    exchange.abandon();
+    exchange.stream.abort();
+    exchange.finish('gateway', detail);
+  }
+
+  #respondWith(head: ResponseHead, body: Buffer, termination: Termination, detail: string): void {
+    const exchange = this.#exchange;
+    if (exchange.closed || this.responded) return;
+    this.responded = true;
+    exchange.abandon();
+    if (!head.fields.has('date')) head.fields.addBlock(dateNow());
+    exchange.status = head.status;
+    exchange.responseHeadAt = performance.now();
+    scratch.set(body, 0, body.length, true);
+    exchange.responseBytes = scratch.length;
+    if (exchange.stream.sendHead(head, scratch) === FAILED)
+      exchange.onRequestAbort('the client disconnected');
+    else exchange.finish(termination, detail, exchange.responseHeadAt);
+  }
+
+  // — a response from another layer —
+
+  respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
+    if (this.#exchange.closed || this.responded) return FAILED;
+    this.responded = true;
+    this.source = source;
+    return this.relay(head, chunk, performance.now());
+  }
+
+  respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
+    if (this.#exchange.closed || this.responded) return FAILED;
+    this.responded = true;
+    this.source = source;
+    return this.#transmit(
+      changesResponses(this.#exchange) ? PlainResponseHead.of(head) : head,
+      chunk,
+      performance.now(),
+    );
+  }
+
+  respondData(chunk: BodyChunk): WriteOutcome {
+    return this.#exchange.closed ? FAILED : this.send(chunk);
+  }
+
+  respondFile(span: FileSpan): WriteOutcome | undefined {
+    const exchange = this.#exchange;
+    if (exchange.closed) return FAILED;
+    const { length } = span;
+    const outcome = exchange.stream.sendFile?.(span);
+    exchange.responseBytes += length - span.length;
+    this.isHeldUp = outcome === PENDING;
+    if (outcome === FAILED) exchange.onRequestAbort('the client disconnected');
+    return outcome;
+  }
+
+  respondTrailers(trailers: Fields): void {
+    if (this.#exchange.closed) return;
+    this.#exchange.stream.sendTrailers(trailers);
+    if (this.#compressed || this.#paced?.isHolding) this.isHeldUp = true;
+    this.#complete(performance.now());
+  }
+
+  respondAbort(detail: string): void {
+    this.source = undefined;
+    if (!this.#exchange.closed) this.breakOff(detail);
+  }
+
+  // — to the client —
+
+  /** Sends the head of a backend's or stored response. */
+  relay(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
+    addResponseFields(head);
+    return this.#transmit(head, chunk, now);
+  }
+
+  /** Sends a head that already has the gateway's own headers, with the rule's changes applied. */
+  #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
+    const exchange = this.#exchange;
+    const page = exchange.errorPages?.replace(head);
+    if (page && !isGrpc(exchange.request)) return this.#sendPage(page, head.status, chunk.last);
+    const failure = applyResponseSteps(exchange, head);
+    if (failure) return this.#refuseInstead(failure, chunk.last);
+    if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
+    exchange.status = head.status;
+    exchange.responseHeadAt = now;
+    const compression = exchange.rule?.compression;
+    return compression && !exchange.recorded
+      ? this.#negotiate(compression, head, chunk)
+      : this.#sendHead(head, chunk);
+  }
+
+  /** Fails closed: the response steps that were cut short may remove or add headers that protect the client. */
+  #refuseInstead({ status, message }: StepFailure, isOver: boolean): WriteOutcome {
+    if (isOver) this.source = undefined;
+    this.responded = false;
+    this.#exchange.refuse(status, message);
+    return isOver ? WRITTEN : FAILED;
+  }
+
+  #sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const exchange = this.#exchange;
+    const isOver = chunk.last;
+    exchange.responseBytes += chunk.length;
+    // The filter wraps the other streams, so it sees the body before compression.
+    if (this.#bodyFilter) exchange.stream = new MeteredStream(this.#bodyFilter(exchange.stream), exchange);
+    const outcome = exchange.stream.sendHead(head, chunk);
+    this.isHeldUp = outcome === PENDING;
+    if (outcome === FAILED) this.#writeFailed();
+    else if (isOver) this.#complete(exchange.responseHeadAt);
+    // A stored response is complete, so only the connection limits how slowly it is read.
+    else if (this.source?.stored) exchange.stopClock();
+    else this.#watchIdleness();
+    return outcome;
+  }
+
+  #pace(): void {
+    const exchange = this.#exchange;
+    this.#paced = new PacedStream(exchange.stream, exchange, exchange.services.wheel, this.#paces);
+    exchange.stream = this.#paced;
+  }
+
+  // — compression: `responseBytes` counts the bytes before it —
+
+  #negotiate(compression: Compression, head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    const exchange = this.#exchange;
+    if (head.status === 304) {
+      alignNotModified(
+        compression,
+        exchange.request,
+        head,
+        codingFor(compression, exchange.request) !== undefined,
+      );
+      return this.#sendHead(head, chunk);
+    }
+    const heads = CompressibleHead.of(compression, head);
+    const coding = heads && codingFor(compression, exchange.request);
+    if (!coding) return this.#sendHead(heads?.plain ?? head, chunk);
+    // RFC 9110 §9.3.2: HEAD gets the headers of GET, without a length that only compressing would tell.
+    if (exchange.originalMethod === 'HEAD') return this.#sendHead(heads.encoded(coding, -1), chunk);
+    // A stored compressed copy has the unfiltered body.
+    const stored = this.#bodyFilter ? undefined : this.source?.stored;
+    if (!stored) return this.#compress(heads, coding, chunk);
+    return this.#sendEncoded(heads, coding, stored) ?? this.#awaitEncoded(heads, coding, stored);
+  }
+
+  /** Returns undefined if the cache has no copy in this coding. */
+  #sendEncoded(heads: CompressibleHead, coding: ContentCoding, stored: StoredBody): WriteOutcome | undefined {
+    const length = stored.useEncoded(coding);
+    if (length === undefined) return undefined;
+    this.#exchange.responseBytes = heads.plain.contentLength - length;
+    return this.#sendHead(heads.encoded(coding, length), stored.firstChunk());
+  }
+
+  #awaitEncoded(heads: CompressibleHead, coding: ContentCoding, stored: StoredBody): WriteOutcome {
+    const isComing = stored.encode(coding, () => {
+      if (this.#exchange.closed) return;
+      this.#exchange.responseHeadAt = performance.now();
+      const outcome =
+        this.#sendEncoded(heads, coding, stored) ?? this.#compress(heads, coding, stored.firstChunk());
+      if (outcome === WRITTEN) this.source?.resume();
+    });
+    return isComing ? PENDING : this.#compress(heads, coding, stored.firstChunk());
+  }
+
+  /** Compresses for this client alone. If memory or CPU time is short, the body is sent as it is. */
+  #compress(heads: CompressibleHead, coding: ContentCoding, chunk: BodyChunk): WriteOutcome {
+    const exchange = this.#exchange;
+    const isWhole = chunk.last && chunk.length <= MAX_WHOLE_BYTES && !this.#bodyFilter;
+    const memory = new MemoryLease('compression', exchange.rule?.namespace);
+    if (
+      exchange.services.shedder?.skipsOptionalWork === true ||
+      !memory.grow(isWhole ? chunk.length : ENCODERS[coding].streamBytes)
+    )
+      return this.#sendHead(heads.plain, chunk);
+    exchange.atEnd(() => {
+      memory.release();
+    });
+    if (!isWhole) {
+      this.#compressed = new CompressedStream(exchange.stream, exchange, coding);
+      exchange.stream = this.#compressed;
+      return this.#sendHead(heads.encoded(coding, -1), chunk);
+    }
+    const body = ENCODERS[coding].whole(chunk.view());
+    this.source ??= UNTIL_DRAINED;
+    exchange.responseBytes = chunk.length - body.length;
+    return this.#sendHead(heads.encoded(coding, body.length), scratch.set(body, 0, body.length, true));
+  }
+
+  /** Sends a page instead of a response that has arrived. The body of that response is discarded. */
+  #sendPage(page: ErrorResponse, status: number, isOver: boolean): WriteOutcome {
+    if (isOver) this.source = undefined;
+    this.responded = false;
+    const send = ({ head, body }: ErrorResponse): void => {
+      applyResponseSteps(this.#exchange, head);
+      this.#respondWith(head, body, 'complete', '');
+    };
+    if (page.service) this.#awaitPage(page, { status, isUnavailable: false }, send);
+    else send(page);
+    return isOver ? WRITTEN : FAILED;
+  }
+
+  /** The client has taken the last write. Returns false if pacing or compression still has bytes to send. */
+  drained(): boolean {
+    if (this.#paced?.drained() === false || this.#compressed?.drained() === false) return false;
+    this.isHeldUp = false;
+    return true;
+  }
+
+  #watchIdleness(): void {
+    const idleMs = this.#exchange.context.settings.streamIdleTimeoutMs;
+    if (idleMs > 0) this.#exchange.clock.watchIdleness(this, idleMs);
+  }
+
+  get carried(): number {
+    const exchange = this.#exchange;
+    const { received = 0, sent = 0 } = exchange.tunnel ?? {};
+    return exchange.requestBytes + exchange.responseBytes + (this.#paced?.sent ?? 0) + received + sent;
+  }
+
+  onIdle(): void {
+    this.breakOff('the stream idle timeout expired', 'timeout');
+  }
+
+  send(chunk: BodyChunk): WriteOutcome {
+    const exchange = this.#exchange;
+    const isOver = chunk.last;
+    exchange.responseBytes += chunk.length;
+    const outcome = exchange.stream.sendData(chunk);
+    this.isHeldUp = outcome === PENDING;
+    if (outcome === FAILED) this.#writeFailed();
+    else if (isOver && exchange.tunnel?.endDirection() !== false) this.#complete(performance.now());
+    return outcome;
+  }
+
+  #writeFailed(): void {
+    const exchange = this.#exchange;
+    if (exchange.stream instanceof MeteredStream && exchange.stream.isOverLimit) {
+      exchange.abandon();
+      exchange.finish('gateway', CPU_LIMIT_EXCEEDED);
+    } else exchange.onRequestAbort('the client disconnected');
+  }
+
+  #complete(now: number): void {
+    if (this.isHeldUp && (this.source || this.#paced || this.#compressed)) {
+      this.isSent = true;
+      this.#exchange.stopClock();
+    } else this.#exchange.finish('complete', '', now);
+  }
+
+  // — ends —
+
+  /** The response cannot be completed, and the client must see that. */
+  breakOff(
+    detail: string,
+    termination: Termination = 'upstream',
+    status = termination === 'timeout' ? 504 : 502,
+  ): void {
+    const exchange = this.#exchange;
+    if (!this.responded) {
+      exchange.abandon();
+      exchange.refuse(status, detail);
+      return;
+    }
+    // The stream copies the chunk that it still sends, so its producer must not have released it yet.
+    exchange.stream.abort(
+      exchange.status === 200 && !this.isSent ? grpcTrailers(exchange.request, status, detail) : undefined,
+    );
+    exchange.abandon();
+    exchange.finish(termination, detail);
+  }
+}
+
+const NO_FIELDS: readonly string[] = [];
+/** A source keeps the exchange, and with it its share of the memory budget, until the client has taken the last byte. */
+export const UNTIL_DRAINED: ResponseSource = { resume: () => undefined, cancel: () => undefined };
+const NO_PACES: readonly ResponsePace[] = [];
+const EMPTY: Buffer = Buffer.alloc(0);

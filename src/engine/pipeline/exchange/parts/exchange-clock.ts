@@ -1,0 +1,156 @@
+import { type Carrier, IdleWatch } from '../../../base/time/idle-watch.js';
+import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
+import type { RuleEntry, StepExchange } from '../exchange.js';
+import { grpcTimeoutOf } from '../message/grpc-timeout.js';
+import { isGrpc } from '../responses/grpc-response.js';
+
+interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend' | 'startedAt'> {
+  readonly body: { readonly done: boolean };
+  readonly fetch: {
+    requestTimedOut(): void;
+    attemptTimedOut(detail: string): void;
+  };
+}
+
+/** The deadlines of an exchange on one timer, in ms of `performance.now()`. 0 means unset. */
+export class ExchangeClock extends Timer {
+  /** The deadline of the whole request. */
+  #request = 0;
+  #attempt = 0;
+  /** The deadline for the attempt's response head. */
+  #head = 0;
+  /** The deadline for the backend to accept more of the body. */
+  #drain = 0;
+  /** When the request timeout was restarted. */
+  #restartedAt = 0;
+  /** The request is a gRPC call, whose caller sets the deadline. */
+  #mayBeQuiet = false;
+  #idleWatch: IdleWatch | undefined = undefined;
+  readonly #exchange: TimedExchange;
+  readonly #wheel: TimerWheel;
+
+  constructor(exchange: TimedExchange, wheel: TimerWheel) {
+    super();
+    this.#exchange = exchange;
+    this.#wheel = wheel;
+  }
+
+  /** Starts the timeout of the whole request. After a rewrite, it replaces that of the first rule. */
+  startRequest({ requestMs }: RuleEntry): void {
+    const { request, startedAt } = this.#exchange;
+    let ms = requestMs;
+    if (request.acceptsTrailers && isGrpc(request)) {
+      // A stream may be quiet for a long time before its first message, and servers send no head before that message.
+      this.#mayBeQuiet = true;
+      ms = earlier(ms, grpcTimeoutOf(request));
+    }
+    this.#request = ms === 0 ? 0 : startedAt + ms;
+    this.#arm(startedAt);
+  }
+
+  /** The total is at most doubled. */
+  restartRequest(at: number): void {
+    const requestMs = this.#exchange.rule?.requestMs ?? 0;
+    if (this.#request === 0 || requestMs === 0 || this.#mayBeQuiet) return;
+    this.#restartedAt = Math.min(at, this.#exchange.startedAt + requestMs);
+    this.#request = this.#restartedAt + requestMs;
+    this.#arm(performance.now());
+  }
+
+  /** `maxHeadMs` shortens the wait for the response head, unless it is 0. */
+  startAttempt(now: number, maxHeadMs: number): void {
+    const backendMs = this.#exchange.rule?.backendRequestMs ?? 0;
+    const headMs = earlier(this.#headMs(), maxHeadMs);
+    this.#drain = 0;
+    this.#attempt = backendMs > 0 ? now + backendMs : 0;
+    this.#head = headMs > 0 ? now + headMs : 0;
+    this.#arm(now);
+  }
+
+  endAttempt(): void {
+    this.#attempt = this.#head = this.#drain = 0;
+  }
+
+  /** Restarts the response head timeout, which runs from the last byte of the request. */
+  requestSent(): void {
+    this.#drain = 0;
+    if (this.#head > 0) this.#head = performance.now() + this.#headMs();
+  }
+
+  /** Called when the backend stops accepting the request body. */
+  awaitDrain(): void {
+    const { backend, rule } = this.#exchange;
+    const ms = backend?.upstream?.sendTimeoutMs ?? rule?.sendTimeoutMs ?? 0;
+    if (ms === 0) return;
+    const now = performance.now();
+    this.#drain = now + ms;
+    this.#arm(now);
+  }
+
+  drainReceived(): void {
+    this.#drain = 0;
+  }
+
+  headReceived(): void {
+    this.#head = this.#drain = 0;
+  }
+
+  /** Arms the listener's idle timeout for a stream that has started. */
+  watchIdleness(carrier: Carrier, idleMs: number): void {
+    if (!this.#mayBeQuiet) this.#idleWatch = new IdleWatch(carrier, this.#wheel, idleMs);
+  }
+
+  /** The time until the response head is late by the route's own timeouts, or `Infinity`. A client's deadline does not count. */
+  timeLeftMs(): number {
+    const { rule, startedAt } = this.#exchange;
+    const request = rule && rule.requestMs > 0 ? (this.#restartedAt || startedAt) + rule.requestMs : 0;
+    return (earlier(request, earlier(this.#attempt, this.#head)) || Infinity) - performance.now();
+  }
+
+  stop(): void {
+    this.#idleWatch?.stop();
+    this.#wheel.remove(this);
+    this.#request = 0;
+    this.endAttempt();
+  }
+
+  override expire(): void {
+    const now = this.#wheel.now();
+    const { fetch, body } = this.#exchange;
+    if (isDue(this.#request, now)) {
+      fetch.requestTimedOut();
+      return;
+    }
+    if (isDue(this.#head, now) && !body.done) this.#head = now + this.#headMs();
+    const detail = this.#lateness(now);
+    if (detail !== undefined) this.endAttempt();
+    this.#arm(now);
+    if (detail !== undefined) fetch.attemptTimedOut(detail);
+  }
+
+  #lateness(now: number): string | undefined {
+    if (isDue(this.#attempt, now)) return 'the backend request timed out';
+    if (isDue(this.#drain, now)) return 'timed out sending the request body to the backend';
+    return isDue(this.#head, now) ? "timed out waiting for the backend's response" : undefined;
+  }
+
+  /** How long a response may take to begin. */
+  #headMs(): number {
+    const { backend, rule } = this.#exchange;
+    return this.#mayBeQuiet ? 0 : (backend?.awaitHeadMs ?? rule?.awaitHeadMs ?? 0);
+  }
+
+  #arm(now: number): void {
+    const due = earlier(earlier(this.#request, this.#attempt), earlier(this.#head, this.#drain));
+    if (due > 0) this.#wheel.arm(this, Math.max(due - now, 0));
+  }
+}
+
+function isDue(due: number, now: number): boolean {
+  return due > 0 && due <= now;
+}
+
+/** The smaller of two times, where 0 means unset. */
+function earlier(a: number, b: number): number {
+  return a === 0 || (b > 0 && b < a) ? b : a;
+}

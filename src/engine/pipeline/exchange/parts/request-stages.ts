@@ -1,0 +1,408 @@
+import {
+  type BackendCheck,
+  BackendChecks,
+  type CheckedRequest,
+  type CheckRefusal,
+} from '../backend-checks.js';
+import { alignWithClient } from '../client/resolve-client.js';
+import { PASS, FETCH } from '../contracts/response-cache.js';
+import type { BackendEntry, RequestStep, RouteEntry, RuleEntry } from '../exchange.js';
+import { FieldList } from '../message/fields.js';
+import { PlainRequestHead, PlainResponseHead, type ResponseHead } from '../message/heads.js';
+import { addRequestFields } from '../message/own-fields.js';
+import { BodyChunk } from '../body/body-chunk.js';
+import { challengeHead } from '../responses/challenge-head.js';
+import type { ClientResponse } from './client-response.js';
+import type { ExchangeState } from './exchange-state.js';
+import { CONTINUE, SUSPENDED, type StepOutcome } from '../contracts/step-outcome.js';
+import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from '../message/cdn-loop.js';
+import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js';
+import { type MirrorCopy, MirrorQueue, type QueuedMirror } from '../mirror-queue.js';
+import { withFix } from '../responses/proxy-status.js';
+
+const RULE_STEPS = 0;
+const BACKEND_STEPS = 1;
+/** The cache was consulted, or does not apply. */
+const ADMITTED = 2;
+
+const RETRY_SOON = ['retry-after', '1'];
+
+interface RoutedExchange extends ExchangeState {
+  readonly response: ClientResponse;
+}
+
+/** Takes a request from its route to its backend: request steps, backend selection and the cache. */
+export class RequestStages {
+  #stage = RULE_STEPS;
+  #step = 0;
+  /** A step is running, so the methods that it calls must not advance the exchange re-entrantly. */
+  #stepping = false;
+  #proceeded = false;
+  #mirrors: MirrorQueue | undefined = undefined;
+  #passed: string[] | undefined = undefined;
+  /** The setting that `maxBodyBytes` comes from. */
+  #bodySetting = 'max_request_body_size_bytes';
+
+  /** A negative value means no limit. */
+  #maxBodyBytes: number;
+  readonly #exchange: RoutedExchange;
+
+  constructor(exchange: RoutedExchange) {
+    this.#exchange = exchange;
+    this.#maxBodyBytes = exchange.context.settings.maxRequestBodyBytes ?? -1;
+  }
+
+  findRoute(): void {
+    const exchange = this.#exchange;
+    // A CA has no credentials and connects from unknown addresses, so its challenges precede all rules.
+    const proof = exchange.services.challenges?.get(exchange.request.path);
+    if (proof === undefined) this.#runMetered(false);
+    else exchange.sendResponse(challengeHead(proof), Buffer.from(proof, 'latin1'));
+  }
+
+  proceed(): void {
+    if (this.#stepping) this.#proceeded = true;
+    else if (!this.#exchange.closed && !this.#exchange.response.responded) this.#runMetered(true);
+  }
+
+  /** Routing and request steps run only from here. */
+  #runMetered(isRouted: boolean): void {
+    const exchange = this.#exchange;
+    const outer = cpuMeter.switchTo(exchange);
+    try {
+      if (isRouted) this.#advance();
+      else {
+        alignWithClient(exchange.request, exchange.client, exchange.context);
+        this.#enter(exchange.services.router.route(exchange.context, exchange.request));
+      }
+    } catch (error) {
+      if (!(error instanceof CpuLimitExceeded)) throw error;
+      // Fails closed: the work that was cut short may be what guards the request.
+      this.#stepping = false;
+      exchange.refuse(503, error.message);
+    } finally {
+      cpuMeter.switchTo(outer);
+    }
+  }
+
+  #refuseUnrouted(status: number): void {
+    const exchange = this.#exchange;
+    if (
+      status === 404 &&
+      exchange.context.settings.answersHealthz === true &&
+      exchange.request.path === '/healthz'
+    )
+      exchange.sendResponse(new PlainResponseHead(200, new FieldList(['content-length', '0']), 0));
+    else exchange.refuse(status, status === 421 ? 'the host belongs to another listener' : 'no rule matches');
+  }
+
+  reroute(): boolean {
+    const exchange = this.#exchange;
+    const found = exchange.services.router.route(exchange.context, exchange.request);
+    if (typeof found !== 'number' && found.rule === exchange.rule) {
+      exchange.route = found;
+      return false;
+    }
+    this.#mirrors = undefined;
+    this.#enter(found);
+    return true;
+  }
+
+  matchingRule(): RuleEntry | undefined {
+    const exchange = this.#exchange;
+    const found = exchange.services.router.route(exchange.context, exchange.request);
+    const route = typeof found === 'number' ? found : (found.next?.(exchange.request) ?? found);
+    return typeof route === 'number' ? undefined : route.rule;
+  }
+
+  isFirstPass(key: string): boolean {
+    if (!this.#passed) this.#passed = [key];
+    else if (this.#passed.includes(key)) return false;
+    else this.#passed.push(key);
+    return true;
+  }
+
+  limitBody(maxBytes: number, setting: string): boolean {
+    if (this.#maxBodyBytes >= 0 && this.#maxBodyBytes <= maxBytes) return true;
+    this.#maxBodyBytes = maxBytes;
+    this.#bodySetting = setting;
+    return this.checkBodySize();
+  }
+
+  /** Returns false if the body exceeds its limit, and refuses the request then. */
+  checkBodySize(): boolean {
+    const maxBytes = this.#maxBodyBytes;
+    if (maxBytes < 0) return true;
+    if (this.#exchange.request.contentLength <= maxBytes && this.#exchange.body.bytes <= maxBytes)
+      return true;
+    this.#refuseBody();
+    return false;
+  }
+
+  #refuseBody(): void {
+    const exchange = this.#exchange;
+    const detail = `the request body exceeds ${this.#bodySetting} (${this.#maxBodyBytes} bytes)`;
+    if (exchange.response.responded) exchange.response.breakOff(detail, 'gateway', 413);
+    else exchange.refuse(413, detail);
+  }
+
+  /** The only way into a rule: after routing, after the filters of a listener, and after a rewrite. */
+  #enter(route: RouteEntry | number): void {
+    const exchange = this.#exchange;
+    if (typeof route === 'number') {
+      this.#refuseUnrouted(route);
+      return;
+    }
+    const { rule } = route;
+    const isFirst = exchange.rule === undefined;
+    exchange.route = route;
+    exchange.rule = rule;
+    if (isFirst) exchange.cdnLoop = readCdnLoop(exchange.request.fields);
+    else this.#leaveRule();
+    // The cache must know what steps have hidden from it.
+    exchange.request.fields.recordRemovals();
+    rule.claimCredentials?.(exchange);
+    if (!this.#isAdmitted(route)) return;
+    exchange.startClock(rule);
+    if (isFirst) addRequestFields(exchange.request, exchange.context);
+    this.#advance();
+  }
+
+  #leaveRule(): void {
+    const exchange = this.#exchange;
+    this.#step = 0;
+    exchange.errorPages = undefined;
+    exchange.hasProxyPass = false;
+    exchange.filterEffects = undefined;
+    exchange.history?.leaveRule(exchange.request);
+    exchange.history = undefined;
+    exchange.credentials?.leaveRule();
+    exchange.credentials?.showTo('route');
+  }
+
+  /** Returns false if the request was refused. */
+  #isAdmitted({ rule, next }: RouteEntry): boolean {
+    const exchange = this.#exchange;
+    if (rule.refusal) exchange.refuse(rule.refusal.status, rule.refusal.reason);
+    // The filters of a listener serve the routes of every namespace.
+    else if (exchange.services.throttled?.has(rule.namespace) === true && !next)
+      exchange.refuse(503, 'the namespace uses more than its share of open files');
+    else if (!next && exchange.services.shedder?.refuses(rule.namespace) === true)
+      exchange.refuse(503, 'the gateway is overloaded', RETRY_SOON);
+    else if (exchange.cdnLoop !== '' && isLooping(exchange.cdnLoop))
+      exchange.refuse(LOOP_DETECTED, 'the route leads back to the gateway');
+    else return this.checkBodySize();
+    return false;
+  }
+
+  /** Runs the remaining steps, then the cache, then the backend request. */
+  #advance(): void {
+    const exchange = this.#exchange;
+    if (this.#stage === RULE_STEPS) {
+      if (exchange.rule && !this.#runSteps(exchange.rule.requestSteps)) return;
+      if (exchange.route?.next) {
+        exchange.listenerGuards = exchange.route.rule.guards;
+        this.#enter(exchange.route.next(exchange.request));
+        return;
+      }
+      if (!this.#chooseBackend()) return;
+      this.#stage = BACKEND_STEPS;
+      this.#step = 0;
+    }
+    if (this.#stage === BACKEND_STEPS) {
+      if (exchange.backend && !this.#runSteps(exchange.backend.requestSteps)) return;
+      this.#stage = ADMITTED;
+      writeCdnLoop(exchange.request.fields, exchange.cdnLoop);
+      if (!this.#admitChecked()) return;
+    }
+    exchange.forward();
+  }
+
+  addCheck(check: BackendCheck): void {
+    const exchange = this.#exchange;
+    if (exchange.checks) exchange.checks.add(check);
+    else exchange.checks = new BackendChecks(check);
+  }
+
+  addMirror(mirror: QueuedMirror): void {
+    (this.#mirrors ??= new MirrorQueue()).add(mirror);
+  }
+
+  respondForBackend(head: ResponseHead, body?: Buffer): void {
+    this.#afterMirrors(() => {
+      this.#exchange.sendResponse(head, body);
+    });
+  }
+
+  /** Sends the queued mirrors. Only their checks delay `resume`, because a mirror needs the body from its first byte. */
+  #afterMirrors(resume: () => void): void {
+    const exchange = this.#exchange;
+    const copies = this.#mirrors?.copy(exchange.request) ?? [];
+    this.#mirrors = undefined;
+    const sendAll = (allowed: readonly MirrorCopy[]): void => {
+      if (exchange.closed || exchange.response.responded) return;
+      for (const { head, send } of allowed) send(head);
+      resume();
+    };
+    if (exchange.checks && copies.length > 0) void this.#checkCopies(exchange.checks, copies).then(sendAll);
+    else sendAll(copies);
+  }
+
+  async #checkCopies(checks: BackendChecks, copies: readonly MirrorCopy[]): Promise<readonly MirrorCopy[]> {
+    const isWaiting = (): boolean => !this.#exchange.closed && !this.#exchange.response.responded;
+    const own = await this.#readForChecks(checks, isWaiting);
+    if (!(await checks.allowsCopy(own))) return [];
+    const allowed: MirrorCopy[] = [];
+    for (const copy of copies) {
+      const { head: request } = copy;
+      // A stream may not end before its response begins, so it is not read for the sake of a mirror alone.
+      const wouldStall =
+        request.contentLength < 0 && checks.bodyLimit({ ...own, request }) > checks.bodyLimit(own);
+      if (wouldStall || !isWaiting()) continue;
+      if (await checks.allowsCopy(await this.#readForChecks(checks, isWaiting, request))) allowed.push(copy);
+    }
+    return allowed;
+  }
+
+  /** Returns true if the request must wait. `client` has the request to check, which is another one for a fetch of the cache. */
+  awaitChecksOf(client: RequestStages, resume: () => void): boolean {
+    const exchange = this.#exchange;
+    const { checks } = exchange;
+    if (!checks || checks.isPassed) return false;
+    checks.outcome ??= client.#readForChecks(checks, () => !exchange.closed).then((read) => checks.run(read));
+    void checks.outcome.then(() => {
+      const { refusal } = checks;
+      if (refusal) for (const stages of new Set([client, this])) stages.#refuseChecked(refusal);
+      else if (!exchange.closed) resume();
+    });
+    return true;
+  }
+
+  #refuseChecked({ status, detail, fields }: CheckRefusal): void {
+    const exchange = this.#exchange;
+    if (exchange.closed) return;
+    if (!exchange.response.responded) exchange.refuse(status, detail, fields);
+    // A stale response that is being sent is whole without the refused fetch, but one made of slices is not.
+    else if (!exchange.response.source?.stored && !exchange.response.isSent)
+      exchange.response.breakOff(detail, 'gateway', status);
+  }
+
+  #readForChecks(
+    checks: BackendChecks,
+    isWaiting: () => boolean,
+    request = PlainRequestHead.of(this.#exchange.request),
+  ): Promise<CheckedRequest> {
+    const exchange = this.#exchange;
+    const { originalAuthority, originalPath, client, rule, backend, body } = exchange;
+    const subject = { request, originalAuthority, originalPath, client, rule, backend, isWaiting };
+    const limit = checks.bodyLimit(subject);
+    return new Promise((resolve) => {
+      const read = (): void => {
+        const chunk = new BodyChunk();
+        body.fill(chunk);
+        resolve({ ...subject, body: chunk.view(), isWholeBody: body.done });
+      };
+      body.detach();
+      if (limit > 0 && !body.done) exchange.collectBody(limit, read);
+      else {
+        exchange.pauseBody();
+        read();
+      }
+    });
+  }
+
+  #admitAfterMirrors(): void {
+    this.#afterMirrors(() => {
+      if (this.#admitChecked()) this.#exchange.forward();
+    });
+  }
+
+  /** Returns false if the request must not be forwarded now. */
+  #admitChecked(): boolean {
+    if (this.#mirrors) {
+      this.#admitAfterMirrors();
+      return false;
+    }
+    return !(this.#exchange.checks && this.#checksBeforeCache(this.#exchange.checks)) && this.#admit();
+  }
+
+  /** The queries of many clients share the fetches of a time series, so one that is refused must not start any. */
+  #checksBeforeCache(checks: BackendChecks): boolean {
+    const exchange = this.#exchange;
+    if (!checks.precedesCache && exchange.backend?.policy?.provider === undefined) return false;
+    return this.awaitChecksOf(this, () => {
+      if (!exchange.response.responded && this.#admit()) exchange.forward();
+    });
+  }
+
+  /** Returns false if a step sent a response or suspended the request. */
+  #runSteps(steps: readonly RequestStep[]): boolean {
+    const exchange = this.#exchange;
+    while (this.#step < steps.length) {
+      const step = steps[this.#step++];
+      if (!step) break;
+      const outcome = this.#runStep(step);
+      if (outcome === SUSPENDED) exchange.pauseBody();
+      if (outcome !== CONTINUE || exchange.closed || exchange.response.responded) return false;
+    }
+    return true;
+  }
+
+  #runStep(step: RequestStep): StepOutcome {
+    this.#stepping = true;
+    this.#proceeded = false;
+    const outcome = step.run(this.#exchange);
+    this.#stepping = false;
+    return outcome === SUSPENDED && this.#hasProceeded() ? CONTINUE : outcome;
+  }
+
+  #hasProceeded(): boolean {
+    return this.#proceeded;
+  }
+
+  /** The choice of a filter comes before that of the session, and that before the weights. */
+  #backendOf(rule: RuleEntry): BackendEntry | undefined {
+    const exchange = this.#exchange;
+    const kept = rule.affinity?.find(exchange);
+    const backend = exchange.filterEffects?.backend ?? kept?.backend ?? rule.backends.next(exchange);
+    exchange.preferred = backend === kept?.backend ? kept?.endpoint : undefined;
+    return backend;
+  }
+
+  #chooseBackend(): boolean {
+    const exchange = this.#exchange;
+    const { rule } = exchange;
+    if (!rule) return false;
+    const backend = exchange.otherBackend ?? this.#backendOf(rule);
+    exchange.backend = backend;
+    this.#mirrors?.copy(exchange.request);
+    if (backend && !backend.refusal) return true;
+    this.#refuseWithoutBackend(backend?.refusal);
+    return false;
+  }
+
+  #refuseWithoutBackend(refusal: BackendEntry['refusal']): void {
+    this.#afterMirrors(() => {
+      this.#exchange.response.isUnavailable = refusal !== undefined;
+      this.#exchange.refuse(
+        refusal?.status ?? 500,
+        refusal?.reason ??
+          withFix(
+            'the rule has no backend',
+            'Add a backendRef with a weight above 0, or block the path with the answer of a policy.',
+          ),
+      );
+    });
+  }
+
+  /** Returns false if the cache responds, or resumes the exchange later. */
+  #admit(): boolean {
+    const exchange = this.#exchange;
+    const { cache, sampler } = exchange.services;
+    if (sampler?.isActive === true) sampler.observe(exchange);
+    if (!cache || exchange.backend?.policy?.handler !== 'proxycache' || exchange.request.upgrade !== '')
+      return true;
+    const verdict = cache.admit(exchange);
+    return verdict === PASS || verdict === FETCH;
+  }
+}

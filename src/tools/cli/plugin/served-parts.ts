@@ -1,0 +1,97 @@
+/**
+ * Lists what a configuration serves, by the objects that users wrote. `validate --cluster` also passes it the
+ * `/trickster/config` of an earlier release, so it may read only fields that every release prints.
+ */
+import { isImplied } from '../../../control-plane/apis/ingress/implied-names.js';
+import type { HttpRule, WeightedBackend } from '../../../shared/ir/http.js';
+import type { Server } from '../../../shared/ir/listener.js';
+import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
+import { routeId } from '../../diagnostics/object-ids.js';
+
+export interface ServedPart {
+  /** `HTTPRoute shop/cart`. */
+  readonly subject: string;
+  /** `rule 0 for shop.example.com on port 80`. */
+  readonly part: string;
+  /** Why some or all of its requests fail. */
+  readonly refusal?: string | undefined;
+}
+
+export function servedParts(configuration: ProxyConfiguration): readonly ServedPart[] {
+  const [hosts, routes] = [byKey(configuration.virtualHosts), byKey(configuration.routes)];
+  const [upstreams, controls] = [byKey(configuration.upstreams), byKey(configuration.accessControls)];
+
+  const ofBackends = (backends: readonly WeightedBackend[]): readonly (string | undefined)[] =>
+    backends.length === 0
+      ? [undefined]
+      : backends.map(({ refusal, upstream = '' }) => (refusal ?? upstreams.get(upstream)?.refusal)?.reason);
+  // This is how an Ingress fails closed.
+  const deniesAll = (key: string): boolean => {
+    const acl = controls.get(key);
+    return acl?.type === 'ip-acl' && acl.status === 503 && acl.default === 'deny' && acl.allow.length === 0;
+  };
+  const refusalsOf = ({
+    refusal,
+    accessControls = [],
+    backends,
+  }: HttpRule): readonly (string | undefined)[] => {
+    if (refusal) return [refusal.reason];
+    return accessControls.some(deniesAll) ? ['every request gets 503'] : ofBackends(backends);
+  };
+  const ofRoute = (key: string, place: string): readonly ServedPart[] =>
+    (routes.get(key)?.rules ?? []).flatMap((rule) => {
+      const subject = subjectOf(key);
+      const name = subject.startsWith('Ingress ') ? `path ${pathOf(rule)}` : `rule ${rule.index}`;
+      return withRefusals(subject, `${name} for ${place}`, refusalsOf(rule));
+    });
+  const ofApplication = ({ application, hostname }: Server, socket: string): readonly ServedPart[] => {
+    if (application.type === 'http')
+      return application.virtualHosts
+        .flatMap((key) => hosts.get(key) ?? [])
+        .flatMap((host) =>
+          host.routes.flatMap((key) => ofRoute(key, `${host.hostname || '*'} on ${socket}`)),
+        );
+    const { route, backends } = application;
+    return route === undefined
+      ? []
+      : withRefusals(subjectOf(route), `${hostname || '*'} on ${socket}`, ofBackends(backends));
+  };
+
+  return configuration.listeners.flatMap(({ address, port, publicPort = port, servers }) => {
+    const socket = `port ${publicPort}${address === '::' ? '' : ` of ${address}`}`;
+    return servers.flatMap((server) => [...ofListeners(server, socket), ...ofApplication(server, socket)]);
+  });
+}
+
+/** Each backend is a part, so that one that fails already hides no other. */
+function withRefusals(
+  subject: string,
+  part: string,
+  refusals: readonly (string | undefined)[],
+): readonly ServedPart[] {
+  return refusals.map((refusal, index) => ({
+    subject,
+    part: index === 0 ? part : `backend ${index} of ${part}`,
+    refusal,
+  }));
+}
+
+function ofListeners({ listeners }: Server, socket: string): readonly ServedPart[] {
+  return listeners.flatMap((key) => {
+    const [kind = '', namespace = '', name = '', listener = ''] = key.split('/');
+    if (isImplied({ namespace, name })) return [];
+    return [{ subject: `${kind} ${namespace}/${name}`, part: `listener ${listener} on ${socket}` }];
+  });
+}
+
+function pathOf({ matches: [match] }: HttpRule): string {
+  return !match || match.path.value === '' ? '/' : match.path.value;
+}
+
+function subjectOf(route: string): string {
+  return routeId(route).replace('/', ' ');
+}
+
+function byKey<T extends { readonly key: string }>(all: Iterable<T>): ReadonlyMap<string, T> {
+  return new Map(Array.from(all, (one) => [one.key, one]));
+}

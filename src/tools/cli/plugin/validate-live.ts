@@ -1,0 +1,268 @@
+/**
+ * `trickster-gateway validate --cluster`: translates the live objects with this version, and compares the result with the
+ * configuration of a running pod and with the statuses that the installed version wrote. It changes nothing.
+ */
+import { firewallProblems } from '../../../app/translation/firewall-rules.js';
+import { createLibraries } from '../../../app/translation/libraries.js';
+import { publishedService } from '../../../app/translation/published-service.js';
+import { translationSettings } from '../../../app/translation/translation-settings.js';
+import {
+  type ClusterSnapshot,
+  clusterOf,
+  type ObjectMaps,
+  withForeignPolicies,
+} from '../../../control-plane/apis/cluster-snapshot.js';
+import { KINDS } from '../../../control-plane/apis/kinds.js';
+import { keyOf, type KubernetesObject } from '../../../control-plane/apis/meta.js';
+import { EXTERNAL_DNS, roleOfKey } from '../../../control-plane/graph/addresses/load-balancer-keys.js';
+import { selects } from '../../../control-plane/graph/references/label-selector.js';
+import { listAt, textAt, valueAt } from '../../../control-plane/kube/client/json.js';
+import { fallbackCertificate } from '../../../control-plane/secrets/fallback-certificate.js';
+import { FIELD_MANAGER } from '../../../control-plane/status/api-writes.js';
+import { hostRecordIn, hostRecordLocation } from '../../../control-plane/status/host-record-writer.js';
+import { managersOfAnnotation } from '../../../control-plane/status/service-requests.js';
+import { objectKey } from '../../../control-plane/status/status-key.js';
+import { translate } from '../../../control-plane/translation/translate.js';
+import type { Translation } from '../../../control-plane/translation/translation.js';
+import { readControls } from '../../../options/access-controls/configured-controls.js';
+import type { Options } from '../../../options/options.js';
+import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
+import { messageOf, OperatorError } from '../../../shared/util/errors.js';
+import { productVersion } from '../../../shared/util/version.js';
+import { badConditions } from '../../diff/compare-conditions.js';
+import { EXIT } from '../exit-codes.js';
+import { ingressFaults } from '../ingress-faults.js';
+import { count } from '../left-alone.js';
+import { queryManagement } from '../query-management.js';
+import type { Report, ValidateOptions } from '../validate-command.js';
+import { Kubectl, type KubectlFlags } from './kubectl.js';
+import { gatewayOptions, type LiveCluster, readLiveCluster } from './live-cluster.js';
+import { type PodFlags, PodForwards } from './pod-forwards.js';
+import { type ServedPart, servedParts } from './served-parts.js';
+
+type Flags = ValidateOptions & PodFlags;
+
+interface Loss {
+  readonly subject: string;
+  readonly message: string;
+}
+
+/** The other conditions only inform, or repeat one of these. */
+const DECISIVE: ReadonlySet<string> = new Set(['Accepted', 'Programmed', 'ResolvedRefs', 'PartiallyInvalid']);
+const MAX_LINES_PER_OBJECT = 10;
+
+export function validateLive(flags: Flags & KubectlFlags): Promise<Report> {
+  const kubectl = new Kubectl(flags);
+  return compareWithLive(kubectl, () => readServed(kubectl, flags), flags);
+}
+
+export async function compareWithLive(
+  kubectl: Pick<Kubectl, 'json'>,
+  readConfiguration: () => Promise<ProxyConfiguration>,
+  flags: Flags,
+): Promise<Report> {
+  const live = await readLiveCluster(kubectl);
+  const needed = KINDS.filter((one) => !one.mayBeForbidden && live.forbidden.includes(one.kind));
+  if (needed.length > 0)
+    throw new OperatorError(
+      'ERR_ENVIRONMENT',
+      `--cluster needs permission to list these kinds in all namespaces: ${needed.map(({ kind }) => kind).join(', ')}`,
+    );
+  const options = await gatewayOptions(kubectl, live.cluster, flags);
+  const warnings = live.forbidden.map(
+    (kind) => `you may not list ${kind} in all namespaces, so its objects are left out`,
+  );
+  const next = translateLive(live.cluster, options, flags.gatewayNamespace, warnings);
+  const planned = servedParts(next.configuration);
+  const served = await readConfiguration()
+    .then((configuration) => servedParts(configuration).filter(({ refusal }) => refusal === undefined))
+    .catch((error: unknown) => {
+      warnings.push(
+        `no pod's configuration can be read, so rules that fail already are listed too, and lost hostnames may be missed: ${messageOf(error)}`,
+      );
+      return planned;
+    });
+  const lost = lostParts(served, planned);
+  const losses = [
+    ...newFaults(next, live, options.kubernetes.controllerName),
+    ...causesOf(lost, next),
+    ...lost,
+    ...removedAnnotations(next, live),
+    ...invalidFirewalls(next, options, warnings),
+  ];
+  const isFine = losses.length === 0 && (flags.strict !== true || warnings.length === 0);
+  return { text: print(losses, warnings, served), exitCode: isFine ? EXIT.fine : EXIT.input };
+}
+
+/** From the first pod that has a configuration. */
+async function readServed(kubectl: Kubectl, flags: PodFlags): Promise<ProxyConfiguration> {
+  const pods = new PodForwards(kubectl, flags);
+  try {
+    await pods.start();
+    let failure: unknown;
+    for (const pod of pods.list().filter((one) => 'mgmt' in one))
+      try {
+        return await queryManagement<ProxyConfiguration>(pod, '/trickster/config');
+      } catch (error) {
+        failure = error;
+      }
+    throw failure;
+  } finally {
+    pods.close();
+  }
+}
+
+/** As a new pod would. The files that the configuration names exist only in the pods. */
+function translateLive(
+  all: ClusterSnapshot,
+  options: Options,
+  namespace: string,
+  warnings: string[],
+): Translation {
+  const { controls, problems } = readControls(options);
+  warnings.push(...problems.map((problem) => `not checked: ${problem}`));
+  const { kubernetes, tls } = options;
+  const isMounted = tls.defaultCertificate !== undefined && 'file' in tls.defaultCertificate;
+  const settings = {
+    ...translationSettings(isMounted ? { ...options, tls: {} } : options, 'cluster'),
+    ...(isMounted && { defaultCertificate: fallbackCertificate() }),
+  };
+  return translate(settings, createLibraries(Date.now), {
+    cluster: watchedPart(all, kubernetes),
+    ...publishedService(all, kubernetes.publishedService),
+    hostRecord: hostRecordIn(all, hostRecordLocation(namespace, kubernetes.controllerName)),
+    accessControls: controls,
+    installedKinds: new Set(KINDS.map(({ kind }) => kind)),
+  });
+}
+
+function watchedPart(
+  cluster: ClusterSnapshot,
+  { watchNamespaces, namespaceSelector = {}, publishedService: published }: Options['kubernetes'],
+): ClusterSnapshot {
+  const isWatched = (object: KubernetesObject): boolean => {
+    const { namespace } = object.metadata;
+    if (namespace === undefined) return true;
+    if (published && object.kind === 'Service' && keyOf(object) === objectKey(published)) return true;
+    const labels = cluster.Namespace.get(namespace)?.metadata.labels ?? {};
+    return watchNamespaces?.includes(namespace) ?? selects({ matchLabels: namespaceSelector }, labels);
+  };
+  const maps: ObjectMaps = cluster;
+  return withForeignPolicies(
+    clusterOf((kind) => new Map([...maps[kind]].filter(([, object]) => isWatched(object)))),
+    cluster.foreignPolicies?.filter((policy) => !watchNamespaces || isWatched(policy)),
+  );
+}
+
+/** Several Gateways can serve the same part, so each served one needs a planned one of its own. */
+function lostParts(served: readonly ServedPart[], planned: readonly ServedPart[]): readonly Loss[] {
+  const idOf = ({ subject, part }: ServedPart): string => `${subject} ${part}`;
+  const after = Map.groupBy(planned, idOf);
+  return [...Map.groupBy(served, idOf)].flatMap(([id, before]) => {
+    const parts = after.get(id) ?? [];
+    const refusals = parts.flatMap(({ refusal }) => refusal ?? []);
+    const outcome = refusals[0] === undefined ? 'would not be served' : `would fail: ${refusals[0]}`;
+    return before
+      .slice(parts.length - refusals.length)
+      .map(({ subject, part }) => ({ subject, message: `${part} ${outcome}` }));
+  });
+}
+
+/** The annotations that the installed version has put on a Gateway's Service, and this one would remove. */
+function removedAnnotations(
+  { infrastructure }: Translation,
+  { cluster, itemsOf }: LiveCluster,
+): readonly Loss[] {
+  return infrastructure.flatMap((planned) => {
+    if (!('gateway' in planned) || !planned.service) return [];
+    const { gateway, service } = planned;
+    const id = objectKey(service);
+    const raw = itemsOf('Service').find((item) => keyOfItem(item) === id);
+    return Object.keys(cluster.Service.get(id)?.metadata.annotations ?? {})
+      .filter(
+        (key) => !(key in service.annotations) && managersOfAnnotation(raw, key).join() === FIELD_MANAGER,
+      )
+      .filter((key) => roleOfKey(key) !== 'bookkeeping' || key.startsWith(EXTERNAL_DNS))
+      .map((key) => ({
+        subject: `Gateway ${objectKey(gateway)}`,
+        message: `its Service ${id} would lose the annotation ${key}`,
+      }));
+  });
+}
+
+function keyOfItem(item: unknown): string {
+  const [namespace = '', name = ''] = ['namespace', 'name'].map((field) => textAt(item, 'metadata', field));
+  return objectKey({ namespace, name });
+}
+
+/** The bad conditions of objects whose stored status has no such fault. */
+function newFaults(
+  { statuses }: Translation,
+  { itemsOf }: LiveCluster,
+  controllerName: string,
+): readonly Loss[] {
+  const stored = new Map(
+    KINDS.flatMap(({ kind }) =>
+      itemsOf(kind).map((item): readonly [string, unknown] => [
+        `${kind} ${keyOfItem(item)}`,
+        valueAt(item, 'status'),
+      ]),
+    ),
+  );
+  return badConditions(statuses).flatMap(
+    ({ subject, part, condition: { type, status, reason, message } }) => {
+      const before = stored.get(subject);
+      const known = [before, ...['listeners', 'parents', 'ancestors'].flatMap((list) => listAt(before, list))]
+        .filter((entry) => (textAt(entry, 'controllerName') ?? controllerName) === controllerName)
+        .flatMap((entry) => listAt(entry, 'conditions'));
+      const isNew =
+        known.length > 0 &&
+        !known.some((one) => textAt(one, 'type') === type && textAt(one, 'status') === status);
+      return isNew && DECISIVE.has(type)
+        ? [{ subject, message: `${part}${type} would be ${status} (${reason}): ${message}` }]
+        : [];
+    },
+  );
+}
+
+/** Only Events say why an Ingress fails, or why a route loses one of its hostnames. */
+function causesOf(lost: readonly Loss[], { events }: Translation): readonly Loss[] {
+  const known = Map.groupBy(lost, ({ subject }) => subject);
+  return [
+    ...ingressFaults(events).filter(({ failsRequests }) => failsRequests),
+    ...events.filter(({ reason }) => reason === 'HostnameConflict'),
+  ]
+    .map(({ object, message }) => ({ subject: `${object.kind} ${objectKey(object)}`, message }))
+    .filter(({ subject, message }) => known.get(subject)?.every((one) => !one.message.includes(message)));
+}
+
+/** Translation does not load the rules of firewalls. */
+function invalidFirewalls(
+  { configuration }: Translation,
+  options: Options,
+  warnings: string[],
+): readonly Loss[] {
+  return firewallProblems({ objects: new Map() }, configuration, options.engine.waf).flatMap(
+    ({ severity, file, path, message }) => {
+      const subject = `Firewall ${path || file}`;
+      if (severity === 'error') return [{ subject, message }];
+      warnings.push(`${subject} ${message}`);
+      return [];
+    },
+  );
+}
+
+function print(losses: readonly Loss[], warnings: readonly string[], served: readonly ServedPart[]): string {
+  const bySubject = [...Map.groupBy(losses, ({ subject }) => subject)].sort(([a], [b]) =>
+    a.localeCompare(b, 'en'),
+  );
+  const lines = bySubject.flatMap(([subject, all]) => {
+    const messages = [...new Set(all.map(({ message }) => `  ${message}`))];
+    const more = messages.splice(MAX_LINES_PER_OBJECT).length;
+    return [subject, ...messages, ...(more > 0 ? [`  and ${more} more`] : [])];
+  });
+  const compared = count(new Set(served.map(({ subject }) => subject)).size, 'served object');
+  const affected = bySubject.length === 0 ? 'nothing' : count(bySubject.length, 'object');
+  const verdict = `${compared} compared; ${affected} would stop working with version ${productVersion()}`;
+  return [...lines, ...warnings.map((warning) => `warning: ${warning}`), `${verdict}\n`].join('\n');
+}

@@ -1,0 +1,167 @@
+import { expect } from 'chai';
+
+import { translateSnapshot } from '../../../../src/app/translation/translate-files.js';
+import { KINDS } from '../../../../src/control-plane/apis/kinds.js';
+import { serviceNameOf } from '../../../../src/control-plane/graph/addresses/address-services.js';
+import type { JsonObject } from '../../../../src/control-plane/kube/client/json.js';
+import { FIELD_MANAGER } from '../../../../src/control-plane/status/api-writes.js';
+import { parseOptions } from '../../../../src/options/parse-options.js';
+import type { ProxyConfiguration } from '../../../../src/shared/ir/proxy-configuration.js';
+import { compareWithLive } from '../../../../src/tools/cli/plugin/validate-live.js';
+import type { Report } from '../../../../src/tools/cli/validate-command.js';
+import { redactConfiguration } from '../../../../src/tools/management/management-handlers.js';
+import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
+import {
+  gatewayManifest,
+  manifest,
+  OUR_CLASS,
+  routeManifest,
+} from '../../../support/translation/manifests.js';
+import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
+
+const NGINX = 'kubernetes: { ingress: { controllers: [k8s.io/ingress-nginx] } }';
+const BASE = [
+  OUR_CLASS,
+  gatewayManifest('infra/edge'),
+  manifest('IngressClass networking.k8s.io/v1', 'nginx', { controller: 'k8s.io/ingress-nginx' }),
+  manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
+];
+const route = (id: string, creationTimestamp: string): JsonObject =>
+  routeManifest(id, 'shop.test', ['infra/edge'], { metadata: { creationTimestamp }, rules: [{}] });
+const [ROUTE, OLDER] = [route('shop/web', '2025-06-01T00:00:00Z'), route('blog/web', '2025-01-01T00:00:00Z')];
+const configMap = (name: string, data: object): JsonObject => ({
+  kind: 'ConfigMap',
+  metadata: { namespace: 'system', name },
+  data,
+});
+const invalidPolicy = (accepted: string): JsonObject => ({
+  ...manifest('TricksterTrafficPolicy trickstercache.org/v1alpha1', 'shop/staff', {
+    targetRefs: [{ kind: 'HTTPRoute', name: 'web' }],
+    ipACL: { allow: ['nowhere'] },
+  }),
+  status: {
+    ancestors: [
+      {
+        controllerName: CONTROLLER_NAME,
+        conditions: ['Accepted', 'ResolvedRefs'].map((type) => ({ type, status: accepted })),
+      },
+    ],
+  },
+});
+const ingress = (range: string): JsonObject =>
+  manifest(
+    'Ingress networking.k8s.io/v1',
+    'shop/admin',
+    {
+      ingressClassName: 'nginx',
+      rules: [
+        {
+          host: 'admin.test',
+          http: { paths: [{ backend: { service: { name: 'web', port: { number: 80 } } } }] },
+        },
+      ],
+    },
+    { annotations: { 'nginx.ingress.kubernetes.io/whitelist-source-range': range } },
+  );
+
+/** `served` stands for what an earlier release made of the live objects. Undefined: no pod can be reached. */
+function validate(
+  served: readonly JsonObject[] | undefined,
+  live: readonly JsonObject[],
+  config = NGINX,
+): Promise<Report> {
+  const objects = [...BASE, ...live, configMap('settings', { 'trickster-gateway.yaml': config })];
+  const json = ([verb, resource = '']: readonly string[]): Promise<unknown> => {
+    expect(verb).to.equal('get');
+    const { kind } = KINDS.find(({ plural }) => plural === resource.split('.')[0]) ?? {};
+    const pods = [{ spec: { volumes: [{ configMap: { name: 'settings' } }] } }];
+    return Promise.resolve({
+      items: resource === 'pods' ? pods : objects.filter((one) => one['kind'] === kind),
+    });
+  };
+  const read = (): Promise<ProxyConfiguration> => {
+    if (!served) return Promise.reject(new Error('port-forward is forbidden'));
+    const cluster = clusterFrom([...BASE, ...served].map((raw) => objectFrom(raw, 'tolerant')));
+    const { configuration } = translateSnapshot(parseOptions(NGINX, 'test'), cluster);
+    return Promise.resolve(redactConfiguration(configuration) as ProxyConfiguration);
+  };
+  return compareWithLive({ json }, read, { gatewayNamespace: 'system', selector: 'a=b' });
+}
+
+describe('validate --cluster', () => {
+  it('names a policy that would be refused, and the route that it would close', async () => {
+    const { text, exitCode } = await validate([ROUTE], [ROUTE, invalidPolicy('True')]);
+    expect(text).to.contain('HTTPRoute shop/web\n  rule 0 for shop.test on port 80 would fail');
+    expect(text).to.contain('TricksterTrafficPolicy shop/staff\n  Accepted would be False');
+    expect(exitCode).to.equal(1);
+  });
+
+  it('names an Ingress that would fail closed, with the annotation', async () => {
+    const { text } = await validate([ingress('10.0.0.0/8')], [ingress('nowhere')]);
+    expect(text, text).to.match(
+      /^Ingress shop\/admin\n.*whitelist-source-range.*\n {2}path \/ for admin.test on port \d+ would fail/,
+    );
+  });
+
+  it('leaves out what fails already', async () => {
+    const objects = [ROUTE, invalidPolicy('False'), ingress('nowhere')];
+    const { text, exitCode } = await validate(objects, objects);
+    expect(text).to.match(/^1 served object compared; nothing would stop/);
+    expect(exitCode).to.equal(0);
+  });
+
+  it('decides hostnames by the record and the watched namespaces, as a pod does', async () => {
+    expect((await validate([ROUTE], [ROUTE, OLDER])).text).to.contain('belongs to routes in namespace blog');
+    const record = configMap('trickster-gateway-hostnames', {
+      'v1.trickstercache.org_gateway-controller': '1 shop shop.test 80\n',
+    });
+    expect(await validate([ROUTE], [ROUTE, OLDER, record])).to.include({ exitCode: 0 });
+    expect(
+      await validate([ROUTE], [ROUTE, OLDER], 'kubernetes: { watch_namespaces: [shop, infra] }'),
+    ).to.include({ exitCode: 0 });
+  });
+
+  for (const [key, manager, isNamed] of [
+    ['external-dns.kubernetes.io/target', FIELD_MANAGER, true],
+    ['service.beta.kubernetes.io/do-loadbalancer-ip', FIELD_MANAGER, true],
+    ['external-dns.kubernetes.io/target', 'kubectl-annotate', false],
+    ['networking.gke.io/target-pool', FIELD_MANAGER, false],
+  ] as const)
+    it(`${isNamed ? 'names' : 'leaves out'} a Gateway whose Service has ${key} from ${manager}`, async () => {
+      const spec = { type: 'LoadBalancer', selector: { app: 'edge' } };
+      const metadata = {
+        annotations: { [key]: 'a' },
+        managedFields: [{ manager, fieldsV1: { 'f:metadata': { 'f:annotations': { [`f:${key}`]: {} } } } }],
+      };
+      const { text, exitCode } = await validate(
+        [],
+        ['edge', serviceNameOf('infra/edge')].map((name, index) =>
+          manifest(
+            'Service v1',
+            `system/${name}`,
+            { ...spec, ports: [{ port: 80, targetPort: 20_000 + index }] },
+            metadata,
+          ),
+        ),
+        'kubernetes: { published_service: { namespace: system, name: edge }, defaults: { addressing: service } }',
+      );
+      expect(text.includes(`would lose the annotation ${key}`), text).to.equal(isNamed);
+      expect(exitCode, text).to.equal(Number(isNamed));
+    });
+
+  it('needs none of the files that only the pods have', async () => {
+    const config =
+      'tls: { default_certificate: /mounted/tls }\nauthenticators: { staff: { provider: basic, users_file: /mounted/users } }';
+    const { text, exitCode } = await validate([ROUTE], [ROUTE], config);
+    expect(text).to.contain('warning: not checked: authenticators.staff');
+    expect(exitCode).to.equal(0);
+  });
+
+  it('lists every failing rule if no pod can be reached', async () => {
+    const { text } = await validate(undefined, [ROUTE, ingress('nowhere')]);
+    expect(text)
+      .to.contain('Ingress shop/admin')
+      .and.contain('port-forward is forbidden')
+      .and.not.contain('HTTPRoute');
+  });
+});
