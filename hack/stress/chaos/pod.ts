@@ -1,15 +1,19 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { networkInterfaces } from 'node:os';
 
 export const POD_PORT = 9001;
 const SLOW_MS = 300;
 
 export const FAULTS = ['refuse', 'reset', 'hang', 'drop', 'slow', 'replace'] as const;
-export type Fault = (typeof FAULTS)[number];
+/** `error` is a 503, which only some settings can hide. */
+export type Fault = (typeof FAULTS)[number] | 'error';
 
 /** Lets rules that drop packets take precedence over the local routes. Call it once. */
 export function prepareNetwork(): void {
+  if (Object.keys(networkInterfaces()).join() !== 'lo')
+    throw new Error('this test changes routing rules, so it needs a network namespace: run make chaos');
   rule('add pref 100 lookup local');
   rule('del pref 0');
 }
@@ -63,6 +67,7 @@ export class Pod {
     this.#onRequest(request.url ?? '', this.#fault);
     request.resume();
     if (this.#fault === 'reset') request.socket.resetAndDestroy();
+    else if (this.#fault === 'error') response.writeHead(503).end();
     else if (this.#fault === 'slow') setTimeout(() => response.end(this.address), SLOW_MS);
     else if (this.#fault !== 'hang') response.end(this.address);
   }

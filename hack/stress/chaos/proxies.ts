@@ -52,7 +52,7 @@ export async function startGateway(port: number, initial: readonly string[]): Pr
   };
 }
 
-function run(command: string, args: readonly string[]): { reload(): void; stop(): Promise<unknown> } {
+export function run(command: string, args: readonly string[]): { reload(): void; stop(): Promise<unknown> } {
   const child = spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit'] });
   const exit = once(child, 'exit');
   return {
