@@ -35,10 +35,20 @@ const engineRules = Object.entries(engine).map(([folder, { mayImport }]) => ({
   },
 }));
 
+/** A top-level folder of the engine imports only those that are listed before it. */
+const engineTops = [...new Set(Object.keys(engine).map((folder) => folder.split('/')[0]))];
+const engineOrderRules = engineTops.map((top, index) => ({
+  name: `engine-order-${top}`,
+  severity: 'error',
+  from: { path: `^src/engine/${top}/` },
+  to: { path: '^src/engine/', pathNot: `^src/engine/(${engineTops.slice(0, index + 1).join('|')})/` },
+}));
+
 module.exports = {
   forbidden: [
     ...layerRules,
     ...engineRules,
+    ...engineOrderRules,
     {
       name: 'control-plane-without-steps',
       severity: 'error',
@@ -109,8 +119,8 @@ module.exports = {
       // Whether a response is stored or shared has one implementation.
       name: 'sharing-only-through-gate',
       severity: 'error',
-      from: { path: '^src/', pathNot: '/cache/sharing/(gate|confirmed-headers|declaration)[.]ts$' },
-      to: { path: '/cache/sharing/(storability|usability|confirmed-headers|declaration)[.]ts$' },
+      from: { path: '^src/', pathNot: '/cache/sharing/gate[.]ts$' },
+      to: { path: '/cache/sharing/(storability|usability)[.]ts$' },
     },
     {
       name: 'terms-restored-only-by-decoders',

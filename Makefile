@@ -3,8 +3,10 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 NODE := npx --no-install node
-# The sample and the tests start many short-lived gateways.
+RUN_TYPESCRIPT := $(NODE) --import ./hack/register-typescript.mjs
+# The sample and the tests start many short-lived gateways. `e2e` and `apps` keep the shipped default.
 export TRICKSTER_WARM_UP ?= 0s
+WITH_WARM_UP := env -u TRICKSTER_WARM_UP
 
 .PHONY: help
 help: ## list the commands
@@ -31,8 +33,16 @@ run: build ## start the standalone sample of examples/standalone
 	@$(NODE) dist/src/main.js run --config examples/standalone.yaml --source examples/standalone
 
 .PHONY: test
-test: build ## lint, types, boundaries, dead code, all tests without a cluster; COVERAGE=1
-	@npx --no-install tsx hack/test.ts
+test: build ## types, unit and golden tests, and an integration test of every feature
+	@$(RUN_TYPESCRIPT) hack/test.ts basic
+
+.PHONY: test-all
+test-all: build ## also stress tests and the repeats over protocols and transports; ONLY=extended omits `make test`; COVERAGE=1
+	@$(RUN_TYPESCRIPT) hack/test.ts $(or $(ONLY),all)
+
+.PHONY: lint
+lint: install ## formatting, lint rules, layer boundaries and dead code
+	@$(RUN_TYPESCRIPT) hack/lint.ts
 
 .PHONY: check
 check: install ## before a commit: types, and lint and unit tests of the changed files; BASE=commit
@@ -50,8 +60,8 @@ include $(wildcard mk/*.mk)
 
 .PHONY: test-nginx
 test-nginx: install ## compare snippets with nginx (Debian: nginx, libnginx-mod-http-headers-more-filter)
-	@$(NODE) --import ./hack/register-typescript.mjs test/nginx/compare.ts
+	@$(RUN_TYPESCRIPT) test/nginx/compare.ts
 
 .PHONY: test-waf
 test-waf: install ## compare the firewall with nginx (Debian: nginx, libnginx-mod-http-modsecurity, modsecurity-crs)
-	@$(NODE) --import ./hack/register-typescript.mjs test/nginx/compare-waf.ts
+	@$(RUN_TYPESCRIPT) test/nginx/compare-waf.ts

@@ -21,7 +21,7 @@ const changed = [
 const sources = changed.filter((file) => file.endsWith('.ts'));
 const tools = await runTools([
   ...onFiles('lint of streams and patterns', ['eslint', '--no-warn-ignored'], sources),
-  TYPES,
+  ...TYPES,
   ...onFiles('lint', ['oxlint'], sources),
   ...onFiles('format', ['prettier', '--check', '--ignore-unknown', '--log-level', 'warn'], changed),
 ]);

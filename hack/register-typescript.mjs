@@ -5,7 +5,7 @@
  */
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { createRequire, registerHooks } from 'node:module';
+import { createRequire, enableCompileCache, registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { isMainThread, threadId } from 'node:worker_threads';
 
@@ -20,6 +20,9 @@ const OPTIONS = {
   tsconfigRaw: { compilerOptions: { experimentalDecorators: true, verbatimModuleSyntax: true } },
 };
 const SALT = JSON.stringify([OPTIONS, require('esbuild/package.json').version]);
+/** With TEST_BUILT=1, which promises a current `dist`, workers run the shipped bundle. That halves a gateway's start. */
+const WORKER = new URL('../src/app/workers/worker.ts', import.meta.url).href;
+const BUILT_WORKER = new URL('../dist/src/app/workers/worker.bundle.js', import.meta.url).href;
 
 function compile(file) {
   const source = readFileSync(file, 'utf8');
@@ -44,8 +47,10 @@ function store(path, code) {
 
 // Reading the maps is a fifth of a thread's start. `NODE_OPTIONS=--enable-source-maps` also maps the stacks of threads.
 if (isMainThread) process.setSourceMapsEnabled(true);
+enableCompileCache(`${CACHE}bytecode`);
 registerHooks({
   resolve(specifier, context, nextResolve) {
+    if (specifier === WORKER && process.env.TEST_BUILT === '1') return nextResolve(BUILT_WORKER, context);
     if (specifier.startsWith('.') && specifier.endsWith('.js') && context.parentURL?.endsWith('.ts')) {
       const source = new URL(`${specifier.slice(0, -3)}.ts`, context.parentURL);
       if (existsSync(source)) return { url: source.href, format: 'module', shortCircuit: true };

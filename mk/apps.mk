@@ -2,4 +2,4 @@
 
 .PHONY: apps
 apps: build ## test real applications through the gateway; APPS=git,s3
-	@APPS='$(APPS)' $(RUN_TYPESCRIPT) hack/apps/main.ts
+	@APPS='$(APPS)' $(WITH_WARM_UP) $(RUN_TYPESCRIPT) hack/apps/main.ts

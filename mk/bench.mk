@@ -4,6 +4,10 @@
 bench: build ## compare speed with peers; SCENARIOS=… ROUNDS=n CONTENDERS=… TRANSPORT=net RATE=n
 	@npx --no-install tsx hack/bench/main.ts $(SCENARIOS)
 
+.PHONY: bench-dashboard
+bench-dashboard: build ## the work of Prometheus for a whole dashboard, with and without the cache
+	@npx --no-install tsx hack/bench/dashboard.ts
+
 .PHONY: bench-guard
 bench-guard: build ## fail when CPU time per request has grown; SCENARIOS=…
 	@npx --no-install tsx hack/bench/guard.ts $(SCENARIOS)
@@ -41,7 +45,7 @@ stress-isolation: build ## one hostile team beside another in 1 GiB (redis-serve
 .PHONY: stress-control-plane
 stress-control-plane: install ## two replicas under random edits and faults, simulated and on a real API server; STRESS_{SEQUENCES,REAL_SEQUENCES,SEED}=n
 	@STRESS_SEED=$${STRESS_SEED:-$$RANDOM} STRESS_SEQUENCES=$${STRESS_SEQUENCES:-300} \
-	  npx --no-install mocha test/integration/simulation/random-sequences.test.ts
+	  npx --no-install mocha test/integration/simulation/random-sequences.test.ts test/integration/simulation/restore.test.ts
 	@state=$(CURDIR)/build/control-plane; trap 'hack/cluster/cluster down -state $$state' EXIT; \
 	  hack/cluster/cluster up -state $$state && \
 	  hack/cluster/cluster exec-in -state $$state -- sh -c "kubectl apply --server-side -k crds && kubectl wait --for condition=Established crd --all && \
@@ -51,3 +55,7 @@ stress-control-plane: install ## two replicas under random edits and faults, sim
 .PHONY: soak
 soak: build ## churn, aborts, certificate rotation; MINUTES=30 SEED=n
 	@npx --no-install tsx hack/stress/soak.ts
+
+.PHONY: measure-waf
+measure-waf: build ## how much ordinary prose the default firewall refuses; MESSAGES=n RULE_SET=DIR
+	@npx --no-install tsx hack/waf/measure-prose.ts

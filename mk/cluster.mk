@@ -24,7 +24,7 @@ conformance-doc: install ## write docs/reference/conformance.md from the last ru
 
 .PHONY: e2e
 e2e: build cluster helm ## deploy and test the product in a test cluster; CASES=…
-	@$(TSX) test/e2e/runner/main.ts
+	@$(WITH_WARM_UP) $(TSX) test/e2e/runner/main.ts
 
 .PHONY: test-traefik
 test-traefik: install cluster ## compare converted routes with Traefik in a test cluster; needs micromamba; STRESS_{SITES,SEED}=n

@@ -1,7 +1,5 @@
 # The dashboard, the Grafana boards and the alert rules.
 
-RUN_TYPESCRIPT = $(NODE) --import ./hack/register-typescript.mjs
-
 .PHONY: sample-certificate
 sample-certificate: install
 	@$(RUN_TYPESCRIPT) hack/generate-example-certificate.ts

@@ -1,12 +1,19 @@
 # The safety promises of the manual: by page, a quotation and (parts of) the titles of the tests that prove it.
 # An empty list marks a sentence that promises nothing about access, privacy or the integrity of data.
 concepts/api-outages.md:
-  has never succeeded: []
+  nothing new becomes reachable:
+    - opens nothing while policies get
 concepts/authentication.md:
   Authentication fails closed:
     - denies every client while the service is gone
     - denies when the service is gone
 concepts/caching.md:
+  leaves the cache as it is:
+    - is neither stored from nor revalidated for a request with
+  Tightening a policy therefore needs no purge:
+    - is shortened or removed without a purge
+  If that header never changes a response: []
+reference/cache-behavior.md:
   own error responses are never stored:
     - stores no truncated body
     - never stores its own error response
@@ -14,8 +21,6 @@ concepts/caching.md:
     - never stores the response to a POST
   No request header changes that:
     - is not served on a request's say-so
-  a date does not tell users apart:
-    - is not confirmed by a date if it may be personal
   Errors and temporary redirects without a lifetime are not stored:
     - that has only an ETag
   never removes or replaces a header that a signature covers:
@@ -27,8 +32,6 @@ concepts/caching.md:
   never waits for another request:
     - are not waited for by a client that requests events
 concepts/namespaces.md:
-  never to a public host:
-    - never takes the plain URL of a Service for a public host
   keeps a hostname when another adds it:
     - 'invariant 16: keeps a hostname'
 concepts/policies.md:
@@ -41,29 +44,36 @@ concepts/policies.md:
     - keeps requests from a canary
     - keeps TLS connections from being passed through
 concepts/request-handling.md:
+  Filters run in the order listed:
+    - ExternalAuth authorizes the header that an earlier modifier has set
+    - a rewrite of a policy does not undo what a listed filter sets for ExternalAuth
+  A client cannot supply an identity:
+    - a client cannot supply an identity
+  checks the edits of policies:
+    - no edit of a policy escapes ExternalAuth
+reference/step-order.md:
+  must allow both requests:
+    - ExternalAuth checks a rewrite that waits for a TricksterFilter
+    - ExternalAuth checks such a rewrite of a header that it both receives and returns
+    - ExternalAuth checks the edits of a filter that is attached twice
+  always run before the snippets, header ACLs, authentication services and filters of a less trusted owner:
+    - can neither skip it nor read the key that it removes
+    - by denying the request
+  The steps of the rule see no identity:
+    - identity header before the ExternalAuth of a backendRef
+reference/matching-and-filters.md:
   a derived path matches a rule that fails closed:
     - never reach a decoding backend, or come from the cache, without passing the guard
   or TricksterFilter, the request gets 400:
     - neither an escaped path nor a changed URL avoids the modifier in front of ExternalAuth
     - neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth
-  Filters run in the order listed:
-    - ExternalAuth authorizes the header that an earlier modifier has set
-    - a rewrite of a policy does not undo what a listed filter sets for ExternalAuth
   A request that any step denies is not mirrored:
     - no backend and no mirror has received a refused request
-  another value, the request gets 500:
-    - fails closed if a rewrite that waits for a TricksterFilter changes an authorized header
-    - fails closed if a filter that is attached twice changes an authorized header
-  always run before the snippets, header ACLs, authentication services and filters of a less trusted owner:
-    - can neither skip it nor read the key that it removes
-    - by denying the request
-  TricksterFilters and rate limits do not trust the client's value:
-    - identity header before the ExternalAuth of a backendRef
   The result is never empty: []
   508, which is never retried:
     - ends with 508 after five passes
     - never retries a 508
-concepts/time-series.md:
+reference/time-series-cache.md:
   The newest points are never stored:
     - is no promise for points that may still change
   passed through and never stored:
@@ -74,9 +84,6 @@ concepts/time-series.md:
 concepts/timeouts-and-retries.md:
   Never retried:
     - never retries a POST that the backend may have processed
-  never returns to a failed endpoint: []
-  never moves a request to another zone: []
-  never causes a further attempt: []
 getting-started/standalone.md:
   the gateway does not start:
     - stop the start if they may hide a restriction
@@ -146,11 +153,12 @@ guides/troubleshooting.md:
     - responds with 500 and never falls through
   which is never updated: []
 guides/waf.md:
+  Values of requests are never shown:
+    - the field and an exclusion, but no value
+reference/waf.md:
   A mirror never changes the verdict:
     - keeps the exclusion of a rewritten path
     - refuse a mirror's request without refusing the client's
-  Values of requests are never shown:
-    - the field and an exclusion, but no value
   the policy fails closed:
     - fails closed if a rule is not allowed
   a blocked request never fills the cache:
@@ -198,3 +206,9 @@ reference/ingress-nginx-snippets.md:
 reference/limits.md:
   is invalid and fails closed:
     - fail the newest rules of the namespace closed
+reference/namespaces.md:
+  never to a public host:
+    - never takes the plain URL of a Service for a public host
+guides/upgrade.md:
+  lost part of an access control fails closed:
+    - closes the route of a policy that lost a restriction to an older CRD

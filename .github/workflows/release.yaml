@@ -21,7 +21,9 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - run: sudo hack/install-packages.sh
-      - run: make test
+      # Two tests need user namespaces, and a skip fails here.
+      - run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: make lint test-all
       - run: make check-release IMAGE="$REPOSITORY:${TAG#v}"
       - run: sudo env "PATH=$PATH" make check-image PULL=1
       - uses: docker/setup-qemu-action@v4

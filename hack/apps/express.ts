@@ -1,5 +1,6 @@
 /** Express with sessions and its default headers, behind `proxy --cache`. */
 import assert from 'node:assert/strict';
+import { utimesSync } from 'node:fs';
 
 import { freePort } from '../../test/support/free-port.js';
 import { checkPersonalApi, signIn, startCachedProxy, Visitor } from './support/cached-proxy.js';
@@ -25,6 +26,7 @@ express()
     waiting.push(() => response.json({ user: request.session.user }));
     if (waiting.length >= Number(request.get('x-clients'))) for (const send of waiting.splice(0)) send();
   })
+  .get('/api/file', ({ session: { user } }, response) => response.download('files/' + user))
   .get('/about', (request, response) => response.send('About us'))
   .listen(process.env.PORT, '127.0.0.1');
 `;
@@ -43,7 +45,14 @@ export const express: Application = {
 
     await checkPersonalApi(run, origin);
 
-    await run.check('a session is renewed on a page that the cache revalidates', async () => {
+    await run.check('users whose files have equal ETags each get their own', async () => {
+      for (const user of ['ann', 'bob', 'cyd']) {
+        utimesSync(run.directory.write(`files/${user}`, user), 1, 1);
+        assert.equal((await (await signIn(origin, user)).request('/api/file')).text, user);
+      }
+    });
+
+    await run.check('a session is renewed on a page that is stored for anonymous clients', async () => {
       await new Visitor(origin).request('/about');
       const ann = await signIn(origin, 'ann');
       for (let sent = 0; sent < 3; sent++) {

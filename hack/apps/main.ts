@@ -4,6 +4,8 @@ import { Checklist } from '../testing/checklist.js';
 import { containerRegistry } from './container-registry.js';
 import { express } from './express.js';
 import { git } from './git.js';
+import { jupyterlab } from './jupyterlab.js';
+import { rclone } from './rclone.js';
 import { keycloak } from './keycloak.js';
 import { grpc } from './grpc.js';
 import { s3 } from './s3.js';
@@ -34,6 +36,8 @@ const APPLICATIONS: readonly Application[] = [
   grpc,
   tus,
   wagtail,
+  rclone,
+  jupyterlab,
 ];
 
 function select(names: readonly string[]): readonly Application[] {

@@ -17,7 +17,6 @@ import {
   type WriteOutcome,
   WRITTEN,
 } from '../../src/engine/transport/transport.js';
-import { inlineMore } from '../../src/engine/runtime/workers/worker-handle.js';
 import type { AccessControl } from '../../src/shared/ir/access-control.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../src/shared/telemetry/logger.js';
@@ -302,7 +301,6 @@ const TARGETS: readonly (readonly [target: string, expected: RegExp])[] = [
   ...CONTROLS.map(({ key }) => [`/${key}`, /via: 1\.1 trickster-gateway/] as const),
 ];
 
-inlineMore();
 const wanted = process.argv.slice(2);
 const accept = await serve();
 const targets: Target[] = [];

@@ -30,16 +30,13 @@ const GUARDED = [
   'udp-relay',
 ];
 const EFFORT = { rounds: 10, seconds: 1, warmSeconds: 5, isInterleaved: true };
-/**
- * Limits for the site rows, as ratios to nginx. These rows are too short for V8 to finish optimizing and for the cache to
- * reach its best hit ratio, so their limits lie well below their targets.
- */
+/** Limits for the site rows, as ratios to nginx. */
 const SITE_LIMITS: Readonly<Record<string, number>> = {
   'site-gzip-hit': 15,
-  'site-zipf': 0.45,
-  'site-miss': 0.6,
+  'site-zipf': 0.8,
+  'site-miss': 0.9,
 };
-const SITE_EFFORT = { ...EFFORT, rounds: 6, warmSeconds: 4 };
+const SITE_EFFORT = { ...EFFORT, rounds: 6, warmSeconds: 8 };
 /** The limit for `production`, as a ratio to nginx. */
 const PRODUCTION_LIMIT = 0.5;
 /** With the start and the cold load, all rounds take less than 90 s. */
@@ -75,10 +72,14 @@ async function guardProduction(scenario: Scenario): Promise<boolean> {
   return false;
 }
 
-/** One round at a limit is enough, because the rounds of one run share the load of the machine. */
+/**
+ * One round at a limit is enough, because the rounds of one run share the load of the machine. The site rows need the
+ * median there: their best round is one without a full garbage collection.
+ */
 async function reachesLimit(scenario: Scenario, effort: Effort, limits: Limits): Promise<boolean> {
+  const statistic = scenario.traffic === 'site' ? 'median' : 'max';
   const isReached = (results: readonly Result[]): boolean =>
-    Object.entries(limits).some(([peer, least]) => ratiosTo(peer, results).some((ratio) => ratio >= least));
+    Object.entries(limits).some(([peer, least]) => spreadOf(ratiosTo(peer, results))[statistic] >= least);
   const { results } = await measureScenario(scenario, {
     ...effort,
     isDecided: (soFar) => resultOf(soFar, 'trickster').rounds >= MIN_ROUNDS && isReached(soFar),

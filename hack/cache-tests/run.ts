@@ -45,6 +45,10 @@ const policy = (heuristics: string | undefined) => ({
   spec: {
     targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'tests' }],
     handler: 'proxycache',
+    // The suite's bookkeeping would make every request personal.
+    ...(process.env['PERSONAL'] === undefined && {
+      key: { ignoreHeaders: ['Test-ID', 'Test-Name', 'Req-Num'] },
+    }),
     ...(heuristics !== undefined && { freshness: { heuristicPercent: Number(heuristics) } }),
   },
 });

@@ -12,7 +12,7 @@ import {
 } from '../../src/engine/observability/access-log/access-log-tokens.js';
 import { JSON_FIELDS } from '../../src/engine/observability/access-log/access-log-format.js';
 import { TERMINATIONS } from '../../src/engine/pipeline/exchange/exchange-record.js';
-import { IRRELEVANT_HEADERS } from '../../src/engine/cache/sharing/irrelevant-headers.js';
+import { HEADER_ROLES, KNOWN_HEADERS } from '../../src/engine/cache/sharing/known-headers.js';
 import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickster-cache-policy.js';
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
@@ -69,10 +69,10 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
   'docs/reference/time-series-providers.md': {
     'irrelevant headers': () =>
       table(
-        ['Source', 'Headers'],
-        Object.entries(IRRELEVANT_HEADERS).map(([source, names]) => [
-          source,
-          names.map((name) => `\`${name}\``).join(', '),
+        ['Sender', 'Irrelevant', 'May select content', 'Selects a part or version of a page'],
+        Object.entries(KNOWN_HEADERS).map(([sender, row]) => [
+          sender,
+          ...HEADER_ROLES.map((role) => row[role]?.replace(/\S+/g, '`$&`').replace(/\s+/g, ', ') ?? ''),
         ]),
       ),
   },

@@ -14,6 +14,7 @@ module.exports = class OutcomeReporter extends reporters.Dot {
     const file = process.env.OUTCOME_FILE;
     if (!file) return;
     const failures = [];
+    const skipped = [];
     const seconds = {};
     let startedAt = 0;
     runner.on('suite', ({ parent }) => {
@@ -25,9 +26,10 @@ module.exports = class OutcomeReporter extends reporters.Dot {
       seconds[name] = (seconds[name] ?? 0) + (performance.now() - startedAt) / 1000;
     });
     const write = (running) =>
-      writeFileSync(file, JSON.stringify({ passed: this.stats.passes, failures, running, seconds }));
+      writeFileSync(file, JSON.stringify({ passed: this.stats.passes, failures, skipped, running, seconds }));
     for (const event of ['suite', 'test']) runner.on(event, (started) => write(nameOf(started)));
-    for (const event of ['fail', 'pending']) runner.on(event, (test) => failures.push(nameOf(test)));
+    runner.on('fail', (test) => failures.push(nameOf(test)));
+    runner.on('pending', (test) => skipped.push(nameOf(test)));
     runner.once('end', () => write());
   }
 };

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 /** Changes in these folders are covered by the golden tests. */
-const TRANSLATED = /^(src\/(apis|graph|ingress|planning|translation)|test\/golden)\//;
+const TRANSLATED = /^(src\/control-plane\/(apis|graph|ingress|planning|translation)|test\/golden)\//;
 
 /** The test files among the changed files, and the unit tests that import a changed file. */
 export function relatedTests(changed: readonly string[]): readonly string[] {

@@ -1,24 +1,35 @@
-import { existsSync, globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { chmodSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import path from 'node:path';
 
 import { inParallel, type Outcome, runTool } from './run-tool.js';
 
 /** Each job starts threads and processes of its own, so more jobs than this gain little. */
 const MAX_JOBS = 4;
-const JOBS = Number(process.env['TEST_JOBS']) || Math.min(MAX_JOBS, availableParallelism());
-const OPTIONS = ['--forbid-only', '--forbid-pending', '--reporter', 'hack/testing/outcome-reporter.cjs'];
+const JOBS = Number(process.env['TEST_JOBS']) || Math.min(MAX_JOBS, availableParallelism() + 1);
+/** Without `--exit`, the servers of a suite that has failed or was left out would keep the process running. */
+const OPTIONS = ['--exit', '--forbid-only', '--reporter', 'hack/testing/outcome-reporter.cjs'];
+
+/** The arguments of one mocha process. */
+export type Batch = readonly string[];
 
 /** Test files in batches of one size. Each batch gets a new process, which returns the address space of its caches. */
-export function batchesOf(pattern: string, size: number): readonly (readonly string[])[] {
-  const files = globSync(pattern).sort();
+export function batchesOf(
+  files: readonly string[],
+  size: number,
+  options: readonly string[] = [],
+): readonly Batch[] {
   const count = Math.ceil(files.length / size);
   // Slow files are neighbors, so neighbors go to different batches.
-  return Array.from({ length: count }, (_, batch) => files.filter((_file, index) => index % count === batch));
+  return Array.from({ length: count }, (_, batch) => [
+    ...options,
+    ...files.toSorted().filter((_file, index) => index % count === batch),
+  ]);
 }
 
-/** Runs one batch at a time on each core, unless TEST_JOBS sets another number. */
+/** Tests often wait, so this runs one batch more than there are cores, unless TEST_JOBS sets another number. */
 export async function runMocha(
-  batches: readonly (readonly string[])[],
+  batches: readonly Batch[],
   environment: NodeJS.ProcessEnv = {},
 ): Promise<readonly Outcome[]> {
   rmSync('build/test', { recursive: true, force: true });
@@ -26,16 +37,22 @@ export async function runMocha(
   return inParallel([...batches.entries()], JOBS, async ([index, files]) => {
     const OUTCOME_FILE = `build/test/outcome-${index}.json`;
     const name = `tests ${index + 1}/${batches.length}`;
+    // This also removes the files of suites that were left out or have crashed.
+    const TMPDIR = mkdtempSync(path.join(tmpdir(), 'tests-'));
+    // A test of permissions changes its user.
+    chmodSync(TMPDIR, 0o755);
     const mocha = await runTool(
       { name, command: ['mocha', ...OPTIONS, ...files] },
-      { ...environment, OUTCOME_FILE },
+      { ...environment, OUTCOME_FILE, TMPDIR },
     );
-    const { passed, failures, running } = readReport(OUTCOME_FILE);
+    rmSync(TMPDIR, { recursive: true, force: true });
+    const { passed, failures, skipped = [], running } = readReport(OUTCOME_FILE);
     if (running !== undefined)
-      return { passed, failures: [...failures, `${running}: the test process crashed`] };
-    const isUnexplained = mocha.failures.length > 0 && failures.length === 0;
+      return { passed, skipped, failures: [...failures, `${running}: the test process crashed`] };
+    const isUnexplained = (mocha.failures.length > 0 || !existsSync(OUTCOME_FILE)) && failures.length === 0;
     return {
       passed,
+      skipped,
       failures: isUnexplained ? [`${name}: mocha failed outside a test, in ${files.join(' ')}`] : failures,
     };
   });
@@ -50,12 +67,18 @@ export function printSlowest(count: number): void {
     console.log(`slow ${file} (${seconds.toFixed(1)} s)`);
 }
 
-/** Names every failure, prints the closing line and sets the exit code. */
+/** Names every skip and failure, prints the closing line and sets the exit code. In CI, a skip is a failure. */
 export function summarize(outcomes: readonly Outcome[]): void {
   const passed = outcomes.reduce((sum, outcome) => sum + outcome.passed, 0);
   const failures = outcomes.flatMap((outcome) => outcome.failures);
+  const skipped = outcomes.flatMap((outcome) => outcome.skipped ?? []).sort();
+  if (process.env['CI'] === 'true')
+    failures.push(...skipped.splice(0).map((name) => `${name}: skipped in CI`));
+  for (const name of skipped) console.log(`skipped ${name}`);
   for (const failure of failures) console.log(`FAILED ${failure}`);
-  console.log(`${String(passed)} passed, ${String(failures.length)} failed`);
+  console.log(
+    `${passed} passed, ${failures.length} failed${skipped.length > 0 ? `, ${skipped.length} skipped` : ''}`,
+  );
   process.exitCode = failures.length === 0 ? 0 : 1;
 }
 

@@ -11,12 +11,15 @@ export interface Outcome {
   readonly passed: number;
   /** The name of each failed test or tool. */
   readonly failures: readonly string[];
+  /** The name of each skipped test, which says what it needs. */
+  readonly skipped?: readonly string[];
 }
 
-export const TYPES: Tool = {
-  name: 'types',
-  command: ['node', 'node_modules/typescript-native/bin/tsc', '--noEmit', '-p', 'tsconfig.json'],
-};
+const TSC = ['node', 'node_modules/typescript-native/bin/tsc'];
+export const TYPES: readonly Tool[] = [
+  { name: 'types', command: [...TSC, '--noEmit', '-p', 'tsconfig.json'] },
+  { name: 'types of the dashboard', command: [...TSC, '-p', 'dashboard'] },
+];
 
 /**
  * Runs a program of the project's packages, and prints one line with its result. The program's own output is printed if it
@@ -37,6 +40,10 @@ export async function runTool(
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => output.push(chunk));
   const ok = await new Promise<boolean>((resolve) => {
     child.once('error', ({ message }) => output.push(Buffer.from(`${message}\n`)));
+    // A process that the program has left behind keeps the pipes open.
+    child.once('exit', () => {
+      for (const stream of [child.stdout, child.stderr]) setTimeout(() => stream.destroy(), 5000).unref();
+    });
     child.once('close', (status) => {
       resolve(status === 0);
     });

@@ -1,5 +1,6 @@
 import { loadQuic } from '../../src/engine/protocols/quic/library.js';
 import { hasEpoll } from '../../src/engine/transport/epoll/system-calls.js';
+import { describeNeeding } from './prerequisites.js';
 
 /** How a fixture sends its requests. Over TCP, each request may select HTTP/1.1 or HTTP/2. */
 export type ClientProtocol = 'TCP' | 'HTTP/3';
@@ -13,14 +14,17 @@ export function canServeHttp3(): boolean {
   }
 }
 
-/** Defines the suite once for each protocol that this machine can serve. */
+export const describeWithHttp3 = describeNeeding('Linux and a Node.js whose OpenSSL has QUIC', canServeHttp3);
+
+/** Defines the suite once for each protocol. The repeat over HTTP/3 belongs to `make test-all`. */
 export function describeOverProtocols(
   title: string,
   define: (this: Mocha.Suite, protocol: ClientProtocol) => void,
 ): void {
-  const protocols: readonly ClientProtocol[] = canServeHttp3() ? ['TCP', 'HTTP/3'] : ['TCP'];
-  for (const protocol of protocols)
-    describe(`${title}, over ${protocol}`, function () {
-      define.call(this, protocol);
-    });
+  describe(`${title}, over TCP`, function () {
+    define.call(this, 'TCP');
+  });
+  describeWithHttp3(`${title}, over HTTP/3`, function () {
+    define.call(this, 'HTTP/3');
+  });
 }

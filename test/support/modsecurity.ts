@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 
 import { DEFAULT_INSPECTOR_OPTIONS } from '../../src/controls/waf/inspector/inspectors.js';
 import { loadKoffi } from '../../src/engine/transport/load-koffi.js';
+import { describeNeeding } from './prerequisites.js';
 
 export function hasModSecurity(): boolean {
   try {
@@ -12,13 +13,4 @@ export function hasModSecurity(): boolean {
   }
 }
 
-/** A suite that requires ModSecurity. Without it the suite is skipped with a notice, except in CI, which must have it. */
-export function describeWithModSecurity(title: string, suite: (this: Mocha.Suite) => void): void {
-  if (hasModSecurity()) describe(title, suite);
-  else if (process.env['CI'] === 'true')
-    throw new Error('libmodsecurity3 and modsecurity-crs are not installed');
-  else
-    process.stdout.write(
-      `  not run, since libmodsecurity3 and modsecurity-crs are not installed: ${title}\n`,
-    );
-}
+export const describeWithModSecurity = describeNeeding('libmodsecurity3 and modsecurity-crs', hasModSecurity);

@@ -5,6 +5,7 @@ import { createConnection } from 'node:net';
 import { freePort } from './free-port.js';
 import type { TemporaryDirectory } from './temporary-directory.js';
 import { until } from './until.js';
+import { describeNeeding } from './prerequisites.js';
 
 /** Redis of the system, or Valkey; undefined when there is none. */
 const BINARY = ['redis-server', 'valkey-server'].find((name) => {
@@ -18,14 +19,7 @@ const BINARY = ['redis-server', 'valkey-server'].find((name) => {
 
 export const HAS_REDIS = BINARY !== undefined;
 
-/**
- * A suite that requires Redis. Without Redis it is skipped with a notice, except in CI, which must have it.
- */
-export function describeWithRedis(title: string, suite: (this: Mocha.Suite) => void): void {
-  if (HAS_REDIS) describe(title, suite);
-  else if (process.env['CI'] === 'true') throw new Error('redis-server is not installed');
-  else process.stdout.write(`  not run, since redis-server is not installed: ${title}\n`);
-}
+export const describeWithRedis = describeNeeding('redis-server', () => HAS_REDIS);
 
 /** A server of a test's own on the loopback address, which keeps nothing on disk. */
 export class RedisServer {

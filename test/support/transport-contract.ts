@@ -10,6 +10,7 @@ import {
   type Transport,
 } from '../../src/engine/transport/transport.js';
 import { pattern, TransportBench, type Probe } from './transport-probe.js';
+import { skipWithout } from './prerequisites.js';
 
 const hexOf = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
 const MEGABYTE = 1024 * 1024;
@@ -49,9 +50,8 @@ export function transportContract(name: string, create: (report: FaultReport) =>
       return socket;
     }
 
-    const onLinux = process.platform === 'linux' ? it : it.skip;
-
-    onLinux('has the kernel probe both ends of a quiet connection', async () => {
+    it('has the kernel probe both ends of a quiet connection', async function () {
+      if (process.platform !== 'linux') skipWithout(this, 'Linux');
       const { client } = await pair();
       const ports = [client.connection.localPort, client.connection.remotePort].map(hexOf);
       const probed = (await readFile('/proc/net/tcp', 'utf8'))

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 
-/** Polls until a condition holds, and fails after a deadline. */
+/** Polls until a condition holds, and fails after a deadline with the condition's source code. */
 export async function until(
   condition: () => boolean | Promise<boolean>,
   everyMs = 5,
@@ -8,7 +8,8 @@ export async function until(
 ): Promise<void> {
   const end = performance.now() + deadlineMs;
   while (!(await condition())) {
-    if (performance.now() > end) throw new Error('the condition did not come true in time');
+    if (performance.now() > end)
+      throw new Error(`waited ${deadlineMs} ms for ${String(condition).replaceAll(/\s+/g, ' ')}`);
     await wait(everyMs);
   }
 }

@@ -38,7 +38,7 @@ const SETTINGS: Partial<Record<Traffic, object>> = {
 
 /**
  * The product as shipped: built, started by its own command, configured by files, metrics on. One worker, as its peers.
- * Only `production` has the access log and the product's own warm-up.
+ * Only `production` has the access log. It and the site's scenarios have the product's own warm-up.
  * `TRANSPORT=net`, `handle` or `epoll` forces a transport, `CPU_PROFILE=DIRECTORY` makes Node profile it.
  */
 export function startTrickster(setup: Setup): Promise<Contender> {
@@ -72,6 +72,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   write(source, 'gateway.yaml', gatewayObjects({ http, https, ...setup }));
   write(source, 'routes.yaml', routesOf(setup));
   const isProduction = setup.traffic === 'production';
+  const warmsUp = ['production', 'site'].includes(setup.traffic);
   if (setup.hosts > 0 && !isProduction) write(source, 'hosts.yaml', hostRoutes(setup.hosts));
   const main = path.join(build, 'src/main.js');
   const child = await PinnedProcess.start({
@@ -80,11 +81,11 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     command: [process.execPath, ...profiling(), main, 'run', '--config', configuration, '--source', source],
     port: http,
     // The Makefile turns the warm-up off.
-    environment: isProduction ? { TRICKSTER_WARM_UP: undefined } : {},
+    environment: warmsUp ? { TRICKSTER_WARM_UP: undefined } : {},
     deadlineMs: START_DEADLINE_MS,
   });
   if (setup.traffic !== 'streams') await child.listens(https, START_DEADLINE_MS);
-  if (isProduction) await untilReady(child, management);
+  if (warmsUp) await untilReady(child, management);
   return {
     name,
     transport,

@@ -21,8 +21,8 @@ const compressed =
   ({ http }, seconds) =>
     wrk({ url: `http://127.0.0.1:${http}${target}`, connections: CONNECTIONS, seconds });
 
-/** Requests for objects of 20 KB. `item` is a Lua expression for the name of one; `run` and `count` make it unique. */
-function items(item: string): Lane['load'] {
+/** `item` and `bytes` are Lua expressions for the name and size of an object. `run` and `count` make a name unique. */
+function items(item: string, bytes = '20000'): Lane['load'] {
   let runs = 0;
   return ({ http, name }, seconds) => {
     const script = path.join(BUILD, `site-${name}.lua`);
@@ -32,7 +32,7 @@ function items(item: string): Lane['load'] {
        math.randomseed(run)
        function request()
          count = count + 1
-         return wrk.format("GET", "/text/20000/" .. ${item})
+         return wrk.format("GET", "/text/" .. ${bytes} .. "/" .. ${item})
        end`,
     );
     return wrk({ url: `http://127.0.0.1:${http}`, connections: CONNECTIONS, seconds, script });
@@ -81,6 +81,13 @@ export const site: readonly Scenario[] = [
     name: 'site-miss',
     title: 'every request is a miss that is stored, 20 KB',
     lanes: lanes(CACHES, items('run .. "-" .. count')),
+    targets: LONG_TAIL_TARGETS,
+  },
+  {
+    ...common,
+    name: 'site-miss-sizes',
+    title: 'every request is a miss that is stored, 2 to 100 KB',
+    lanes: lanes(CACHES, items('run .. "-" .. count', '2000 * math.floor(51 ^ math.random())')),
     targets: LONG_TAIL_TARGETS,
   },
   {

@@ -11,6 +11,8 @@ describe('API keys', () => {
       fetches++;
       const { 'x-caller': caller, 'x-api-key': key, authorization, cookie } = headers;
       response.setHeader('cache-control', 'max-age=60');
+      if (url === '/vary')
+        response.setHeader('cache-control', 'public, max-age=60').setHeader('vary', 'X-API-Key');
       response.end(JSON.stringify({ url, caller, key, authorization, cookie }));
     });
     fixture.secret('keys', { ann: '\uFEFFkey-a\r\n', bob: 'key-b', eve: 'twice', joe: 'twice', empty: '' });
@@ -25,6 +27,10 @@ describe('API keys', () => {
       forwarded: { authentication: { apiKey: { ...apiKey, forwardCredentials: true } } },
       either: { authentication: { satisfy: 'any', apiKey: { ...apiKey, tokenFrom }, basic: BASIC } },
       limited: { authentication: { apiKey }, rateLimits: [{ limit: 1, window: '24h', keys: ['user'] }] },
+      metered: {
+        authentication: { apiKey },
+        rateLimits: [{ limit: 1, window: '24h', keys: ['header:X-API-Key'] }],
+      },
       uncached: { authentication: { apiKey } },
       cached: { authentication: { apiKey } },
       broken: { authentication: { apiKey: { keysFrom: [{ name: 'no-keys' }] } } },
@@ -34,6 +40,7 @@ describe('API keys', () => {
       fixture.traffic(name, policy);
     }
     fixture.cache('uncached');
+    fixture.cache('forwarded');
     fixture.cache('cached', { key: { authenticated: 'PerUser' } });
     await fixture.start(2);
   });
@@ -68,6 +75,33 @@ describe('API keys', () => {
     expect(await get('other', { authorization: 'key-a' })).to.deep.equal(ann);
     expect(await get('other', {}, '/?a=1&k%65y=key%2Da')).to.deep.equal({ ...ann, url: '/?a=1' });
     expect(await get('other', { cookie: 'a=1; key=key-a' })).to.deep.equal({ ...ann, cookie: 'a=1' });
+  });
+
+  it('accepts the scheme that its 401 names', async () => {
+    const { headers } = await fixture.send({ host: 'default.test', path: '/' });
+    const authorization = `${String(headers['www-authenticate'])} key-a`;
+    for (const route of ['default', 'other', 'either']) {
+      expect(await get(route, { authorization }), route).to.deep.equal({ url: '/', caller: 'ann' });
+      expect(await get(route, { authorization: 'ApiKey key-c' }), route).to.equal(401);
+    }
+    expect(await get('default', { authorization: 'Bearer key-a' })).to.equal(401);
+    expect(await get('default', { ...key('key-a'), authorization })).to.include({ authorization });
+  });
+
+  it('shows a key with that scheme to the cache and the backend as X-API-Key', async () => {
+    for (const [caller, value] of Object.entries({ ann: 'key-a', bob: 'key-b' }))
+      expect(await get('forwarded', { authorization: `ApiKey ${value}` }, '/vary')).to.deep.equal({
+        url: '/vary',
+        caller,
+        key: value,
+      });
+  });
+
+  it('counts a key with that scheme towards a limit on X-API-Key', async () => {
+    expect(await get('metered', key('key-a'))).to.include({ caller: 'ann' });
+    expect(await get('metered', { authorization: 'ApiKey key-a' })).to.equal(429);
+    expect(await get('metered', { ...key(''), authorization: 'ApiKey key-a' })).to.equal(401);
+    expect(await get('metered', { authorization: 'ApiKey key-b' })).to.include({ caller: 'bob' });
   });
 
   it('can be one of several methods', async () => {

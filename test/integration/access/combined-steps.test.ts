@@ -102,6 +102,29 @@ describe('three features on one rule', function () {
     ];
     add('once', { filters: [AUTH] }, { requestRewriter, ...filters('check') });
 
+    const returning = (allowedHeaders: string[], name: string) => ({
+      filters: [
+        {
+          ...AUTH,
+          externalAuth: {
+            protocol: 'HTTP',
+            ...ref('issuer'),
+            http: { allowedHeaders, allowedResponseHeaders: [name] },
+          },
+        },
+      ],
+    });
+    fixture.service('issuer', ({ headers }, response) =>
+      response
+        .writeHead(headers['x-role'] === 'admin' ? 403 : 200, {
+          'x-role': 'guest',
+          ...(headers.cookie === undefined && { 'x-api-key': 'inner' }),
+        })
+        .end(),
+    );
+    add('both-lists', returning(['X-Role'], 'X-Role'), { ...ADMIN, ...filters('empty') });
+    add('api-key', returning(['Cookie'], 'X-API-Key'), { authentication: { service: ref('login') } });
+
     add('twice', { filters: [script('role'), AUTH] }, filters('role'));
     add('twice-modified', { filters: [TAG, script('role'), AUTH] }, filters('role'));
     add('twice-other', { filters: [script('empty'), AUTH] }, filters('empty', 'user'));
@@ -147,16 +170,38 @@ describe('three features on one rule', function () {
 
   after(() => fixture.stop());
 
-  it('fails closed if a rewrite that waits for a TricksterFilter changes an authorized header', async () => {
+  it('ExternalAuth checks a rewrite that waits for a TricksterFilter', async () => {
     for (const name of ['of-policy', 'listed-first', 'listed-last', 'snippet']) {
-      expect((await send(name)).status, name).to.equal(500);
+      expect((await send(name)).status, name).to.equal(403);
       expect(got.has('app'), name).to.equal(false);
+    }
+  });
+
+  it('ExternalAuth checks such a rewrite of a header that it both receives and returns', async () => {
+    expect((await send('both-lists')).status).to.equal(403);
+  });
+
+  it("the client's X-API-Key reaches an earlier service, but not the backend, if ExternalAuth may set it", async () => {
+    for (const [extra, key] of [
+      [{}, 'inner'],
+      [{ cookie: 'a=b' }, undefined],
+    ] as const) {
+      const { status } = await fixture.send({
+        host: 'api-key.test',
+        path: '/',
+        headers: { 'x-api-key': 'ann', ...extra },
+      });
+      expect([status, got.get('login')?.['x-api-key'], got.get('app')?.['x-api-key']]).to.deep.equal([
+        200,
+        'ann',
+        key,
+      ]);
     }
   });
 
   it('such a rewrite may remove a header, and set credentials for the backend', async () => {
     expect((await send('removed')).status).to.equal(200);
-    expect(got.get('login')).to.include({ 'x-role': 'guest' });
+    expect(got.get('login')).not.to.have.property('x-role');
     expect(got.get('app')).not.to.have.property('x-role');
     await send('token');
     expect(got.get('login')).not.to.have.property('authorization');
@@ -174,9 +219,9 @@ describe('three features on one rule', function () {
     expect((await send('cleared')).status).to.equal(403);
   });
 
-  it('fails closed if a filter that is attached twice changes an authorized header', async () => {
-    expect((await send('twice')).status).to.equal(500);
-    expect((await send('twice-modified')).status).to.equal(500);
+  it('ExternalAuth checks the edits of a filter that is attached twice', async () => {
+    expect((await send('twice')).status).to.equal(403);
+    expect((await send('twice-modified')).status).to.equal(403);
   });
 
   it('a filter that is attached twice moves no other filter in front of ExternalAuth', async () => {
@@ -209,11 +254,11 @@ describe('three features on one rule', function () {
     expect(got.get('mirror')).to.include({ url: '/key' }).and.not.have.property('x-key');
   });
 
-  it('explain prints the filters of listeners and backendRefs, and what ExternalAuth does not see', () => {
+  it('explain prints the filters of listeners and backendRefs, and what else ExternalAuth checks', () => {
     expect(explained.get('set')?.[0]).to.equal('ExternalAuth (ListenerSet shop/set, listener http)');
     expect(explained.get('ref-other')?.at(-1)).to.equal('ExternalAuth (backendRef Service/shop/app/80)');
     expect(explained.get('hidden')?.at(-1)).to.match(
-      /^ExternalAuth \(without the values set by .*shop\/role\)$/,
+      /^ExternalAuth \(also checks the edits of .*shop\/role\)$/,
     );
   });
 });
@@ -232,10 +277,21 @@ describe('edits in front of the ExternalAuth of another rule', function () {
       fixture.route(name, [admin, moving, {}]);
       fixture.traffic(`${name}/admin`, policy);
     }
+    const strip = {
+      type: 'URLRewrite',
+      urlRewrite: { path: { type: 'ReplacePrefixMatch', replacePrefixMatch: '/' } },
+    };
+    fixture.route('tagged', [{ ...admin, filters: [TAG, AUTH] }, moving, {}]);
+    fixture.route('stripped', [{ ...admin, filters: [strip, AUTH] }, {}]);
+    fixture.route('tagged-policy', [admin, {}]);
+    fixture.traffic('tagged-policy/admin', rewriting('header', 'set', 'X-Tag', '1'));
+    fixture.route('stripped-filter', [{ ...admin, filters: [strip, script('empty')] }, {}]);
+    fixture.route('stripped-policy', [admin, {}]);
+    fixture.traffic('stripped-policy/admin', rewriting('path', 'replace', '/admin', '/internal'));
     fixture.route('escaped-shared', [admin, {}]);
     fixture.traffic('escaped-shared', ADMIN);
     fixture.route('escaped-postponed', [admin, { filters: [script('empty')] }]);
-    fixture.traffic('escaped-postponed', rewriting('header', 'delete', 'X-Role'));
+    fixture.traffic('escaped-postponed', ADMIN);
     fixture.route('escaped-open', [{ ...admin, filters: [script('role'), AUTH] }, { name: 'open' }]);
     fixture.traffic('escaped-open/open', rewriting('header', 'delete', 'X-Role'));
     fixture.route('escaped-listed', [
@@ -250,7 +306,15 @@ describe('edits in front of the ExternalAuth of another rule', function () {
   after(() => fixture.stop());
 
   it('neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth', async () => {
-    for (const name of ['escaped', 'escaped-snippet', 'escaped-listed', 'escaped-postponed'])
+    for (const name of [
+      'escaped',
+      'escaped-snippet',
+      'escaped-listed',
+      'escaped-postponed',
+      'stripped',
+      'stripped-filter',
+      'stripped-policy',
+    ])
       for (const path of ['/admin%2Fx', '/admin;a/x'])
         expect((await send(name, path)).status, name).to.equal(400);
     for (const name of ['escaped', 'escaped-snippet'])
@@ -258,7 +322,104 @@ describe('edits in front of the ExternalAuth of another rule', function () {
     expect((await send('escaped-shared', '/admin%2Fx')).status).to.equal(403);
   });
 
+  it('edits that tell the service nothing leave escaped paths and changed URLs to its verdict', async () => {
+    for (const [name, path] of [
+      ['tagged', '/move'],
+      ['tagged', '/admin%2Fx'],
+      ['tagged-policy', '/admin;jsessionid=1'],
+    ] as const) {
+      const denied = await fixture.send({ host: `${name}.test`, path, headers: { 'x-role': 'admin' } });
+      expect([(await send(name, path)).status, denied.status], path).to.deep.equal([200, 403]);
+    }
+  });
+
   it("the open rule's rewrite does not undo the protected rule's filter", async () => {
     expect((await send('escaped-open', '/admin%2Fx')).status).to.equal(403);
+  });
+});
+
+describe('an API key that ExternalAuth checks', function () {
+  this.timeout(120_000);
+  const fixture = new AccessFixture();
+  let calls = 0;
+
+  /** Returns the user and the key that the backend got, or the status of a refusal. */
+  async function send(name: string, headers: Record<string, string> = { 'x-key': 'ann' }) {
+    calls = 0;
+    const { status, body } = await fixture.send({ host: `${name}.test`, path: '/', headers });
+    return status === 200 ? body : status;
+  }
+
+  before(async () => {
+    fixture.service('app', ({ headers }, response) =>
+      response.end([headers['x-user'], headers['x-key']].join()),
+    );
+    fixture.service('login', ({ headers: { 'x-key': key } }, response) => {
+      calls++;
+      response.writeHead(key ? 200 : 401, { 'x-user': key ?? '' }).end();
+    });
+    fixture.filter('empty', SOURCES.empty);
+    fixture.filter('key', SOURCES.key);
+    fixture.filter('swap', `export function onRequest({ headers }) { headers.set('x-key', 'backend'); }`);
+    const waiting = (...words: string[]) => ({ ...filters('empty'), ...rewriting('header', ...words) });
+    for (const [name, policy] of Object.entries({
+      'filter-sets': filters('swap'),
+      'filter-removes': filters('key'),
+      'rewrite-sets': waiting('set', 'X-Key', 'backend'),
+      'rewrite-removes': waiting('delete', 'X-Key'),
+      'no-user': waiting('delete', 'X-User'),
+    })) {
+      fixture.route(name, [{ filters: [AUTH] }]);
+      fixture.traffic(name, policy);
+    }
+    for (const [name, requestHeaders] of Object.entries({
+      'cache-sets': { 'X-Key': 'backend' },
+      'cache-removes': { '-X-Key': '' },
+    })) {
+      fixture.route(name, [{ filters: [AUTH] }]);
+      fixture.cache(name, { requestHeaders });
+    }
+    fixture.filter('page', `export function onRequest() { return new Response('page'); }`);
+    fixture.filter(
+      'greet',
+      `export function onRequest({ headers }) { return new Response(headers.get('x-user') ?? ''); }`,
+    );
+    for (const [name, listed, filter] of [
+      ['second', [TAG, AUTH], 'page'],
+      ['first', [AUTH, TAG], 'page'],
+      ['personal', [TAG, AUTH], 'greet'],
+    ] as const) {
+      fixture.route(name, [{ filters: [...listed] }]);
+      fixture.traffic(name, filters(filter));
+    }
+    fixture.route('twice', [{ filters: [script('swap'), AUTH] }]);
+    fixture.traffic('twice', filters('swap'));
+    await fixture.start(1, { defaults: { filters: true } });
+    await fixture.moveToThisThread();
+  });
+
+  after(() => fixture.stop());
+
+  it("identifies the user, also if a policy replaces it with the backend's", async () => {
+    for (const name of ['filter-sets', 'cache-sets']) expect(await send(name), name).to.equal('ann,backend');
+  });
+
+  it("is needed for the response of a policy's filter, wherever ExternalAuth is listed", async () => {
+    for (const [name, body] of Object.entries({ second: 'page', first: 'page', personal: 'ann' }))
+      expect([await send(name, {}), await send(name)], name).to.deep.equal([401, body]);
+  });
+
+  it('is checked once if a policy removes it', async () => {
+    for (const name of ['filter-removes', 'cache-removes', 'rewrite-removes'])
+      expect([await send(name), calls], name).to.deep.equal(['ann,', 1]);
+  });
+
+  it('is checked both before and after an edit that was meant for the service', async () => {
+    for (const name of ['rewrite-sets', 'twice'])
+      expect([await send(name, {}), await send(name)], name).to.deep.equal([401, 'backend,backend']);
+  });
+
+  it('gives an identity that a waiting rewrite can keep from the backend', async () => {
+    expect(await send('no-user')).to.equal(',ann');
   });
 });

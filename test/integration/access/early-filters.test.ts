@@ -102,12 +102,12 @@ describe('guards that run before a rewrite or an authentication', function () {
 
   after(() => fixture.stop());
 
-  it('fail closed if a gRPC service changes a header that a filter has read', async () => {
-    expect([await get('grpc', '/api', { 'x-user': 'admin' }), await get('grpc')]).to.deep.equal([500, '/']);
+  it('decide by the header of a later gRPC service, and not by a forged one', async () => {
+    expect([await get('grpc', '/api', { 'x-user': 'admin' }), await get('grpc')]).to.deep.equal([403, '/']);
   });
 
-  it('fail closed if a filter has listed the headers without the identity', async () => {
-    expect([await get('listing'), await get('listing', '/', { 'x-team': 'red' })]).to.deep.equal([500, 500]);
+  it('find the identity of a later service among the headers that they list', async () => {
+    expect([await get('listing'), await get('listing', '/', { 'x-team': 'red' })]).to.deep.equal([403, 403]);
   });
 
   for (const flag of ['last', 'break'])

@@ -30,7 +30,9 @@ describe('allowedResponseHeaders of an ExternalAuth filter', function () {
 
   it('copies nothing if it is empty', async () => {
     const { body } = await gateway.send({ host: 'empty.test' });
-    expect(JSON.parse(body)).to.not.have.any.keys('x-role', 'x-hop', 'date');
+    expect(JSON.parse(body))
+      .to.include({ host: 'empty.test' })
+      .and.not.have.any.keys('x-role', 'x-hop', 'date');
   });
 
   it("copies the listed headers, except those that the response's Connection header names", async () => {

@@ -78,7 +78,7 @@ describe("the edits of a Gateway's filter", function () {
   before(async () => {
     for (const name of ['app', 'login', 'other'])
       fixture.service(name, ({ url, headers }, response) => {
-        got.set(name, { url, ...headers });
+        got.set(got.has(name) ? `${name} again` : name, { url, ...headers });
         response.setHeader('x-user', 'ann').end();
       });
     fixture.filter('sign', SIGN);
@@ -137,6 +137,8 @@ describe("the edits of a Gateway's filter", function () {
         authorization: 'Bearer ann',
         ...(name !== 'service' && { url: '/a?b=2' }),
       });
+      if (name !== 'service')
+        expect(got.get('login again')).to.include({ url: '/v1/a?b=2', authorization: 'Bearer ann' });
       expect(got.get('app')).to.include({
         url: '/v1/a?b=2',
         authorization: 'Bearer backend',
@@ -184,8 +186,9 @@ describe("the edits of a Gateway's filter", function () {
     expect(got.get('app')).to.include({ url: '/v1/a?q=1' });
   });
 
-  it('fail closed if URLRewrite changes their path before ExternalAuth', async () => {
-    expect([await send('twice'), await send('twice', '/v1')]).to.deep.equal([500, 200]);
+  it('give way to a URLRewrite before ExternalAuth', async () => {
+    await send('twice');
+    for (const name of ['login', 'app']) expect(got.get(name)).to.include({ url: '/b' });
   });
 
   it("apply to the result of a route's snippet", async () => {

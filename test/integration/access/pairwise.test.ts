@@ -11,6 +11,7 @@ import {
   filterSource,
 } from '../../support/access/pairwise-features.js';
 import { hasModSecurity } from '../../support/modsecurity.js';
+import { reportSkipped } from '../../support/prerequisites.js';
 
 const GROUP = 'gateway.networking.k8s.io';
 const MAX_TARGETS = 16;
@@ -73,6 +74,7 @@ function addPairs(fixture: AccessFixture): void {
 }
 
 describe('every pair of controls and filters', function () {
+  if (!hasModSecurity()) reportSkipped('pairs with the firewall', 'libmodsecurity3 and modsecurity-crs');
   this.timeout(180_000);
   const fixture = new AccessFixture();
   /** What the backends got, by `X-Id`. */

@@ -111,8 +111,8 @@ describe('the order of the steps of a rule', function () {
       expect(app?.['x-user']).to.equal('ann');
     });
 
-    it('a TricksterFilter sees earlier modifiers, and no identity that is still to be verified', async () => {
-      expect((await send('script', { 'x-user': 'bob' })).body).to.equal('admin,');
+    it('a TricksterFilter sees earlier modifiers, and the identity that a later ExternalAuth verifies', async () => {
+      expect((await send('script', { 'x-user': 'bob' })).body).to.equal('admin,ann');
     });
 
     it('neither an escaped path nor a changed URL avoids the modifier in front of ExternalAuth', async () => {
@@ -133,13 +133,14 @@ describe('the order of the steps of a rule', function () {
       });
 
     for (const read of ['user', 'header'])
-      it(`can read the ${read} of a route's password, and fails closed only before a modifier and ExternalAuth`, async () => {
+      it(`can read the ${read} of a route's password, also before a modifier and ExternalAuth`, async () => {
         const headers = { ...passwordOf('ann'), 'x-read': read };
         for (const name of ['password', 'both']) {
           await send(name, headers);
           expect(app?.['x-name']).to.equal('ann');
         }
-        expect((await send('clear', headers)).status).to.equal(500);
+        expect((await send('clear', headers)).status).to.equal(200);
+        expect(app?.['x-name']).to.equal(read === 'user' ? '' : 'ann');
       });
 
     for (const path of ['/', '/old'])
@@ -147,7 +148,8 @@ describe('the order of the steps of a rule', function () {
         const listed = await send('both', { ...passwordOf('ann'), 'x-user': 'bob', 'x-list': '1' }, path);
         expect(listed.body)
           .to.contain('x-key')
-          .and.not.match(/x-user|authorization/);
+          .and.contain('["x-user","ann"]')
+          .and.not.match(/bob|authorization/);
         await send('both', { ...passwordOf('ann'), 'x-user': 'bob', 'x-sign': '1' }, path);
         expect(app).to.include({ 'x-seen': 'once', 'x-user': 'ann', authorization: 'Bearer backend' });
         expect(app).not.to.have.property('x-key');
@@ -174,7 +176,7 @@ describe('the order of the steps of a rule', function () {
       'TricksterFilter shop/key (Gateway)',
       'RequestHeaderModifier',
       'TricksterFilter shop/copy',
-      'ExternalAuth (without the values set by TricksterFilter shop/key)',
+      'ExternalAuth (also checks the edits of TricksterFilter shop/key)',
     ]);
   });
 });

@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { ClusterGateway } from '../../support/app/cluster-gateway.js';
 import { selfSigned, type IssuedCertificate } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64');
 
@@ -39,10 +40,8 @@ ${secret(first, first)}`);
 
   after(() => gateway.stop());
 
-  const untilStatus = async (text: string): Promise<void> => {
-    while (!gateway.status('Gateway', 'gw').includes(text))
-      await new Promise((resolve) => setTimeout(resolve, 20));
-  };
+  const untilStatus = (text: string): Promise<void> =>
+    until(() => gateway.status('Gateway', 'gw').includes(text), 20);
 
   const handshake = (): Promise<string> =>
     new Promise((resolve, reject) => {
@@ -64,11 +63,11 @@ ${secret(first, first)}`);
     expect(await handshake()).to.equal(serial);
 
     const late = await gateway.addReplica();
-    while (!(await late.readiness()).includes('cannot serve here')) await late.moment();
+    await late.untilReadiness(/cannot serve here/);
     expect(await late.readiness()).to.match(
       /^503 .*\n {2}listener https of Gateway shop\/gw: .*key that does not match the certificate/,
     );
     gateway.apply(secret(second, second));
-    while (!(await late.readiness()).startsWith('200')) await late.moment();
+    await late.untilReadiness(/^200/);
   });
 });

@@ -217,7 +217,6 @@ describe('The concurrency limit of a backend, with two workers', function () {
     socket.destroy();
     await release();
     await queueIs('single', { waiting: 0, active: 0 });
-    // Without a client, a request frees its slot once it is sent, so the backend may still be reading it.
     await until(() => seen.length === 3);
     expect(seen).to.have.members(['/small 10', '/large 300000', '/h2 3']);
   });

@@ -14,6 +14,7 @@ import type { PassOutcome } from '../../../src/control-plane/aggregation/control
 import { METRICS } from '../../../src/shared/telemetry/metrics-catalog.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
 
 const gateway = (port: number): string => `
 apiVersion: gateway.networking.k8s.io/v1
@@ -77,14 +78,6 @@ describe('GatewayProcess on files', function () {
 
   const sendRequest = (path = '/'): Promise<Response> => fetch(`http://127.0.0.1:${String(port)}${path}`);
   const mgmt = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${String(mgmtPort)}${path}`);
-
-  async function until(what: () => Promise<boolean>): Promise<void> {
-    const deadline = Date.now() + 15_000;
-    while (!(await what())) {
-      if (Date.now() > deadline) throw new Error('it did not come true in time');
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
-  }
 
   const untilMarker = (marker: string): Promise<void> =>
     until(async () => (await sendRequest()).headers.get('x-marker') === marker);
@@ -234,7 +227,7 @@ describe('GatewayProcess on files', function () {
     writeFileSync(join(directory, 'route.yaml'), route(originPort, 'fourth'));
     await untilMarker('fourth');
     const text = await statusCommand('Gateway', { mgmt: `http://127.0.0.1:${String(mgmtPort)}` });
-    expect(text).not.to.include('foreign');
+    expect(text).to.include('gw').and.not.include('foreign');
     rmSync(join(directory, 'other.yaml'));
   });
 

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import type { Condition } from '../../../src/control-plane/apis/meta.js';
 import { HTTP3_CONDITION } from '../../../src/control-plane/graph/conditions/http3.js';
 import { siteOn } from '../../support/basic-objects.js';
-import { canServeHttp3 } from '../../support/client-protocols.js';
+import { describeWithHttp3 } from '../../support/client-protocols.js';
 import { freePort } from '../../support/free-port.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
@@ -45,15 +45,15 @@ describe('the HTTP/3 condition of a running listener', function () {
     expect(condition).to.include({ status: 'False', reason: 'Unavailable' });
   });
 
-  if (!canServeHttp3()) return;
-
-  it('is Offered only if the UDP port can be bound', async () => {
-    const port = await freePort();
-    const other = createSocket('udp4');
-    await once(other.bind(port, '127.0.0.1'), 'listening');
-    const condition = await conditionOn(port, {}).finally(() => other.close());
-    expect(condition).to.include({ status: 'False', reason: 'Unavailable' });
-    expect(condition?.message).to.include('bind 127.0.0.1');
-    expect(await conditionOn(port, {})).to.include({ status: 'True', reason: 'Offered' });
+  describeWithHttp3('with the libraries', () => {
+    it('is Offered only if the UDP port can be bound', async () => {
+      const port = await freePort();
+      const other = createSocket('udp4');
+      await once(other.bind(port, '127.0.0.1'), 'listening');
+      const condition = await conditionOn(port, {}).finally(() => other.close());
+      expect(condition).to.include({ status: 'False', reason: 'Unavailable' });
+      expect(condition?.message).to.include('bind 127.0.0.1');
+      expect(await conditionOn(port, {})).to.include({ status: 'True', reason: 'Offered' });
+    });
   });
 });

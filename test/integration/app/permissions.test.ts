@@ -9,6 +9,7 @@ import { KINDS, type Kind } from '../../../src/control-plane/apis/kinds.js';
 import { ClusterGateway } from '../../support/app/cluster-gateway.js';
 import type { SeenRequest } from '../../support/fake-api-server.js';
 import { until } from '../../support/until.js';
+import { freePort } from '../../support/free-port.js';
 
 const Role = Type.Object({
   rules: Type.Array(
@@ -54,12 +55,12 @@ function permissionFor({ method, path, query }: SeenRequest): string | undefined
 
 const fixture = readFileSync(new URL('../../e2e/fixtures/every-kind.yaml', import.meta.url), 'utf8');
 
-const OTHERS = `
+const others = (port: number): string => `
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: edge}
-spec: {gatewayClassName: trickster, listeners: [{name: http, port: 80, protocol: HTTP}]}
+spec: {gatewayClassName: trickster, listeners: [{name: http, port: ${port}, protocol: HTTP}]}
 ---
 apiVersion: trickstercache.org/v1alpha1
 kind: TricksterCachePolicy
@@ -94,7 +95,7 @@ describe('config/rbac', function () {
   let gateway: ClusterGateway;
 
   before(async () => {
-    gateway = await ClusterGateway.start(`${OTHERS}${fixture.replaceAll('${CASE}', 'x')}`);
+    gateway = await ClusterGateway.start(`${others(await freePort())}${fixture.replaceAll('${CASE}', 'x')}`);
   });
 
   after(() => gateway.stop());

@@ -2,6 +2,7 @@
 import { expect } from 'chai';
 
 import { AccessFixture, type FixtureRequest } from '../../support/access/access-fixture.js';
+import { until } from '../../support/until.js';
 
 describe('a running gateway', () => {
   const fixture = new AccessFixture();
@@ -71,11 +72,16 @@ describe('a running gateway', () => {
   });
 
   it('never uses a host or path as a label of a metric', async () => {
-    await send('cache', '/confidential');
+    await send('cache', '/confidential', { headers: { 'x-status': '300' } });
     await send('confidential', '/');
-    const metrics = await (await fetch(`http://127.0.0.1:${fixture.metricsPort}/metrics`)).text();
-    expect(metrics)
-      .to.contain('requests_total{')
-      .and.not.match(/confidential|cache\.test/);
+    let metrics = '';
+    // A worker counts a request after its response has left.
+    await until(async () => {
+      metrics = await (await fetch(`http://127.0.0.1:${fixture.metricsPort}/metrics`)).text();
+      return [/requests_total\{.*"3xx".* [1-9]/, /requests_total\{.*"4xx".* [1-9]/].every((count) =>
+        count.test(metrics),
+      );
+    });
+    expect(metrics).not.to.match(/confidential|cache\.test/);
   });
 });

@@ -9,7 +9,7 @@ describe('the start of a server in an application test', () => {
     let polls = 0;
     const isReady = () => (++polls < 3 ? Promise.reject(new Error('ECONNRESET')) : true);
     try {
-      await run.start('sleep', ['60'], { isReady });
+      await run.start(process.execPath, ['--eval', 'setTimeout(() => {}, 60_000)'], { isReady });
       expect(polls).to.equal(3);
     } finally {
       await run.close();

@@ -43,9 +43,9 @@ describe('validate, for JWT authentication', () => {
 
   for (const check of ['audiences: [shop]', 'requiredClaims: [{claim: client_id}]'])
     it(`does not warn of a policy with ${check}`, () => {
-      expect(validateCommand(['-'], { standardInput: manifests(check) }).text).to.not.include(
-        'checks neither',
-      );
+      const { text, exitCode } = validateCommand(['-'], { standardInput: manifests(check) });
+      expect(exitCode, text).to.equal(0);
+      expect(text).to.not.include('checks neither');
     });
 
   it('warns of such an authenticator in the configuration file', () => {
@@ -89,7 +89,12 @@ spec:
 
   it('accepts a multi-tenant issuer with a tenant, and a claim without values that few accounts have', () => {
     const oidc = `${ENTRA}, requiredClaims: [{claim: tid, values: [ours]}, {claim: roles}]`;
-    expect(validate(login('one', 'HTTPRoute', oidc))).to.not.match(/Entra|no values/);
+    const standardInput = Buffer.from(
+      manifests('audiences: [shop]').toString() + login('one', 'Gateway', oidc),
+    );
+    const { text, exitCode } = validateCommand(['-'], { standardInput });
+    expect(exitCode, text).to.equal(0);
+    expect(text).to.not.match(/Entra|no values/);
   });
 
   it('warns of the keys of Entra ID without an issuer', () => {

@@ -63,6 +63,7 @@ describe('validate, for cache policies', () => {
     ["responseHeaders: {-Cache-Control: ''}", 'responseHeaders'],
     ["responseHeaders: {-Set-Cookie: ''}", 'responseHeaders'],
     ['responseHeaders: {Vary: Origin}', 'responseHeaders'],
+    ["provider: prometheus, key: {ignoreHeaders: ['X-*']}", 'key.ignoreHeaders'],
     ["provider: prometheus, timeSeries: {ignoreHeaders: ['X-*']}", 'timeSeries.ignoreHeaders'],
     ['invalidation: {purgeRequests: {allowFrom: [0.0.0.0/0]}}', 'invalidation.purgeRequests.allowFrom'],
   ] as const)

@@ -27,6 +27,7 @@ import { until } from '../../support/until.js';
 
 /** Each pod's container port is the real port of a gateway, so a port forward only has to name it. */
 const FAKE_KUBECTL = `#!/bin/sh
+PATH=$PATH:/usr/bin:/bin
 cd "$(dirname "$0")"
 echo "$*" >> calls
 case "$*" in

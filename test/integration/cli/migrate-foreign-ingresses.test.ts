@@ -177,6 +177,16 @@ describe('the converted Ingresses of other controllers', () => {
       expect((await migrate(input, undefined, { check: true })).text).to.include('50 %  are not served');
   });
 
+  it('stay open with an annotation that ingress-nginx ignores, if the IngressClass names that controller', async () => {
+    const objects = objectsOf('nginx', { 'konghq.com/plugins': 'cors' });
+    const nginx = manifest('IngressClass networking.k8s.io/v1', 'nginx', {
+      controller: 'k8s.io/ingress-nginx',
+    });
+    const check = async (input: readonly Fields[]) => (await migrate(input, undefined, { check: true })).text;
+    expect(await check([...objects, nginx])).to.include('100 %  behave as before');
+    expect(await check(objects)).to.include('100 %  are not served');
+  });
+
   it('keep their matching in a class of this gateway', async () => {
     const paths = [
       { path: '/api', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },

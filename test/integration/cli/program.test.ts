@@ -54,7 +54,7 @@ describe('trickster-gateway', function () {
     expect({ status, stdout }).to.deep.equal({ status: 0, stdout: '1 object, no problem\n' });
   });
 
-  it('obeys SIGTERM before the program is loaded, because PID 1 gets only signals that it handles', () => {
+  it('obeys SIGTERM before the program is loaded, because PID 1 gets only signals that it handles [extended]', () => {
     // What the entry does last before it loads the rest.
     const atLoading = `process.setSourceMapsEnabled = () => process.kill(process.pid, 'SIGTERM')`;
     const { status, signal } = spawnSync(
@@ -90,7 +90,7 @@ describe('trickster-gateway', function () {
     expect(run('run', '--source', directory, '--kubeconfig', 'x').status).to.equal(2);
   });
 
-  it('takes an empty environment variable for an absent one', () => {
+  it('takes an empty environment variable for an absent one [extended]', () => {
     const empty = {
       TRICKSTER_SOURCE: '',
       TRICKSTER_WORKERS: '',

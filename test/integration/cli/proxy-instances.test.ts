@@ -66,7 +66,7 @@ describe('two proxy commands on one machine', function () {
     expect([...addresses]).to.have.members(['127.0.0.1', '::1']);
   });
 
-  it('do not share a port for clients', async () => {
+  it('do not share a port for clients [extended]', async () => {
     const config = temporary.write('config.yaml', 'mgmt: { listen_port: 0 }');
     for (const more of [[], ['--config', config]]) {
       const { status, stderr } = await start('proxy', '--to', 1, '--port', cachedPort, ...more).ended;
@@ -74,7 +74,7 @@ describe('two proxy commands on one machine', function () {
     }
   });
 
-  it('do not join a port that an unknown process shares', async () => {
+  it('do not join a port that an unknown process shares [extended]', async () => {
     const [port = 0] = await freePorts(1);
     const server = createServer();
     servers.push(server);
@@ -83,7 +83,7 @@ describe('two proxy commands on one machine', function () {
     expect([status, stderr]).to.match(/^3,Port \d+ is in use/);
   });
 
-  it('are purged by their user without a token, at the port of the URL', async () => {
+  it('are purged by their user without a token, at the port of the URL [extended]', async () => {
     const first = await get(cachedPort, '/page');
     expect(await get(cachedPort, '/page')).to.equal(first);
     const { stdout, stderr } = await purge(`http://127.0.0.1:${cachedPort}/page`);
@@ -91,7 +91,7 @@ describe('two proxy commands on one machine', function () {
     expect(await get(cachedPort, '/page')).not.to.equal(first);
   });
 
-  it('cannot be purged without access to the token', async () => {
+  it('cannot be purged without access to the token [extended]', async () => {
     const first = await get(cachedPort, '/kept');
     const response = await fetch(`${origins[0]}/trickster/purge?everything`, { method: 'POST' });
     expect(response.status).to.equal(401);
@@ -102,7 +102,7 @@ describe('two proxy commands on one machine', function () {
     ]);
   });
 
-  it('run beside the systemd unit of the manual, which is purged as the manual says', async () => {
+  it('run beside the systemd unit of the manual, which is purged as the manual says [extended]', async () => {
     const [port = 0, mgmtPort = 0] = await freePorts(2);
     const manual = codeBlocks('docs/getting-started/standalone.md')
       .map(({ text }) => text)
@@ -131,7 +131,7 @@ describe('two proxy commands on one machine', function () {
     expect(await get(port, '/')).not.to.equal(first);
   });
 
-  it('explain a cache directory that the unit already uses', async () => {
+  it('explain a cache directory that the unit already uses [extended]', async () => {
     const [port = 0] = await freePorts(1);
     const mgmt = await start(
       'proxy',

@@ -111,7 +111,7 @@ describe('the command line without files', function () {
     expect(validateCommand([file('printed.yaml', stdout)], { strict: true })).to.include({ exitCode: 0 });
   });
 
-  it('prints objects for the class and the ports of the installation', () => {
+  it('prints objects for the class and the ports of the installation [extended]', () => {
     const installed = parse(readFileSync('config/manager/service.yaml', 'utf8')) as {
       spec: { ports: { name: string; targetPort: number }[] };
     };
@@ -135,7 +135,7 @@ describe('the command line without files', function () {
     expect(print('--port', '8080')).to.contain('service.extraPorts');
   });
 
-  it('requires public for requests with cookies, unless --cache-with-cookies is given', () => {
+  it('requires public for requests with cookies, unless --cache-with-cookies is given [extended]', () => {
     const printed = (flag: string): string => command('proxy', '--to', 'app:3000', flag, '--print').stdout;
     expect(printed('--cache')).to.contain('requestCookies: RequirePublic');
     expect(printed('--cache-with-cookies')).to.contain('handler: proxycache').and.not.contain('bypass');

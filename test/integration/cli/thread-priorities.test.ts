@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { getPriority } from 'node:os';
 
@@ -8,6 +8,7 @@ import { niceValues } from '../../../hack/bench/process-meter.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 import { MAIN } from '../../support/app/command.js';
+import { skipWithout } from '../../support/prerequisites.js';
 
 /** Nice values of the threads of a process that have this name, each value once. */
 function prioritiesOf(pid: number, name: string): readonly number[] {
@@ -19,7 +20,7 @@ describe('Threads of a running gateway', function () {
   const directory = new TemporaryDirectory();
 
   before(function () {
-    if (process.platform !== 'linux') this.skip();
+    if (process.platform !== 'linux' || spawnSync('nice').error) skipWithout(this, 'Linux with nice');
   });
   after(() => {
     directory.remove();

@@ -69,7 +69,7 @@ describe('The warm-up', function () {
     };
   }
 
-  it('delays readiness but not the listeners, and leaves no trace in backends, logs or metrics', async () => {
+  it('delays readiness but not the listeners, and leaves no trace in backends, logs or metrics [extended]', async () => {
     const running = await start('50s');
     await running.reaches('warming up');
     expect(await getStatus('TCP', running.port, '/early')).to.equal(200);
@@ -100,7 +100,7 @@ describe('The warm-up', function () {
     expect(running.log()).to.include('warm-up reached its time limit');
   });
 
-  it('does not hold up a shutdown', async () => {
+  it('does not hold up a shutdown [extended]', async () => {
     const running = await start('50s');
     await running.reaches('warming up');
     expect(await running.stop()).to.deep.equal([0, null]);

@@ -16,6 +16,7 @@ import { ExampleGateway } from '../../support/docs/example-gateway.js';
 import { AUTHORITY, ExampleState, manifestOf } from '../../support/docs/example-state.js';
 import { codeBlocks, MANUAL, proseOf, type CodeBlock } from '../../support/docs/pages.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { skipWithout } from '../../support/prerequisites.js';
 
 const HAS_CURL = spawnSync('bash', ['-c', 'curl --version']).status === 0;
 
@@ -74,8 +75,8 @@ describe('the examples of the manual', function () {
   }
 
   for (const page of MANUAL.filter((one) => codeBlocks(one).some(isSession))) {
-    it(`print what ${page} shows`, async function () {
-      if (!HAS_CURL) this.skip();
+    it(`print what ${page} shows [extended]`, async function () {
+      if (!HAS_CURL) skipWithout(this, 'bash and curl');
       const gateway = await ExampleGateway.create();
       try {
         for (const [block, state] of follow(page, directory)) {

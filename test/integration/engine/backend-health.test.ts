@@ -110,7 +110,7 @@ describe('Endpoints that are watched', function () {
   const bodiesOf = (responses: readonly Response[]): readonly string[] =>
     [...new Set(responses.map(({ body }) => body))].sort();
 
-  it('ejects an endpoint that responds with 500 after a few requests, whichever worker has them', async () => {
+  it('ejects an endpoint that responds with 500 after a few requests, whichever worker has them [extended]', async () => {
     await pool.apply(configurationOf({ ejection: { ...EJECTION, baseMs: 60_000, maxMs: 60_000 } }));
     await origins[0]!.become('failing');
     const responses = await sendMany(60);
@@ -118,7 +118,7 @@ describe('Endpoints that are watched', function () {
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/most recently status 500/);
   });
 
-  it('tries an ejected endpoint again later', async () => {
+  it('tries an ejected endpoint again later [extended]', async () => {
     await pool.apply(configurationOf({ ejection: EJECTION }));
     await origins[0]!.become('failing');
     await sendMany(30);
@@ -127,7 +127,7 @@ describe('Endpoints that are watched', function () {
     expect(pool.endpoints.endpoints.map(({ ejections }) => ejections > 0)).to.include(true);
   });
 
-  it('is out longer each time that it fails again at once', async () => {
+  it('is out longer each time that it fails again at once [extended]', async () => {
     await pool.apply(configurationOf({ ejection: { ...EJECTION, baseMs: 50 } }));
     await origins[0]!.become('failing');
     const startedAt = performance.now();
@@ -138,7 +138,7 @@ describe('Endpoints that are watched', function () {
     expect(failed).to.be.at.most(10);
   });
 
-  it('notices who hangs, when the time of the attempt is over', async () => {
+  it('notices who hangs, when the time of the attempt is over [extended]', async () => {
     const ejection = { ...EJECTION, baseMs: 10_000 };
     await pool.apply(configurationOf({ ejection }, { timeouts: { backendRequestMs: 50 } }));
     await origins[1]!.become('hanging');
@@ -147,7 +147,7 @@ describe('Endpoints that are watched', function () {
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/response timeout/);
   });
 
-  it('queries with health checks, sends nothing to an endpoint that fails them, and notices when one is back', async () => {
+  it('queries with health checks, sends nothing to an endpoint that fails them, and notices when one is back [extended]', async () => {
     await pool.apply(configurationOf({ health: HEALTH }));
     await origins[2]!.become('gone');
     await until(() => pool.endpoints.impaired.length > 0);
@@ -158,7 +158,7 @@ describe('Endpoints that are watched', function () {
     expect(bodiesOf(await sendMany(12))).to.deep.equal(['a', 'b', 'c']);
   });
 
-  it('probes from one thread, however many workers there are, and only while it is configured', async () => {
+  it('probes from one thread, however many workers there are, and only while it is configured [extended]', async () => {
     await pool.apply(configurationOf({ health: { ...HEALTH, intervalMs: 100 } }));
     const startedAt = performance.now();
     // Probes begin while the workers still take up the revision.
@@ -172,14 +172,14 @@ describe('Endpoints that are watched', function () {
     for (const [index, { probed }] of origins.entries()) expect(probed).to.be.at.most(before[index]! + 1);
   });
 
-  it('uses all endpoints when none is well', async () => {
+  it('uses all endpoints when none is well [extended]', async () => {
     await pool.apply(configurationOf({ health: HEALTH }));
     for (const origin of origins) await origin.become('failing');
     await until(() => pool.endpoints.impaired[0]?.isPanic === true);
     expect(bodiesOf(await sendMany(12))).to.deep.equal(['a', 'b', 'c']);
   });
 
-  it('moves a session once when its endpoint is out, and keeps it there', async () => {
+  it('moves a session once when its endpoint is out, and keeps it there [extended]', async () => {
     const sessionPersistence = { type: 'cookie', name: 'home', lifetime: 'session' } as const;
     await pool.apply(configurationOf({ health: HEALTH }, { sessionPersistence }));
     const first = await sendRequest();
@@ -195,7 +195,7 @@ describe('Endpoints that are watched', function () {
     for (let index = 0; index < 6; index++) expect((await sendRequest({ cookie })).body).to.equal(moved.body);
   });
 
-  it('drains an endpoint that is about to end: who has a session there stays, nobody else comes', async () => {
+  it('drains an endpoint that is about to end: who has a session there stays, nobody else comes [extended]', async () => {
     const sessionPersistence = { type: 'cookie', name: 'home', lifetime: 'session' } as const;
     const serving = configurationOf({}, { sessionPersistence });
     await pool.apply(serving);

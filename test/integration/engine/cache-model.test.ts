@@ -25,8 +25,17 @@ describe('the cache against a model', function () {
   this.timeout(600_000);
   const covered = new Set<string>();
 
+  it('holds for a sample of the resources', async () => {
+    const round = await runRound(
+      SEED,
+      Array.from({ length: 40 }, (_, index) => 1 + 5 * index),
+    );
+    if (round.faults.length > 0) expect.fail(round.faults.join('\n'));
+    expect([...round.covered]).to.include('status 200');
+  });
+
   for (let seed = SEED; seed < SEED + ROUNDS; seed++) {
-    it(`shares only what it may, fails no request and serves every certain hit (STRESS_SEED=${seed})`, async () => {
+    it(`shares only what it may, fails no request and serves every certain hit (STRESS_SEED=${seed}) [extended]`, async () => {
       const round = await runRound(seed, RESOURCES);
       for (const situation of round.covered) covered.add(situation);
       if (round.faults.length > 0) expect.fail(round.faults.join('\n'));
@@ -34,7 +43,7 @@ describe('the cache against a model', function () {
   }
 
   if (RESOURCES.length === 0) {
-    it('has shared responses in every kind of situation', () => {
+    it('has shared responses in every kind of situation [extended]', () => {
       expect(REQUIRED.filter((situation) => !covered.has(situation))).to.deep.equal([]);
     });
   }

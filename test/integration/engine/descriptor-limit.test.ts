@@ -24,6 +24,7 @@ import { freePort } from '../../support/free-port.js';
 import { TRANSPORT_NAMES } from '../../support/transports.js';
 import { until } from '../../support/until.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
+import { skipWithout } from '../../support/prerequisites.js';
 
 const RELAYED = 'Service/other/db/80/relay';
 
@@ -53,7 +54,7 @@ for (const name of TRANSPORT_NAMES) {
     }
 
     before(function () {
-      if (descriptorLimit() === Infinity) this.skip();
+      if (descriptorLimit() === Infinity) skipWithout(this, 'a limit on file descriptors');
     });
 
     beforeEach(async () => {

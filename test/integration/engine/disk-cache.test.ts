@@ -161,7 +161,7 @@ describe('a cache whose workers serve from disk', function () {
   });
 
   for (const path of ['/20000000/held', '/20000000/held-chunked']) {
-    it(`lets clients read along, and a client that does not read holds up nobody (${path})`, async () => {
+    it(`lets clients read along, and a client that does not read holds up nobody (${path}) [extended]`, async () => {
       await start();
       const stalled = await open(path);
       // A body of unknown length follows its first client until it moves to disk.
@@ -182,7 +182,7 @@ describe('a cache whose workers serve from disk', function () {
     });
   }
 
-  it('finishes a download whose first client has left', async () => {
+  it('finishes a download whose first client has left [extended]', async () => {
     await start();
     (await open('/8000000/held')).destroy();
     const follower = await open('/8000000/held');
@@ -192,7 +192,7 @@ describe('a cache whose workers serve from disk', function () {
     expect(fetches).to.have.length(1);
   });
 
-  it('fetches the rest for clients that read along when the backend aborts, and stores nothing of the broken body', async () => {
+  it('fetches the rest for clients that read along when the backend aborts, and stores nothing of the broken body [extended]', async () => {
     await start();
     const [first, follower] = [await open('/8000000/held'), await open('/8000000/held')];
     held[0]?.destroy();
@@ -201,7 +201,7 @@ describe('a cache whose workers serve from disk', function () {
     expect(await download('/8000000/held')).to.contain('uri-miss');
   });
 
-  it('evicts nothing for the part of a download that never arrives', async () => {
+  it('evicts nothing for the part of a download that never arrives [extended]', async () => {
     await start({ diskBytes: 16 * MIB });
     await download('/5000000/kept');
     await persisted(1);
@@ -221,7 +221,7 @@ describe('a cache whose workers serve from disk', function () {
     expect(await download('/8000000/held')).to.contain('uri-miss');
   });
 
-  it('stores a download although other tags and namespaces are purged while it arrives', async () => {
+  it('stores a download although other tags and namespaces are purged while it arrives [extended]', async () => {
     await start();
     const first = await open('/8000000/held');
     await pool?.pool.purge({ ...NOTHING, tags: ['other'] });
@@ -231,7 +231,7 @@ describe('a cache whose workers serve from disk', function () {
     expect(await download('/8000000/held')).to.contain('; hit');
   });
 
-  it('does not store a download whose file is truncated while it arrives', async () => {
+  it('does not store a download whose file is truncated while it arrives [extended]', async () => {
     await start();
     const first = await open('/8000000/held');
     const received = buffer(first).catch(() => undefined);
@@ -243,7 +243,7 @@ describe('a cache whose workers serve from disk', function () {
     expect(await download('/8000000/held')).to.contain('uri-miss');
   });
 
-  it('revalidates a small object after a soft purge of its URL and a restart', async () => {
+  it('revalidates a small object after a soft purge of its URL and a restart [extended]', async () => {
     await start();
     await download('/100/small');
     await persisted(1);
@@ -253,14 +253,14 @@ describe('a cache whose workers serve from disk', function () {
     expect(fetches).to.deep.equal(['/100/small 200', '/100/small 304']);
   });
 
-  it('sends the whole body when it outgrows max_object_size_bytes, and keeps none of it', async () => {
+  it('sends the whole body when it outgrows max_object_size_bytes, and keeps none of it [extended]', async () => {
     await start({ maxObjectBytes: 3 * MIB });
     for (const path of ['/9000000/a', '/9000000/chunked', '/9000000/chunked-anonymous'])
       for (let times = 0; times < 2; times++) expect(await download(path)).to.contain('uri-miss');
     await until(() => dataFiles().length === 0, 20, 30_000);
   });
 
-  it('revalidates a body on disk after a soft purge without fetching it, and deletes it after a purge', async () => {
+  it('revalidates a body on disk after a soft purge without fetching it, and deletes it after a purge [extended]', async () => {
     await start();
     await download('/5000000/a');
     await persisted(1);
@@ -288,7 +288,7 @@ describe('a cache whose workers serve from disk', function () {
       rmSync(path);
     },
   };
-  it('treats damaged files as misses', async () => {
+  it('treats damaged files as misses [extended]', async () => {
     const paths = ['/100000/a', '/5000000/a'];
     await start();
     for (const path of paths) await download(path);
@@ -300,7 +300,7 @@ describe('a cache whose workers serve from disk', function () {
     }
   });
 
-  it('stays within its size limit, keeps an object in use, and finishes a download of an evicted file', async () => {
+  it('stays within its size limit, keeps an object in use, and finishes a download of an evicted file [extended]', async () => {
     await start({ diskBytes: 32 * MIB });
     await download('/10000000/first');
     const slow = await open('/10000000/first');
@@ -316,7 +316,7 @@ describe('a cache whose workers serve from disk', function () {
     expect(await download('/100000/1')).to.contain('uri-miss');
   });
 
-  it('keeps hot objects in memory during a scan of cold ones', async () => {
+  it('keeps hot objects in memory during a scan of cold ones [extended]', async () => {
     const cold = Array.from({ length: 400 }, (_, index) => `/25000/${index}`);
     await start();
     for (const path of cold) await download(path);

@@ -29,6 +29,7 @@ import { storedOf } from '../../support/engine/cache-store-contract.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
+import { skipWithout } from '../../support/prerequisites.js';
 
 const MIB = 1024 * 1024;
 const NO_USERS = { isOpen: () => false, isInUse: () => false, withdraw: () => undefined };
@@ -83,7 +84,7 @@ describe('the disk tier at its limits', function () {
     [0.97, 0.8],
   ] as const) {
     it(`stays within its size while a file of format 1 with ${100 * share}% of it is migrated`, function () {
-      if (!hasEpoll()) this.skip();
+      if (!hasEpoll()) skipWithout(this, 'Linux with epoll');
       const maxBytes = 32 * MIB;
       const records = writeFormat1(share * maxBytes);
       const start = (): DiskStore => {

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
@@ -12,14 +13,14 @@ import { silentPort } from '../../support/silent-port.js';
 import { until } from '../../support/until.js';
 
 for (const { name, make } of TRANSPORTS)
-  describe(`connections to a host name, ${name}`, function () {
+  describe(`connections to a host name over the ${name} transport`, function () {
     this.timeout(30_000);
     const servers: Server[] = [];
     const opened: { destroy(): void }[] = [];
     const fail = (fault: unknown): never => expect.fail(JSON.stringify(fault));
     let transport: Transport;
     let dialer: HostDialer;
-    let records: readonly string[] | Error;
+    let records: readonly string[] | Error | Promise<string[]>;
     let tried: string[];
 
     before(() => {
@@ -102,7 +103,61 @@ for (const { name, make } of TRANSPORTS)
       records = ['127.0.0.2', '127.0.0.3'];
       expect((await dial(port)).seen.error?.code).to.equal('ECONNREFUSED');
       records = [];
+      await dialer.refresh();
       expect((await dial(port)).seen.error?.code).to.equal('ENOTFOUND');
+    });
+
+    it('does not wait for silent DNS, even after all connections have closed', async () => {
+      const port = await echoOn('127.0.0.2');
+      records = ['127.0.0.2'];
+      await dialer.resolver.resolve('backend.test');
+      const lookup = Promise.withResolvers<string[]>();
+      records = lookup.promise;
+      opened.push({
+        destroy: () => {
+          lookup.resolve([]);
+        },
+      });
+      void dialer.refresh();
+      expect((await dial(port)).seen.text).to.equal('hello');
+      servers[0]?.close();
+      expect((await dial(port)).seen.error?.code).to.equal('ECONNREFUSED');
+    });
+
+    it('follows a host that has moved since the last refresh, but only to an allowed address', async () => {
+      const port = await echoOn('127.0.0.3');
+      records = ['127.0.0.3'];
+      for (const [allowed, text] of [
+        ['127.0.0.2', ''],
+        ['127.0.0.0/8', 'hello'],
+      ] as const) {
+        dialer.resolver.learn('backend.test', { addresses: ['127.0.0.2'] });
+        expect((await dial(port, { allowedLocalNetworks: [allowed] })).seen.text).to.equal(text);
+      }
+    });
+
+    it('waits for a slow lookup if no known address connects', async () => {
+      const port = await echoOn('127.0.0.3');
+      dialer.resolver.learn('backend.test', { addresses: ['127.0.0.2'] });
+      records = setTimeout(400, ['127.0.0.3']);
+      expect((await dial(port)).seen.text).to.equal('hello');
+    });
+
+    it('refreshes one name at a time, and stops for unused names that fail', async () => {
+      const events: string[] = [];
+      const resolver = new NameResolver(async () => {
+        events.push('query');
+        events.push(await setTimeout(5, 'timeout'));
+        throw new Error('timeout');
+      });
+      const dialers = [new HostDialer(resolver), new HostDialer(resolver)];
+      for (const [index, one] of dialers.entries()) {
+        dialer = one;
+        await dial(1, { address: `silent${index}.test` });
+      }
+      events.length = 0;
+      for (let round = 0; round < 2; round++) await Promise.all(dialers.map((one) => one.refresh()));
+      expect(events).to.deep.equal(['query', 'timeout', 'query', 'timeout']);
     });
 
     it('never dials a local address that the operator has not allowed', async () => {

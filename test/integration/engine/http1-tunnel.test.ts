@@ -97,7 +97,7 @@ fixtureSuite('HTTP/1.1 tunnels', ({ start, startFixture }) => {
     expect(fixture.records[0]).to.include({ termination: 'complete', requestBytes: 10, responseBytes: 3 });
   });
 
-  it('a client that does not read stops the backend, and the other direction goes on', async () => {
+  it('a client that does not read stops the backend, and the other direction goes on [extended]', async () => {
     const { fixture, client, backend } = await openTunnel();
     client.socket.pause();
     // More than all buffers of the system hold.

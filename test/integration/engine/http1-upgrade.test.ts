@@ -70,7 +70,7 @@ fixtureSuite('HTTP/1.1 upgrades', ({ start, startFixture }) => {
       client.destroy();
     });
 
-    it('ends when nothing is sent for as long as the listener allows', async () => {
+    it('ends when nothing is sent for as long as the listener allows [extended]', async () => {
       const settings = { streamIdleTimeoutMs: 20_000 };
       const script: OriginScript = (connection) => {
         connection.onRequest(() => {

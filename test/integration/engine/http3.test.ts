@@ -13,7 +13,7 @@ import { EpollTransport } from '../../../src/engine/transport/epoll/epoll-transp
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { TestAuthority } from '../../support/certificates.js';
-import { canServeHttp3 } from '../../support/client-protocols.js';
+import { describeWithHttp3 } from '../../support/client-protocols.js';
 import { dataFrame, headersFrame, Http3Client, requestFrame } from '../../support/engine/http3-client.js';
 import { digestOf, http3Configuration, Http3Origin, patterned } from '../../support/engine/http3-fixture.js';
 import { QuicClient, type QuicClientOptions } from '../../support/engine/quic-client.js';
@@ -31,8 +31,7 @@ const described = ({ body }: { readonly body: Buffer }): Described => JSON.parse
 const POST = { ':method': 'POST' };
 const ignore = (): void => undefined;
 
-describe('HTTP/3 through a data plane', function () {
-  if (!canServeHttp3()) return;
+describeWithHttp3('HTTP/3 through a data plane', function () {
   this.timeout(30_000);
   let transport: EpollTransport;
   let fixture: StreamFixture;
@@ -196,7 +195,7 @@ describe('HTTP/3 through a data plane', function () {
     await until(() => memoryBudget.usedBytes('http3') === idle);
   });
 
-  it('stops reading an upload while the backend does not read, and goes on when it does', async () => {
+  it('stops reading an upload while the backend does not read, and goes on when it does [extended]', async () => {
     await serve(undefined, { maxRequestBodyBytes: -1 });
     const client = await connect();
     const call = await client.open(requestFrame('/held', POST), false);

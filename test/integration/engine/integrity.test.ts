@@ -27,9 +27,20 @@ const REQUIRED = [
 describe('the integrity of messages under random traffic', function () {
   this.timeout(240_000 + SCENARIOS * 200);
 
+  it('holds in a short round', async () => {
+    const { faults, covered } = await runRound({
+      transport: 'auto',
+      checksOwnership: true,
+      seed: SEED,
+      scenarios: 30,
+    });
+    if (faults.length > 0) expect.fail(faults.join('\n'));
+    expect([...covered]).to.not.deep.equal([]);
+  });
+
   for (const [index, round] of ROUNDS.entries()) {
     const mode = round.checksOwnership ? 'with' : 'without';
-    it(`holds on the ${round.transport} transport ${mode} ownership checks (STRESS_SEED=${SEED})`, async () => {
+    it(`holds on the ${round.transport} transport ${mode} ownership checks (STRESS_SEED=${SEED}) [extended]`, async () => {
       const { faults, covered } = await runRound({
         ...round,
         seed: SEED * ROUNDS.length + index,

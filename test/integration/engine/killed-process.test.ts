@@ -14,6 +14,7 @@ import { decodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import { type Change, FILE_KEYS, versionedBody } from '../../support/engine/killed/versioned-body.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
+import { skipWithout } from '../../support/prerequisites.js';
 
 /** The short form; `STRESS_KILLS` makes it long. */
 const KILLS = Number(process.env['STRESS_KILLS'] ?? '3');
@@ -192,7 +193,8 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
     const path = folder.write('full/.keep', '').slice(0, -'/.keep'.length);
     const mounted = ['-rm', 'sh', '-c', 'mount -t tmpfs -o size=8m none "$0" && exec "$@"', path];
     // Not every system lets a user create a mount namespace.
-    if (spawnSync('unshare', [...mounted, 'true']).status !== 0) this.skip();
+    if (spawnSync('unshare', [...mounted, 'true']).status !== 0)
+      skipWithout(this, 'unshare, mount and user namespaces');
     // A client that reads along when the disk fills up gets the rest from the backend, which must still have that version.
     const command = [...mounted, process.execPath, ...argumentsOf(CACHING_PROCESS), diskAt(path), 'steady'];
     const child = spawn('unshare', command, { stdio: ['ignore', 'pipe', 'inherit'] });

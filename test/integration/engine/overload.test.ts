@@ -16,6 +16,7 @@ import { simpleConfiguration } from '../../support/engine/simple-configuration.j
 import { STREAM_OPTIONS } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
+import { skipWithout } from '../../support/prerequisites.js';
 
 /** Fewer than the backlog of the origin, which accepts slowly. */
 const CLIENTS = 500;
@@ -33,7 +34,8 @@ describe('A worker that is behind', function () {
   let onForward: (() => void) | undefined;
 
   before(function () {
-    if (!hasEpoll() || descriptorLimit() < 5 * CLIENTS) this.skip();
+    if (!hasEpoll() || descriptorLimit() < 5 * CLIENTS)
+      skipWithout(this, `Linux with ${5 * CLIENTS} file descriptors`);
   });
 
   async function start(sheds: boolean): Promise<void> {

@@ -8,9 +8,9 @@ import { gunzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
-import { hasEpoll } from '../../../src/engine/transport/epoll/system-calls.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { until } from '../../support/until.js';
+import { describeWithEpoll } from '../../support/transports.js';
 
 const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };
 
@@ -26,7 +26,7 @@ function copies(): number {
   return readdirSync('/proc/self/fd').filter((fd) => targetOf(fd).includes('cached-body')).length;
 }
 
-(hasEpoll() ? describe : describe.skip)('popular bodies in memory', () => {
+describeWithEpoll('popular bodies in memory', () => {
   let pool: CachingPool;
   let version: number;
 

@@ -125,6 +125,8 @@ describeWithRedis('a Redis that fails and comes back', function () {
     old.signal('SIGSTOP');
     await command(sentinel, 'SENTINEL', 'REMOVE', 'mymaster');
     await command(sentinel, 'SENTINEL', 'MONITOR', 'mymaster', '127.0.0.1', String(next.port), '1');
+    // A probe does not show which server has responded. The replica begins a stream on the new one.
+    await until(async () => (await command(next, 'DBSIZE')) !== 0, 50);
     await process.connected();
     expect(await command(next, 'DBSIZE')).to.be.greaterThan(1);
   });

@@ -15,6 +15,8 @@ import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { until } from '../../support/until.js';
 
 const CACHING_PROCESS = new URL('../../support/engine/killed/caching-process.ts', import.meta.url);
+/** Replicas have the same keys only if they have the same policy. */
+const POLICY = { provider: 'prometheus' } as const;
 const FILM = '0123456789'.repeat(300_000);
 const THEN = 1_700_000_100;
 const WINDOW = `start=${THEN}&end=${THEN + 600}&step=15`;
@@ -93,7 +95,7 @@ describeWithRedis('replicas that share Redis', function () {
   async function start(workers: number): Promise<CachingPool> {
     // Redis escapes each byte for the monitor. A slice of 1 MiB can block it until replicas stop waiting for locks.
     const options = { workers, tier, origin, maxObjectSizeBytes: 16 * 1024 };
-    const pool = new CachingPool({ ...options, policy: { provider: 'prometheus' } });
+    const pool = new CachingPool({ ...options, policy: POLICY });
     await pool.start();
     return pool;
   }
@@ -256,18 +258,20 @@ describeWithRedis('replicas that share Redis', function () {
     });
   }
 
-  it('serve a query while the fetch of another replica hangs', async () => {
+  it('serve a query while the fetch of another replica hangs [extended]', async () => {
     const { first, waiting } = await contend(`/api/v1/query_range?query=hung&${WINDOW}`);
     expect((await waiting).map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
     release();
     await first;
   });
 
-  it('take over the fetch of a replica that is killed', async () => {
+  it('take over the fetch of a replica that is killed [extended]', async () => {
     const args = [
       '--import=./hack/register-typescript.mjs',
       fileURLToPath(CACHING_PROCESS),
       JSON.stringify(tier),
+      '0',
+      JSON.stringify(POLICY),
     ];
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     try {
@@ -286,6 +290,7 @@ describeWithRedis('replicas that share Redis', function () {
       await resetPolls();
       const waiting = Promise.all([a, b].map((pool) => pool.requestAll(3, path)));
       await until(() => polls > 2);
+      expect(fetches, 'both wait for the third replica').to.equal(0);
       child.kill('SIGKILL');
       expect((await waiting).flat().map(({ body }) => body)).to.deep.equal(Array(6).fill('page'));
       expect(fetches).to.equal(1);
@@ -294,7 +299,7 @@ describeWithRedis('replicas that share Redis', function () {
     }
   });
 
-  it('stop waiting for each other when Redis hangs', async () => {
+  it('stop waiting for each other when Redis hangs [extended]', async () => {
     const { first, waiting } = await contend('/while-redis-hangs');
     server.signal('SIGSTOP');
     try {

@@ -107,7 +107,7 @@ describe('the cache of two workers', function () {
     expect(endless.last?.said).to.contain('detail=size');
   });
 
-  it('fetches once for 300 clients, however long the origin takes', async () => {
+  it('fetches once for 300 clients, however long the origin takes [extended]', async () => {
     let fetches = 0;
     fixture = new CachingPool({
       workers: 2,
@@ -122,7 +122,7 @@ describe('the cache of two workers', function () {
     expect(fetches).to.equal(1);
   });
 
-  it('streams progressively to 1,000 clients from one fetch', async () => {
+  it('streams progressively to 1,000 clients from one fetch [extended]', async () => {
     const CLIENTS = 1_000;
     const PART = 'x'.repeat(50_000);
     let fetches = 0;
@@ -151,7 +151,7 @@ describe('the cache of two workers', function () {
     expect(fetches).to.equal(1);
   });
 
-  it('fetches once for each part of a film that viewers on both seek in', async () => {
+  it('fetches once for each part of a film that viewers on both seek in [extended]', async () => {
     const LENGTH = 5_000_000;
     const received: string[] = [];
     fixture = new CachingPool({

@@ -72,11 +72,11 @@ function written(pool: CachingPool): number {
 }
 
 /** Whoever looks into the tier from now on finds the response, with its variant index. Rejects when the tier does not take it. */
-async function sendKeptAlive(pool: CachingPool, path: string): Promise<Response> {
+async function sendKeptAlive(pool: CachingPool, path: string, deadlineMs?: number): Promise<Response> {
   const before = written(pool);
   const reply = await pool.sendRequest(path);
   const isFetched = String(reply.headers[CACHE_STATUS]).endsWith('stored');
-  if (isFetched) await until(() => written(pool) >= before + 2, 5, 3_000);
+  if (isFetched) await until(() => written(pool) >= before + 2, 5, deadlineMs);
   return reply;
 }
 
@@ -101,8 +101,7 @@ async function expectWriteDuringShutdown(replicas: Replicas, leaving: CachingPoo
 }
 
 /** At once, whichever worker gets the next request. */
-async function expectHeldChanges(replicas: Replicas): Promise<void> {
-  const pool = await replicas.start();
+async function expectHeldChanges(pool: CachingPool): Promise<void> {
   const changes: Readonly<Record<string, (path: string) => Promise<unknown>>> = {
     'an unsafe method': (path) => pool.sendRequest(path, { method: 'PUT' }),
     'a purge of the address': (path) => pool.pool.purge({ ...NOTHING, urls: [`http://a.test${path}`] }),
@@ -161,14 +160,15 @@ describe('a cache with files below memory', function () {
     });
   }
 
-  it('holds a purge, an unsafe method and a newer copy before their caller has a response', () =>
-    expectHeldChanges(replicas));
+  it('holds a purge, an unsafe method and a newer copy before their caller has a response [extended]', async () => {
+    await expectHeldChanges(await replicas.start());
+  });
 
-  it('invalidates for a write that ends during shutdown', async () => {
+  it('invalidates for a write that ends during shutdown [extended]', async () => {
     await expectWriteDuringShutdown(replicas, await replicas.start(1));
   });
 
-  it('never brings back what an unsafe request or a purge has dropped', async () => {
+  it('never brings back what an unsafe request or a purge has dropped [extended]', async () => {
     const first = await replicas.start();
     for (const path of ['/put', '/purged', '/kept']) await sendKeptAlive(first, path);
     await first.close();
@@ -185,7 +185,7 @@ describe('a cache with files below memory', function () {
     expect((await third.sendRequest('/kept')).body).to.equal('version 3');
   });
 
-  it('serves only-if-cached and HEAD from files as well', async () => {
+  it('serves only-if-cached and HEAD from files as well [extended]', async () => {
     const first = await replicas.start();
     await sendKeptAlive(first, '/a');
     await first.close();
@@ -234,13 +234,14 @@ describeWithRedis('a cache with Redis below memory', function () {
     let tries = 0;
     const isShared = async (): Promise<boolean> => {
       const path = `/probe${String(tries++)}`;
-      const { body } = await sendKeptAlive(first, path);
-      return (await sendKeptAlive(second, path)).body === body;
+      // A write before the connection is lost, so a probe gives up early.
+      const { body } = await sendKeptAlive(first, path, 3_000);
+      return (await sendKeptAlive(second, path, 3_000)).body === body;
     };
     await until(() => isShared().catch(() => false), 50, TIMEOUT_MS / 2);
   }
 
-  it('fetches a cold object once for all replicas', async () => {
+  it('fetches a cold object once for all replicas [extended]', async () => {
     server = await RedisServer.start();
     replicas = new Replicas(redisAt(server.port, { readTimeoutMs: 10_000, writeTimeoutMs: 10_000 }));
     const [first, second] = [await replicas.start(1), await replicas.start(1)];
@@ -252,7 +253,7 @@ describeWithRedis('a cache with Redis below memory', function () {
     expect(replicas.version - before).to.equal(1);
   });
 
-  it('shares the slices of a large response', async () => {
+  it('shares the slices of a large response [extended]', async () => {
     server = await RedisServer.start();
     replicas = new Replicas(redisAt(server.port, { readTimeoutMs: 10_000, writeTimeoutMs: 10_000 }));
     const [first, second] = [await replicas.start(1), await replicas.start(1)];
@@ -272,7 +273,7 @@ describeWithRedis('a cache with Redis below memory', function () {
 
   it('gives every replica what one of them has fetched, and takes away what one of them has purged', async () => {
     server = await RedisServer.start();
-    replicas = new Replicas(redisAt(server.port));
+    replicas = new Replicas(redisAt(server.port, { readTimeoutMs: 10_000, writeTimeoutMs: 10_000 }));
     const [first, second] = [await replicas.start(), await replicas.start()];
     await untilShared(first, second);
     const { body } = await sendKeptAlive(first, '/a');
@@ -285,13 +286,15 @@ describeWithRedis('a cache with Redis below memory', function () {
     await until(async () => (await first.sendRequest('/a')).body !== newer.body);
   });
 
-  it('holds a purge, an unsafe method and a newer copy before their caller has a response', async () => {
+  it('holds a purge, an unsafe method and a newer copy before their caller has a response [extended]', async () => {
     server = await RedisServer.start();
-    replicas = new Replicas(redisAt(server.port));
-    await expectHeldChanges(replicas);
+    replicas = new Replicas(redisAt(server.port, { writeTimeoutMs: 10_000 }));
+    const pool = await replicas.start();
+    await untilShared(pool, pool);
+    await expectHeldChanges(pool);
   });
 
-  it('invalidates for a write that ends during shutdown', async () => {
+  it('invalidates for a write that ends during shutdown [extended]', async () => {
     server = await RedisServer.start();
     replicas = new Replicas(redisAt(server.port, { readTimeoutMs: 10_000, writeTimeoutMs: 10_000 }));
     const leaving = await replicas.start(1);
@@ -299,7 +302,7 @@ describeWithRedis('a cache with Redis below memory', function () {
     await expectWriteDuringShutdown(replicas, leaving);
   });
 
-  it('goes on without Redis when it is gone, and with it when it is back', async () => {
+  it('goes on without Redis when it is gone, and with it when it is back [extended]', async () => {
     server = await RedisServer.start();
     replicas = new Replicas(redisAt(server.port));
     const [first, second] = [await replicas.start(), await replicas.start()];
@@ -332,7 +335,7 @@ describeWithRedis('a cache with Redis below memory', function () {
     'sends nothing': () => listen(() => undefined),
   };
   for (const [what, begin] of Object.entries(faults)) {
-    it(`costs hits and nothing else when Redis ${what}`, async () => {
+    it(`costs hits and nothing else when Redis ${what} [extended]`, async () => {
       replicas = new Replicas(redisAt(await begin()));
       const pool = await replicas.start();
       const startedAt = performance.now();

@@ -4,6 +4,7 @@ import { Registry } from 'prom-client';
 import { registerTraffic } from '../../../src/shared/telemetry/traffic-metrics.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelPrometheus } from '../../support/engine/model-prometheus.js';
+import { until } from '../../support/until.js';
 
 /** Long settled. */
 const THEN = 1_700_000_000;
@@ -13,7 +14,7 @@ describe('metrics of time series', function () {
   const pool = new CachingPool({
     workers: 2,
     origin: modelPrometheus().listener,
-    policy: { provider: 'prometheus', maxQueryPoints: 200 },
+    policy: { provider: 'prometheus', maxQueryPoints: 200, selfCheck: false },
   });
 
   before(() => pool.start());
@@ -32,11 +33,15 @@ describe('metrics of time series', function () {
     ]).to.deep.equal([200, 200, 200, 400]);
     const registry = new Registry();
     registerTraffic(registry, pool.pool);
-    const lines = (await registry.metrics()).split('\n');
-    expect(lines).to.include.members([
+    const expected = [
       'trickster_proxy_points_total{cache_status="hit"} 200',
       'trickster_proxy_points_total{cache_status="kmiss"} 110',
       'trickster_proxy_query_range_rejected_total 1',
-    ]);
+    ];
+    // A worker counts the points of a hit after it has sent them.
+    await until(async () => {
+      const lines = (await registry.metrics()).split('\n');
+      return expected.every((line) => lines.includes(line));
+    });
   });
 });

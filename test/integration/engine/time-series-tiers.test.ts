@@ -88,7 +88,7 @@ describe('time series with a cache file', function () {
   });
 });
 
-describeWithRedis('time series with Redis', function () {
+describeWithRedis('time series with Redis [extended]', function () {
   this.timeout(60_000);
   let server: RedisServer;
   let redis: Redis;

@@ -86,8 +86,10 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
   });
 
   it('get no variable that a client has disguised', async () => {
-    const variables = await published('/', { headers: { proxy: 'a.test', x_user: 'root' } });
-    expect(variables).not.to.have.any.keys('HTTP_PROXY', 'HTTP_X_USER');
+    const variables = await published('/', {
+      headers: { proxy: 'a.test', x_user: 'root', 'x-other': 'kept' },
+    });
+    expect(variables).to.include({ HTTP_X_OTHER: 'kept' }).and.not.have.any.keys('HTTP_PROXY', 'HTTP_X_USER');
   });
 
   for (const [how, headers] of Object.entries({ with: {}, without: { 'transfer-encoding': 'chunked' } }))

@@ -58,7 +58,9 @@ data:
   });
 
   it('never with the header Proxy', async () => {
-    await site.sendRequest('/', { headers: { proxy: 'a.test' } });
-    expect(site.service.requests.at(-1)?.headers).not.to.have.property('proxy');
+    await site.sendRequest('/', { headers: { proxy: 'a.test', 'x-other': 'kept' } });
+    expect(site.service.requests.at(-1)?.headers)
+      .to.include({ 'x-other': 'kept' })
+      .and.not.have.property('proxy');
   });
 });

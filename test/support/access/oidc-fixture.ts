@@ -60,7 +60,7 @@ export class OidcFixture {
     }
   }
 
-  async start(): Promise<void> {
+  async start(defaults: object = {}): Promise<void> {
     const provider = new Provider(ISSUER, await configurationOf(this.#hosts, (await this.#keys).privateKey));
     provider.on('grant.success', ({ oidc }) => {
       if (oidc.params?.['grant_type'] === 'refresh_token') this.counts.refreshes++;
@@ -79,7 +79,7 @@ export class OidcFixture {
       });
       fixture.service('login', (request, response) => void this.#serveProvider(provider, request, response));
       fixture.route('login', [{ backendRefs: [{ name: 'login', port: 80 }] }]);
-      await fixture.start(2, { defaults: { sticky_secret_file: keyFile } });
+      await fixture.start(2, { defaults: { ...defaults, sticky_secret_file: keyFile } });
     }
   }
 

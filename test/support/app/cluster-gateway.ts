@@ -15,6 +15,7 @@ import { BASICS } from '../basic-objects.js';
 import { freePort } from '../free-port.js';
 import { MAIN } from './command.js';
 import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
+import { until } from '../until.js';
 
 const NAMESPACE = `---
 apiVersion: v1
@@ -49,7 +50,13 @@ export class ClusterGateway {
     const gateway = new ClusterGateway(api, mkdtempSync(join(tmpdir(), 'cluster-gateway-')), kubernetes);
     gateway.apply(BASICS + NAMESPACE + yaml);
     const first = await gateway.addReplica();
-    while (!(await first.readiness()).startsWith('200')) await first.moment();
+    try {
+      await first.untilReadiness(/^200/);
+    } catch (cause) {
+      const readiness = await first.readiness();
+      await gateway.stop();
+      throw new Error(`the gateway is not ready: ${readiness}`, { cause });
+    }
     return gateway;
   }
 
@@ -99,7 +106,7 @@ class Replica {
     this.#process = spawn(process.execPath, [...MAIN, 'run', ...flags], {
       stdio: ['ignore', 'inherit', 'inherit'],
       // What another loader makes of the same files cannot be merged into the coverage of this process.
-      env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '', POD_NAME: name },
+      env: { ...process.env, NODE_V8_COVERAGE: '', POD_NAME: name },
     });
   }
 
@@ -111,9 +118,11 @@ class Replica {
     );
   }
 
-  async moment(): Promise<void> {
-    if (this.#process.exitCode !== null) throw new Error('the gateway has ended');
-    await new Promise((resolve) => setTimeout(resolve, 20));
+  untilReadiness(expected: RegExp): Promise<void> {
+    return until(async () => {
+      if (this.#process.exitCode !== null) throw new Error('the gateway has ended');
+      return expected.test(await this.readiness());
+    }, 20);
   }
 
   async kill(): Promise<void> {

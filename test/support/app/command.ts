@@ -4,8 +4,11 @@ import { once } from 'node:events';
 
 import { until } from '../until.js';
 
-/** The arguments of Node that start the command line. */
-export const MAIN: readonly string[] = ['--import', './hack/register-typescript.mjs', 'src/main.ts'];
+/** The arguments of Node that start the command line. `make test` has built it, and sets TEST_BUILT. */
+export const MAIN: readonly string[] =
+  process.env['TEST_BUILT'] === '1'
+    ? ['dist/src/main.js']
+    : ['--import', './hack/register-typescript.mjs', 'src/main.ts'];
 
 export interface Ended {
   readonly status: number | null;

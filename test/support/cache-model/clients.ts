@@ -7,7 +7,7 @@ import type { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 
 import { type Exchange, type History, type Response, STEP_SECONDS, timeOf } from './history.js';
-import { type Origin, representationOf, TENANT_HEADER, variantHeader } from './origin.js';
+import { type Origin, representationOf, SITE_HEADER, TENANT_HEADER, variantHeader } from './origin.js';
 import type { Request, Resource } from './plan.js';
 
 export const PASSWORD = 'password';
@@ -123,6 +123,7 @@ function pathOf({ id, route }: Resource, { window: [first, last] }: Request): st
 function headersOf(resource: Resource, { id, request, condition, ifRange }: Exchange): Headers {
   const [variant, value] = variantHeader(resource, request.variant);
   return {
+    [SITE_HEADER]: request.site,
     'x-request-id': String(id),
     [variant]: value,
     ...(request.user && credentialsOf(resource, request.user)),

@@ -2,15 +2,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { freePort } from '../free-port.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
 import { until } from '../until.js';
 import { PASSWORD, TOKEN_KEYS } from './clients.js';
-import { TENANT_HEADER } from './origin.js';
-import { LONG, MIB, type Route, type Step, USERS } from './plan.js';
+import { SITE_HEADER, TENANT_HEADER } from './origin.js';
+import { edited, LONG, MIB, type Route, type Step, USERS } from './plan.js';
 import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 
 export const GATEWAY_API = 'gateway.networking.k8s.io/v1';
@@ -80,15 +80,34 @@ export class Gateway {
 
   static async create(setup: GatewaySetup): Promise<Gateway> {
     const gateway = new Gateway(await freePort(), await freePort());
-    const objects = [
-      ...commonObjects(gateway.port, setup.originPort),
-      ...setup.routes.flatMap(routeObjects),
-      ...(setup.objects ?? []),
-    ];
     gateway.#directory.write('token', TOKEN);
-    gateway.#directory.write('objects/all.yaml', objects.map((one) => JSON.stringify(one)).join('\n---\n'));
+    gateway.#directory.write('objects/all.yaml', gateway.#manifests(setup));
     gateway.#directory.write('config.yaml', JSON.stringify(gateway.#configuration(setup.redisPort)));
     return gateway;
+  }
+
+  /** Applies the edits of all routes, and waits until both workers serve them. */
+  async edit(setup: GatewaySetup): Promise<void> {
+    const rules = [
+      {
+        matches: [{ path: { value: '/edited' } }],
+        filters: [{ type: 'RequestRedirect', requestRedirect: { hostname: 'edited.test' } }],
+      },
+    ];
+    const objects = [object(GATEWAY_API, 'HTTPRoute', 'edited', { parentRefs: [{ name: 'model' }], rules })];
+    const text = this.#manifests({ ...setup, routes: setup.routes.map(edited), objects });
+    renameSync(this.#directory.write('edited.yaml', text), this.#directory.at('objects/all.yaml'));
+    const probe = (): Promise<Response> =>
+      fetch(`http://127.0.0.1:${this.port}/edited`, { method: 'HEAD', redirect: 'manual' });
+    // Each of the connections reaches either worker.
+    const isEdited = async (): Promise<boolean> =>
+      (await Promise.all(Array.from({ length: 24 }, probe))).every(({ status }) => status === 302);
+    await until(isEdited, 200, 120_000);
+  }
+
+  #manifests({ originPort, routes, objects = [] }: GatewaySetup): string {
+    const all = [...commonObjects(this.port, originPort), ...routes.flatMap(routeObjects), ...objects];
+    return all.map((one) => JSON.stringify(one)).join('\n---\n');
   }
 
   /** The errors in the log. */
@@ -212,13 +231,32 @@ function routeObjects(route: Route): readonly object[] {
     ...(step in SNIPPETS && { nginx: { locationSnippet: SNIPPETS[step] } }),
     ...(authenticator !== 'none' && { authentication: { [authenticator]: AUTHENTICATORS[authenticator] } }),
   };
-  const rules = [{ matches: [{ path: { value: `/${name}` } }], backendRefs: [{ name: 'origin', port: 80 }] }];
+  const rules = rulesOf(route);
   return [
     object(GATEWAY_API, 'HTTPRoute', name, { parentRefs: [{ name: 'model' }], rules }),
     object(OWN_API, 'TricksterCachePolicy', name, { targetRefs, ...cachePolicyOf(route) }),
     ...(Object.keys(traffic).length > 0
       ? [object(OWN_API, 'TricksterTrafficPolicy', name, { targetRefs, ...traffic })]
       : []),
+  ];
+}
+
+function rulesOf({ name, sites, domain, isDecorated }: Route): readonly object[] {
+  const [path, backendRefs] = [{ value: `/${name}` }, [{ name: 'origin', port: 80 }]];
+  if (sites.length > 0)
+    return sites.map((site) => ({
+      matches: [{ path, headers: [{ name: SITE_HEADER, value: site }] }],
+      filters: [{ type: 'URLRewrite', urlRewrite: { hostname: `${site}.${domain}` } }],
+      backendRefs,
+    }));
+  const rule = { matches: [{ path }], backendRefs };
+  if (!isDecorated) return [rule];
+  const filters = [
+    { type: 'ResponseHeaderModifier', responseHeaderModifier: { set: [{ name: 'x-new', value: '1' }] } },
+  ];
+  return [
+    { matches: [{ path: { value: `/${name}-other` } }], backendRefs },
+    { ...rule, name: 'named', filters, timeouts: { request: '5m' } },
   ];
 }
 

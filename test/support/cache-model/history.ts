@@ -61,6 +61,8 @@ export interface History {
   /** When the origin got a new version. */
   readonly changes: number[];
   readonly restarts: number[];
+  /** When the edit of the route took effect. No client was waiting then. */
+  editedAt?: number;
 }
 
 export const STEP_SECONDS = 60;
@@ -86,13 +88,17 @@ const SHOWN_HEADERS = ['x-label', 'x-fetch', 'content-range', 'set-cookie', 'cac
 const SHOWN_EVENTS = 24;
 
 /** The resource, and what happened to it until `last` ended. */
-export function describeHistory({ resource, exchanges, fetches, restarts }: History, last: Exchange): string {
+export function describeHistory(
+  { resource, exchanges, fetches, restarts, editedAt = Infinity }: History,
+  last: Exchange,
+): string {
   const events = [
     ...exchanges.map((one) => ({ at: one.startedAt, text: describeExchange(one) })),
     ...fetches.map((one) => ({
       at: one.arrivedAt,
       text: `  fetch ${one.id} for #${one.cause.id}: ${one.method} -> ${one.status} ${one.label}`,
     })),
+    { at: editedAt, text: 'edit' },
     ...restarts.map((at) => ({ at, text: 'restart' })),
   ];
   const lines = events
@@ -107,6 +113,7 @@ function describeExchange({ id, request, condition, ifRange, endedAt, outcome }:
   const { method, protocol, user, variant, cacheControl, range, window } = request;
   const sent = [
     `#${id} ${protocol} ${method} ${user || 'anonymous'}/${variant}`,
+    request.site,
     cacheControl,
     range,
     condition && `if ${condition}`,

@@ -14,7 +14,7 @@ import {
   type Response,
   timeOf,
 } from './history.js';
-import { LONG, MIB, type Request, type Resource } from './plan.js';
+import { edited, LONG, MIB, type Request, type Resource } from './plan.js';
 
 export interface Verdict {
   /** The property that the response violates, and how. */
@@ -30,7 +30,23 @@ const TOLERANCE_MS = 1000;
 /** No client saw when the gateway finished a background fetch. */
 const UNOBSERVED_MS = 10_000;
 
+/** Every fetch is judged by the configuration under which its response is served, whichever one has stored it. */
 export function judge(history: History, exchange: Exchange): Verdict {
+  const { resource, editedAt = Infinity } = history;
+  const route = exchange.startedAt > editedAt ? edited(resource.route) : resource.route;
+  return judgeExchange({ ...history, resource: { ...resource, route } }, exchange);
+}
+
+/** The fields of the route that have been edited between the fetch and the request. */
+function editsSince(
+  { resource, editedAt = Infinity }: History,
+  { cause }: Fetch,
+  { startedAt }: Exchange,
+): readonly string[] {
+  return cause.startedAt < editedAt && editedAt < startedAt ? Object.keys(resource.route.edit) : [];
+}
+
+function judgeExchange(history: History, exchange: Exchange): Verdict {
   const { request, outcome, fetches } = exchange;
   const { route } = history.resource;
   if (fetches.some(({ user }) => user !== request.user))
@@ -48,12 +64,31 @@ export function judge(history: History, exchange: Exchange): Verdict {
 }
 
 function judgeRead(history: History, exchange: Exchange, response: Response): Verdict {
+  const isRevalidated =
+    exchange.condition === undefined && exchange.fetches.some(({ status }) => status === 304);
+  if (
+    isRevalidated &&
+    isPersonal(history.resource, exchange.request) &&
+    !mayRevalidate(history.resource, exchange.request)
+  )
+    return {
+      fault: `forbidden: a personal request revalidated ${isAnothers(history, exchange, response) ? "another user's body" : 'a response without a lifetime'}`,
+    };
   const isCertainHit = history.fetches.some((fetch) => isCertainlyFresh(history, fetch, exchange));
   if (isCertainHit && (exchange.fetches.length > 0 || response.status >= 400))
     return { fault: 'missed: a fresh response was stored' };
   if (response.status >= 400) return judgeError(history, exchange, response);
   const judgeContent = history.resource.route.isSeries ? judgeSeries : judgeObject;
   return { ...judgeContent(history, exchange, response), isCertainHit };
+}
+
+/** `stale-while-revalidate` alone allows serving a response, but does not make its validator tell users apart. */
+function mayRevalidate(resource: Resource, request: Request): boolean {
+  return lifetimeOf(resource, request) > 0 && hasLifetime(resource, request);
+}
+
+function isAnothers({ resource }: History, exchange: Exchange, response: Response): boolean {
+  return response.status === 200 && faultOfContent(resource, exchange, response) !== undefined;
 }
 
 // Property 1: nobody gets what the model forbids.
@@ -68,7 +103,9 @@ function judgeObject(history: History, exchange: Exchange, response: Response): 
   if (!source) return { fault: 'forbidden: the origin never sent this response' };
   const isShareable = others.some((fetch) => refusalOf(history, fetch, exchange) === undefined);
   if (own.length === 0 && !isShareable)
-    return { fault: `forbidden: ${refusalOf(history, source, exchange)}` };
+    return {
+      fault: `forbidden: ${refusalOf(history, source, exchange)}${editsSince(history, source, exchange).length > 0 ? ', after an edit' : ''}`,
+    };
   // A stale response may be served while the request's own fetch runs in the background.
   const used = isShareable ? own.filter(isNamed) : own;
   if (used.length > 0 && used.every(({ setsCookie }) => setsCookie) && !response.headers['set-cookie'])
@@ -94,6 +131,8 @@ function refusalOf(history: History, fetch: Fetch, exchange: Exchange): string |
     ({ effectiveAt, acknowledgedAt }) => fetch.arrivedAt < effectiveAt && acknowledgedAt < exchange.startedAt,
   );
   if (isInvalidated) return 'the response was invalidated';
+  if (editsSince(history, fetch, exchange).includes('domain'))
+    return 'the response is that of another hostname';
   return (
     refusalToStore(resource, fetch) ??
     refusalToMatch(resource, fetch.cause.request, exchange.request) ??
@@ -114,36 +153,59 @@ function refusalToStore(
   if (route.isSeries) return undefined;
   // The cookie of a 304 belongs to one client, but the body that it confirms was stored without a cookie.
   if (setsCookie && status !== 304 && !route.ignoresSetCookie) return 'the response sets a cookie';
-  if (needsPublicForCookie(resource, request))
-    return 'the first request had a cookie, and the response is not public';
-  return needsPublicForCredentials(resource, request)
-    ? 'the first request had credentials, and the response is not public'
-    : undefined;
+  return refusalByTable(resource, request);
 }
 
-function needsPublicForCookie(resource: Resource, request: Request): boolean {
-  return (
-    resource.route.identities === 'require-public' &&
-    hasCookie(resource, request) &&
-    (!says(resource, 'public') || isZeroExtended(resource))
-  );
+function refusalByTable(resource: Resource, request: Request): string | undefined {
+  if (!isMarkedFor(resource, request))
+    return 'the first request had credentials, and the response is not public';
+  if (!isPersonal(resource, request) || hasLifetime(resource, request)) return undefined;
+  return `the first request was personal, and ${hasLifetime(resource) ? 'only the policy gave a' : 'the response has no'} lifetime`;
 }
 
-function needsPublicForCredentials(resource: Resource, request: Request): boolean {
-  const isPublic = (says(resource, 'public') || says(resource, 's-maxage')) && !isZeroExtended(resource);
-  return hasCredentials(resource, request) && resource.route.authenticated === 'Private' && !isPublic;
+/** The rows of the manual's table. `marks`: the response needs one of these directives, and the policy's lifetimes do not apply. */
+const TABLE = {
+  anonymous: { marks: undefined },
+  'cookie or unknown header': { marks: undefined },
+  authorization: { marks: ['public', 's-maxage', 'must-revalidate'] },
+  login: { marks: ['public', 's-maxage'] },
+  'cookie under RequirePublic': { marks: ['public'] },
+} as const;
+
+function rowOf(resource: Resource, request: Request): keyof typeof TABLE {
+  const { route, carrier } = resource;
+  if (request.user === '') return 'anonymous';
+  if (route.identities === 'require-public' && hasCookie(resource, request))
+    return 'cookie under RequirePublic';
+  if (route.authenticator !== 'none')
+    return ({ Private: 'login', PerUser: 'anonymous', Shared: 'cookie or unknown header' } as const)[
+      route.authenticated
+    ];
+  if (carrier === 'authorization') return 'authorization';
+  return route.identities === 'key' ? 'anonymous' : 'cookie or unknown header';
 }
 
-/** `public, max-age=0` is no consent to the policy's lifetime. */
-function isZeroExtended(resource: Resource): boolean {
-  const isOfPolicy = resource.route.step !== 'filter-sets-ttl';
-  return isOfPolicy && secondsOf(resource, 'max-age') === 0 && lifetimeOf(resource) > 0;
+function isPersonal(resource: Resource, request: Request): boolean {
+  return rowOf(resource, request) !== 'anonymous';
+}
+
+function needsMark(resource: Resource, request: Request): boolean {
+  return TABLE[rowOf(resource, request)].marks !== undefined;
+}
+
+function isMarkedFor(resource: Resource, request: Request): boolean {
+  return TABLE[rowOf(resource, request)].marks?.some((mark) => says(resource, mark)) ?? true;
+}
+
+function hasLifetime(resource: Resource, ...requests: readonly Request[]): boolean {
+  return lifetimeOf(resource, ...requests) > resource.age || says(resource, 'stale-while-revalidate');
 }
 
 /** RFC 9111 §4 and §4.1. */
 function refusalToMatch(resource: Resource, first: Request, request: Request): string | undefined {
   const { route, vary } = resource;
   if (bypasses(resource, request)) return 'the request bypasses the cache';
+  if (first.site !== request.site) return 'the response is that of another rule';
   if (vary === '*') return 'the response has Vary: *';
   if (first.variant !== request.variant && (vary === 'variant' || vary === 'both' || route.isSeries))
     return 'the response is another variant';
@@ -156,35 +218,35 @@ function refusalToMatch(resource: Resource, first: Request, request: Request): s
 function refusalByAge(history: History, fetch: Fetch, exchange: Exchange): string | undefined {
   const { resource } = history;
   const { request } = exchange;
-  const lifetimeMs = lifetimeOf(resource) * 1000;
+  const lifetimeMs = lifetimeOf(resource, fetch.cause.request, request) * 1000;
   // Requests that waited for the fetch share its response, also if it arrives stale.
   const freshForMs = Math.max(0, lifetimeMs - resource.age * 1000);
   const leastAgeMs = exchange.startedAt - storedBy(fetch);
-  const isReload = says(request, 'no-cache') || secondsOf(request, 'max-age') === 0;
-  const allows = (use: StaleUse): boolean => allowsStale(resource, fetch, use);
+  const isReload = ['no-cache', 'max-age=0'].includes(request.cacheControl);
+  const allows = (use: StaleUse): boolean => allowsStale(resource, fetch, request, use);
   if (allows('ifError') && hasFailed(history, exchange)) return undefined;
   if (isReload && leastAgeMs > 0) return 'the client asked for a reload';
   if ((lifetimeMs > 0 && leastAgeMs < freshForMs) || allows('whileRevalidate')) return undefined;
+  if (lifetimeMs < lifetimeOf(resource) * 1000) return "the policy's lifetime does not hold with credentials";
   if (freshForMs <= 0) return 'the response was never fresh, and the origin did not confirm this request';
   return says(request, 'max-stale') && !forbidsStale(resource) ? undefined : 'the response is stale';
 }
 
 type StaleUse = 'whileRevalidate' | 'ifError';
 
-function allowsStale(resource: Resource, { cause: { request } }: Fetch, use: StaleUse): boolean {
+function allowsStale(resource: Resource, { cause }: Fetch, request: Request, use: StaleUse): boolean {
   if (says(resource, use === 'ifError' ? 'stale-if-error' : 'stale-while-revalidate')) return true;
   if (resource.route.stale !== use || forbidsStale(resource)) return false;
-  // The header that names the user makes no difference, unless it is in the key.
-  const isAnonymous = request.user === '' || (resource.carrier === 'tenant' && isKeyedByUser(resource));
-  return lifetimeOf(resource) > resource.age || isAnonymous || resource.cacheControl.includes('stale-');
+  if (hasLifetime(resource, cause.request, request)) return true;
+  return use === 'ifError' ? !needsMark(resource, request) : !isPersonal(resource, request);
 }
 
 function forbidsStale(resource: Resource): boolean {
   return ['no-cache', 'must-revalidate', 's-maxage'].some((directive) => says(resource, directive));
 }
 
-/** RFC 9111 §4.2.1, in seconds. */
-function lifetimeOf(resource: Resource): number {
+/** RFC 9111 §4.2.1, in seconds, as it holds between these requests. */
+function lifetimeOf(resource: Resource, ...requests: readonly Request[]): number {
   const { route } = resource;
   if (says(resource, 'no-cache')) return 0;
   const given =
@@ -198,7 +260,10 @@ function lifetimeOf(resource: Resource): number {
     overrideTTL: LONG,
     maxTTL: Math.min(given ?? 0, 1),
   };
-  return lifetimes[route.freshness];
+  return Math.min(
+    lifetimes[route.freshness],
+    requests.some((one) => needsMark(resource, one)) ? (given ?? 0) : Infinity,
+  );
 }
 
 /** The time by which the gateway has certainly finished with a fetch. */
@@ -243,7 +308,8 @@ function judgeError(history: History, exchange: Exchange, { status }: Response):
   const isOriginDown = history.fetches.some((fetch) => isFailure(fetch) && overlaps(fetch, exchange));
   if (status < 500 || !isOriginDown) return { fault: `failed: status ${status} from a healthy origin` };
   const hasFallback = history.fetches.some(
-    (fetch) => isCertainlyStored(history, fetch, exchange) && isCertainFallback(history.resource, fetch),
+    (fetch) =>
+      isCertainlyStored(history, fetch, exchange) && isCertainFallback(history.resource, fetch, exchange),
   );
   return isRead(exchange.request) && hasFallback
     ? { fault: 'missed: stale-if-error covers this failure' }
@@ -258,9 +324,13 @@ function overlaps({ arrivedAt, endedAt, cause }: Fetch, exchange: Exchange): boo
   return arrivedAt < exchange.endedAt && Math.max(endedAt, cause.endedAt) > exchange.startedAt;
 }
 
-/** An earlier failure counts, because the gateway backs off from a failing origin. */
-function hasFailed({ fetches }: History, { endedAt }: Exchange): boolean {
-  return fetches.some((fetch) => isFailure(fetch) && fetch.arrivedAt < endedAt);
+/** An earlier failure counts, because the gateway backs off, unless the response is not shared with this request. */
+function hasFailed({ resource, fetches }: History, exchange: Exchange): boolean {
+  const { request, endedAt } = exchange;
+  const backsOff = !isPersonal(resource, request) || hasLifetime(resource, request);
+  return fetches.some(
+    (fetch) => isFailure(fetch) && (backsOff ? fetch.arrivedAt < endedAt : overlaps(fetch, exchange)),
+  );
 }
 
 /** RFC 9110 §13.2.2 and §14. A server may ignore `Range`. */
@@ -285,7 +355,11 @@ function faultOfContent({ size }: Resource, exchange: Exchange, response: Respon
 
 function isCertainlyFresh(history: History, fetch: Fetch, exchange: Exchange): boolean {
   const { resource } = history;
-  if (!resource.route.isSeries && lifetimeOf(resource) - resource.age < LONG) return false;
+  if (
+    !resource.route.isSeries &&
+    lifetimeOf(resource, fetch.cause.request, exchange.request) - resource.age < LONG
+  )
+    return false;
   if (!isCertainlyStored(history, fetch, exchange)) return false;
   if (!resource.route.isSeries) return true;
   // An instant query has a short lifetime.
@@ -293,8 +367,19 @@ function isCertainlyFresh(history: History, fetch: Fetch, exchange: Exchange): b
   return first < last && from <= first && last <= to;
 }
 
-function isCertainFallback(resource: Resource, fetch: Fetch): boolean {
-  return lifetimeOf(resource) > resource.age && allowsStale(resource, fetch, 'ifError');
+function isCertainFallback(resource: Resource, fetch: Fetch, { request }: Exchange): boolean {
+  const { route, validator } = resource;
+  // A step may add an unknown header.
+  const isKept =
+    validator !== 'none' &&
+    route.step === 'none' &&
+    fetch.user === '' &&
+    !route.isSeries &&
+    !hasLifetime(resource);
+  return (
+    (isKept || lifetimeOf(resource, fetch.cause.request, request) > resource.age) &&
+    allowsStale(resource, fetch, request, 'ifError')
+  );
 }
 
 /** Whether the cache must hold the response of this fetch, or a later one, for this request. */
@@ -306,6 +391,8 @@ function isCertainlyStored(history: History, fetch: Fetch, exchange: Exchange): 
   if (!['', 'only-if-cached'].includes(request.cacheControl)) return false;
   if (refusalToStore(resource, fetch) ?? refusalToMatch(resource, first, request)) return false;
   if (isLeftOpen(resource, first, request)) return false;
+  if (editsSince(history, fetch, exchange).some((field) => field !== 'sites' && field !== 'isDecorated'))
+    return false;
   const isSince = (time: number): boolean => time > fetch.cause.startedAt && time < exchange.endedAt;
   const isLost = (time: number): boolean => route.cache === 'memory' || time < storedBy(fetch);
   if (changes.some(isSince) || restarts.filter(isSince).some(isLost)) return false;
@@ -331,6 +418,7 @@ function isWhole({ route, size }: Resource, fetch: Fetch): boolean {
 
 function mayRemove(resource: Resource, fetch: Fetch): boolean {
   if (fetch.method === 'HEAD' || fetch.status === 206 || fetch.setsCookie) return true;
+  if (lifetimeOf(resource, fetch.cause.request) < lifetimeOf(resource)) return true;
   return !isObserved(fetch) || refusalToStore(resource, fetch) !== undefined;
 }
 
@@ -344,7 +432,10 @@ function isLeftOpen(resource: Resource, first: Request, request: Request): boole
       route.identities === 'require-public' ||
       (route.authenticated === 'Shared' && variesByUser(resource))
     );
-  return route.step === 'filter-sets-ttl' || needsPublicForCredentials(resource, request);
+  return (
+    route.step === 'filter-sets-ttl' ||
+    (needsMark(resource, request) && route.authenticator !== 'none' && !isMarkedFor(resource, request))
+  );
 }
 
 // Facts about messages. A cookie or credential counts if the client sent it or the origin gets it.
@@ -354,10 +445,6 @@ function hasCookie({ carrier, route }: Resource, { user }: Request): boolean {
     user !== '' &&
     (carrier === 'cookie' || (route.step === 'filter-turns-tenant-into-cookie' && carrier === 'tenant'))
   );
-}
-
-function hasCredentials({ carrier, route }: Resource, { user }: Request): boolean {
-  return user !== '' && (carrier === 'authorization' || route.authenticator !== 'none');
 }
 
 function bypasses({ carrier, route }: Resource, { user }: Request): boolean {

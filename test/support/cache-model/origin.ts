@@ -18,6 +18,9 @@ import { type Resource, USERS, type Wave } from './plan.js';
 /** VictoriaMetrics selects a tenant with this header. */
 export const TENANT_HEADER = 'accountid';
 
+/** A header that the cache knows to be irrelevant, so that only the rules keep the sites apart. */
+export const SITE_HEADER = 'x-plugin-id';
+
 export function variantHeader({ route }: Resource, variant: number): readonly [string, string] {
   if (route.isSeries) return ['accept', variant === 0 ? 'application/json' : '*/*'];
   return ['accept-language', variant === 0 ? 'en' : 'de'];
@@ -25,21 +28,24 @@ export function variantHeader({ route }: Resource, variant: number): readonly [s
 
 export function representationOf(
   resource: Resource,
-  { user, variant }: { readonly user: string; readonly variant: number },
+  { user, variant, site }: { readonly user: string; readonly site: string; readonly variant: number },
   version: number,
   pod = 0,
 ): Representation {
   const owner = resource.isPersonal ? user : '';
-  const label = `${resource.id}:${owner || 'anonymous'}/${variant}:v${version}`;
-  // Without a lifetime, all users' files have one date. Otherwise the origin never confirms another user's.
+  const label = `${resource.id}${site}:${owner || 'anonymous'}/${variant}:v${version}`;
+  // Without a lifetime, all users' files can have one validator. Otherwise the origin never confirms another user's.
   const { freshness, step } = resource.route;
-  const hasOneDate =
-    freshness === 'none' && step !== 'filter-sets-ttl' && !/max-?age=[1-9]/.test(resource.cacheControl);
-  const seconds = version * 100 + (hasOneDate ? 0 : USERS.findIndex((name) => name === owner) * 2) + variant;
+  const mayCollide =
+    freshness === 'none' &&
+    step !== 'filter-sets-ttl' &&
+    !/max-?age=[1-9]|stale-while/.test(resource.cacheControl);
+  const seconds = version * 100 + (mayCollide ? 0 : USERS.findIndex((name) => name === owner) * 2) + variant;
   const validators = {
     none: '',
     etag: `"${label}"`,
     'etag-per-pod': `"${label}:${pod}"`,
+    'etag-for-all': mayCollide ? `"${variant}:v${version}"` : `"${label}"`,
     date: new Date(1_600_000_000_000 + seconds * 1000).toUTCString(),
   };
   return { label, validator: validators[resource.validator] };
@@ -111,7 +117,8 @@ export class Origin {
     const user = userOf(request, resource);
     const [name, second] = variantHeader(resource, 1);
     const variant = headers[name] === second ? 1 : 0;
-    const current = representationOf(resource, { user, variant }, changes.length, fetches.length % 2);
+    const site = /^([abc])\./.exec(String(headers.host))?.[1] ?? '';
+    const current = representationOf(resource, { user, variant, site }, changes.length, fetches.length % 2);
     const status = failure ?? statusOf(request, resource, current);
     const setsCookie =
       resource.setsCookie === 'always' || (resource.setsCookie === 'on-304' && status === 304);

@@ -32,6 +32,17 @@ export interface Route {
   readonly stale: 'none' | 'whileRevalidate' | 'ifError';
   readonly collapse: 'basic' | 'progressive' | 'off';
   readonly ignoresSetCookie: boolean;
+  /** Unnamed rules in this order. Each matches a header, and rewrites the hostname to `<site>.<domain>`. Empty for one plain rule. */
+  readonly sites: readonly string[];
+  readonly domain: string;
+  /** Adds a rule for another path at the top, a timeout and a response header, none of which can change a response. */
+  readonly isDecorated: boolean;
+  /** What changes in the manifests while the gateway runs. */
+  readonly edit: Partial<Route>;
+}
+
+export function edited(route: Route): Route {
+  return { ...route, ...route.edit };
 }
 
 /** One URL, or one query of a time series route. */
@@ -46,8 +57,8 @@ export interface Resource {
   /** The `Age` of its responses. */
   readonly age: number;
   readonly vary: 'none' | 'user' | 'variant' | 'both' | '*';
-  /** With `etag-per-pod`, two ETags alternate for one body. */
-  readonly validator: 'none' | 'etag' | 'etag-per-pod' | 'date';
+  /** With `etag-per-pod`, two ETags alternate for one body. With `etag-for-all`, all users' bodies have one ETag. */
+  readonly validator: 'none' | 'etag' | 'etag-per-pod' | 'etag-for-all' | 'date';
   readonly setsCookie: 'never' | 'always' | 'on-304';
   readonly size: number;
   readonly hasRanges: boolean;
@@ -61,6 +72,7 @@ export interface Request {
   /** Empty for an anonymous client. */
   readonly user: string;
   readonly variant: 0 | 1;
+  readonly site: string;
   readonly cacheControl: string;
   readonly range?: string | undefined;
   /** The version that the client holds, for `If-None-Match` or `If-Modified-Since`, and for `If-Range`. */
@@ -83,8 +95,8 @@ export interface Wave {
 
 export interface Scenario {
   readonly resource: Resource;
-  /** The gateway restarts between two phases, so that the second tier has to serve. */
-  readonly phases: readonly [readonly Wave[], readonly Wave[]];
+  /** The manifests are edited after the first phase. The gateway restarts after the second, so that the second tier has to serve. */
+  readonly phases: readonly [readonly Wave[], readonly Wave[], readonly Wave[]];
 }
 
 export interface Plan {
@@ -102,7 +114,7 @@ const POPULAR_OBJECTS = 4;
 
 export function planOf(seed: number): Plan {
   const dice = new Dice(seed);
-  const routes = Array.from({ length: ROUTES }, (_, index) => routeOf(dice, index));
+  const routes = Array.from({ length: ROUTES }, (_, index) => withEdit(dice, routeOf(dice, index)));
   const cold = routes.flatMap((route, index) =>
     Array.from({ length: COLD_OBJECTS / ROUTES }, (_, turn) =>
       coldScenario(dice, turn * ROUTES + index, route),
@@ -126,6 +138,10 @@ function plainRoute(index: number): Route {
     stale: 'none',
     collapse: 'basic',
     ignoresSetCookie: false,
+    sites: [],
+    domain: 'old',
+    isDecorated: false,
+    edit: {},
   };
 }
 
@@ -148,11 +164,28 @@ function routeOf(dice: Dice, index: number): Route {
   if (index % 5 === 0) return { ...common, isSeries: true };
   return {
     ...common,
-    freshness: dice.chance(70) ? 'none' : dice.pick('defaultTTL', 'minTTL', 'overrideTTL', 'maxTTL'),
+    freshness: dice.chance(50)
+      ? 'none'
+      : dice.pick('defaultTTL', 'defaultTTL', 'minTTL', 'overrideTTL', 'maxTTL'),
     stale: dice.pick('none', 'none', 'whileRevalidate', 'ifError'),
     collapse: dice.pick('basic', 'basic', 'progressive', 'off'),
     ignoresSetCookie: dice.chance(15),
   };
+}
+
+function withEdit(dice: Dice, route: Route): Route {
+  const ofRules = dice.pick<Route['edit']>(
+    { sites: ['a', 'b', 'c'] },
+    { sites: ['c', 'b'] },
+    { domain: 'new' },
+  );
+  if (dice.chance(25)) return { ...route, sites: ['b', 'c'], edit: ofRules };
+  const ofPolicy = dice.pick<Route['edit']>(
+    { identities: 'bypass' },
+    { identities: dice.pick('none', 'key', 'require-public') },
+    { freshness: 'none', ignoresSetCookie: false },
+  );
+  return { ...route, edit: dice.pick(ofPolicy, ofPolicy, { isDecorated: true }, {}) };
 }
 
 function carrierOf(dice: Dice, { authenticator, step }: Route): Resource['carrier'] {
@@ -167,6 +200,7 @@ function cacheControlOf(dice: Dice, { isSeries }: Route): string {
   return dice.pick(
     `max-age=${LONG}`,
     dice.pick(`max-age=${LONG}`, `public, max-age=${LONG}`, `s-maxage=${LONG}`),
+    dice.pick('', 'public', 'public', 'must-revalidate'),
     dice.pick('', '', 'max-age=0', 'no-cache', 'public, max-age=0', 'max-age=0, must-revalidate'),
     dice.pick(
       dice.pick('no-store', 'private', `private, max-age=${LONG}`),
@@ -185,7 +219,9 @@ function resourceOf(dice: Dice, id: number, route: Route): Resource {
     cacheControl: cacheControlOf(dice, route),
     age: !route.isSeries && route.freshness === 'none' && dice.chance(5) ? LONG + 1 : 0,
     vary: dice.chance(3) ? '*' : dice.pick('none', 'none', 'user', 'variant', 'both'),
-    validator: route.isSeries ? 'none' : dice.pick('etag', 'etag', 'etag', 'etag-per-pod', 'date', 'none'),
+    validator: route.isSeries
+      ? 'none'
+      : dice.pick('etag', 'etag-for-all', 'etag-for-all', 'etag-per-pod', 'date', 'none'),
     setsCookie: dice.chance(70) ? 'never' : dice.pick('always', 'on-304', 'on-304'),
     // A disk keeps bodies in files from 32 KiB, and large responses are stored in slices of 1 MiB.
     size: dice.chance(5) ? 2 * MIB + 4321 : dice.pick(300, 300, 5000, 70_000),
@@ -203,6 +239,7 @@ function requestOf(dice: Dice, resource: Resource, rangePercent: number): Reques
     protocol: dice.pick('h1', 'h1', 'h2'),
     user: dice.pick<string>('', ...USERS),
     variant: dice.chance(25) ? 1 : 0,
+    site: route.sites.length > 0 ? dice.pick('b', 'c') : '',
     cacheControl: '',
     window: [first, first + dice.pick(0, 20, 20, 300)],
     leaves: dice.chance(3),
@@ -241,7 +278,7 @@ function coldScenario(dice: Dice, id: number, route: Route): Scenario {
     wave(dice.pick(1100, 2200), true),
     wave(0, true),
   ];
-  return { resource, phases: [first, [wave(dice.roll(500), false), wave(0, true)]] };
+  return { resource, phases: [first, [wave(0, false)], [wave(dice.roll(500), false), wave(0, true)]] };
 }
 
 /** Both workers revalidate, replace and read one entry at the same time. */
@@ -259,9 +296,10 @@ function popularScenario(dice: Dice, id: number, route: Route): Scenario {
   };
   const requests = Array.from({ length: 12 }, (): Request => ({
     ...requestOf(dice, resource, 0),
+    user: dice.pick('', '', '', 'ann'),
     method: 'GET',
     cacheControl: '',
     leaves: false,
   }));
-  return { resource, phases: [[], [{ pauseMs: 0, origin: 'healthy', requests, repeats: 80 }]] };
+  return { resource, phases: [[], [], [{ pauseMs: 0, origin: 'healthy', requests, repeats: 80 }]] };
 }

@@ -39,16 +39,20 @@ export async function runRound(seed: number, only: readonly number[]): Promise<R
   });
   const origin = await Origin.start();
   const redis = HAS_REDIS ? await RedisServer.start() : undefined;
-  const gateway = await Gateway.create({ routes, originPort: origin.port, redisPort: redis?.port });
+  const setup = { routes, originPort: origin.port, redisPort: redis?.port };
+  const gateway = await Gateway.create(setup);
   const clients = new Clients(gateway.port, origin);
   try {
     await gateway.start();
     await Promise.all(plays.map(({ history, phases }) => play(history, phases[0], origin, clients)));
+    await gateway.edit(setup);
+    for (const { history } of plays) history.editedAt = performance.now();
+    await Promise.all(plays.map(({ history, phases }) => play(history, phases[1], origin, clients)));
     clients.disconnect();
     for (const { history } of plays) history.restarts.push(performance.now());
     await gateway.stop('SIGTERM');
     await gateway.start();
-    await Promise.all(plays.map(({ history, phases }) => play(history, phases[1], origin, clients)));
+    await Promise.all(plays.map(({ history, phases }) => play(history, phases[2], origin, clients)));
   } finally {
     clients.disconnect();
     await gateway.remove();

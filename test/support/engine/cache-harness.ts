@@ -18,6 +18,7 @@ import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { FakeExchange, routeEntryOf } from './fake-exchange.js';
 import type { RequestFixture } from './routing-fixture.js';
 import { privateStore } from './private-store.js';
+import { cacheOwnerOf } from '../../../src/shared/ir/cache-owner.js';
 
 export const START = Date.UTC(2026, 0, 2, 3, 4, 5);
 
@@ -41,9 +42,16 @@ export const CACHING_POLICY: CachePolicy = {
 };
 
 export function backendOf(policy: Partial<CachePolicy> = {}, upstream = 'Service/ns/a/80'): BackendEntry {
+  const backend = { weight: 1, upstream, filters: [] };
+  const rule = { index: 0, matches: [], filters: [], backends: [backend], timeouts: {} };
+  const current = cacheOwnerOf(
+    { route: '', rule, backend, policy: { ...CACHING_POLICY, ...policy } },
+    () => undefined,
+  );
   return {
     weight: 1,
     upstream: { key: upstream, choose: () => ({ status: 503, reason: 'none' }) },
+    cacheOwner: () => ({ current }),
     refusal: undefined,
     requestSteps: [],
     responseSteps: [],

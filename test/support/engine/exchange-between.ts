@@ -1,4 +1,4 @@
-import type { RetryPolicy } from '../../../src/shared/ir/http.js';
+import type { RetryPolicy } from '../../../src/shared/ir/upstream.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import type { DownstreamStream } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
 import { FieldList, type Fields } from '../../../src/engine/pipeline/exchange/message/fields.js';
@@ -7,7 +7,6 @@ import { HttpExchange } from '../../../src/engine/pipeline/exchange/http-exchang
 import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import type { ResponseTap, BackendEntry, RuleEntry } from '../../../src/engine/pipeline/exchange/exchange.js';
 import { RELAY, type SWALLOW } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
-import { DeadlineTimers } from '../../../src/engine/runtime/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import type {
   EndpointConnector,
@@ -206,7 +205,7 @@ export function exchangeBetween(options: Options = {}) {
       onRequestRefused: () => undefined,
     },
     counters: new Float64Array(16),
-    deadlines: new DeadlineTimers(wheel),
+    wheel,
   };
   const request = new PlainRequestHead({
     method,

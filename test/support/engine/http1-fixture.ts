@@ -21,7 +21,6 @@ import {
   DEFAULT_DOWNSTREAM_TIMEOUTS,
   type DownstreamTimeouts,
 } from '../../../src/engine/protocols/http1/http1-worker.js';
-import { DeadlineTimers } from '../../../src/engine/runtime/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
@@ -88,7 +87,7 @@ export class Http1Fixture {
       cache: options.cache,
       observer: this.#observer(),
       counters,
-      deadlines: new DeadlineTimers(wheel),
+      wheel,
     };
     this.runner = new HttpExchangeRunner(services);
     this.server = new Http1Server({

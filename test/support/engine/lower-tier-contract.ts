@@ -102,6 +102,26 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       for (const process of running.splice(0)) await process.close();
     });
 
+    it("gives an earlier release's record only to the configuration that looked for any first, until it is removed", async () => {
+      const addressOf = (successor: string) => ({
+        key: successor,
+        uri: uriOf('old'),
+        former: { key: 'old', owner: 'rule 0', successor },
+      });
+      const first = await start();
+      await first.store('old', 'body', { selectors: [{ name: 'cookie', value: 'secret', line: 'secret' }] });
+      const absent = { key: 'absent', owner: 'rule 0', successor: 'unchanged', sharesUrls: true };
+      expect(await first.host.loadFromTier({ ...addressOf('other'), former: absent })).to.equal(false);
+      const { host, memory } = await another(first);
+      expect(await host.loadFromTier(addressOf('edited'))).to.equal(false);
+      expect(await host.loadFromTier(addressOf('unchanged'))).to.equal(true);
+      expect(JSON.stringify(memory.lookup(cacheKeyOf('unchanged'))[0]?.response))
+        .to.contain('cookie')
+        .and.not.contain('secret');
+      await host.remove(addressOf('unchanged'));
+      expect(await host.backing.read({ key: 'old', uri: uriOf('old') })).to.equal(undefined);
+    });
+
     it('gives another process what one has stored, byte by byte', async () => {
       const first = await start();
       const bodies = { empty: '', small: 'x', large: 'y'.repeat(700_000) };

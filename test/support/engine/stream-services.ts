@@ -1,7 +1,10 @@
 import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import type { RelayServices } from '../../../src/engine/protocols/l4/relay-services.js';
-import { StreamEndpoints, type StreamEndpoint } from '../../../src/engine/backends/upstream/stream-endpoint.js';
+import {
+  StreamEndpoints,
+  type StreamEndpoint,
+} from '../../../src/engine/backends/upstream/stream-endpoint.js';
 import { UpstreamRegistry } from '../../../src/engine/backends/upstream/upstream-registry.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,6 +25,7 @@ interface Served {
   readonly options: Options;
   events: readonly PlannedEvent[];
   configuration: ProxyConfiguration;
+  namespaces?: ReadonlyMap<string, unknown>;
 }
 
 /** A running gateway that serves objects given as YAML. */
@@ -82,6 +84,7 @@ export class FixtureGateway {
     });
     const served: Served = { options, events: [], configuration: EMPTY_CONFIGURATION };
     const process = await createGateway(directory, options, (outcome) => {
+      served.namespaces = outcome.cluster.Namespace;
       served.events = outcome.events;
       served.configuration = outcome.configuration;
     });
@@ -99,6 +102,17 @@ export class FixtureGateway {
   replace(manifests: string): void {
     writeFileSync(join(this.#directory, 'all.part'), manifests);
     renameSync(join(this.#directory, 'all.part'), join(this.#directory, 'all.yaml'));
+  }
+
+  /** Replaces all objects, and resolves when they are served. A Namespace with a new name marks that revision. */
+  async serve(manifests: string): Promise<void> {
+    const name = randomUUID();
+    this.replace(`{apiVersion: v1, kind: Namespace, metadata: {name: ${name}}}\n---\n${manifests}`);
+    await until(() => this.#served.namespaces?.has(name) === true);
+  }
+
+  get hasCachePolicies(): boolean {
+    return this.#served.configuration.policies.some(({ handler }) => handler === 'proxycache');
   }
 
   get events(): readonly PlannedEvent[] {

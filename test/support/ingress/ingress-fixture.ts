@@ -12,6 +12,7 @@ import { expectSameResponse } from './same-response.js';
 import { FixtureGateway } from './fixture-gateway.js';
 import { type Response, FixtureService } from './fixture-service.js';
 import { migrated } from './migrated.js';
+import { releaseGateway, takeIdleGateway } from '../shared-gateways.js';
 
 const BASICS = `
 apiVersion: networking.k8s.io/v1
@@ -67,6 +68,7 @@ export class IngressFixture {
   #gateway: FixtureGateway | undefined;
   #migrated: FixtureGateway | undefined;
   readonly #isHttp3: boolean;
+  #isShared = false;
 
   constructor(protocol: ClientProtocol = 'TCP') {
     this.#isHttp3 = protocol === 'HTTP/3';
@@ -167,20 +169,37 @@ export class IngressFixture {
     const configuration = this.#isHttp3
       ? { ...options, defaults: { ...options.defaults, http3: true } }
       : options;
-    this.#gateway = await FixtureGateway.start(() => this.#manifestsWith(this.#services), configuration);
+    this.#isShared = Object.keys(configuration).length === 0;
+    this.#gateway = await this.#startGateway(() => this.#manifestsWith(this.#services), configuration);
     // The output of `migrate` has no fallback certificate, which HTTP/3 needs here.
     if (!isMigrated || this.#isHttp3) return;
     this.#twins.push(...this.#services.map((service) => service.twin()));
-    this.#migrated = await FixtureGateway.start(
+    this.#migrated = await this.#startGateway(
       async (ports) => migrated(await this.#manifestsWith(this.#twins), ports, configuration),
       configuration,
     );
   }
 
   async stop(): Promise<void> {
-    await this.#gateway?.stop();
-    await this.#migrated?.stop();
+    for (const gateway of [this.#gateway, this.#migrated])
+      if (gateway) await (this.#isShared ? releaseGateway(gateway) : gateway.stop());
+    this.#gateway = this.#migrated = undefined;
     for (const service of [...this.#services, ...this.#twins]) service.stop();
+  }
+
+  async #startGateway(
+    manifests: (ports: GatewayPorts) => Promise<string>,
+    configuration: FixtureOptions,
+  ): Promise<FixtureGateway> {
+    const gateway = this.#isShared && takeIdleGateway();
+    if (!gateway) return FixtureGateway.start(manifests, configuration);
+    try {
+      await gateway.serve(await manifests(gateway.ports));
+      return gateway;
+    } catch (error) {
+      await gateway.stop();
+      throw error;
+    }
   }
 
   async #manifestsWith(services: readonly FixtureService[]): Promise<string> {

@@ -44,7 +44,8 @@ function recordAt(object: unknown, ...path: readonly string[]): JsonObject {
 
 /** A translator and a leading InfrastructureWriter. They see the objects of the API only when a test calls `observe`. */
 export class ServiceCluster {
-  readonly clock = new ManualClock();
+  /** Long after the objects were created, so that no Service counts as newly restored. */
+  readonly clock = new ManualClock(Date.UTC(2027, 0, 1));
   readonly writer: InfrastructureWriter;
   /** `PATCH name` and `DELETE name`, in order. */
   readonly writes: string[] = [];

@@ -12,7 +12,7 @@ export function authenticationOf(
   key: string,
   { satisfy = 'all', ...methods }: MethodSettings,
 ): Authentication {
-  const upstreams = { http: () => 'auth' };
+  const upstreams = { called: () => 'auth' };
   const [control] = authentication.policy.build(
     { satisfy, methods },
     {
@@ -20,7 +20,7 @@ export function authenticationOf(
       name: key,
       settings: {},
       keepsPath: false,
-      upstreamOf: upstreams.http,
+      upstreamOf: upstreams.called,
       addressOf: (service: ServiceSettings<BackendTarget>, name) =>
         toServiceAddress(service, name, upstreams),
     },

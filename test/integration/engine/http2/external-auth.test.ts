@@ -6,14 +6,17 @@ import { SUSPENDED } from '../../../../src/engine/pipeline/exchange/contracts/st
 import { TimerWheel } from '../../../../src/engine/base/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import {
-  compileExternalAuth,
-  type CompiledAuthorization,
+  authorizationService,
+  ExternalAuthorization,
 } from '../../../../src/engine/pipeline/filters/external-auth/external-auth.js';
 import type { ExternalAuth } from '../../../../src/shared/ir/http-filter.js';
 import { decodeCheck, encodeVerdict, headerOf, type SeenCheck } from '../../../support/engine/ext-authz.js';
 import { FakeExchange, fieldsOf } from '../../../support/engine/fake-exchange.js';
 import { Http2Bench } from '../../../support/engine/http2-bench.js';
 import { until } from '../../../support/until.js';
+
+const compileExternalAuth = (...given: Parameters<typeof authorizationService>) =>
+  new ExternalAuthorization(given[0], authorizationService(...given));
 
 const FILTER: ExternalAuth = {
   type: 'external-auth',
@@ -82,10 +85,10 @@ describe('external authorization over gRPC', () => {
   async function run(
     exchange: FakeExchange,
     filter: Partial<ExternalAuth> = {},
-  ): Promise<CompiledAuthorization> {
+  ): Promise<ExternalAuthorization> {
     const compiled = compileExternalAuth({ ...FILTER, ...filter }, target, bench.wheel);
     const settled = new Promise<void>((resolve) => (exchange.onSettled = resolve));
-    expect(compiled.requestStep.run(exchange)).to.equal(SUSPENDED);
+    expect(compiled.run(exchange)).to.equal(SUSPENDED);
     await settled;
     return compiled;
   }
@@ -145,19 +148,19 @@ describe('external authorization over gRPC', () => {
       });
     const headers = { 'x-user': 'admin', 'x-tag': 'one', 'x-if-absent': 'old', cookie: 'c' };
     const exchange = new FakeExchange({ headers });
-    const { responseStep } = await run(exchange);
+    const { responseSteps } = await run(exchange);
     expect(fieldsOf(exchange.request.fields)).to.deep.equal({
       'x-tag': 'one | two | three',
       'x-if-absent': 'old',
       'x-user': 'alice',
     });
     const head = new PlainResponseHead(200, new FieldList(['set-cookie', 'own=1']));
-    responseStep?.run(exchange, head);
+    responseSteps[0]?.run(exchange, head);
     expect(head.fields.getAll('set-cookie')).to.deep.equal(['own=1']);
     // The exchange adds session cookies after all response steps.
     expect([...(exchange.sessionCookies?.values() ?? [])]).to.deep.equal([['a=1', 'b=2']]);
     const other = new PlainResponseHead(200);
-    responseStep?.run(new FakeExchange(), other);
+    responseSteps[0]?.run(new FakeExchange(), other);
     expect(fieldsOf(other.fields), 'another request').to.deep.equal({});
   });
 
@@ -218,14 +221,14 @@ describe('external authorization over gRPC', () => {
     const late = new FakeExchange();
     let nowMs = 0;
     const wheel = new TimerWheel(20, () => nowMs);
-    compileExternalAuth(FILTER, target, wheel).requestStep.run(late);
+    compileExternalAuth(FILTER, target, wheel).run(late);
     nowMs = 10_100;
     wheel.advance();
     await until(() => late.ended);
     expect(late.refusedWith?.status).to.equal(504);
     const none: UpstreamTarget = { key: 'u', choose: () => ({ status: 503, reason: 'no endpoint' }) };
     const alone = new FakeExchange();
-    compileExternalAuth(FILTER, none, bench.wheel).requestStep.run(alone);
+    compileExternalAuth(FILTER, none, bench.wheel).run(alone);
     await until(() => alone.ended);
     expect(alone.refusedWith?.status).to.equal(503);
     const dead = bench.connector(1);

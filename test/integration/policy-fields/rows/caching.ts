@@ -31,7 +31,7 @@ function late(_request: IncomingMessage, response: ServerResponse): void {
 
 /** The first response may not be stored, later ones may. */
 function firstForNobody(request: IncomingMessage, response: ServerResponse): void {
-  if (request.headers['x-first'] === undefined) late(request, response);
+  if (request.headers['x-purpose'] === undefined) late(request, response);
   else response.writeHead(200, { 'cache-control': 'no-store' }).end();
 }
 
@@ -269,7 +269,7 @@ export const CACHING_FIELDS: FieldRows = {
     policy: 'collapse: {hitForMissTTL: 0s}',
     backend: firstForNobody,
     look: async (visitor) => {
-      await visitor.sendRequest('/', { headers: { 'x-first': '1' } });
+      await visitor.sendRequest('/', { headers: { 'x-purpose': '1' } });
       return fetchesForTwo(visitor);
     },
     sees: 2,

@@ -69,6 +69,18 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     sees: 'kmiss hit',
     otherwise: 'kmiss kmiss',
   },
+  'key.ignoreHeaders': {
+    policy: 'provider: prometheus, key: {ignoreHeaders: [X-Nonce]}',
+    instead: 'provider: prometheus',
+    backend: prometheus,
+    look: (visitor) =>
+      visitor.results(
+        [range(START, START + 600), { 'x-nonce': '1' }],
+        [range(START, START + 600), { 'x-nonce': '2' }],
+      ),
+    sees: 'kmiss hit',
+    otherwise: 'kmiss kmiss',
+  },
   'timeSeries.retention': {
     policy: 'provider: prometheus, timeSeries: {retention: 1d}',
     instead: 'provider: prometheus',

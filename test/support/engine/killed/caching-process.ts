@@ -6,7 +6,7 @@ import type { TierOptions } from '../../../../src/engine/cache/tiers/tier-option
 import { CachingPool } from '../caching-pool.js';
 import { versionedBody } from './versioned-body.js';
 
-const [tier = '', first = '0'] = process.argv.slice(2);
+const [tier = '', first = '0', policy = '{}'] = process.argv.slice(2);
 const steady = first === 'steady' ? new Map<string, number>() : undefined;
 let latest = steady ? 0 : Number(first);
 const pool = new CachingPool({
@@ -14,6 +14,7 @@ const pool = new CachingPool({
   // Less than all responses take together, so that files are read as well as written.
   maxSizeBytes: 4 * 1024 * 1024,
   tier: JSON.parse(tier) as TierOptions,
+  policy: JSON.parse(policy) as object,
   origin: ({ url = '' }, response) => {
     if (url.startsWith('/hanging')) return;
     const version = steady?.get(url) ?? ++latest;

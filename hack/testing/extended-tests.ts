@@ -1,0 +1,27 @@
+/** The tests that `make test` leaves to `make test-all`. Every feature keeps an integration test outside this list. */
+import { TRANSPORT_NAMES } from '../../test/support/transports.js';
+
+/** Matches the full titles of repeats over further protocols and transports, and of tests that are marked `[extended]`. */
+export const EXTENDED_TITLES: string = [
+  ', over HTTP/3',
+  ...TRANSPORT_NAMES.slice(1).map((name) => `over the ${name} transport`),
+  String.raw`\[extended\]`,
+].join('|');
+
+/** Whole files, below `test/integration`. */
+export const EXTENDED_FILES: readonly string[] = [
+  // Load, and generated cases beyond the examples of the same feature
+  'access/pairwise',
+  'app/dead-endpoints',
+  'cli/diff-property',
+  'engine/*-stress',
+  'engine/time-series-crowds',
+  // Failing processes, disks and servers
+  'access/waf-operation',
+  'app/bad-renewal',
+  'cli/{end-of-access-log,stalled-log-reader}',
+  'engine/{blocked-worker,disk-limits,file-faults,grouped-writes,killed-process,redis-recovery,worker-pool}',
+  // Repeats with real processes or workers, or with another tier or transport
+  'cli/api-key-log',
+  'engine/{disk-cache-tls,popular-bodies}',
+].map((name) => `test/integration/${name}.test.ts`);

@@ -1,0 +1,4 @@
+/** The gateway reports an unhandled rejection as a bug, but mocha would ignore it. */
+process.on('unhandledRejection', (reason) => {
+  throw reason;
+});
