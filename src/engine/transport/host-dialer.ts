@@ -18,10 +18,15 @@ import { toTransportError } from './transport-faults.js';
 const PENALTY_MS = 30_000;
 /** For how long a name is refreshed after its last connection. */
 const IN_USE_MS = 3_600_000;
+/** The system's resolver reports no TTL, so a new connection starts a refresh of addresses that are this old. */
+const MIN_REFRESH_MS = 1_000;
 
 interface Host {
   readonly connections: Set<DialedConnection>;
   usedAt: number;
+  refreshedAt: number;
+  /** The number of connections so far, which decides the address that the next one tries first. */
+  dialed: number;
 }
 
 /**
@@ -75,28 +80,37 @@ export class HostDialer {
       if (host.connections.size > 0) host.usedAt = performance.now();
       else if (performance.now() - host.usedAt > IN_USE_MS) this.#hosts.delete(name);
     }
-    const due = [...this.#hosts].filter(([name]) => !this.#refreshing.has(name));
-    await Promise.all(due.map(([name, { connections }]) => this.#follow(name, connections)));
+    await Promise.all([...this.#hosts].map(([name, host]) => this.#follow(name, host)));
   }
 
-  async #follow(host: string, connections: ReadonlySet<DialedConnection>): Promise<void> {
-    this.#refreshing.add(host);
-    const { addresses, error } = await lookUpInTurn(() => this.resolver.refresh(host));
-    this.#refreshing.delete(host);
-    if (error === undefined) for (const connection of connections) connection.checkAddress(addresses);
+  async #follow(name: string, host: Host): Promise<void> {
+    if (this.#refreshing.has(name)) return;
+    this.#refreshing.add(name);
+    const { addresses, error } = await lookUpInTurn(() => this.resolver.refresh(name));
+    this.#refreshing.delete(name);
+    host.refreshedAt = performance.now();
+    if (error === undefined) for (const connection of host.connections) connection.checkAddress(addresses);
     // The name may no longer be configured. Its addresses are kept, and its next connection resumes the refresh.
-    else if (connections.size === 0) this.#hosts.delete(host);
+    else if (host.connections.size === 0) this.#hosts.delete(name);
   }
 
   async #resolveFor(connection: DialedConnection, options: ConnectOptions): Promise<void> {
-    const { address: host } = options;
-    const connections = this.#hosts.get(host)?.connections ?? new Set();
-    this.#hosts.set(host, { connections: connections.add(connection), usedAt: performance.now() });
-    connection.onClosed = () => connections.delete(connection);
-    const { addresses, error } = await this.resolver.resolve(host);
-    const usable = this.#usable(addresses, options);
+    const [{ address: name }, now] = [options, performance.now()];
+    const host = this.#hosts.get(name) ?? {
+      connections: new Set(),
+      usedAt: now,
+      refreshedAt: now,
+      dialed: 0,
+    };
+    this.#hosts.set(name, host);
+    host.connections.add(connection);
+    host.usedAt = now;
+    connection.onClosed = () => host.connections.delete(connection);
+    if (now - host.refreshedAt >= MIN_REFRESH_MS) void this.#follow(name, host);
+    const { addresses, error } = await this.resolver.resolve(name);
+    const usable = this.#usable(rotated(addresses, host.dialed++), options);
     if (usable.length > 0) connection.start(usable);
-    else connection.fail(lookupError(host, addresses[0], error));
+    else connection.fail(lookupError(name, addresses[0], error));
   }
 
   /** The check is on the addresses that are then dialed, so DNS rebinding cannot get around it. */
@@ -112,6 +126,13 @@ export class HostDialer {
     const failedAt = (address: string): number => this.#failedAt.get(`${address} ${port}`) ?? 0;
     return addresses.toSorted((one, other) => failedAt(one) - failedAt(other));
   }
+}
+
+/** Spreads connections over the addresses of the preferred family, as round-robin DNS does for clients without a cache. */
+function rotated(addresses: readonly string[], turn: number): readonly string[] {
+  const preferred = addresses.filter((address) => isIP(address) === isIP(addresses[0] ?? ''));
+  const first = turn % Math.max(preferred.length, 1);
+  return [...new Set([...preferred.slice(first), ...addresses])];
 }
 
 function lookupError(host: string, forbidden: string | undefined, error: unknown): TransportError {

@@ -82,6 +82,27 @@ for (const { name, make } of TRANSPORTS)
       expect(tried[0]).to.equal('127.0.0.6');
     });
 
+    it('spreads new connections over the IPv4 addresses of a name', async () => {
+      const port = await echoOn('127.0.0.2');
+      await echoOn('127.0.0.3', port);
+      records = ['127.0.0.2', '127.0.0.3', '::1'];
+      const addresses = [];
+      for (let count = 0; count < 4; count++) addresses.push((await dial(port)).address);
+      expect(addresses).to.deep.equal(['127.0.0.2', '127.0.0.3', '127.0.0.2', '127.0.0.3']);
+    });
+
+    it('starts a refresh with a new connection, so it leaves an old host that still accepts', async () => {
+      const port = await echoOn('127.0.0.2');
+      await echoOn('127.0.0.3', port);
+      records = ['127.0.0.2'];
+      // Only new connections may cause the lookup.
+      dialer.refresh = () => Promise.resolve();
+      const { seen } = await dial(port);
+      records = ['127.0.0.3'];
+      await until(async () => (await dial(port)).address === '127.0.0.3', 200);
+      expect(seen.isStale).to.equal(true);
+    });
+
     it('does not wait for an address that never responds', async () => {
       const silent = await silentPort();
       try {
