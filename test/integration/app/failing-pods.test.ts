@@ -25,7 +25,7 @@ class Pod {
   /** No other test listens on this address, so the port stays free during a restart. */
   readonly address = '127.0.74.1';
   port = 0;
-  status: number | 'hang' = 200;
+  status: number | 'hang' | 'stall' = 200;
   readonly held: ServerResponse[] = [];
   readonly #server = createServer((request, response) => {
     request.resume();
@@ -33,6 +33,7 @@ class Pod {
     if (request.url === '/slow' && this.status === 200) setTimeout(() => response.end(), 30);
     else if (request.headers['x-code']) response.writeHead(503).end(String(this.port));
     else if (this.status === 'hang' || request.url === '/hold') this.held.push(response);
+    else if (this.status === 'stall') response.write('.', () => this.held.push(response));
     else response.writeHead(this.status).end(String(this.port));
   });
 
@@ -98,6 +99,12 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
       policyOf('HTTPRoute', 'cached', { handler: 'proxycache' }, 'Cache'),
       ...site('pair', [bad, good], { concurrency: { maxRequests: 4, queueSize: 0 } }),
       ...site('strict', [bad, good], { concurrency, ejection: { consecutiveErrors: 1 }, keepAlive: false }),
+      ...site(
+        'unejected',
+        [bad, good],
+        { ejection: { consecutiveErrors: 100 } },
+        { timeouts: { request: '1s' } },
+      ),
       ...serviceOf('down', []),
       routeOf('down'),
       policyOf('HTTPRoute', 'down', {
@@ -160,9 +167,12 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
     for (const pod of pods) pod.crash();
   });
 
-  for (const algorithm of ALGORITHMS)
-    it(`gives a hanging pod only its share of the slots, with ${algorithm}`, async () => {
-      bad.status = 'hang';
+  for (const [algorithm, fault] of [
+    ...ALGORITHMS.map((one) => [one, 'hang'] as const),
+    ['rr', 'stall'] as const,
+  ])
+    it(`gives a pod that hangs ${fault === 'hang' ? 'before' : 'after'} its headers only its share of the slots, with ${algorithm}`, async () => {
+      bad.status = fault;
       let served = 0;
       for (let sent = 1; sent <= 40; sent++) {
         void send(algorithm).then(({ status }) => (served += Number(status === 200)));
@@ -199,6 +209,13 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
     for (let i = 0; i < 10; i++) await leaveRequest('strict');
     await queueIs('strict', { active: 0 });
     expect(await podsOf('strict')).to.have.length(2);
+  });
+
+  it('keeps POSTs from a pod that has lost a request, also before ejection removes it', async () => {
+    bad.status = 'hang';
+    await until(async () => (await sendMany(16, 'unejected')).includes(504));
+    await until(async () => !(await sendMany(16, 'unejected', { body: 'once' })).includes(504));
+    expect(bad.held.length, 'fewer errors than ejection needs').to.be.below(100);
   });
 
   it('ejects no pod for the status of its error pages', async () => {

@@ -25,7 +25,7 @@ export function httpConnectors(services: ConnectorServices): ConnectorFactory {
   const worker = new Http1UpstreamWorker(services);
   return (upstream, endpoint, tls, report) => {
     const { protocol, connectTimeoutMs, fastCgi = {}, isSingleUse = false } = upstream;
-    const reachability = new Reachability({ hasEjection: upstream.ejection !== undefined });
+    const reachability = new Reachability();
     const create = (transport: { readonly tls?: ClientTlsOptions }): EndpointConnector => {
       const options = { endpoint, reachability, connectTimeoutMs, ...transport };
       if (protocol === 'h2c') return new Http2Connector({ ...options, transport: network, wheel, counters });

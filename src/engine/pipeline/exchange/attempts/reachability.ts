@@ -30,8 +30,6 @@ export type EndpointHealth = 'healthy' | 'silent' | 'suspect' | 'avoided' | 'rec
 const clock = (): number => performance.now();
 
 export interface ReachabilityOptions {
-  /** Outlier ejection judges the requests of this endpoint, so only its connections and abandoned requests are judged here. */
-  readonly hasEjection?: boolean;
   readonly now?: () => number;
 }
 
@@ -42,7 +40,6 @@ export interface ReachabilityOptions {
  */
 export class Reachability {
   readonly #now: () => number;
-  readonly #hasEjection: boolean;
   /** Consecutive requests without a response. */
   #unanswered = 0;
   #suspectUntil = 0;
@@ -67,8 +64,7 @@ export class Reachability {
   #waitedMs = 0;
   #countedAt = 0;
 
-  constructor({ hasEjection = false, now = clock }: ReachabilityOptions = {}) {
-    this.#hasEjection = hasEjection;
+  constructor({ now = clock }: ReachabilityOptions = {}) {
     this.#now = now;
   }
 
@@ -134,7 +130,7 @@ export class Reachability {
 
   /** A trial counts as failed until its response arrives, because a hanging endpoint takes a whole timeout to show. */
   requested(now = this.#now()): void {
-    if (!this.#hasEjection && this.#requests++ === 0) this.#firstRequestAt = now;
+    if (this.#requests++ === 0) this.#firstRequestAt = now;
     this.#lastRequestAt = now;
     this.#wasSuspected = false;
     for (; this.#abandoned > 0 && now >= this.#abandonedDueAt; this.#abandoned--) this.#countUnanswered();
@@ -159,7 +155,7 @@ export class Reachability {
    * @param sentAt for a timeout, which says nothing about an endpoint that has responded since then
    */
   unanswered(sentAt = Infinity): void {
-    if (!this.#hasEjection && sentAt >= this.#respondedAt) this.#countUnanswered();
+    if (sentAt >= this.#respondedAt) this.#countUnanswered();
   }
 
   #countUnanswered(): void {
@@ -176,7 +172,7 @@ export class Reachability {
 
   /** A request was lost, although perhaps only to the end of an idle connection. */
   suspect(): void {
-    if (this.#hasEjection || this.#wasSuspected) return;
+    if (this.#wasSuspected) return;
     this.#wasSuspected = true;
     this.#suspectUntil = this.#now() + SUSPECT_MS;
   }

@@ -417,6 +417,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   #endStream(): void {
     this.stream = undefined;
+    this.#place?.queue.recordEnd(this.#place);
     this.release();
   }
 

@@ -31,8 +31,9 @@ const RETRY_AFTER = ['retry-after', '1'];
 const OVER_LIMIT = [...RETRY_AFTER, PROXY_STATUS, failureStatus({ kind: 'exhausted', detail: '' })];
 
 /**
- * The share of the slots, and of the queue, for an endpoint that does not respond while others do. Sessions and hash keys are
- * not spread evenly, so it is generous. It is at least half, so while a slot is free, requests wait for at most one endpoint.
+ * The share of the slots, and of the queue, for an endpoint that completes no response while others respond. Sessions and hash
+ * keys are not spread evenly, so it is generous. It is at least half, so while a slot is free, requests wait for at most one
+ * endpoint.
  */
 const MAX_ENDPOINT_SHARE = 3 / 4;
 /** For this long after a server error, an endpoint's successes make no other endpoint lag: it would attract their requests. */
@@ -140,15 +141,19 @@ export class BackendQueue {
     place.state = 'left';
   }
 
-  /** The response has begun. The request keeps its slot, but only those that await a response count against an endpoint. */
+  /** The response has begun. Errors are often fast, so they do not make the other endpoints lag. */
   recordResponse(place: Place, { status, fields }: Pick<ResponseHead, 'status' | 'fields'>): void {
     const { endpoint } = place;
     if (endpoint === undefined) return;
     const nowMs = this.#wheel.now();
     if (status >= 500) this.#failing.set(String(endpoint), true, nowMs + FAILING_MS);
     const isSuccess = status < 400 && (fields.get('grpc-status') ?? '0') === '0';
-    this.#counts.recordResponse(endpoint, isSuccess && !this.#failing.get(String(endpoint), nowMs));
-    this.#leaveEndpoint(place);
+    if (isSuccess && !this.#failing.get(String(endpoint), nowMs)) this.#counts.recordSuccess(endpoint);
+  }
+
+  /** Only a complete response shows that an endpoint gives its slots back. */
+  recordEnd({ endpoint }: Place): void {
+    if (endpoint !== undefined) this.#counts.resetLag(endpoint);
   }
 
   /** Called when a revision is served, which may bring endpoints or other settings. */
@@ -185,7 +190,7 @@ export class BackendQueue {
     if (!choice || isUnavailable(choice)) return choice ?? FOR_TURN;
     const hash = hashOf(choice.endpoint);
     // An idle endpoint has had no chance to respond.
-    if (this.#counts.heldBy(hash) === 0) this.#counts.recordResponse(hash, false);
+    if (this.#counts.heldBy(hash) === 0) this.#counts.resetLag(hash);
     const bound = target.usableCount === 1 ? Infinity : this.#boundOf(hash, limit);
     if (!this.#counts.takeEndpoint(hash, bound, reserved)) return FOR_ENDPOINT;
     place.endpoint = hash;

@@ -8,7 +8,7 @@ const NEXT_TICKET = 2;
 const SIGNAL = 3;
 /** The hash of the endpoint that was last found to hold all the slots that one endpoint may. */
 const CONTENDED = 4;
-/** The number of successful responses, and in the buckets of each endpoint that number at its latest response. */
+/** The number of successful responses, and in the buckets of each endpoint how many of them are not held against it. */
 const SUCCESSES = 5;
 const RESPONDED_AT = 6;
 const BUCKETS = 512;
@@ -79,19 +79,25 @@ export class QueueCounts {
     return Math.min(this.#sum(OWN_BUCKETS + firstBucket(hash)), this.#sum(OWN_BUCKETS + secondBucket(hash)));
   }
 
-  /** Errors are often fast, so they do not make the other endpoints lag. */
-  recordResponse(hash: number, isSuccess: boolean): void {
-    const successes = Atomics.add(this.#cells, SUCCESSES, Number(isSuccess)) + Number(isSuccess);
+  /** A successful response has begun, which makes all other endpoints lag. */
+  recordSuccess(hash: number): void {
+    Atomics.add(this.#cells, SUCCESSES, 1);
+    Atomics.add(this.#cells, RESPONDED_AT + firstBucket(hash), 1);
+    Atomics.add(this.#cells, RESPONDED_AT + secondBucket(hash), 1);
+  }
+
+  resetLag(hash: number): void {
+    const successes = Atomics.load(this.#cells, SUCCESSES);
     Atomics.store(this.#cells, RESPONDED_AT + firstBucket(hash), successes);
     Atomics.store(this.#cells, RESPONDED_AT + secondBucket(hash), successes);
   }
 
-  /** The successful responses of other endpoints since the latest response of this one. The count wraps around. */
+  /** The successful responses of other endpoints since this one has completed a response. The count wraps around. */
   lagOf(hash: number): number {
     const first = Atomics.load(this.#cells, RESPONDED_AT + firstBucket(hash));
     const second = Atomics.load(this.#cells, RESPONDED_AT + secondBucket(hash));
     const successes = Atomics.load(this.#cells, SUCCESSES);
-    return Math.max((successes - first) >>> 0, (successes - second) >>> 0);
+    return Math.max((successes - first) | 0, (successes - second) | 0, 0);
   }
 
   /** Counts a slot for an endpoint that holds fewer than `max`. If requests wait for that endpoint, `reserved` are left to them. */

@@ -73,7 +73,7 @@ describe('BackendQueue', () => {
       const peak = { total: 0, pod: 0 };
       const send = (place: Place): void => {
         // Only a fourth pod responds, so the bound applies to these three.
-        new QueueCounts(memory).recordResponse(0, true);
+        new QueueCounts(memory).recordSuccess(0);
         peak.total = Math.max(peak.total, sent.add(place).size);
         peak.pod = Math.max(peak.pod, [...sent].filter((one) => open.get(one) === open.get(place)).length);
       };

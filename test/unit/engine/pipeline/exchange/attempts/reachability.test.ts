@@ -86,25 +86,6 @@ describe('Reachability', () => {
     }
   });
 
-  it('leaves the requests to outlier ejection where that is configured', () => {
-    const ejected = new Reachability({ hasEjection: true });
-    for (let request = 0; request < 9; request++) ejected.unanswered();
-    expect(ejected.isAvoided).to.equal(false);
-  });
-
-  it('judges abandoned requests at their deadline also with ejection', () => {
-    let ms = 1;
-    const ejected = new Reachability({ hasEjection: true, now: () => ms });
-    for (let request = 0; request < 3; request++) ejected.abandoned(15_000);
-    ejected.requested();
-    expect(ejected.isAvoided).to.equal(false);
-    ms += 15_000;
-    ejected.requested();
-    expect(ejected.isAvoided).to.equal(true);
-    ejected.responded();
-    expect(ejected.isAvoided).to.equal(false);
-  });
-
   it('does not avoid a busy endpoint that keeps accepting connections', () => {
     reachability.beginConnecting();
     for (let client = 0; client < 20; client++) connect(200, 'succeeded');
