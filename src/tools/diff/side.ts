@@ -24,7 +24,13 @@ export class Side {
   readonly candidatesOf = memoized((host: VirtualHost) => this.#candidatesOf(host));
   readonly #routes: ReadonlyMap<string, HttpRoute>;
 
-  constructor(configuration: ProxyConfiguration, services: ClusterSnapshot['Service']) {
+  constructor(translated: ProxyConfiguration, services: ClusterSnapshot['Service']) {
+    // Translation shares equal rules between routes, but each route has its own cache entries.
+    const routes = [...translated.routes].map((one) => ({
+      ...one,
+      rules: one.rules.map((rule) => ({ ...rule })),
+    }));
+    const configuration = { ...translated, routes };
     const sections = sectionsOf(configuration);
     const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sections);
     this.#routes = sections.routes;

@@ -53,6 +53,19 @@ describe('diff, for policies', () => {
       ).to.equal(isEmptied);
     });
 
+  it('tells the caches of routes with equal rules apart', () => {
+    const site = (name: string, host = name): string => `
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: ${name}, namespace: shop}
+spec: {parentRefs: [{name: shop}], hostnames: [${host}.example.com], rules: [{backendRefs: [{name: shop, port: 80}]}]}
+---${cached('').replace('shop-cache', name).replace('name: shop}', `name: ${name}}`)}---`;
+    const emptied = (before: string, after: string) =>
+      diffOf(before, after, OPTIONS).findings.filter(({ message }) => message.includes('empty cache')).length;
+    expect(emptied(site('a'), site('a') + site('b'))).to.equal(0);
+    expect(emptied(site('a') + site('z'), site('c', 'a') + site('z'))).to.equal(1);
+  });
+
   it('fails the recipe of the guide when the cookie bypass is removed, and names the field of the manifest', () => {
     const failOn =
       /--fail-on (\S+) > comment/.exec(readFileSync('docs/guides/diff.md', 'utf8'))?.[1]?.split(',') ?? [];
