@@ -47,13 +47,26 @@ describeOverProtocols('a further call of ExternalAuth', function (protocol) {
       fixture.cache(name, { requestHeaders: { 'X-Tenant': tenant } });
     }
     fixture.traffic('service', { authentication: { service: ref('admins') } });
-    await fixture.start();
+    fixture.filter('idle', 'export function onRequest() {}');
+    fixture.filter('reader', 'export function onRequest(request) { request.headers.get("x-role"); }');
+    for (const name of ['idle', 'reader']) {
+      fixture.route(name, [{ filters: [ROLES] }]);
+      fixture.traffic(name, { filters: [{ name }], requestRewriter: [['header', 'set', 'X-Tenant', 'own']] });
+    }
+    await fixture.start(1, { defaults: { filters: true } });
   });
 
   after(() => fixture.stop());
 
   it("replaces the token, and removes the role that the client's tenant gave", async () => {
     expect((await send('other')).body).to.equal(`other,,${tokens}`);
+  });
+
+  it('is not needed for a header that a rewrite sets for the service, although it waits for a filter', async () => {
+    for (const name of ['idle', 'reader']) {
+      const next = tokens + 1;
+      expect((await send(name, { 'x-tenant': 'closed' })).body, name).to.equal(`own,admin,${next}`);
+    }
   });
 
   it('has a later service check the new identity', async () => {

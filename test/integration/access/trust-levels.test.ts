@@ -247,3 +247,30 @@ describe('the owners of ListenerSets and routes', () => {
     expect((await send('shared', '/a', { 'x-key': 'open' })).status).to.equal(204);
   });
 });
+
+describe("a token that the Gateway's login replaces", () => {
+  const fixture = new AccessFixture();
+
+  before(async () => {
+    const backendRef = { name: 'checker', port: 80 };
+    const http = { allowedHeaders: ['X-Auth-Token', 'X-Role'] };
+    fixture.service('checker', ({ headers }, response) =>
+      response.writeHead(headers['x-auth-token'] === 'outer' && !headers['x-role'] ? 200 : 401).end(),
+    );
+    fixture.service('issuer', (_request, response) => response.setHeader('x-auth-token', 'inner').end());
+    fixture.service('app', ({ headers }, response) => response.end(headers['x-auth-token']));
+    fixture.listenerFilters = {
+      requests: [{ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef, http } }],
+    };
+    const service = { backendRef: { name: 'issuer', port: 80 }, responseHeaders: ['X-Auth-Token', 'X-Role'] };
+    fixture.gatewayTraffic({ authentication: { service } });
+    fixture.route('plain');
+    await fixture.start();
+  });
+  after(() => fixture.stop());
+
+  it("reaches the listener's service, unlike the client's role", async () => {
+    const headers = { 'x-auth-token': 'outer', 'x-role': 'admin' };
+    expect(await fixture.send({ host: 'plain.test', headers })).to.include({ status: 200, body: 'inner' });
+  });
+});

@@ -13,7 +13,7 @@ import { toExactLength } from '../../../shared/util/collections/collections.js';
 import type { RuleEntry } from '../exchange/exchange.js';
 import { type CompiledFilters, compileFilters, type FilterServices } from '../filters/compile-filters.js';
 import type { ControlSlots } from './control-slot.js';
-import { identityRemoval, removalPosition, sourcesOf } from './identity-headers.js';
+import { credentialsFor, identityRemoval, removalPosition, sourcesOf } from './identity-headers.js';
 import { continuing } from './interactions/edits.js';
 import { StepInteractions } from './interactions/step-interactions.js';
 import { claimForListener, claimForRule, SEAL, showingTo } from './trust-steps.js';
@@ -40,10 +40,11 @@ function compileListener(
 ): CompiledSteps {
   const { filters, trustLevels = {}, listenerLevel } = rule;
   const sources = Object.entries(trustLevels).map(([key, owner]) => ({ slot: slots.slotOf(key), owner }));
+  const own = servicesOf([rule]);
   return {
     ...compileFilters(filters, services),
     claimCredentials: both(
-      identityRemoval([...sources, ...sourcesOf(servicesOf([rule]))]),
+      identityRemoval([...sources, ...sourcesOf(own), credentialsFor(own, listenerLevel)]),
       claimForListener(listenerLevel, trustLevels, slots),
     ),
   };

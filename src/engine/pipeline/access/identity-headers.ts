@@ -58,6 +58,12 @@ export function sourcesOf(
   ];
 }
 
+/** The services of a listener verify the client's keys and tokens before a later authenticator replaces them. */
+export function credentialsFor(services: readonly ExternalAuth[], owner: TrustLevel): IdentitySource {
+  const names = services.flatMap((one) => one.allowedRequestHeaders).filter(isCredentialName);
+  return { slot: { control: { identityFields: new IdentityFields([], names) } }, owner };
+}
+
 /** Removes the headers that are due before the step at `at`. */
 export function identityRemoval(
   all: readonly IdentitySource[],
