@@ -20,12 +20,14 @@ import {
   isControl,
   isExternalAuth,
   isPolicyFilter,
+  isPolicyRewrite,
   isPrecheck,
   lateRewrites,
   isTricksterFilter,
   type RuleControl,
   stepsOf,
 } from '../../shared/ir/request-order.js';
+import type { BlockSettings } from '../../shared/ir/snippet.js';
 import { someField } from '../../shared/util/some-field.js';
 import { routeId } from '../diagnostics/object-ids.js';
 import { isSeenBy, pathsOf } from '../../shared/ir/merge-guards.js';
@@ -37,6 +39,10 @@ type Finding = readonly [severity: FileProblem['severity'], message: string];
 /** Narrower than `isCredentialName`, because a warning fails `--strict`. */
 const CREDENTIAL_NAME = /^(authorization|cookie)$|(token|api-?key|secret)$/;
 const PROXY_HEADERS = 'snippet-proxy-headers';
+const URL_BEFORE_SERVICE: Finding = [
+  'note',
+  "rewrites the URL before ExternalAuth. This can open access if the service decides by the client's URL: rewrite it in a filter after ExternalAuth in that case",
+];
 
 export function stepOrderWarnings(
   { objects }: FilesState,
@@ -146,7 +152,10 @@ function editsBeforeGuards(rule: HttpRule, controlOf: ControlOf): readonly Findi
   return pathsOf(rule).flatMap((path) =>
     path.flatMap((guard, position) =>
       path.slice(0, position).flatMap((step): readonly Finding[] => {
-        if (guard.type === 'external-auth') return beforeService(step, guard, controlOf);
+        if (guard.type === 'external-auth')
+          return step.type === 'control' && isPolicyRewrite(step)
+            ? rewriteBefore(step, guard, rule, controlOf)
+            : beforeService(step, guard, controlOf);
         const filter = listedFilter(guard, controlOf);
         if (!filter || step.type !== 'rewrite' || !step.path) return [];
         const checksPath = /\b(pathname|href)\b/.test(filter.code) && responsesOf(filter) > 0;
@@ -159,6 +168,48 @@ function editsBeforeGuards(rule: HttpRule, controlOf: ControlOf): readonly Findi
       }),
     ),
   );
+}
+
+/** The request rewriter or `proxy_set_header` of a policy, which precedes the filters of the rule. */
+function rewriteBefore(
+  { key }: RuleControl,
+  service: ExternalAuth,
+  rule: HttpRule,
+  controlOf: ControlOf,
+): readonly Finding[] {
+  const control = controlOf(key);
+  const instructions = control?.type === 'rewriter' ? control.instructions : [];
+  const [editor, names] =
+    key === PROXY_HEADERS
+      ? ['proxy_set_header', constantHeadersOf(snippetsOf(rule, controlOf))]
+      : [
+          'a request rewriter',
+          instructions.flatMap(([what, how = '', name = '']) =>
+            what === 'header' && /^(set|expand|append)$/.test(how) ? name.toLowerCase() : [],
+          ),
+        ];
+  return [
+    ...names
+      .filter((name) => CREDENTIAL_NAME.test(name) && receivesHeader(service, name))
+      .map((name): Finding => [
+        'warning',
+        `has ${editor} that sets ${name} before ExternalAuth, so the service does not check the client's credentials. This can open access. Set it in a filter after ExternalAuth`,
+      ]),
+    ...(instructions.some(([what = '']) => /^(path|params?)$/.test(what)) ? [URL_BEFORE_SERVICE] : []),
+  ];
+}
+
+/** A variable usually passes the client's own value on, and the headers for `proxy_pass` are set after the call. */
+function constantHeadersOf(part: unknown): readonly string[] {
+  if (typeof part !== 'object' || part === null) return [];
+  const { proxyHeaders = [], proxyPass }: BlockSettings = part;
+  const constants = proxyHeaders.filter(
+    ({ value }) => value.join('') !== '' && value.every((text) => typeof text === 'string'),
+  );
+  return [
+    ...(proxyPass ? [] : constants.map(({ name }) => name)),
+    ...Object.values(part).flatMap(constantHeadersOf),
+  ];
 }
 
 function beforeService(
@@ -174,23 +225,8 @@ function beforeService(
         `runs ${titleOf(filter)} before ExternalAuth. This can open access: its own responses need no login, and the service checks its edits. Unless that is intended, list ExternalAuth first`,
       ],
     ];
-  const control = step.type === 'control' ? controlOf(step.key) : undefined;
-  if (control?.type === 'rewriter')
-    return control.instructions
-      .flatMap(([what, how, name = '']) => (what === 'header' && how === 'set' ? name.toLowerCase() : []))
-      .filter((name) => CREDENTIAL_NAME.test(name) && receivesHeader(service, name))
-      .map((name) => [
-        'warning',
-        `has a request rewriter that sets ${name} before ExternalAuth, so the service does not check the client's credentials. This can open access. Set it in a filter after ExternalAuth`,
-      ]);
   if (!isSeenBy(service, step)) return [];
-  if (step.type !== 'request-headers')
-    return [
-      [
-        'note',
-        "rewrites the URL before ExternalAuth. This can open access if the service decides by the client's URL: list ExternalAuth first in that case",
-      ],
-    ];
+  if (step.type !== 'request-headers') return [URL_BEFORE_SERVICE];
   const names = modifiedHeaders(step).filter((name) => name === 'host' || receivesHeader(service, name));
   const changes = `changes ${names.join(', ')} before ExternalAuth`;
   return names.some((name) => CREDENTIAL_NAME.test(name))

@@ -117,6 +117,18 @@ describe('steps that see other data than expected', () => {
       policy('requestRewriter: [[header, set, Authorization, a]]'),
     ],
     [
+      'a rewriter that expands a token',
+      'sets authorization before',
+      route(AUTH),
+      policy('requestRewriter: [[header, expand, Authorization, a]]'),
+    ],
+    [
+      'a snippet that sets a token',
+      'proxy_set_header that sets authorization before',
+      route(AUTH),
+      policy(snippet('proxy_set_header Authorization "Bearer a";')),
+    ],
+    [
       'a precheck that serves content',
       'as a precheck before authentication',
       route(''),
@@ -139,8 +151,11 @@ describe('steps that see other data than expected', () => {
     });
 
   it('validate only notes that a common order can open access', () => {
-    for (const first of [REWRITE, OTHER]) {
-      const { text, exitCode } = validate([route(`${first}, ${AUTH}`), BLOCKER]);
+    for (const objects of [
+      ...[REWRITE, OTHER].map((first) => [route(`${first}, ${AUTH}`), BLOCKER]),
+      [route(AUTH), policy('requestRewriter: [[path, replace, /admin/, /]]')],
+    ]) {
+      const { text, exitCode } = validate(objects);
       expect(text).to.match(/note: .*before ExternalAuth. This can open access/);
       expect(exitCode, text).to.equal(0);
     }
@@ -177,6 +192,11 @@ describe('steps that see other data than expected', () => {
       [route(`${AUTH}, ${SCRIPT}`), policy(FILTERS)],
       [route(AUTH), policy(`${snippet('more_set_headers "X-A: 1";')}, ${FILTERS}`)],
       [route(MIRROR, AUTH)],
+      [route(AUTH), policy(snippet('proxy_set_header Authorization $http_authorization;'))],
+      [
+        route('', AUTH.replace('http: {', 'http: {allowedHeaders: [X-User], ')),
+        policy("rateLimits: [{limit: 1, window: 1s, keys: ['header:x-user']}]"),
+      ],
       ON_SET,
     ]) {
       const { text, exitCode } = validate(objects);

@@ -58,9 +58,16 @@ function lateHeadersOf({ route }: ResolvedRoute): readonly LateHeader[] {
     .flatMap(({ index, backends }) =>
       backends
         .flatMap(({ filters }) => filters)
-        .flatMap(({ filter }) => filter.externalAuth?.http?.allowedResponseHeaders ?? [])
+        .flatMap(({ filter }) => headersSetBy(filter))
         .map((name) => ({ index, name })),
     );
+}
+
+/** A service that also receives a header may return the client's value, by which a limit can count. */
+function headersSetBy({ externalAuth }: FilterNode['filter']): readonly string[] {
+  const { allowedHeaders = [], allowedResponseHeaders = [] } = externalAuth?.http ?? {};
+  const received = allowedHeaders.map((name) => name.toLowerCase());
+  return allowedResponseHeaders.filter((name) => !received.includes(name.toLowerCase()));
 }
 
 /** An earlier authenticator may set the same value, so only requests show whether a rule with one fails. */
