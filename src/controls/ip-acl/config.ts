@@ -27,6 +27,13 @@ export interface IpAcl extends KeyedControl {
   readonly status: number;
 }
 
+/** In standalone mode, an ACL that responds to everyone with 500 stands in for a policy that cannot be read. Returns the cause. */
+export function invalidPolicyOf({ key, status, default: usual, allow }: IpAcl): string | undefined {
+  return status === 500 && usual === 'deny' && allow.length === 0
+    ? `the policy ${key.slice(key.indexOf('/') + 1)} denies every request, as an invalid policy file does`
+    : undefined;
+}
+
 const ALLOW = 1;
 const DENY = 2;
 

@@ -5,7 +5,7 @@ import {
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
-import { addressFilterOf, type IpAcl } from './config.js';
+import { addressFilterOf, invalidPolicyOf, type IpAcl } from './config.js';
 
 /** Allows or denies requests by IP address. */
 export class AddressGuard implements CompiledControl {
@@ -16,7 +16,7 @@ export class AddressGuard implements CompiledControl {
   constructor(acl: IpAcl) {
     this.#acl = acl;
     this.#allows = addressFilterOf(acl);
-    this.#detail = `the client IP is denied by ${acl.key}`;
+    this.#detail = invalidPolicyOf(acl) ?? `the client IP is denied by ${acl.key}`;
   }
 
   isAllowed(exchange: StepExchange): boolean {

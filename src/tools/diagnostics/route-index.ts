@@ -1,5 +1,5 @@
 import { titleOf } from '../../controls/definitions.js';
-import type { AccessControl } from '../../shared/ir/access-control.js';
+import { invalidPolicyOf } from '../../controls/ip-acl/config.js';
 import type { HttpMatch, HttpRoute, HttpRule, VirtualHost, WeightedBackend } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -42,7 +42,7 @@ export class RouteIndex {
   readonly #upstreams: ReadonlyMap<string, Upstream>;
   /** Cache names by policy key. */
   readonly #caches: ReadonlyMap<string, string>;
-  readonly #closedControls: ReadonlySet<string>;
+  readonly #closedControls: ReadonlyMap<string, string | undefined>;
   /** By control key. */
   readonly #controlTitles: ReadonlyMap<string, string>;
   #refusals: readonly { readonly id: string; readonly text: string }[] | undefined;
@@ -51,7 +51,11 @@ export class RouteIndex {
   constructor(configuration: ProxyConfiguration, policies: PolicyIndex) {
     const { routes, virtualHosts, upstreams } = configuration;
     this.#policies = policies;
-    this.#closedControls = new Set(configuration.accessControls.filter(isClosed).map(({ key }) => key));
+    this.#closedControls = new Map(
+      configuration.accessControls.flatMap((one) =>
+        one.type === 'ip-acl' ? [[one.key, invalidPolicyOf(one)] as const] : [],
+      ),
+    );
     this.#controlTitles = new Map(
       configuration.accessControls.map((control) => [control.key, titleOf(control)] as const),
     );
@@ -142,12 +146,8 @@ export class RouteIndex {
   }
 
   #refusalOf({ refusal, accessControls = [] }: HttpRule): Refusal | undefined {
-    const closed = accessControls.find((key) => this.#closedControls.has(key));
-    if (refusal || closed === undefined) return refusal;
-    return {
-      status: 500,
-      reason: `the policy ${closed.slice(closed.indexOf('/') + 1)} denies every request, as an invalid policy file does`,
-    };
+    const [reason] = accessControls.flatMap((key) => this.#closedControls.get(key) ?? []);
+    return refusal ?? (reason === undefined ? undefined : { status: 500, reason });
   }
 
   /** Whether a route sends requests to a backend, which it does not with weight 0. */
@@ -266,16 +266,6 @@ export function listenerViews(
 function boundHost(address: string): string {
   if (address === '' || address === '::') return '*';
   return address.includes(':') ? `[${address}]` : address;
-}
-
-/** In standalone mode, an ACL that responds to everyone with 500 stands in for a policy that cannot be read. */
-function isClosed(control: AccessControl): boolean {
-  return (
-    control.type === 'ip-acl' &&
-    control.status === 500 &&
-    control.default === 'deny' &&
-    control.allow.length === 0
-  );
 }
 
 /** Header and query values may be secrets, so only their names appear. */
