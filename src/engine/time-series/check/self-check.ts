@@ -21,6 +21,8 @@ const FINAL_MS = 15 * MINUTE_MS;
 /** The long lifetime is a multiple of the short one, so that both end at the same refresh. */
 const PUNCTUAL = { shortMs: 5 * MINUTE_MS, longMs: 15 * MINUTE_MS };
 const NEW_OR_LATE = { shortMs: 2 * MINUTE_MS, longMs: 5 * MINUTE_MS };
+/** A refresh can store final steps after recent ones that are still in use. They are this old when those have expired. */
+const NEWEST_MS = FINAL_MS + 2 * PUNCTUAL.longMs;
 /** Data is not equally late every time. */
 const LATENESS_MARGIN = 1.25;
 /** The least time between two repeated requests of a query. */
@@ -84,16 +86,18 @@ export class SelfCheck {
 
   /**
    * The stored parts of a range, without the steps that were fetched too early according to what has been learned
-   * since. Recent steps after a gap are left out too, so that one request fetches the gap and the newest steps.
+   * since. The newest parts after a gap are left out too, so that one request fetches the gap and the newest steps.
    */
   usable(requested: CheckedWindow, range: StepRange, parts: readonly SeriesPart[]): readonly SeriesPart[] {
     let next = Math.max(range.from, requested.storable.from);
+    const { plan, seriesQuery, requestedAtMs } = requested;
+    const newest = isEnabled(plan) ? lastStepBefore(seriesQuery, requestedAtMs - NEWEST_MS) : Infinity;
     return parts.flatMap((part) => {
       const isRecent = part.lifetimeMs !== undefined;
       const to = isRecent ? Math.min(part.to, this.lastArrived(requested, part.fetchedAtMs)) : part.to;
-      if (to < part.from || (isRecent && part.from > next)) return [];
+      if (to < part.from || (part.from > next && (isRecent || part.from > newest))) return [];
       next = Math.max(next, to + 1);
-      return cropPart(part, { from: part.from, to }, requested.seriesQuery);
+      return cropPart(part, { from: part.from, to }, seriesQuery);
     });
   }
 
