@@ -47,6 +47,7 @@ import { HttpsOnlyHosts } from './https-only-hosts.js';
 import { ListenerWriter } from './listeners.js';
 import type { ReplicaIdentity } from './locality.js';
 import { NoEndpointsEvents } from './no-endpoints-events.js';
+import { withRestoredHosts } from './restored-hosts.js';
 import { RouteWriter } from './routes.js';
 import { type Socket, SocketCollector } from './sockets.js';
 import { toCertificate } from './tls.js';
@@ -207,8 +208,9 @@ class TranslatorState {
     const features = this.#features.of(graph);
     const { attached, events: lostHosts } = this.#httpsOnly.protect(graph, this.#attached.collect(graph));
     const defaultServer = this.#defaultServers.of(cluster.Secret);
+    const sockets = this.#sockets.collect(graph);
     const listeners = this.#listeners.write({
-      sockets: this.#sockets.collect(graph),
+      sockets,
       routesOf: ({ key, isClosed }) => (isClosed ? undefined : attached.get(key)) ?? NO_ROUTES,
       isTargeted: (listener) => hasOwnPolicies(listener, graph.policies.tricksterTraffic.byTarget),
       featuresOf: (gateway) => features.get(gateway) ?? { routingMode: 'endpoint' },
@@ -218,6 +220,7 @@ class TranslatorState {
       backends: graph.policies.backends.rules,
       services: graph.policies.backends.byTarget,
     });
+    const hosts = withRestoredHosts(listeners, sockets, graph);
     const routes = this.#routes.write(listeners.hosts, {
       settings: graph.policies.cacheSettings,
       traffic: graph.policies.tricksterTraffic.rules,
@@ -244,8 +247,8 @@ class TranslatorState {
       installedKinds,
       planned,
       configuration: {
-        listeners: listeners.listeners,
-        virtualHosts: listeners.virtualHosts,
+        listeners: hosts.listeners,
+        virtualHosts: hosts.virtualHosts,
         routes: routes.routes,
         certificates,
         policies: routes.policies,

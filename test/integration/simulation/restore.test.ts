@@ -96,6 +96,27 @@ function ownersOf({ served }: Replica): readonly string[] {
 }
 
 describe('a restore from a backup', () => {
+  it(
+    'lets no wildcard serve a recorded hostname whose route is not back yet',
+    scenario(false, async (stage) => {
+      const { api, simulation } = stage;
+      const { owner } = await populate(stage);
+      const backup = await backUpAndLose(stage);
+      const isOwner = ({ metadata }: Saved): boolean => metadata.name === owner.name;
+      for (const object of backup.filter((one) => !isOwner(one))) await restore(api, object);
+      const [slot] = simulation.slots;
+      simulation.start(slot!);
+      const routesFor = (prefix: string) =>
+        slot!.process!.served.virtualHosts.find(({ hostname }) => hostname.startsWith(prefix))?.routes;
+      await simulation.pass(5_000);
+      expect(routesFor('*.shop')).to.have.length(1);
+      expect(routesFor('www.shop')).to.deep.equal([]);
+      await restore(api, backup.find(isOwner)!);
+      await simulation.pass(5_000);
+      expect(routesFor('www.shop')?.join()).to.contain(`/${owner.name}@`);
+    }),
+  );
+
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCES; seed++)
     it(
       `keeps the owners of hostnames, pool addresses and load balancers in any order (seed ${seed})`,
