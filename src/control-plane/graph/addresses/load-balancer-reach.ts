@@ -119,12 +119,17 @@ export function reachesOf(written: Annotations = {}, spec: Spec = {}): Reaches {
   // Each key that only hints at a private load balancer counts as a provider, so that no hint hides the loss of another.
   const isHint = (key: string, value: string): boolean =>
     (!COVERED.test(key) && suggestsPrivate(key, value)) ||
-    (!isPrivate(reaches) &&
-      (PRIVATE_ADDRESS.test(value) || (key === `${AWS}scheme` && value === 'internal')));
+    (!isPrivate(reaches) && (isPrivateList(value) || (key === `${AWS}scheme` && value === 'internal')));
   const hints = Object.entries(annotations)
     .filter((entry) => configuresLoadBalancer(...entry) && isHint(...entry))
     .map(([key]) => [`the provider of ${key}`, 'private'] as const);
   return { ...reaches, ...Object.fromEntries(hints) };
+}
+
+/** Private addresses, or source ranges that begin with a private one and do not admit everyone. */
+function isPrivateList(value: string): boolean {
+  const isNarrow = (one: string): boolean => PRIVATE_ADDRESS.test(one) || /\/[1-9]\d*$/.test(one);
+  return PRIVATE_ADDRESS.test(value) && value.split(',').every((one) => isNarrow(one.trim()));
 }
 
 export function isPrivate(reaches: Reaches): boolean {

@@ -154,6 +154,7 @@ describe('diff of addresses', () => {
 
   const [beta, hetzner] = ['service.beta.kubernetes.io/', 'load-balancer.hetzner.cloud/'];
   const [aws, azure] = [`${beta}aws-load-balancer-`, `${beta}azure-load-balancer-internal`];
+  const ranges = `${beta}load-balancer-source-ranges`;
   const openings: readonly (readonly [before: object, key: string, value?: string])[] = [
     [
       { [`${hetzner}disable-public-network`]: 'true', [`${hetzner}use-private-ip`]: 'true' },
@@ -168,6 +169,8 @@ describe('diff of addresses', () => {
       'External',
     ],
     [{ [azure]: 'true' }, azure, 'True'],
+    [{ 'lbipam.cilium.io/ips': '10.0.0.4' }, 'lbipam.cilium.io/ips', '10.0.0.4,203.0.113.4'],
+    [{ [ranges]: '10.0.0.0/8' }, ranges, '10.0.0.0/8,0.0.0.0/0'],
     [{ ...SCHEME, [azure]: 'true', [`${azure}-subnet`]: 'private' }, azure],
     [{ [`${beta}oci-load-balancer-internal`]: 'true' }, 'oci.oraclecloud.com/load-balancer-type', 'nlb'],
     [{ 'metallb.universe.tf/address-pool': 'internal' }, 'metallb.io/address-pool', 'public'],
