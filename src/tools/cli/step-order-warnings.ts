@@ -44,20 +44,40 @@ const URL_BEFORE_SERVICE: Finding = [
   "rewrites the URL before ExternalAuth. This can open access if the service decides by the client's URL: rewrite it in a filter after ExternalAuth in that case",
 ];
 
+export interface OrderWarning {
+  /** The object. */
+  readonly id: string;
+  readonly field: string;
+  readonly message: string;
+  readonly severity: Finding[0];
+}
+
 export function stepOrderWarnings(
   { objects }: FilesState,
   configuration: ProxyConfiguration,
 ): readonly FileProblem[] {
+  return orderWarningsOf(configuration).flatMap(({ id, field: path, message, severity }) => {
+    const tracked = objects.get(id);
+    if (!tracked) return [];
+    const { found, object } = tracked;
+    return {
+      severity,
+      file: found.file,
+      line: lineOf(found, path),
+      object: problemNameOf(object),
+      path,
+      message,
+    };
+  });
+}
+
+export function orderWarningsOf(configuration: ProxyConfiguration): readonly OrderWarning[] {
   const controls = new Map(configuration.accessControls.map((control) => [control.key, control]));
   const controlOf: ControlOf = (key) => controls.get(key);
-  const warnings = new Map<string, FileProblem>();
-  const warn = (id: string, field: string, message: string, severity: Finding[0] = 'warning'): void => {
-    const tracked = objects.get(id);
-    if (!tracked) return;
-    const { found, object } = tracked;
-    const path = object.kind === 'Ingress' ? 'spec' : field;
-    const location = { file: found.file, line: lineOf(found, path), object: problemNameOf(object), path };
-    warnings.set([id, path, message].join(), { severity, ...location, message });
+  const warnings = new Map<string, OrderWarning>();
+  const warn = (id: string, ofRoute: string, message: string, severity: Finding[0] = 'warning'): void => {
+    const field = id.startsWith('Ingress/') ? 'spec' : ofRoute;
+    warnings.set([id, field, message].join(), { id, field, message, severity });
   };
   for (const { key, rules } of configuration.routes)
     for (const rule of rules) {

@@ -34,6 +34,7 @@ import { EXIT } from '../exit-codes.js';
 import { ingressFaults } from '../ingress-faults.js';
 import { count } from '../left-alone.js';
 import { queryManagement } from '../query-management.js';
+import { orderWarningsOf } from '../step-order-warnings.js';
 import type { Report, ValidateOptions } from '../validate-command.js';
 import { Kubectl, type KubectlFlags } from './kubectl.js';
 import { gatewayOptions, type LiveCluster, readLiveCluster } from './live-cluster.js';
@@ -90,8 +91,19 @@ export async function compareWithLive(
     ...removedAnnotations(next, live),
     ...invalidFirewalls(next, options, warnings),
   ];
+  // Whether an order of steps denies or admits a request depends on services and filters, so it is no certain loss.
+  const notes: string[] = [];
+  for (const { id, field, message, severity } of orderWarningsOf(next.configuration))
+    (severity === 'note' ? notes : warnings).push(`${id.replace('/', ' ')}: ${field} ${message}`);
   const isFine = losses.length === 0 && (flags.strict !== true || warnings.length === 0);
-  return { text: print(losses, warnings, served), exitCode: isFine ? EXIT.fine : EXIT.input };
+  return {
+    text: print(
+      losses,
+      [...warnings.map((one) => `warning: ${one}`), ...notes.map((one) => `note: ${one}`)],
+      served,
+    ),
+    exitCode: isFine ? EXIT.fine : EXIT.input,
+  };
 }
 
 /** From the first pod that has a configuration. */
@@ -225,12 +237,17 @@ function newFaults(
   );
 }
 
-/** Only Events say why an Ingress fails, or why a route loses one of its hostnames. */
-function causesOf(lost: readonly Loss[], { events }: Translation): readonly Loss[] {
+/** Only Events say why an Ingress fails, or why a route loses one of its hostnames. A missing address is no fault by itself. */
+function causesOf(lost: readonly Loss[], { events, statuses }: Translation): readonly Loss[] {
   const known = Map.groupBy(lost, ({ subject }) => subject);
   return [
     ...ingressFaults(events).filter(({ failsRequests }) => failsRequests),
     ...events.filter(({ reason }) => reason === 'HostnameConflict'),
+    ...statuses.flatMap(({ object, status }) =>
+      (status.shape === 'gateway' ? status.conditions : [])
+        .filter(({ reason }) => reason === 'AddressNotAssigned')
+        .map(({ message }) => ({ object, message })),
+    ),
   ]
     .map(({ object, message }) => ({ subject: `${object.kind} ${objectKey(object)}`, message }))
     .filter(({ subject, message }) => known.get(subject)?.every((one) => !one.message.includes(message)));
@@ -252,7 +269,7 @@ function invalidFirewalls(
   );
 }
 
-function print(losses: readonly Loss[], warnings: readonly string[], served: readonly ServedPart[]): string {
+function print(losses: readonly Loss[], remarks: readonly string[], served: readonly ServedPart[]): string {
   const bySubject = [...Map.groupBy(losses, ({ subject }) => subject)].sort(([a], [b]) =>
     a.localeCompare(b, 'en'),
   );
@@ -264,5 +281,5 @@ function print(losses: readonly Loss[], warnings: readonly string[], served: rea
   const compared = count(new Set(served.map(({ subject }) => subject)).size, 'served object');
   const affected = bySubject.length === 0 ? 'nothing' : count(bySubject.length, 'object');
   const verdict = `${compared} compared; ${affected} would stop working with version ${productVersion()}`;
-  return [...lines, ...warnings.map((warning) => `warning: ${warning}`), `${verdict}\n`].join('\n');
+  return [...lines, ...remarks, `${verdict}\n`].join('\n');
 }

@@ -103,6 +103,22 @@ describe('validate --cluster', () => {
     );
   });
 
+  it('names a rule whose order of steps can open access, without failing', async () => {
+    const backendRef = { name: 'web', port: 80 };
+    const filters = [
+      { type: 'URLRewrite', urlRewrite: { path: { type: 'ReplaceFullPath', replaceFullPath: '/' } } },
+      { type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef, http: {} } },
+    ];
+    const objects = [
+      routeManifest('shop/web', 'shop.test', ['infra/edge'], {
+        rules: [{ filters, backendRefs: [backendRef] }],
+      }),
+    ];
+    const { text, exitCode } = await validate(objects, objects);
+    expect(text).to.contain('note: HTTPRoute shop/web: spec.rules[0] rewrites the URL before ExternalAuth');
+    expect(exitCode).to.equal(0);
+  });
+
   it('leaves out what fails already', async () => {
     const objects = [ROUTE, invalidPolicy('False'), ingress('nowhere')];
     const { text, exitCode } = await validate(objects, objects);
