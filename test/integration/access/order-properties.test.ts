@@ -74,7 +74,7 @@ const CLAIMED = Object.entries({
   rule: [{ name, owner: 'Gateway' as const }, ...ofRoute('claiming', 'snippet-copy')],
   headers,
 }));
-const STALE = ofRoute('http', 'policy-role', 'policy-tenant');
+const STALE = ofRoute('http', 'policy-role', 'rewriter-tenant');
 const KEYED = ofRoute('http', 'policy-key', 'policy-tenant');
 /** The route's snippet or header ACL gives the Gateway's filter a precheck. */
 for (const name of ['policy-page', 'policy-member']) {

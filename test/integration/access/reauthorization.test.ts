@@ -47,12 +47,15 @@ describeOverProtocols('a further call of ExternalAuth', function (protocol) {
       fixture.cache(name, { requestHeaders: { 'X-Tenant': tenant } });
     }
     fixture.traffic('service', { authentication: { service: ref('admins') } });
-    fixture.filter('idle', 'export function onRequest() {}');
-    fixture.filter('reader', 'export function onRequest(request) { request.headers.get("x-role"); }');
-    for (const name of ['idle', 'reader']) {
-      fixture.route(name, [{ filters: [ROLES] }]);
-      fixture.traffic(name, { filters: [{ name }], requestRewriter: [['header', 'set', 'X-Tenant', 'own']] });
-    }
+    fixture.filter(
+      'reader',
+      'export function onRequest({ headers }) { headers.set("x-database", headers.get("x-tenant")); }',
+    );
+    fixture.route('waiting', [{ filters: [ROLES] }]);
+    fixture.traffic('waiting', {
+      filters: [{ name: 'reader' }],
+      requestRewriter: [['header', 'set', 'X-Tenant', 'own']],
+    });
     await fixture.start(1, { defaults: { filters: true } });
   });
 
@@ -62,11 +65,9 @@ describeOverProtocols('a further call of ExternalAuth', function (protocol) {
     expect((await send('other')).body).to.equal(`other,,${tokens}`);
   });
 
-  it('is not needed for a header that a rewrite sets for the service, although it waits for a filter', async () => {
-    for (const name of ['idle', 'reader']) {
-      const next = tokens + 1;
-      expect((await send(name, { 'x-tenant': 'closed' })).body, name).to.equal(`own,admin,${next}`);
-    }
+  it("follows a check of the client's value, which a filter reads before the rewrite replaces it", async () => {
+    expect((await send('waiting', { 'x-tenant': 'closed' })).status).to.equal(403);
+    expect((await send('waiting')).body).to.match(/^own,admin,/);
   });
 
   it('has a later service check the new identity', async () => {

@@ -1,6 +1,4 @@
 /** What ExternalAuth checks first on a rule with TricksterFilters: a copy without what the filters of policies have set. */
-import { isCredentialName } from '../../../../shared/ir/credential-names.js';
-import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
 import { isVerifiedHeader } from '../../exchange/client/caller.js';
 import {
   copyHeaders,
@@ -10,18 +8,13 @@ import {
   snapshotOf,
   withhold,
 } from '../../exchange/client/request-edits.js';
-import type { PipelineExchange, RequestStep } from '../../exchange/exchange.js';
+import type { PipelineExchange } from '../../exchange/exchange.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import { CREDENTIAL_HEADERS } from '../../exchange/message/identity-fields.js';
-import { checkpoint, previewOf, revertHeaders } from './edits.js';
+import { checkpoint, revertHeaders } from './edits.js';
 import { type Edit, historyOf } from '../../exchange/client/step-history.js';
 
-/** @param rewrites those that wait for a TricksterFilter. A header that they set for the service does not wait. */
-export function firstRequest(
-  exchange: PipelineExchange,
-  { allowedRequestHeaders }: ExternalAuth,
-  rewrites: readonly RequestStep[],
-): PlainRequestHead {
+export function firstRequest(exchange: PipelineExchange): PlainRequestHead {
   const undo = checkpoint(exchange);
   revertAdditions(
     exchange,
@@ -29,11 +22,6 @@ export function firstRequest(
   );
   const request = PlainRequestHead.of(exchange.request);
   undo();
-  if (rewrites.length === 0) return request;
-  const { fields } = previewOf(exchange, rewrites);
-  const isSet = (name: string): boolean =>
-    fields.has(name) && !isCredentialName(name) && !hasSameValues(exchange.request.fields, fields, name);
-  copyHeaders(fields, request.fields, allowedRequestHeaders.map((name) => name.toLowerCase()).filter(isSet));
   return request;
 }
 

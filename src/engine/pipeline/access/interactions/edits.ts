@@ -52,15 +52,6 @@ export function checkpoint(exchange: PipelineExchange): () => void {
   };
 }
 
-/** Returns the request as these edits would leave it. */
-export function previewOf(exchange: PipelineExchange, edits: readonly RequestStep[]): PlainRequestHead {
-  const undo = checkpoint(exchange);
-  for (const step of edits) step.run(exchange);
-  const edited = PlainRequestHead.of(exchange.request);
-  undo();
-  return edited;
-}
-
 /** Calls `finish` unless the step has responded. */
 function comparing(
   step: RequestStep,

@@ -29,7 +29,7 @@ import {
   type Grant,
   grantsOf,
 } from '../../filters/external-auth/external-auth.js';
-import { previewOf } from './edits.js';
+import { checkpoint } from './edits.js';
 
 /**
  * Checks the edits of policies' filters and rewrites.
@@ -49,7 +49,10 @@ export function reauthorization(
     run: (exchange) => {
       const own = grantsOf(exchange).filter(({ authorization }) => authorization === service);
       return recheck(exchange, own, (grant) => {
-        const edited = previewOf(exchange, rewrites);
+        const undo = checkpoint(exchange);
+        for (const step of rewrites) step.run(exchange);
+        const edited = PlainRequestHead.of(exchange.request);
+        undo();
         // These edits usually precede the call, so a value that they set is meant for the service.
         const { fields } = isListed ? grant.request : exchange.request;
         const intended = named.filter(

@@ -89,10 +89,9 @@ export class StepInteractions {
   #ruleFilter(step: RuleFilter, position: number): readonly RequestStep[] {
     const authorization = this.#authorizationOf(step);
     if (authorization && this.#steps.some(isTricksterFilter)) {
-      const rewrites = this.#rewritesAfter(position);
       const run: RequestStep['run'] = (exchange) => {
         withdrawEarlyIdentity(exchange);
-        return authorization.run(exchange, firstRequest(exchange, authorization.filter, rewrites));
+        return authorization.run(exchange, firstRequest(exchange));
       };
       return [{ run }];
     }
@@ -109,15 +108,11 @@ export class StepInteractions {
     return this.#steps.flatMap((step, index): readonly RequestStep[] => {
       const authorization = this.#authorizationOf(step);
       if (!authorization || Math.max(index, lastFilter) !== position) return [];
-      const rewrites = this.#rewritesAfter(position);
+      const rewrites = rewritesAfter(this.#steps, position).flatMap((one) => this.#preview(one, position));
       return lastFilter < 0 && rewrites.length === 0
         ? []
         : [reauthorization(authorization, rewrites, isListed)];
     });
-  }
-
-  #rewritesAfter(position: number): readonly RequestStep[] {
-    return rewritesAfter(this.#steps, position).flatMap((one) => this.#preview(one, position));
   }
 
   /** Adjacent prechecks become one step. It repeats the earlier ones, because a filter may depend on their edits. */
@@ -169,13 +164,11 @@ export class StepInteractions {
       const authorization = this.#authorizationOf(step);
       edits.push(...this.#preview(step, index));
       if (!authorization) continue;
-      const [between, rewrites] = [edits.splice(0), this.#rewritesAfter(index)];
+      const between = edits.splice(0);
       services.push({
         authorization,
         preview: (exchange) =>
-          between.every((one) => one.run(exchange) === CONTINUE)
-            ? firstRequest(exchange, authorization.filter, rewrites)
-            : undefined,
+          between.every((one) => one.run(exchange) === CONTINUE) ? firstRequest(exchange) : undefined,
       });
     }
     return services;
