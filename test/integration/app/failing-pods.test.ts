@@ -239,6 +239,20 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
     expect(await Promise.all(waiting)).to.deep.equal(Array(36).fill({ status: 200, body: String(bad.port) }));
   });
 
+  it('keeps sending its keys to a pod whose open streams hold most slots', async () => {
+    const paths = new Map<number, string>();
+    for (let i = 0; paths.size < pods.length; i++)
+      paths.set(Number((await send('hrw', { path: `/${i}` })).body), `/${i}`);
+    bad.status = 'stall';
+    const streams = sendMany(7, 'hrw', { path: paths.get(bad.port)! });
+    await until(() => bad.held.length === 7);
+    bad.status = 200;
+    for (const { port: own } of [good, bad])
+      expect((await send('hrw', { path: paths.get(own)!, patienceMs: 10_000 })).body).to.equal(String(own));
+    bad.recover();
+    await streams;
+  });
+
   it('keeps the queue while the only pod restarts', async () => {
     const inProgress = sendMany(2, 'waiting', { path: '/hold', body: 'lost' });
     await until(() => bad.held.length === 2);

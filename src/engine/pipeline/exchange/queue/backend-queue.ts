@@ -47,6 +47,8 @@ export class Place extends Timer implements Admission<EndpointConnector> {
   ticket = 0;
   /** The hash of the endpoint that the slot is counted for. */
   endpoint: number | undefined = undefined;
+  /** The response has begun, so the slot is counted under `respondingKeyOf(endpoint)`. */
+  isResponding = false;
   sinceMs = 0;
   /** The total of the waits that have ended. */
   waitedMs = 0;
@@ -144,11 +146,14 @@ export class BackendQueue {
   /** The response has begun. Errors are often fast, so they do not make the other endpoints lag. */
   recordResponse(place: Place, { status, fields }: Pick<ResponseHead, 'status' | 'fields'>): void {
     const { endpoint } = place;
-    if (endpoint === undefined) return;
+    if (endpoint === undefined || place.isResponding) return;
     const nowMs = this.#wheel.now();
     if (status >= 500) this.#failing.set(String(endpoint), true, nowMs + FAILING_MS);
     const isSuccess = status < 400 && (fields.get('grpc-status') ?? '0') === '0';
     if (isSuccess && !this.#failing.get(String(endpoint), nowMs)) this.#counts.recordSuccess(endpoint);
+    this.#counts.takeEndpoint(respondingKeyOf(endpoint), Infinity, 0);
+    this.#counts.releaseEndpoint(endpoint);
+    place.isResponding = true;
   }
 
   /** Only a complete response shows that an endpoint gives its slots back. */
@@ -184,13 +189,14 @@ export class BackendQueue {
     const choice = waiter.choose(target, {
       isStalled: (endpoint, among) => {
         const hash = hashOf(endpoint);
-        return this.#counts.heldBy(hash) >= this.#boundOf(hash, limit, among);
+        return this.#heldBy(hash) >= this.#boundOf(hash, limit, among);
       },
     });
     if (!choice || isUnavailable(choice)) return choice ?? FOR_TURN;
     const hash = hashOf(choice.endpoint);
     // An idle endpoint has had no chance to respond.
-    if (this.#counts.heldBy(hash) === 0) this.#counts.resetLag(hash);
+    if (this.#heldBy(hash) === 0) this.#counts.resetLag(hash);
+    // A session cannot move, and a quiet stream looks like a stalled body. So this bound leaves out responses that have begun.
     const bound = target.usableCount === 1 ? Infinity : this.#boundOf(hash, limit);
     if (!this.#counts.takeEndpoint(hash, bound, reserved)) return FOR_ENDPOINT;
     place.endpoint = hash;
@@ -208,9 +214,16 @@ export class BackendQueue {
     return lag < limit / 2 ? most : Math.min(most, limit / among);
   }
 
+  #heldBy(hash: number): number {
+    return this.#counts.heldBy(hash) + this.#counts.heldBy(respondingKeyOf(hash));
+  }
+
   #leaveEndpoint(place: Place): void {
-    if (place.endpoint !== undefined) this.#counts.releaseEndpoint(place.endpoint);
+    const { endpoint, isResponding } = place;
+    if (endpoint !== undefined)
+      this.#counts.releaseEndpoint(isResponding ? respondingKeyOf(endpoint) : endpoint);
     place.endpoint = undefined;
+    place.isResponding = false;
   }
 
   /** Returns false if `size` requests are waiting. */
@@ -282,6 +295,10 @@ export class BackendQueue {
 
 function hashOf({ address, port }: UpstreamEndpoint): number {
   return combine(hashText(address), port);
+}
+
+function respondingKeyOf(hash: number): number {
+  return ~hash;
 }
 
 function refusalOf({ target }: Place, reason: string): Unavailable {
