@@ -25,8 +25,8 @@ interface Host {
   readonly connections: Set<DialedConnection>;
   usedAt: number;
   refreshedAt: number;
-  /** The number of connections so far, which decides the address that the next one tries first. */
-  dialed: number;
+  /** The address that the latest connection has tried first. */
+  latest?: string | undefined;
 }
 
 /**
@@ -80,35 +80,40 @@ export class HostDialer {
       if (host.connections.size > 0) host.usedAt = performance.now();
       else if (performance.now() - host.usedAt > IN_USE_MS) this.#hosts.delete(name);
     }
-    await Promise.all([...this.#hosts].map(([name, host]) => this.#follow(name, host)));
+    await Promise.all(
+      [...this.#hosts].map(async ([name, host]) => {
+        const addresses = await this.#follow(name, host);
+        // Only here, because the replacement of a closed connection would start the next refresh.
+        if (addresses) for (const connection of host.connections) connection.checkAddress(addresses);
+      }),
+    );
   }
 
-  async #follow(name: string, host: Host): Promise<void> {
-    if (this.#refreshing.has(name)) return;
+  /** Returns the addresses, unless the lookup has failed or another one is running. */
+  async #follow(name: string, host: Host): Promise<readonly string[] | undefined> {
+    if (this.#refreshing.has(name)) return undefined;
     this.#refreshing.add(name);
     const { addresses, error } = await lookUpInTurn(() => this.resolver.refresh(name));
     this.#refreshing.delete(name);
     host.refreshedAt = performance.now();
-    if (error === undefined) for (const connection of host.connections) connection.checkAddress(addresses);
+    if (error === undefined) return addresses;
     // The name may no longer be configured. Its addresses are kept, and its next connection resumes the refresh.
-    else if (host.connections.size === 0) this.#hosts.delete(name);
+    if (host.connections.size === 0) this.#hosts.delete(name);
+    return undefined;
   }
 
   async #resolveFor(connection: DialedConnection, options: ConnectOptions): Promise<void> {
     const [{ address: name }, now] = [options, performance.now()];
-    const host = this.#hosts.get(name) ?? {
-      connections: new Set(),
-      usedAt: now,
-      refreshedAt: now,
-      dialed: 0,
-    };
+    const host: Host = this.#hosts.get(name) ?? { connections: new Set(), usedAt: now, refreshedAt: now };
     this.#hosts.set(name, host);
     host.connections.add(connection);
     host.usedAt = now;
     connection.onClosed = () => host.connections.delete(connection);
     if (now - host.refreshedAt >= MIN_REFRESH_MS) void this.#follow(name, host);
     const { addresses, error } = await this.resolver.resolve(name);
-    const usable = this.#usable(rotated(addresses, host.dialed++), options);
+    const ordered = following(host.latest, addresses);
+    [host.latest] = ordered;
+    const usable = this.#usable(ordered, options);
     if (usable.length > 0) connection.start(usable);
     else connection.fail(lookupError(name, addresses[0], error));
   }
@@ -128,11 +133,11 @@ export class HostDialer {
   }
 }
 
-/** Spreads connections over the addresses of the preferred family, as round-robin DNS does for clients without a cache. */
-function rotated(addresses: readonly string[], turn: number): readonly string[] {
-  const preferred = addresses.filter((address) => isIP(address) === isIP(addresses[0] ?? ''));
-  const first = turn % Math.max(preferred.length, 1);
-  return [...new Set([...preferred.slice(first), ...addresses])];
+/** Connections use the addresses of the preferred family in turn. They are sorted, because DNS may rotate them too. */
+function following(latest: string | undefined, addresses: readonly string[]): readonly string[] {
+  if (latest === undefined) return addresses;
+  const preferred = addresses.filter((address) => isIP(address) === isIP(addresses[0] ?? '')).sort();
+  return [...new Set([...preferred.filter((address) => address > latest), ...preferred, ...addresses])];
 }
 
 function lookupError(host: string, forbidden: string | undefined, error: unknown): TransportError {

@@ -100,7 +100,7 @@ for (const { name, make } of TRANSPORTS)
       const { seen } = await dial(port);
       records = ['127.0.0.3'];
       await until(async () => (await dial(port)).address === '127.0.0.3', 200);
-      expect(seen.isStale).to.equal(true);
+      expect(seen.isStale, 'open connections wait for the periodic refresh').to.equal(false);
     });
 
     it('does not wait for an address that never responds', async () => {
