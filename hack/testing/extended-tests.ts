@@ -23,5 +23,13 @@ export const EXTENDED_FILES: readonly string[] = [
   'engine/{blocked-worker,disk-limits,file-faults,grouped-writes,killed-process,redis-recovery,worker-pool}',
   // Repeats with real processes or workers, or with another tier or transport
   'cli/api-key-log',
-  'engine/{disk-cache-tls,popular-bodies}',
+  'engine/{disk-cache-tls,popular-bodies,redis-clients,shared-cache,tiered-caches}',
+  // Further cases of a feature that has a shorter test
+  'access/{combined-steps,safeguards,waf-defaults}',
+  'app/{default-failover,endpoint-verdicts,no-secret-leaks}',
+  'cli/{diff-migrate,diff-mutations,migrate-envoy-gateway,migrate-foreign-ingresses,optional-telemetry,proxy-instances,thread-priorities}',
+  'docs/routing-guide',
+  'engine/{descriptor-limit,peer-probe,time-series-databases}',
+  'ingress/{manifests,nginx-attempts,nginx-handshakes,nginx-recorded}',
+  'simulation/{incomplete-view,operations}',
 ].map((name) => `test/integration/${name}.test.ts`);

@@ -451,7 +451,7 @@ describeWithModSecurity('the web application firewall', () => {
       expect(requests - before).to.equal(1);
     });
 
-    it('refuses only the request whose rule exhausts the memory of the inspector', async () => {
+    it('refuses only the request whose rule exhausts the memory of the inspector [extended]', async () => {
       const statuses = await Promise.all([
         statusOf('growing', '/?grow=1'),
         statusOf('plain'),

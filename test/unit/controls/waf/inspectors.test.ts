@@ -103,7 +103,7 @@ describeWithModSecurity('Inspectors', () => {
     expect((await inspectors.inspect(inspection(DENY, '/?q=bad', 'slow'))).status).to.equal(418);
   });
 
-  it('keeps no request waiting behind a slow one, whichever rules the slow namespace tries next', async () => {
+  it('keeps no request waiting behind a slow one, whichever rules the slow namespace tries next [extended]', async () => {
     inspectors = new Inspectors({ ...DEFAULT_INSPECTOR_OPTIONS, timeoutMs: 20_000 });
     const ended: unknown[] = [];
     for (const rules of [SLOW_RULES, `${SLOW_RULES}\n`])
@@ -113,7 +113,7 @@ describeWithModSecurity('Inspectors', () => {
     expect(ended).to.deep.equal([]);
   });
 
-  it('serves rule sets that together need more memory than a process may have', async () => {
+  it('serves rule sets that together need more memory than a process may have [extended]', async () => {
     const words = Array.from({ length: 30_000 }, (_, index) => hash('sha1', String(index)).slice(0, 16));
     for (let id = 10; id < 18; id++) {
       const rules = `${DENY}SecRule ARGS "@pm ${words.join(' ')}" "id:${id},phase:1,pass"\n`;
