@@ -224,7 +224,7 @@ function constantHeadersOf(part: unknown): readonly string[] {
   if (typeof part !== 'object' || part === null) return [];
   const { proxyHeaders = [], proxyPass }: BlockSettings = part;
   const constants = proxyHeaders.filter(
-    ({ value }) => value.join('') !== '' && value.every((text) => typeof text === 'string'),
+    ({ value }) => value.every((text) => typeof text === 'string') && value.some((text) => text !== ''),
   );
   return [
     ...(proxyPass ? [] : constants.map(({ name }) => name)),

@@ -105,9 +105,9 @@ describe('a restore from a backup', () => {
       const isOwner = ({ metadata }: Saved): boolean => metadata.name === owner.name;
       for (const object of backup.filter((one) => !isOwner(one))) await restore(api, object);
       const [slot] = simulation.slots;
-      simulation.start(slot!);
+      simulation.start(slot);
       const routesFor = (prefix: string) =>
-        slot!.process!.served.virtualHosts.find(({ hostname }) => hostname.startsWith(prefix))?.routes;
+        slot.process!.served.virtualHosts.find(({ hostname }) => hostname.startsWith(prefix))?.routes;
       await simulation.pass(5_000);
       expect(routesFor('*.shop')).to.have.length(1);
       expect(routesFor('www.shop')).to.deep.equal([]);

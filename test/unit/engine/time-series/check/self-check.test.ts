@@ -177,7 +177,10 @@ describe('the self-check of time series', function () {
   });
 
   it('sends one request for each refresh of punctual data, for any window and any pauses', () => {
-    const pauses = fc.array(fc.constantFrom(15, 30, 60, 135, 300, 720, 900), { minLength: 40, maxLength: 60 });
+    const pauses = fc.array(fc.constantFrom(15, 30, 60, 135, 300, 720, 900), {
+      minLength: 40,
+      maxLength: 60,
+    });
     fc.assert(
       fc.property(fc.constantFrom(300, 900, 3600, 21_600), pauses, (seconds, all) => {
         const lab = lateLab(0);
