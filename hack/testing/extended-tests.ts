@@ -11,7 +11,7 @@ export const EXTENDED_TITLES: string = [
 /** Whole files, below `test/integration`. */
 export const EXTENDED_FILES: readonly string[] = [
   // Load, and generated cases beyond the examples of the same feature
-  'access/pairwise',
+  'access/{cache-privacy,guarded-paths,pairwise}',
   'app/dead-endpoints',
   'cli/diff-property',
   'engine/*-stress',
@@ -22,14 +22,17 @@ export const EXTENDED_FILES: readonly string[] = [
   'cli/{end-of-access-log,stalled-log-reader}',
   'engine/{blocked-worker,disk-limits,file-faults,grouped-writes,killed-process,redis-recovery,worker-pool}',
   // Repeats with real processes or workers, or with another tier or transport
+  'app/protocols',
   'cli/api-key-log',
   'engine/{disk-cache-tls,popular-bodies,redis-clients,shared-cache,tiered-caches}',
   // Further cases of a feature that has a shorter test
-  'access/{combined-steps,safeguards,waf-defaults}',
-  'app/{default-failover,endpoint-verdicts,no-secret-leaks}',
-  'cli/{diff-migrate,diff-mutations,migrate-envoy-gateway,migrate-foreign-ingresses,optional-telemetry,proxy-instances,thread-priorities}',
+  'access/{combined-steps,early-filters,external-auth-headers,filter-edits,final-request,safeguards,waf-defaults}',
+  'app/{default-failover,endpoint-verdicts,foreign-guards,no-secret-leaks,nothing-open}',
+  'cli/{diff-migrate,diff-mutations,migrate-envoy-gateway,migrate-foreign-ingresses,migrate-meaning,optional-telemetry,proxy-instances,thread-priorities}',
   'docs/routing-guide',
-  'engine/{descriptor-limit,peer-probe,time-series-databases}',
-  'ingress/{manifests,nginx-attempts,nginx-handshakes,nginx-recorded}',
+  'engine/{descriptor-limit,peer-probe,time-series-budget,time-series-databases,time-series-passed,time-series-sharing}',
+  'ingress/{manifests,nginx-attempts,nginx-backend-requests,nginx-behind-proxy,nginx-handshakes,nginx-recorded}',
+  'ingress/nginx-{defaults,overrides,redirect-forms}',
+  'ingress/nginx-snippet-{backends,cache-privacy,features}',
   'simulation/{incomplete-view,operations}',
 ].map((name) => `test/integration/${name}.test.ts`);

@@ -286,7 +286,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
   const overTcp = protocol === 'TCP' ? it : () => undefined;
 
   overTcp(
-    'refreshes once for parallel requests to all workers and replicas, and hands over to another replica',
+    'refreshes once for parallel requests to all workers and replicas, and hands over to another replica [extended]',
     async () => {
       const bob = await signedIn('http://short.test/', 'bob');
       const tokenAt = async (replica: typeof first) =>

@@ -310,7 +310,7 @@ describeWithModSecurity('the web application firewall', () => {
     });
   });
 
-  describe('streams and faults', () => {
+  describe('streams and faults [extended]', () => {
     const fixture = new AccessFixture();
     const statusOf = async (host: string, path = '/'): Promise<number> =>
       (await fixture.send({ host: `${host}.test`, path })).status;
@@ -388,7 +388,7 @@ describeWithModSecurity('the web application firewall', () => {
       session.destroy();
     });
 
-    it('forwards an upload just below the limit', async () => {
+    it('forwards an upload just below the limit [extended]', async () => {
       const body = upload('words', 13_000_000);
       const sent = await fixture.send({ host: 'sink.test', method: 'POST', headers: MULTIPART, body });
       expect([sent.status, sent.body]).to.deep.equal([200, String(body.length)]);

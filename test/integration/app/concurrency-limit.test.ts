@@ -171,7 +171,7 @@ describe('The concurrency limit of a backend, with two workers', function () {
     }
   });
 
-  it('lets collapsed requests wait for one timeout, not for one after another', async () => {
+  it('lets collapsed requests wait for one timeout, not for one after another [extended]', async () => {
     const release = await occupy('popular');
     const startedAt = performance.now();
     const statuses = await statusesOf(Array.from({ length: 12 }, () => get('popular', '/front-page')));

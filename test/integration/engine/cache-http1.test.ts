@@ -135,7 +135,7 @@ for (const transport of TRANSPORTS) {
     });
 
     if (transport === TRANSPORTS[0])
-      it('gives a request its whole timeout after it has waited for a private response', async () => {
+      it('gives a request its whole timeout after it has waited for a private response [extended]', async () => {
         const { origin, requested } = await silent();
         cached(origin.port, 3_000);
         const [ann, bob] = [await client(), await client()];

@@ -119,7 +119,7 @@ describeWithHttp3('HTTP/3 through a data plane', function () {
     expect(described(await client.request('/', POST, body)).digest).to.equal(digestOf(body));
   });
 
-  it('stops reading a backend while the client does not read, and goes on when it does', async () => {
+  it('stops reading a backend while the client does not read, and goes on when it does [extended]', async () => {
     const client = await connect();
     const call = await client.open(requestFrame('/bytes/16000000'), true);
     await until(() => memoryBudget.usedBytes('http3') > 500_000);
@@ -210,7 +210,7 @@ describeWithHttp3('HTTP/3 through a data plane', function () {
     expect(String((await call.receive()).body)).to.equal(digestOf(body));
   });
 
-  it('charges the budget for unread uploads, and closes the connections that do not fit', async () => {
+  it('charges the budget for unread uploads, and closes the connections that do not fit [extended]', async () => {
     await serve(undefined, { maxRequestBodyBytes: -1 });
     const bystander = await connect();
     const uploaders = await Promise.all(Array.from({ length: 8 }, () => connect()));

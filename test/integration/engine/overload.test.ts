@@ -135,14 +135,14 @@ describe('A worker that is behind', function () {
     expect(await isCompressed(clients[0]!)).to.equal(true);
   });
 
-  it('serves the waiting requests when it shuts down', async () => {
+  it('serves the waiting requests when it shuts down [extended]', async () => {
     await start(false);
     const responses = wave(0, CLIENTS);
     await plane.drain(60_000);
     expect((await responses).map(({ body }) => body)).to.deep.equal(ownPaths(CLIENTS));
   });
 
-  it('closes a connection at shutdown whose waiting input is no request', async () => {
+  it('closes a connection at shutdown whose waiting input is no request [extended]', async () => {
     await start(false);
     for (const client of clients) client.send('\r\n');
     const drained = plane.drain(600_000);

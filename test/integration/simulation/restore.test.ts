@@ -119,7 +119,7 @@ describe('a restore from a backup', () => {
 
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEQUENCES; seed++)
     it(
-      `keeps the owners of hostnames, pool addresses and load balancers in any order (seed ${seed})`,
+      `keeps the owners of hostnames, pool addresses and load balancers in any order (seed ${seed})${seed > FIRST_SEED ? ' [extended]' : ''}`,
       scenario(seed % 2 === 1, async (stage) => {
         const { api, simulation } = stage;
         const dice = new Dice(seed);

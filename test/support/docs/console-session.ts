@@ -2,6 +2,8 @@ import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 
+import { MAIN } from '../app/command.js';
+
 export interface Command {
   readonly text: string;
   /** The lines that the manual shows below the command. */
@@ -9,7 +11,7 @@ export interface Command {
 }
 
 const SEPARATOR = '--- end of command ---';
-const COMMAND = `trickster-gateway() { (cd '${resolve()}' && '${process.execPath}' --import ./hack/register-typescript.mjs src/main.ts "$@"); }`;
+const COMMAND = `trickster-gateway() { (cd '${resolve()}' && '${process.execPath}' ${MAIN.join(' ')} "$@"); }`;
 
 /** Splits a `console` block into its `$ ` commands, which may continue after a backslash. */
 export function commandsOf(block: string): readonly Command[] {

@@ -91,7 +91,7 @@ describe("the annotations of a Gateway's own Service", () => {
     expect(withPool('a').annotations).to.include({ 'metallb.io/address-pool': 'a' });
   });
 
-  it('are refused exactly if added keys together make the load balancer public on some cloud', () => {
+  it('are refused exactly if added keys together make the load balancer public on some cloud [extended]', () => {
     const [type, ofLb, ofNlb, gke, formerGke] = [
       'oci.oraclecloud.com/load-balancer-type',
       'service.beta.kubernetes.io/oci-load-balancer-internal',

@@ -96,7 +96,7 @@ describeWithModSecurity('Inspectors', () => {
     expect(order.indexOf('quiet')).to.be.within(0, 2);
   });
 
-  it('ends an inspection at its deadline, and the next one gets a new process', async () => {
+  it('ends an inspection at its deadline, and the next one gets a new process [extended]', async () => {
     inspectors = new Inspectors({ ...DEFAULT_INSPECTOR_OPTIONS, timeoutMs: 2_000 });
     const slow = inspectors.inspect(inspection(SLOW_RULES, SLOW_URI, 'slow')).catch(messageOf);
     expect(await slow).to.equal('the inspection took longer than 2000 ms');
@@ -121,7 +121,7 @@ describeWithModSecurity('Inspectors', () => {
     }
   });
 
-  it('agrees with restrictRules on where each rule ends', async () => {
+  it('agrees with restrictRules on where each rule ends [extended]', async () => {
     const pieces = [
       '"',
       "'",

@@ -122,7 +122,7 @@ describe('slices', () => {
     expect([cinema.harness.fetches, cinema.bytes]).to.deep.equal([3, bytes]);
   });
 
-  it('give a user the range and the new cookie with one backend request, whatever is stored', async () => {
+  it('give a user the range and the new cookie with one backend request, whatever is stored [extended]', async () => {
     const wanted = fc.oneof(range, fc.constant('all'));
     await fc.assert(
       fc.asyncProperty(
@@ -166,7 +166,7 @@ describe('slices', () => {
     expect([body, aborted]).to.deep.equal([right, '']);
   }
 
-  it('are fetched with one request, from the first missing one to the last', async () => {
+  it('are fetched with one request, from the first missing one to the last [extended]', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(range, { minLength: 1, maxLength: 30 }), async (ranges) => {
         const cinema = new Cinema(1);

@@ -89,7 +89,7 @@ function ignoringErrors(work: () => unknown): void {
   }
 }
 
-describe('the time to read hostile input grows linearly', function () {
+describe('the time to read hostile input grows linearly [extended]', function () {
   this.timeout(120_000);
 
   for (const name of ['PromQL', 'InfluxQL', 'Flux', 'SQL with CSV', 'Graphite']) {

@@ -204,7 +204,7 @@ describe('the ranks in the record of hostnames', () => {
     );
   });
 
-  it('invariant 16: follow that queue however each namespace serves its hostnames', () => {
+  it('invariant 16: follow that queue however each namespace serves its hostnames [extended]', () => {
     const edit = fc.record({
       hostnames: fc.option(fc.subarray(HOSTNAMES.slice(1, 4), { maxLength: 2 }), { nil: undefined, freq: 2 }),
       layout: fc.constantFrom('ingress', 'route', 'listener'),

@@ -285,7 +285,7 @@ describe('FilterCompiler', function () {
     expect(compile(code)).to.have.property('code', code);
   });
 
-  it('keeps the event loop running while a source stalls the parser', async () => {
+  it('keeps the event loop running while a source stalls the parser [extended]', async () => {
     const sources = {
       slow: `${'<T>('.repeat(60)}1${')'.repeat(60)}`,
       valid: 'export function onRequest() {}',
@@ -300,7 +300,7 @@ describe('FilterCompiler', function () {
     expect((await results).get('valid')?.compiled).to.have.deep.property('hooks', ['onRequest']);
   });
 
-  it('survives sources that overflow or stall the parser, and limits the time of a namespace', () => {
+  it('survives sources that overflow or stall the parser, and limits the time of a namespace [extended]', () => {
     const valid = 'export const onResponse = (a: number): void => {};';
     expect(compile('('.repeat(60_000), 'slow')).to.have.property('problem');
     expect(compile(`${'<T>('.repeat(60)}1${')'.repeat(60)}`, 'slow'))

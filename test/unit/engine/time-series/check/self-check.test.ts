@@ -194,7 +194,7 @@ describe('the self-check of time series', function () {
     );
   });
 
-  it('repairs a punctual query within six minutes once its data is up to nine minutes late', () => {
+  it('repairs a punctual query within six minutes once its data is up to nine minutes late [extended]', () => {
     fc.assert(
       fc.property(fc.integer({ min: 6, max: 40 }), fc.integer({ min: 2, max: 9 }), (before, minutes) => {
         const lab = lateLab(0);

@@ -29,7 +29,7 @@ describe('heaps', () => {
     expect(status).to.equal(0);
   });
 
-  it('keep their space for young objects while all of them survive', () => {
+  it('keep their space for young objects while all of them survive [extended]', () => {
     const [before = 0, after] = megabytes(
       'configureV8(); const was = young(); many(); console.log(was, young());',
     );
