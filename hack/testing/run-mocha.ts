@@ -9,8 +9,6 @@ const MAX_JOBS = 4;
 const JOBS = Number(process.env['TEST_JOBS']) || Math.min(MAX_JOBS, availableParallelism() + 1);
 /** Without `--exit`, the servers of a suite that has failed or was left out would keep the process running. */
 const OPTIONS = ['--exit', '--forbid-only', '--reporter', 'hack/testing/outcome-reporter.cjs'];
-/** Loading the sources fills a small young generation many times, which costs about a tenth of a batch's CPU time. */
-const V8_OPTIONS = ['--node-option', 'min-semi-space-size=32'];
 
 /** The arguments of one mocha process. */
 export type Batch = readonly string[];
@@ -44,7 +42,7 @@ export async function runMocha(
     // A test of permissions changes its user.
     chmodSync(TMPDIR, 0o755);
     const mocha = await runTool(
-      { name, command: ['mocha', ...OPTIONS, ...V8_OPTIONS, ...files] },
+      { name, command: ['mocha', ...OPTIONS, ...files] },
       { ...environment, OUTCOME_FILE, TMPDIR },
     );
     rmSync(TMPDIR, { recursive: true, force: true });

@@ -388,7 +388,7 @@ describeWithModSecurity('the web application firewall', () => {
       session.destroy();
     });
 
-    it('forwards an upload just below the limit [extended]', async () => {
+    it('forwards an upload just below the limit', async () => {
       const body = upload('words', 13_000_000);
       const sent = await fixture.send({ host: 'sink.test', method: 'POST', headers: MULTIPART, body });
       expect([sent.status, sent.body]).to.deep.equal([200, String(body.length)]);
@@ -451,7 +451,7 @@ describeWithModSecurity('the web application firewall', () => {
       expect(requests - before).to.equal(1);
     });
 
-    it('refuses only the request whose rule exhausts the memory of the inspector [extended]', async () => {
+    it('refuses only the request whose rule exhausts the memory of the inspector', async () => {
       const statuses = await Promise.all([
         statusOf('growing', '/?grow=1'),
         statusOf('plain'),
