@@ -29,8 +29,8 @@ import {
   statusOf,
 } from './retry-rules.js';
 
-/** Refused connections cost no time, so without a policy they get further attempts: this many in all, within this time. */
-const MAX_QUICK_ATTEMPTS = 10;
+/** Refused connections cost no time, so without a policy this many do not count as attempts, within this time of the first failure. */
+const MAX_FREE_ATTEMPTS = 7;
 const QUICK_MS = 1_000;
 /** Shorter than the silence after which a connection is reported, so that an earlier response proves nothing. */
 const RECENT_MS = 2_000;
@@ -88,6 +88,7 @@ export class Attempts<C extends Reachable> {
   /** A dead connection was replaced, so further attempts use new connections. */
   #hasReplaced = false;
   #firstFailureAt: number | undefined = undefined;
+  #freeAttempts = 0;
   #waitingSince: number | undefined = undefined;
   #pause: Pause | undefined = undefined;
 
@@ -221,12 +222,15 @@ export class Attempts<C extends Reachable> {
 
   /** What follows a failure, if the sender still has the whole request. */
   decide(outcome: FailedAttempt): RetryDecision {
-    const policy = this.#sender.retryPolicy;
+    const attempts = this.#number - this.#freeAttempts;
+    return decideRetry(this.#sender.retryPolicy, { ...outcome, attempts, replaced: this.#hasReplaced });
+  }
+
+  #isFree({ failure }: FailedAttempt): boolean {
     const now = performance.now();
     this.#firstFailureAt ??= now;
-    const isQuick = this.#number < MAX_QUICK_ATTEMPTS && now - this.#firstFailureAt < QUICK_MS;
-    if (!policy && isQuick && isUnreachable(outcome.failure.kind)) return 'failover';
-    return decideRetry(policy, { ...outcome, attempts: this.#number, replaced: this.#hasReplaced });
+    if (this.#sender.retryPolicy || this.#number === 1 || !isUnreachable(failure.kind)) return false;
+    return this.#freeAttempts < MAX_FREE_ATTEMPTS && now - this.#firstFailureAt < QUICK_MS;
   }
 
   /** Returns false if there is no further attempt. `failed` is not the latest one if attempts run side by side. */
@@ -234,6 +238,7 @@ export class Attempts<C extends Reachable> {
     const isUnconnected = outcome.failure.kind === 'connect';
     if (isUnconnected) failed?.reachability?.pauseConnecting();
     const mayWait = isUnconnected && this.#hasTimeToWait();
+    if (this.#isFree(outcome)) this.#freeAttempts++;
     if (this.follow(this.decide(outcome), failed)) return true;
     // Nothing was sent, so the request waits as if it had found no endpoint. That needs no retry.
     if (mayWait) this.#acquireOrFail('first');

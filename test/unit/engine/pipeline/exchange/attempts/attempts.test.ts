@@ -1,3 +1,5 @@
+import { mock } from 'node:test';
+
 import { expect } from 'chai';
 
 import { Attempts } from '../../../../../../src/engine/pipeline/exchange/attempts/attempts.js';
@@ -36,6 +38,40 @@ describe('Attempts, when the connection of a request is silent', () => {
       attempts.begin(upstream);
       attempts.leaveSilent(isPinned, () => undefined);
       expect(ports[1]).to.equal(expected);
+    });
+  }
+});
+
+describe('Attempts, without a retry policy', () => {
+  const refused = { kind: 'connect', afterMs: 1 } as const;
+  const ignored = { kind: 'connect', afterMs: 5_000 } as const;
+  const dropped = { kind: 'early', afterMs: 1 } as const;
+  afterEach(() => {
+    mock.restoreAll();
+  });
+
+  /** The last failure repeats for as long as there are attempts. */
+  for (const [what, failures, expected] of [
+    ['tries ten endpoints that refuse connections', [refused], 10],
+    ['tries three endpoints that ignore connections', [ignored], 3],
+    ['tries three endpoints that drop the request', [dropped], 3],
+    ['keeps two attempts after refused connections, for timeouts', [refused, refused, refused, ignored], 5],
+    ['keeps two attempts after refused connections, for drops', [refused, refused, refused, dropped], 5],
+    ['gains no attempt from a refusal between drops', [dropped, dropped, refused, dropped], 4],
+    ['counts refused connections after the first second', [refused, ignored, refused], 3],
+  ] as const) {
+    it(what, () => {
+      let now = 0;
+      mock.method(performance, 'now', () => now);
+      let sent = 0;
+      const attempts = new Attempts({ sendTo: () => sent++ }, new TimerWheel());
+      attempts.begin({ choose: () => ({ endpoint: { address: '10.0.0.1', port: sent } }) });
+      for (let isRepeated = true; isRepeated;) {
+        const { kind, afterMs } = failures[sent - 1] ?? failures.at(-1)!;
+        now += afterMs;
+        isRepeated = attempts.repeatAfter({ failure: { kind, detail: '' }, method: 'GET', reused: false });
+      }
+      expect(sent).to.equal(expected);
     });
   }
 });
