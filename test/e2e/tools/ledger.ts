@@ -45,7 +45,8 @@ function problem(text: string): void {
 
 function evaluate(route: string, response: IncomingMessage, body: string): string | undefined {
   const status = response.statusCode ?? 0;
-  if (status < 200 || status > 299) return `${route}: status ${status}`;
+  if (status < 200 || status > 299)
+    return `${route}: status ${status}, ${String(response.headers['proxy-status'] ?? 'from the backend')}`;
   const hit = String(response.headers['x-route']);
   if (hit !== route) return `${route}: answered by ${hit}`;
   const hasResponse = String(response.headers['x-revision'] ?? '');

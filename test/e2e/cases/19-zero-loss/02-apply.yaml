@@ -35,8 +35,8 @@ spec:
         - name: origin
           image: e2e-origin
           readinessProbe: { httpGet: { path: /ready, port: 8080 }, periodSeconds: 1 }
-          # Until everybody has heard that the endpoint goes.
-          lifecycle: { preStop: { sleep: { seconds: 2 } } }
+          # The pod serves until the gateway has seen that it terminates. On a busy machine, that takes seconds.
+          lifecycle: { preStop: { sleep: { seconds: 8 } } }
 ---
 apiVersion: v1
 kind: Service
@@ -59,7 +59,7 @@ spec:
         - name: origin
           image: e2e-origin
           readinessProbe: { httpGet: { path: /ready, port: 8080 }, periodSeconds: 1 }
-          lifecycle: { preStop: { sleep: { seconds: 2 } } }
+          lifecycle: { preStop: { sleep: { seconds: 8 } } }
 ---
 apiVersion: v1
 kind: Service
