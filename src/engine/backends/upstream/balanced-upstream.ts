@@ -56,7 +56,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
   readonly #watched: WatchedEndpoints<C> | undefined;
   readonly #stateOf = new Map<C, EndpointState>();
   /** The rotation of an upstream without per-endpoint state. */
-  #pickers: Rotations<C> = NO_ROTATIONS;
+  #pickers: Rotations<C> = { near: undefined, far: undefined };
   readonly #byAddress = new Map<string, C>();
   #unavailable: Unavailable | undefined;
 
@@ -131,14 +131,18 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return chooseEndpoint(this.#pickers, tried, subject, slots) ?? NO_ENDPOINT;
   }
 
-  /** Called when the upstream has been removed from the configuration. */
+  /**
+   * Called when the upstream has been removed from the configuration. Requests that were routed to it may still wait for an
+   * authentication service or a retry, so its last endpoints stay usable for a while. A concurrency limit ends with the
+   * upstream, so its queue would flood them.
+   */
   retire(): void {
-    this.#unavailable = NO_ENDPOINT;
-    this.endpointWaitMs = 0;
     this.#retireAll();
+    if (this.hasQueue || this.#state.upstream.protocol === 'stream') this.close();
+    else setTimeout(this.close.bind(this), DRAIN_MS).unref();
   }
 
-  /** Ends every connection at once. */
+  /** Ends at once every connection that is not retired. */
   close(): void {
     this.#unavailable = NO_ENDPOINT;
     this.endpointWaitMs = 0;
@@ -219,7 +223,6 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
   #retireAll(): void {
     for (const connector of this.#byAddress.values()) this.#giveUp(connector);
     this.#byAddress.clear();
-    this.#pickers = NO_ROTATIONS;
   }
 }
 
@@ -237,7 +240,8 @@ function stillGood<C extends Connector>(
   return protocol === 'stream' || known.endpoint.isLeaving === endpoint.isLeaving ? known : undefined;
 }
 
-const NO_ROTATIONS = { near: undefined, far: undefined } as const;
+/** Enough for three attempts to connect. The list is no longer updated, and other pods may get its addresses. */
+const DRAIN_MS = 15_000;
 const NO_ENDPOINT: Unavailable = { status: 503, reason: 'the upstream has no endpoint' };
 
 function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavailable | undefined {

@@ -1,3 +1,5 @@
+import { mock } from 'node:test';
+
 import { expect } from 'chai';
 import type { Certificate } from '../../../../../src/shared/ir/tls.js';
 import type { UpstreamEndpoint, Upstream } from '../../../../../src/shared/ir/upstream.js';
@@ -150,13 +152,33 @@ describe('UpstreamRegistry', () => {
     expect(ports(1)).to.deep.equal([1]);
   });
 
-  it('retires what is no longer configured, and closes', () => {
+  afterEach(() => {
+    mock.timers.reset();
+  });
+
+  it('sends nothing to a removed upstream whose limit has ended with it', () => {
+    apply(
+      upstream([1], {
+        concurrency: { maxRequests: 1, queueSize: 1, queueTimeoutMs: 1, waitsForEndpoints: false },
+      }),
+    );
+    const target = registry.get('u')!;
+    expect(target.choose(undefined, undefined)).to.equal(made[0]);
+    registry.apply([], new Map());
+    expect(isUnavailable(target.choose(undefined, undefined))).to.equal(true);
+  });
+
+  it('retires what is no longer configured, refuses its requests after 15 s, and closes', () => {
+    mock.timers.enable({ apis: ['setTimeout'] });
     apply(upstream([1]));
     const target = registry.get('u')!;
     registry.apply([], new Map());
     expect(registry.get('u')).to.equal(undefined);
-    expect(made[0]!.state).to.equal('retired');
+    mock.timers.tick(14_999);
+    expect(target.choose(undefined, undefined)).to.equal(made[0]);
+    mock.timers.tick(1);
     expect(isUnavailable(target.choose(undefined, undefined))).to.equal(true);
+    expect(made[0]!.state).to.equal('retired');
     apply(upstream([1]));
     registry.close();
     expect(made[1]!.state).to.equal('closed');
