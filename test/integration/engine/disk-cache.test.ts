@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { open as openFile } from 'node:fs/promises';
 import { get, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -231,15 +232,20 @@ describe('a cache whose workers serve from disk', function () {
     expect(await download('/8000000/held')).to.contain('; hit');
   });
 
-  it('does not store a download whose file is truncated while it arrives [extended]', async () => {
+  it('neither continues nor stores a file that is truncated while its download arrives [extended]', async () => {
     await start();
     const first = await open('/8000000/held');
-    const received = buffer(first).catch(() => undefined);
-    const isHalf = (path: string): boolean => statSync(path).size === 4_000_000;
-    await until(() => dataFiles().some(isHalf));
-    truncateSync(dataFiles().find(isHalf)!, 1_000_000);
+    const chunks: Buffer[] = [];
+    first.on('data', (chunk: Buffer) => chunks.push(chunk));
+    // Truncating also changes the pages that a socket has yet to send, so the client reads them first.
+    await until(() => chunks.reduce((sum, { length }) => sum + length, 0) === 4_000_000);
+    await using file = await openFile(dataFiles()[0]!, 'r+');
+    await file.truncate(1_000_000);
     finishHeld('/8000000/held');
-    expect((await received)?.equals(bodyOf('/8000000/held'))).to.not.equal(false);
+    await once(first, 'end');
+    expect(Buffer.concat(chunks).equals(bodyOf('/8000000/held'))).to.equal(true);
+    // A slower client would take appended bytes for those that were cut off.
+    expect((await file.stat()).size).to.equal(1_000_000);
     expect(await download('/8000000/held')).to.contain('uri-miss');
   });
 

@@ -202,16 +202,22 @@ export class FileFill {
         if (!(await files.channel?.call(RESERVE_FILE, { length: room, file, announced })))
           throw new Error('no room');
       }
+      this.#requireUnchanged(handle);
       const { bytesWritten } = await handle.writev(batch);
       if (this.#written + bytesWritten !== end) throw new Error('the disk is full');
-      if (fstatSync(handle.fd).size !== end) throw new Error('another process has changed the file');
       if (!this.isStoring) break;
       for (const bytes of batch) checksums.add(bytes);
       this.#written = end;
       this.#announce();
       this.#dequeue(batch.length);
     }
+    this.#requireUnchanged(handle);
     return checksums.finish();
+  }
+
+  /** Clients would take bytes that are appended to a truncated file for those that were cut off. */
+  #requireUnchanged({ fd }: FileHandle): void {
+    if (fstatSync(fd).size !== this.#written) throw new Error('another process has changed the file');
   }
 
   async #hasMore(): Promise<boolean> {
