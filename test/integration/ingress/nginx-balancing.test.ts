@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import type { Response } from '../../support/ingress/fixture-service.js';
+import { until } from '../../support/until.js';
 
 const three = ['a', 'b', 'c'].map(
   (name): Response =>
@@ -21,7 +22,8 @@ describe('balancing of ingress-nginx', function () {
   const ewma = fixture.ingress('ewma', 'load-balance: ewma', {
     service: fixture.service(
       'ewma',
-      (_request, response) => setTimeout(() => response.end('slow'), 100),
+      // Far slower than the others, also on a busy machine.
+      (_request, response) => setTimeout(() => response.end('slow'), 1_500),
       ...three,
     ),
   });
@@ -55,8 +57,11 @@ describe('balancing of ingress-nginx', function () {
   });
 
   it('send most requests to endpoints that are fast', async () => {
+    const bodyOfNext = async () => (await ewma.sendRequest()).body;
+    await until(async () => (await Promise.all(Array.from({ length: 8 }, bodyOfNext))).includes('slow'));
     const responses = [];
-    for (let index = 0; index < 30; index += 1) responses.push((await ewma.sendRequest()).body);
-    expect(responses.filter((body) => body === 'slow').length).to.be.within(1, 4);
+    for (let index = 0; index < 30; index += 1) responses.push(await bodyOfNext());
+    // Round robin would give it seven or eight.
+    expect(responses.filter((body) => body === 'slow').length).to.be.at.most(4);
   });
 });
