@@ -16,7 +16,7 @@ const DEAF_LISTENER = `
 
 /** What every transport must do to bind, listen and connect. */
 export function transportAddressContract(name: string, create: (report: FaultReport) => Transport): void {
-  describe(`${name} transport, addresses`, () => {
+  describe(`Addresses over the ${name} transport`, () => {
     let bench: TransportBench;
 
     beforeEach(() => {

@@ -4,7 +4,7 @@ import { pattern, TransportBench, type Probe } from './transport-probe.js';
 
 /** What every transport must do with several writes of one turn of the event loop. */
 export function transportBatchContract(name: string, create: (report: FaultReport) => Transport): void {
-  describe(`${name} transport, writes of a turn`, () => {
+  describe(`Writes of a turn over the ${name} transport`, () => {
     let bench: TransportBench;
 
     beforeEach(() => {

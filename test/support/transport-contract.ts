@@ -17,7 +17,7 @@ const MEGABYTE = 1024 * 1024;
 
 /** What every transport must do with the bytes of a TCP connection. */
 export function transportContract(name: string, create: (report: FaultReport) => Transport): void {
-  describe(`${name} transport`, () => {
+  describe(`Connections over the ${name} transport`, () => {
     let bench: TransportBench;
     const sockets: Socket[] = [];
 

@@ -16,7 +16,7 @@ const MEGABYTE = 1024 * 1024;
 
 /** What every transport must do as a TLS client, to Node's own server and to itself. */
 export function transportTlsClientContract(name: string, create: (report: FaultReport) => Transport): void {
-  describe(`${name} transport, TLS client`, () => {
+  describe(`TLS client over the ${name} transport`, () => {
     let bench: TlsBench;
 
     beforeEach(() => {

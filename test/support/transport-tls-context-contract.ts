@@ -20,7 +20,7 @@ import { sending, authority, clientAuthority, pairOf, siteA, TlsBench } from './
 
 /** What the options of a server's context mean, and what becomes of its records: the same for every transport. */
 export function transportTlsContextContract(name: string, create: (report: FaultReport) => Transport): void {
-  describe(`${name} transport, contexts and records of a TLS server`, () => {
+  describe(`Contexts and records of a TLS server over the ${name} transport`, () => {
     let bench: TlsBench;
 
     beforeEach(() => {

@@ -13,7 +13,7 @@ import { sending, clientAuthority, siteA, siteB, TlsBench } from './transport-tl
 
 /** What every transport must do as a TLS server, seen by Node's own client. */
 export function transportTlsServerContract(name: string, create: (report: FaultReport) => Transport): void {
-  describe(`${name} transport, TLS server`, () => {
+  describe(`TLS server over the ${name} transport`, () => {
     let bench: TlsBench;
 
     beforeEach(() => {

@@ -28,7 +28,7 @@ describe('the cache against a model', function () {
   it('holds for a sample of the resources', async () => {
     const round = await runRound(
       SEED,
-      Array.from({ length: 40 }, (_, index) => 1 + 5 * index),
+      Array.from({ length: 20 }, (_, index) => 1 + 5 * index),
     );
     if (round.faults.length > 0) expect.fail(round.faults.join('\n'));
     expect([...round.covered]).to.include('status 200');

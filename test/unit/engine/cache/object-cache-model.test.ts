@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import type { FakeExchange } from '../../../support/engine/fake-exchange.js';
+import { shortAndLong } from '../../../support/short-and-long.js';
 
 const PATHS = ['/a', '/a?x', '/b'];
 const LANGUAGES = ['en', 'de'];
@@ -90,43 +91,44 @@ describe('ObjectCache against a model', () => {
     ['no-store', 0],
   ];
   for (const [cacheControl, staleMs] of policies) {
-    it(`'${cacheControl}': responses are the right resource and never older than allowed`, () => {
-      fc.assert(
-        fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-          const harness = new CacheHarness();
-          const origin = new Origin(cacheControl);
-          const written = new Map<string, number>();
-          for (const each of steps) {
-            if (each.do === 'pass') harness.pass(each.ms);
-            else if (each.do === 'change') origin.change(each.path, harness.nowMs);
-            else if (each.do === 'write') {
-              origin.change(each.path, harness.nowMs);
-              written.set(each.path, origin.of(each.path).at(-1)!.number);
-              harness.send({ method: 'POST', target: each.path });
-              harness.reply({ status: 204 });
-            } else sendRequest(each);
-          }
+    for (const [numRuns, marker] of shortAndLong(150))
+      it(`'${cacheControl}': responses are the right resource and never older than allowed${marker}`, () => {
+        fc.assert(
+          fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+            const harness = new CacheHarness();
+            const origin = new Origin(cacheControl);
+            const written = new Map<string, number>();
+            for (const each of steps) {
+              if (each.do === 'pass') harness.pass(each.ms);
+              else if (each.do === 'change') origin.change(each.path, harness.nowMs);
+              else if (each.do === 'write') {
+                origin.change(each.path, harness.nowMs);
+                written.set(each.path, origin.of(each.path).at(-1)!.number);
+                harness.send({ method: 'POST', target: each.path });
+                harness.reply({ status: 204 });
+              } else sendRequest(each);
+            }
 
-          function sendRequest({ path, language, condition }: RequestStepSpec): void {
-            const known = `"${path} ${language} ${String(origin.of(path).at(-1)!.number)}"`;
-            const headers = { 'accept-language': language, ...(condition && { 'if-none-match': known }) };
-            const exchange = harness.send({ target: path, headers });
-            origin.sendResponse(harness);
-            expect(exchange.ended, 'an answer').to.equal(true);
-            check(exchange, path, language);
-          }
+            function sendRequest({ path, language, condition }: RequestStepSpec): void {
+              const known = `"${path} ${language} ${String(origin.of(path).at(-1)!.number)}"`;
+              const headers = { 'accept-language': language, ...(condition && { 'if-none-match': known }) };
+              const exchange = harness.send({ target: path, headers });
+              origin.sendResponse(harness);
+              expect(exchange.ended, 'an answer').to.equal(true);
+              check(exchange, path, language);
+            }
 
-          function check(exchange: FakeExchange, path: string, language: string): void {
-            const text = exchange.status === 304 ? exchange.sent['etag']!.slice(1, -1) : exchange.body;
-            const [servedPath, servedLanguage, number] = text.split(' ');
-            expect([servedPath, servedLanguage]).to.deep.equal([path, language]);
-            const version = origin.of(path)[Number(number)]!;
-            expect(version.number, 'not from before a write').to.be.at.least(written.get(path) ?? 0);
-            expect(harness.nowMs - version.replacedAtMs, 'not too old').to.be.below(staleMs + 1);
-          }
-        }),
-        { numRuns: 150 },
-      );
-    });
+            function check(exchange: FakeExchange, path: string, language: string): void {
+              const text = exchange.status === 304 ? exchange.sent['etag']!.slice(1, -1) : exchange.body;
+              const [servedPath, servedLanguage, number] = text.split(' ');
+              expect([servedPath, servedLanguage]).to.deep.equal([path, language]);
+              const version = origin.of(path)[Number(number)]!;
+              expect(version.number, 'not from before a write').to.be.at.least(written.get(path) ?? 0);
+              expect(harness.nowMs - version.replacedAtMs, 'not too old').to.be.below(staleMs + 1);
+            }
+          }),
+          { numRuns },
+        );
+      });
   }
 });

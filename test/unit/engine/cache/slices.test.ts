@@ -5,6 +5,7 @@ import type { Fields } from '../../../../src/engine/pipeline/exchange/message/fi
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import type { FakeExchange } from '../../../support/engine/fake-exchange.js';
 import { privateStore } from '../../../support/engine/private-store.js';
+import { shortAndLong } from '../../../support/short-and-long.js';
 
 const LENGTH = 100;
 
@@ -91,24 +92,26 @@ describe('slices', () => {
     { weight: 1, arbitrary: fc.constantFrom('all', 'expire', 'change', 'replace') },
   );
 
-  it('give each client the bytes of one version, whatever is evicted, expires or changes', async () => {
-    await fc.assert(
-      fc.asyncProperty(
-        fc.array(step, { maxLength: 40 }),
-        fc.constantFrom(8_000, 3_000, 1),
-        async (steps, urlLength) => {
-          const cinema = new Cinema(urlLength);
-          for (const each of steps) {
-            if (each === 'expire') cinema.harness.pass(61_000);
-            else if (each === 'change') cinema.version++;
-            else if (each === 'replace') cinema.harness.sendRequest({ method: 'PUT', target: cinema.target });
-            else checkResponse(await cinema.watch(each === 'all' ? undefined : each), each);
-          }
-        },
-      ),
-      { numRuns: 300 },
-    );
-  });
+  for (const [numRuns, marker] of shortAndLong(300))
+    it(`give each client the bytes of one version, whatever is evicted, expires or changes${marker}`, async () => {
+      await fc.assert(
+        fc.asyncProperty(
+          fc.array(step, { maxLength: 40 }),
+          fc.constantFrom(8_000, 3_000, 1),
+          async (steps, urlLength) => {
+            const cinema = new Cinema(urlLength);
+            for (const each of steps) {
+              if (each === 'expire') cinema.harness.pass(61_000);
+              else if (each === 'change') cinema.version++;
+              else if (each === 'replace')
+                cinema.harness.sendRequest({ method: 'PUT', target: cinema.target });
+              else checkResponse(await cinema.watch(each === 'all' ? undefined : each), each);
+            }
+          },
+        ),
+        { numRuns },
+      );
+    });
 
   it('take one backend request for a user who needs a missing slice of a stale file', async () => {
     const cinema = new Cinema(1);
