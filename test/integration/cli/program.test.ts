@@ -57,6 +57,8 @@ describe('trickster-gateway', function () {
   it('obeys SIGTERM before the program is loaded, because PID 1 gets only signals that it handles [extended]', () => {
     // What the entry does last before it loads the rest.
     const atLoading = `process.setSourceMapsEnabled = () => process.kill(process.pid, 'SIGTERM')`;
+    const config = join(mkdtempSync(join(directory, '.ports-')), 'config.yaml');
+    writeFileSync(config, 'mgmt: {listen_port: 0}\nmetrics: {listen_address: 127.0.0.1, listen_port: 0}\n');
     const { status, signal } = spawnSync(
       process.execPath,
       [
@@ -66,7 +68,7 @@ describe('trickster-gateway', function () {
           '--import',
           `data:text/javascript,${encodeURIComponent(atLoading)}`,
         ],
-        ...['src/main.ts', 'run', '--source', directory],
+        ...['src/main.ts', 'run', '--config', config, '--source', directory],
       ],
       { env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' }, timeout: 110_000, killSignal: 'SIGKILL' },
     );

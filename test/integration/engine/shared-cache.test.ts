@@ -184,14 +184,18 @@ describe('the cache of two workers', function () {
 
   it('fetches once for each variant, for all who reload, and for what has expired', async () => {
     const received: string[] = [];
+    let allArrived: Promise<unknown>;
     fixture = new CachingPool({
       workers: 2,
-      origin: ({ headers }, response) => {
+      origin: ({ method, headers }, response) => {
+        if (method === 'POST') return void response.end();
         const language = headers['accept-language'] ?? '';
         received.push(language);
-        const fields = { 'cache-control': 'max-age=1', vary: 'accept-language', etag: `"${language}"` };
+        const fields = { 'cache-control': 'max-age=600', vary: 'accept-language', etag: `"${language}"` };
         const isKnown = headers['if-none-match'] === fields.etag;
-        setTimeout(() => response.writeHead(isKnown ? 304 : 200, fields).end(isKnown ? '' : language), 300);
+        void allArrived.then(() =>
+          response.writeHead(isKnown ? 304 : 200, fields).end(isKnown ? '' : language),
+        );
       },
     });
     await fixture.start();
@@ -204,12 +208,14 @@ describe('the cache of two workers', function () {
         });
         expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([language]));
       });
+      // A reload that arrives after the response needs its own. Once a worker has served later requests, it has read these.
+      allArrived = fixture.requestAll(SOME, '/later', { method: 'POST' });
       await Promise.all(all);
       expect(received.sort()).to.deep.equal(languages);
     };
     await sendEach();
     await sendEach({ 'cache-control': 'no-cache' });
-    await new Promise((resolve) => setTimeout(resolve, 1_100));
+    await fixture.pool.purge(purgeRequest({ hosts: ['a.test'], soft: true }));
     await sendEach();
   });
 
