@@ -13,4 +13,12 @@ export function hasModSecurity(): boolean {
   }
 }
 
-export const describeWithModSecurity = describeNeeding('libmodsecurity3 and modsecurity-crs', hasModSecurity);
+const describeIfInstalled = describeNeeding('libmodsecurity3 and modsecurity-crs', hasModSecurity);
+
+/** Inspectors lower their priority, so beside other tests they get only a small share of the CPU. */
+export function describeWithModSecurity(title: string, define: (this: Mocha.Suite) => void): void {
+  describeIfInstalled(title, function () {
+    this.timeout(300_000);
+    define.call(this);
+  });
+}

@@ -119,7 +119,7 @@ describeWithModSecurity('Inspectors', () => {
       const rules = `${DENY}SecRule ARGS "@pm ${words.join(' ')}" "id:${id},phase:1,pass"\n`;
       expect((await inspectors.inspect(inspection(rules, '/?q=bad'))).status).to.equal(418);
     }
-  }).timeout(300_000);
+  });
 
   it('agrees with restrictRules on where each rule ends [extended]', async () => {
     const pieces = [
