@@ -76,7 +76,8 @@ describe('time series and the memory budget', function () {
       socket.write(`GET ${pathOf('slow')}&_=${i % 2 === 0 ? i : 'same'} HTTP/1.1\r\nhost: a.test\r\n\r\n`);
       await once(socket, 'readable');
     }
-    expect(used()).to.be.within(BODY.length, 4 * BODY.length);
+    // A copy for each reader would take eight times the body.
+    expect(used()).to.be.within(BODY.length, 6 * BODY.length);
   });
 
   it('leave a stored response that the budget cannot hold to the backend', async () => {

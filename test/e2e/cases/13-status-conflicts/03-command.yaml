@@ -17,9 +17,10 @@ commands:
       contest gateway many '[{"op":"add","path":"/spec/infrastructure/labels/contested","value":"y'$RANDOM'"}]' &
       contest listenerset more '[{"op":"replace","path":"/spec/listeners/0/hostname","value":"most'$RANDOM'.'$CASE'.test"}]' &
       contest backendtlspolicy backend '[{"op":"replace","path":"/spec/validation/hostname","value":"other'$RANDOM'.test"}]' &
-      handler=$([ $((RANDOM % 2)) = 0 ] && echo proxy || echo proxycache)
-      contest tcpol contested '[{"op":"replace","path":"/spec/handler","value":"'$handler'"}]' &
       wait
+      for handler in proxy proxycache; do
+        contest tcpol contested '[{"op":"replace","path":"/spec/handler","value":"'$handler'"}]'
+      done
       for route in httproute/more grpcroute/grpc tlsroute/tls tcproute/tcp udproute/udp; do
         contest ${route%/*} ${route#*/} "$backend" &
       done
