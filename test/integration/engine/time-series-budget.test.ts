@@ -76,8 +76,8 @@ describe('time series and the memory budget', function () {
       socket.write(`GET ${pathOf('slow')}&_=${i % 2 === 0 ? i : 'same'} HTTP/1.1\r\nhost: a.test\r\n\r\n`);
       await once(socket, 'readable');
     }
-    // A copy for each reader would take eight times the body.
-    expect(used()).to.be.within(BODY.length, 6 * BODY.length);
+    // The readers use five URLs, and must share across them.
+    expect(used()).to.be.within(BODY.length, 4.5 * BODY.length);
   });
 
   it('leave a stored response that the budget cannot hold to the backend', async () => {
