@@ -264,7 +264,8 @@ function cachePolicyOf(route: Route): object {
   const { identities, freshness, stale } = route;
   return {
     cacheName: route.cache,
-    ...(route.isSeries && { provider: 'prometheus' }),
+    // The self-check would send a random 1 % of the hits to the origin once their points are 30 s old.
+    ...(route.isSeries && { provider: 'prometheus', timeSeries: { selfCheckPercent: 0 } }),
     key: {
       authenticated: route.authenticated,
       ...(identities === 'key' && { cookies: ['sid'], headers: [TENANT_HEADER] }),
