@@ -39,6 +39,9 @@ const SNIPPETS: Partial<Record<Step, string>> = {
     'proxy_set_header X-Session $http_authorization; proxy_set_header Authorization "";',
 };
 
+/** With the defaults, some hits reach the origin once their points are 30 s old, and those of users after a minute. */
+const TIME_SERIES = { selfCheckPercent: 0, reauthorizeAfter: `${LONG}s` };
+
 const AUTHENTICATORS = {
   basic: { usersFrom: { name: 'users' }, userHeader: 'X-User' },
   jwt: {
@@ -264,8 +267,7 @@ function cachePolicyOf(route: Route): object {
   const { identities, freshness, stale } = route;
   return {
     cacheName: route.cache,
-    // The self-check would send a random 1 % of the hits to the origin once their points are 30 s old.
-    ...(route.isSeries && { provider: 'prometheus', timeSeries: { selfCheckPercent: 0 } }),
+    ...(route.isSeries && { provider: 'prometheus', timeSeries: TIME_SERIES }),
     key: {
       authenticated: route.authenticated,
       ...(identities === 'key' && { cookies: ['sid'], headers: [TENANT_HEADER] }),

@@ -84,7 +84,7 @@ export function boundsOf(range: string, size: number): readonly [number, number]
   return [Number(first), Math.min(last === '' ? size : Number(last), size - 1)];
 }
 
-const SHOWN_HEADERS = ['x-label', 'x-fetch', 'content-range', 'set-cookie', 'cache-status'];
+const SHOWN_HEADERS = ['x-label', 'x-fetch', 'content-range', 'set-cookie', 'cache-status', 'proxy-status'];
 const SHOWN_EVENTS = 24;
 
 /** The resource, and what happened to it until `last` ended. */

@@ -1,6 +1,7 @@
 /** Plays the plan of one seed against the built gateway, and gives every response to the model. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { inParallel } from '../../../hack/testing/run-tool.js';
 import { HAS_REDIS, RedisServer } from '../redis-server.js';
 import { Clients } from './clients.js';
 import { Gateway } from './gateway.js';
@@ -22,6 +23,8 @@ interface Judged extends Verdict {
 }
 
 const COPIES = 20;
+/** With all resources at once, a slow machine queues requests for so long that they reach the gateway's timeouts. */
+const RESOURCES_AT_ONCE = 64;
 
 /** `only` limits the round to copies of the resources with these IDs. */
 export async function runRound(seed: number, only: readonly number[]): Promise<RoundResult> {
@@ -42,17 +45,21 @@ export async function runRound(seed: number, only: readonly number[]): Promise<R
   const setup = { routes, originPort: origin.port, redisPort: redis?.port };
   const gateway = await Gateway.create(setup);
   const clients = new Clients(gateway.port, origin);
+  const playPhase = (phase: 0 | 1 | 2): Promise<unknown> =>
+    inParallel(plays, RESOURCES_AT_ONCE, ({ history, phases }) =>
+      play(history, phases[phase], origin, clients),
+    );
   try {
     await gateway.start();
-    await Promise.all(plays.map(({ history, phases }) => play(history, phases[0], origin, clients)));
+    await playPhase(0);
     await gateway.edit(setup);
     for (const { history } of plays) history.editedAt = performance.now();
-    await Promise.all(plays.map(({ history, phases }) => play(history, phases[1], origin, clients)));
+    await playPhase(1);
     clients.disconnect();
     for (const { history } of plays) history.restarts.push(performance.now());
     await gateway.stop('SIGTERM');
     await gateway.start();
-    await Promise.all(plays.map(({ history, phases }) => play(history, phases[2], origin, clients)));
+    await playPhase(2);
   } finally {
     clients.disconnect();
     await gateway.remove();
