@@ -31,7 +31,8 @@ describe('time series and the memory budget', function () {
   const pool = new CachingPool({
     workers: 1,
     maxSizeBytes: 96 * MIB,
-    policy: { provider: 'prometheus' },
+    // A response that is drawn for the self-check is assembled again, which adds one copy.
+    policy: { provider: 'prometheus', selfCheckPercent: 0 },
     origin: ({ url = '' }, response) => {
       if (url.includes('gzip')) response.setHeader('content-encoding', 'gzip').end(compressed);
       else if (url.includes('chunked')) response.write(BODY, () => response.end());
@@ -77,7 +78,7 @@ describe('time series and the memory budget', function () {
       await once(socket, 'readable');
     }
     // The readers use five URLs, and must share across them.
-    expect(used()).to.be.within(BODY.length, 4.5 * BODY.length);
+    expect(used()).to.be.within(BODY.length, 3.5 * BODY.length);
   });
 
   it('leave a stored response that the budget cannot hold to the backend', async () => {
