@@ -7,6 +7,7 @@ const path = require('node:path');
 const { reporters } = require('mocha');
 
 const nameOf = (test) => `${path.relative('', test.file ?? test.parent?.file ?? '')}: ${test.fullTitle()}`;
+const firstLineOf = (error) => String(error?.message).split('\n')[0].slice(0, 300);
 
 module.exports = class OutcomeReporter extends reporters.Dot {
   constructor(runner, options) {
@@ -28,7 +29,7 @@ module.exports = class OutcomeReporter extends reporters.Dot {
     const write = (running) =>
       writeFileSync(file, JSON.stringify({ passed: this.stats.passes, failures, skipped, running, seconds }));
     for (const event of ['suite', 'test']) runner.on(event, (started) => write(nameOf(started)));
-    runner.on('fail', (test) => failures.push(nameOf(test)));
+    runner.on('fail', (test, error) => failures.push(`${nameOf(test)}: ${firstLineOf(error)}`));
     runner.on('pending', (test) => skipped.push(nameOf(test)));
     runner.once('end', () => write());
   }
