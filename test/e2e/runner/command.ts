@@ -71,13 +71,17 @@ export async function mustRun(argv: readonly string[], options: CommandOptions =
   return output.stdout;
 }
 
-/** Repeats an attempt until it succeeds; rejects with its last error after `timeout` milliseconds. */
+/**
+ * Repeats an attempt until it succeeds. Rejects with the error of the first attempt that starts after `timeout`
+ * milliseconds: a slow attempt that started earlier does not show the state at the deadline.
+ */
 export async function eventually<T>(attempt: () => Promise<T>, timeout: number, pause = 250): Promise<T> {
   for (const deadline = Date.now() + timeout; ;) {
+    const isLast = Date.now() > deadline;
     try {
       return await attempt();
     } catch (error) {
-      if (Date.now() > deadline) throw error;
+      if (isLast) throw error;
       await sleep(pause);
     }
   }

@@ -5,6 +5,7 @@ import type { CommandDocument, ObjectDocument, Step } from './steps.js';
 
 // Without start-up files: bash reads them when its input is a socket, which is what Node.js gives it.
 const shell = ['bash', '--norc', '-euo', 'pipefail', '-c'];
+const COMMAND_SECONDS = 60;
 
 /** Carries out one step; rejects with what is wrong. */
 export async function execute(step: Step, context: Context): Promise<void> {
@@ -72,9 +73,12 @@ async function execCommand(command: CommandDocument, context: Context): Promise<
     await stopBackground(stopped, context);
     return;
   }
-  const timeout = (command.timeout ?? 60) * 1000;
-  if (command.retry) await eventually(() => attempt(command, context, timeout), timeout, 500);
-  else await attempt(command, context, timeout);
+  const timeout = (command.timeout ?? COMMAND_SECONDS) * 1000;
+  if (command.retry) {
+    // A short timeout limits the product. It must not kill a probe whose kubectl is slow.
+    const attemptTimeout = Math.max(timeout, COMMAND_SECONDS * 1000);
+    await eventually(() => attempt(command, context, attemptTimeout), timeout, 500);
+  } else await attempt(command, context, timeout);
 }
 
 async function attempt(command: CommandDocument, context: Context, timeout: number): Promise<void> {
