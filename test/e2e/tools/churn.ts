@@ -3,20 +3,15 @@
  * response filter, in one write) every 200 ms; the Deployments of both revisions grow to five and shrink to one; the
  * certificate is replaced; a listener comes and goes on another port. Prints how often, and exits 1 when a write failed.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-
 import { issueCertificate } from '../../../src/shared/formats/tls/issue-certificate.js';
+import { startProxy } from './kubectl-proxy.js';
 
 const [namespace = '', domain = ''] = process.argv.slice(2);
 const revisions = ['red', 'blue'] as const;
 const gatewayApi = `/apis/gateway.networking.k8s.io/v1/namespaces/${namespace}`;
 const day = 86_400_000;
 
-const proxy = spawn('kubectl', ['proxy', '--port=0'], { stdio: ['ignore', 'pipe', 'inherit'] });
-process.on('exit', () => proxy.kill('SIGKILL'));
-const [banner] = (await once(proxy.stdout.setEncoding('utf8'), 'data')) as [string];
-const api = `http://${/127\.0\.0\.1:\d+/.exec(banner)?.[0] ?? ''}`;
+const api = await startProxy();
 
 const counts = new Map<string, number>();
 const problems: string[] = [];
