@@ -5,7 +5,7 @@
  */
 import { digestOf } from '../util/digest.js';
 import type { CachePolicy } from './cache-policy.js';
-import type { HttpMatch, HttpRule, WeightedBackend } from './http.js';
+import type { HttpMatch, HttpRoute, HttpRule, PathMatch, WeightedBackend } from './http.js';
 import type { SnippetProgram } from './snippet.js';
 import { backendNameOf } from './upstream.js';
 
@@ -23,6 +23,8 @@ export interface CachedBackend {
   readonly rule: HttpRule;
   readonly backend: WeightedBackend;
   readonly policy: CachePolicy;
+  /** See `bypassMatchesOf`. */
+  readonly bypassMatches: readonly HttpMatch[];
 }
 
 /** The filters and controls that do not change what the backend receives. The key has GeoIP values by itself. */
@@ -37,7 +39,8 @@ const COUNTED_FIELDS: Readonly<Record<string, string[]>> = {
   filter: ['revision'],
 };
 
-export function cacheOwnerOf({ route, rule, backend, policy }: CachedBackend, controlOf: ControlOf): string {
+export function cacheOwnerOf(cached: CachedBackend, controlOf: ControlOf): string {
+  const { route, rule, backend, policy, bypassMatches } = cached;
   const controls = (rule.accessControls ?? []).flatMap((key) => digestsOf(controlOf(key), controlOf));
   // The URL in the key implies a match of the path. A control can choose another URL, and series use the rewritten one.
   const isImplied = controls.length === 0 && !policy.provider && rule.matches.every(isOfPath);
@@ -54,7 +57,43 @@ export function cacheOwnerOf({ route, rule, backend, policy }: CachedBackend, co
     ),
     policy.provider && policy.seriesIgnoredHeaders,
     [policy.cookiesRequirePublic, policy.storesWithoutCookies].map(Boolean),
+    ...bypassMatches.map(digestOf).sort(),
   ]);
+}
+
+/**
+ * The header matches by which other rules of the route send requests for this rule's URLs to the same backend, uncached.
+ * Like the policy's `bypass`, they decide whose responses are stored.
+ */
+export function bypassMatchesOf(
+  { rules }: Pick<HttpRoute, 'rules'>,
+  { rule, backend }: Pick<CachedBackend, 'rule' | 'backend'>,
+  policyOf: (key: string) => CachePolicy | undefined,
+): readonly HttpMatch[] {
+  const name = backendNameOf(backend.upstream ?? '');
+  const isUncached = (other: HttpRule): boolean =>
+    other.backends.some(
+      ({ upstream = '', policy = other.policy ?? '' }) =>
+        backendNameOf(upstream) === name && policyOf(policy)?.handler !== 'proxycache',
+    );
+  const takesRequests = (match: HttpMatch): boolean =>
+    match.headers.length > 0 &&
+    rule.matches.some((own) => mayBeWithin(match.path, own.path) && !haveConflictingHeaders(match, own));
+  return rules
+    .filter((other) => other.matches.some(takesRequests) && isUncached(other))
+    .flatMap(({ matches }) => matches.filter(takesRequests));
+}
+
+/** Paths are compared before headers, so a less specific path takes no requests. */
+function mayBeWithin(inner: PathMatch, outer: PathMatch): boolean {
+  if (outer.type === 'exact') return inner.type === 'exact' && inner.value === outer.value;
+  if (inner.type === 'regex' || outer.type === 'regex') return inner.type !== 'prefix';
+  return `${inner.value}/`.startsWith(outer.isText ? outer.value : `${outer.value}/`);
+}
+
+function haveConflictingHeaders(one: HttpMatch, other: HttpMatch): boolean {
+  const exact = [...one.headers, ...other.headers].filter(({ type }) => type === 'exact');
+  return exact.some((a) => exact.some((b) => a.name === b.name && a.value !== b.value));
 }
 
 /** The parts of the owner in the keys of releases before 0.7.0, which named a rule by its name or else its position. */

@@ -9,7 +9,7 @@ import { descriptionOf, titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import { FILTER_TITLES, type HttpFilter } from '../../shared/ir/http-filter.js';
-import type { HttpRule, WeightedBackend } from '../../shared/ir/http.js';
+import type { HttpRoute, HttpRule, WeightedBackend } from '../../shared/ir/http.js';
 import { withServerBlocks } from '../../shared/ir/printed-snippets.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { digestOf, memoized, type Resolver, type Settings, settingsOf } from './settings.js';
@@ -17,7 +17,7 @@ import { pathsOf } from '../../shared/ir/merge-guards.js';
 import { isRequestModifier, type RuleControl } from '../../shared/ir/request-order.js';
 import type { OrderedStep } from './compare-order.js';
 import type { CachedBackends } from './compare-sharing.js';
-import { cacheOwnerOf, type ControlOf } from '../../shared/ir/cache-owner.js';
+import { bypassMatchesOf, cacheOwnerOf, type ControlOf } from '../../shared/ir/cache-owner.js';
 
 export interface Target {
   /** For people: the backends with their shares, a redirect, or the gateway's own status. */
@@ -86,7 +86,7 @@ export class Behaviors {
   readonly #control: (key: string) => DescribedControl;
   readonly #policy: (key: string | undefined) => CachePolicy | undefined;
   readonly #controlOf: ControlOf;
-  readonly #routeKeys: ReadonlyMap<HttpRule, string>;
+  readonly #routes: ReadonlyMap<HttpRule, HttpRoute>;
 
   constructor(
     { routes, upstreams, accessControls, policies, certificates }: ProxyConfiguration,
@@ -137,9 +137,7 @@ export class Behaviors {
       return { ...guardOf(titleOf(control), settings), control, protects: description.protects(control) };
     });
     this.#controlOf = (key) => controlOf.get(key);
-    this.#routeKeys = new Map(
-      [...routes].flatMap(({ key, rules }) => rules.map((rule) => [rule, key] as const)),
-    );
+    this.#routes = new Map([...routes].flatMap((route) => route.rules.map((rule) => [rule, route] as const)));
     this.#policy = (key) => policyOf.get(key ?? '');
   }
 
@@ -239,12 +237,16 @@ export class Behaviors {
   }
 
   #cacheOwners(rule: HttpRule, backends: readonly WeightedBackend[]): Behavior['cacheOwners'] {
-    const route = this.#routeKeys.get(rule) ?? '';
+    const route = this.#routes.get(rule) ?? { key: '', rules: [] };
     return new Map(
       backends.flatMap((backend) => {
         const policy = this.#policy(backend.policy ?? rule.policy);
         if (policy?.handler !== 'proxycache') return [];
-        const owner = cacheOwnerOf({ route, rule, backend, policy }, this.#controlOf);
+        const bypassMatches = bypassMatchesOf(route, { rule, backend }, this.#policy);
+        const owner = cacheOwnerOf(
+          { route: route.key, rule, backend, policy, bypassMatches },
+          this.#controlOf,
+        );
         return [[backendName(backend.upstream ?? ''), policy.cacheName + owner] as const];
       }),
     );

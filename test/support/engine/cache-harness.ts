@@ -45,7 +45,7 @@ export function backendOf(policy: Partial<CachePolicy> = {}, upstream = 'Service
   const backend = { weight: 1, upstream, filters: [] };
   const rule = { index: 0, matches: [], filters: [], backends: [backend], timeouts: {} };
   const current = cacheOwnerOf(
-    { route: '', rule, backend, policy: { ...CACHING_POLICY, ...policy } },
+    { route: '', rule, backend, policy: { ...CACHING_POLICY, ...policy }, bypassMatches: [] },
     () => undefined,
   );
   return {

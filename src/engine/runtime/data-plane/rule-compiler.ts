@@ -24,7 +24,7 @@ import { isSeenBy, pathsOf } from '../../../shared/ir/merge-guards.js';
 import { isPolicyRewrite } from '../../../shared/ir/request-order.js';
 import { listsHeader } from '../../pipeline/access/identity-headers.js';
 import { reauthorizing } from '../../pipeline/access/interactions/reauthorization.js';
-import type { CachedBackend } from '../../../shared/ir/cache-owner.js';
+import { bypassMatchesOf, type CachedBackend } from '../../../shared/ir/cache-owner.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
 
 /** The default time in ms that a backend has to start its response. */
@@ -53,7 +53,7 @@ export class RuleCompiler {
   compile(rule: HttpRule, route: HttpRoute): RuleEntry {
     const { requestSteps, responseSteps, claimCredentials, guards } = this.#services.steps(rule);
     const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
-    const backends = this.#backends(rule, route.key, policy);
+    const backends = this.#backends(rule, route, policy);
     const { timeouts } = rule;
     // The fields that every request reads come first, so that they are adjacent in memory.
     return {
@@ -79,7 +79,7 @@ export class RuleCompiler {
     };
   }
 
-  #backends(rule: HttpRule, route: string, policy: CachePolicy | undefined): BackendChoice {
+  #backends(rule: HttpRule, route: HttpRoute, policy: CachePolicy | undefined): BackendChoice {
     const { backends, balancingKey } = rule;
     const [only, ...others] = backends;
     const upstream = only && others.length === 0 && !policy ? this.#plainUpstream(only) : undefined;
@@ -197,7 +197,7 @@ function awaitHeadMsOf(
 }
 
 function compileBackend(
-  { route, rule, backend }: Omit<CachedBackend, 'policy'>,
+  { route, rule, backend }: { route: HttpRoute; rule: HttpRule; backend: WeightedBackend },
   ofRule: CachePolicy | undefined,
   services: RuleServices,
 ): BackendEntry {
@@ -220,7 +220,15 @@ function compileBackend(
     policy,
     retryBudget: backend.retryBudget && new RetryBudget(backend.retryBudget, countsOf(backend.retryBudget)),
     isUnfiltered: backend.filters.length === 0,
-    cacheOwner: policy && services.cacheOwner?.({ route, rule, backend, policy }),
+    cacheOwner:
+      policy &&
+      services.cacheOwner?.({
+        route: route.key,
+        rule,
+        backend,
+        policy,
+        bypassMatches: bypassMatchesOf(route, { rule, backend }, services.policy),
+      }),
     constantHeaders:
       policy &&
       [...rule.filters, ...backend.filters].flatMap((filter) =>

@@ -1,0 +1,109 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { expect } from 'chai';
+
+import {
+  gatewayOf,
+  manifestsOf,
+  policyOf,
+  requestSite,
+  routeOf,
+  serviceOf,
+  shopObject,
+} from '../../support/app/endpoint-sites.js';
+import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
+import { BASIC_OBJECTS } from '../../support/basic-objects.js';
+import { runDiff } from '../../support/diff.js';
+import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
+
+const PATH = { type: 'PathPrefix', value: '/pages' };
+const SESSION = [{ type: 'RegularExpression', name: 'cookie', value: '.*session=.*' }];
+const tenant = (value: string) => ({ headers: [{ name: 'x-tenant', value }] });
+
+/** `inserted` and `own` change the matches of the new rule and of the cached rule. */
+const CASES = [
+  { name: 'same-path', isEmptied: true },
+  { name: 'longer-path', isEmptied: true, inserted: { path: { type: 'Exact', value: '/pages/a' } } },
+  { name: 'pattern', isEmptied: true, inserted: { path: { type: 'RegularExpression', value: '/.*/a' } } },
+  { name: 'shorter-path', isEmptied: false, inserted: { path: { ...PATH, value: '/' } } },
+  { name: 'other-path', isEmptied: false, inserted: { path: { ...PATH, value: '/pages2' } } },
+  { name: 'no-header', isEmptied: false, inserted: { path: { ...PATH, value: '/pages/b' }, headers: [] } },
+  { name: 'other-tenant', isEmptied: false, inserted: tenant('b'), own: tenant('a') },
+  { name: 'canary', isEmptied: false, service: 'canary' },
+  { name: 'cached-too', isEmptied: false, target: {} },
+];
+
+function siteOf(
+  { name, inserted, own, service = 'site', target }: (typeof CASES)[number],
+  isEdited: boolean,
+) {
+  const added = {
+    matches: [{ path: PATH, headers: SESSION, ...inserted }],
+    backendRefs: [{ name: service, port: 80 }],
+  };
+  const cached = {
+    name: 'pages',
+    matches: [{ path: PATH, ...own }],
+    backendRefs: [{ name: 'site', port: 80 }],
+  };
+  const targetRefs = [{ kind: 'HTTPRoute', name, ...(target ?? { sectionName: 'pages' }) }];
+  return [
+    shopObject('gateway.networking.k8s.io/v1', 'HTTPRoute', name, {
+      spec: {
+        parentRefs: [{ name: 'gw' }],
+        hostnames: [`${name}.test`],
+        rules: isEdited ? [added, cached] : [cached],
+      },
+    }),
+    policyOf('HTTPRoute', name, { targetRefs, handler: 'proxycache' }, 'Cache'),
+  ];
+}
+
+describe('a rule is inserted beside a cached rule', () => {
+  const backend = createServer(({ headers }, response) => {
+    response.setHeader('cache-control', 'max-age=3600').end(headers.cookie ? 'member' : 'guest');
+  });
+  let gateway: StandaloneGateway;
+  let port: number;
+  let common: object[];
+
+  const manifests = (sites: readonly object[]) => manifestsOf([...common, ...sites]);
+  const pageOf = async (name: string, headers = {}) =>
+    (await requestSite({ port, name, path: '/pages/a', headers: { 'x-tenant': 'a', ...headers } })).body;
+
+  before(async () => {
+    port = await freePort();
+    await once(backend.listen(0, '127.0.0.1'), 'listening');
+    const endpoints = [{ address: '127.0.0.1', port: (backend.address() as AddressInfo).port }];
+    common = [
+      ...BASIC_OBJECTS,
+      gatewayOf(port),
+      ...serviceOf('site', endpoints),
+      ...serviceOf('canary', endpoints),
+    ];
+    gateway = await startStandalone(manifests(CASES.flatMap((one) => siteOf(one, false))));
+    for (const { name } of CASES) {
+      await pageOf(name, { cookie: 'session=1' });
+      expect(await pageOf(name), name).to.equal('member');
+    }
+    gateway.edit(() => manifests([...CASES.flatMap((one) => siteOf(one, true)), routeOf('edited', 'site')]));
+    await until(async () => (await pageOf('edited')) === 'guest');
+  });
+
+  after(async () => {
+    await gateway.stop();
+    backend.close();
+  });
+
+  for (const one of CASES) {
+    it(`${one.name}: ${one.isEmptied ? 'empties' : 'keeps'} the cache, as diff predicts`, async () => {
+      expect(await pageOf(one.name)).to.equal(one.isEmptied ? 'guest' : 'member');
+      const { text } = runDiff(manifests(siteOf(one, false)), manifests(siteOf(one, true)));
+      // A new cached rule has an empty cache of its own.
+      if (!one.target) expect(text.includes('starts with an empty cache'), text).to.equal(one.isEmptied);
+    });
+  }
+});
