@@ -202,22 +202,18 @@ export class FileFill {
         if (!(await files.channel?.call(RESERVE_FILE, { length: room, file, announced })))
           throw new Error('no room');
       }
-      this.#requireUnchanged(handle);
+      requireSize(handle, this.#written);
       const { bytesWritten } = await handle.writev(batch);
       if (this.#written + bytesWritten !== end) throw new Error('the disk is full');
+      requireSize(handle, end);
       if (!this.isStoring) break;
       for (const bytes of batch) checksums.add(bytes);
       this.#written = end;
       this.#announce();
       this.#dequeue(batch.length);
     }
-    this.#requireUnchanged(handle);
+    requireSize(handle, this.#written);
     return checksums.finish();
-  }
-
-  /** Clients would take bytes that are appended to a truncated file for those that were cut off. */
-  #requireUnchanged({ fd }: FileHandle): void {
-    if (fstatSync(fd).size !== this.#written) throw new Error('another process has changed the file');
   }
 
   async #hasMore(): Promise<boolean> {
@@ -312,4 +308,9 @@ export class FileFill {
     };
     return { resume, cancel };
   }
+}
+
+/** Clients would take bytes that are appended to a truncated file for those that were cut off. */
+function requireSize({ fd }: FileHandle, size: number): void {
+  if (fstatSync(fd).size !== size) throw new Error('another process has changed the file');
 }
