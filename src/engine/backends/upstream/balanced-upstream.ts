@@ -111,7 +111,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
       state.tls !== before.tls ||
       state.upstream.protocol !== before.upstream.protocol ||
       state.upstream.connectTimeoutMs !== before.upstream.connectTimeoutMs;
-    if (isOtherTransport) this.#retireAll();
+    if (isOtherTransport) {
+      this.#retireAll();
+      this.#byAddress.clear();
+    }
     this.endpointWaitMs = endpointWaitMsOf(state);
     this.#rebuild(state);
   }
@@ -138,15 +141,20 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
    */
   retire(): void {
     this.#retireAll();
-    if (this.hasQueue || this.#state.upstream.protocol === 'stream') this.close();
-    else setTimeout(this.close.bind(this), DRAIN_MS).unref();
+    if (this.hasQueue || this.#state.upstream.protocol === 'stream') this.#refuse();
+    else setTimeout(this.#refuse.bind(this), DRAIN_MS).unref();
   }
 
-  /** Ends at once every connection that is not retired. */
+  /** Ends every connection at once. */
   close(): void {
+    const connectors = [...this.#byAddress.values()];
+    this.#refuse();
+    for (const connector of connectors) connector.close();
+  }
+
+  #refuse(): void {
     this.#unavailable = NO_ENDPOINT;
     this.endpointWaitMs = 0;
-    for (const connector of this.#byAddress.values()) connector.close();
     this.#byAddress.clear();
   }
 
@@ -222,7 +230,6 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
 
   #retireAll(): void {
     for (const connector of this.#byAddress.values()) this.#giveUp(connector);
-    this.#byAddress.clear();
   }
 }
 

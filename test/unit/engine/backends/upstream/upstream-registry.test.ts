@@ -156,6 +156,15 @@ describe('UpstreamRegistry', () => {
     mock.timers.reset();
   });
 
+  it('keeps a session on its endpoint while a removed upstream drains', () => {
+    apply(upstream([1, 2, 3]));
+    const target = registry.get('u')!;
+    registry.apply([], new Map());
+    const { address, port } = made[1]!.endpoint;
+    for (let request = 0; request < 3; request++)
+      expect(target.choose(`${address}:${port}`, undefined)).to.equal(made[1]);
+  });
+
   it('sends nothing to a removed upstream whose limit has ended with it', () => {
     apply(
       upstream([1], {
