@@ -98,9 +98,9 @@ export class Attempts<C extends Reachable> {
     this.#subject = subject;
   }
 
-  /** The number of the current attempt. Replacing a dead connection does not count. */
+  /** The number of the current attempt. Free attempts and the replacement of a dead connection do not count. */
   get #number(): number {
-    return (this.#tried?.length ?? 0) + 1;
+    return (this.#tried?.length ?? 0) + 1 - this.#freeAttempts;
   }
 
   /** Returns the reason if the request is neither sent nor waiting. The sender gets no call then. */
@@ -176,7 +176,7 @@ export class Attempts<C extends Reachable> {
 
   #mayFailOverTo({ endpoint, reachability }: C): boolean {
     // In an outage of all endpoints, a request makes no more than the usual attempts.
-    if (this.#number > attemptsOf(undefined) && reachability?.isAvoided === true) return false;
+    if ((this.#tried?.length ?? 0) >= attemptsOf(undefined) && reachability?.isAvoided === true) return false;
     return this.#tried?.some((one) => isSameEndpoint(one, endpoint)) !== true;
   }
 
@@ -214,7 +214,8 @@ export class Attempts<C extends Reachable> {
    */
   connectLimitMs(timeoutMs: number): number | undefined {
     if (timeoutMs === 0) return undefined;
-    const attempts = Math.min(this.#upstream?.endpointCount ?? 1, attemptsOf(this.#sender.retryPolicy));
+    const endpoints = (this.#upstream?.endpointCount ?? 1) - this.#freeAttempts;
+    const attempts = Math.min(endpoints, attemptsOf(this.#sender.retryPolicy));
     return this.#number < attempts ? Math.max(SLOW_CONNECT_MS, timeoutMs / attempts) : undefined;
   }
 
@@ -222,14 +223,14 @@ export class Attempts<C extends Reachable> {
 
   /** What follows a failure, if the sender still has the whole request. */
   decide(outcome: FailedAttempt): RetryDecision {
-    const attempts = this.#number - this.#freeAttempts;
+    const attempts = this.#number;
     return decideRetry(this.#sender.retryPolicy, { ...outcome, attempts, replaced: this.#hasReplaced });
   }
 
   #isFree({ failure }: FailedAttempt): boolean {
     const now = performance.now();
     this.#firstFailureAt ??= now;
-    if (this.#sender.retryPolicy || this.#number === 1 || !isUnreachable(failure.kind)) return false;
+    if (this.#sender.retryPolicy || !this.#tried || !isUnreachable(failure.kind)) return false;
     return this.#freeAttempts < MAX_FREE_ATTEMPTS && now - this.#firstFailureAt < QUICK_MS;
   }
 

@@ -50,6 +50,21 @@ describe('Attempts, without a retry policy', () => {
     mock.restoreAll();
   });
 
+  it('limits the time to connect after refused connections, except at the last endpoint', () => {
+    mock.method(performance, 'now', () => 0);
+    const limits: (number | undefined)[] = [];
+    const attempts = new Attempts({ sendTo: () => undefined }, new TimerWheel());
+    attempts.begin({
+      endpointCount: 5,
+      choose: () => ({ endpoint: { address: '10.0.0.1', port: limits.length } }),
+    });
+    while (limits.length < 5) {
+      limits.push(attempts.connectLimitMs(6_000));
+      attempts.repeatAfter({ failure: { kind: 'connect', detail: '' }, method: 'GET', reused: false });
+    }
+    expect(limits).to.deep.equal([2_000, 2_000, 2_000, 2_000, undefined]);
+  });
+
   /** The last failure repeats for as long as there are attempts. */
   for (const [what, failures, expected] of [
     ['tries ten endpoints that refuse connections', [refused], 10],
