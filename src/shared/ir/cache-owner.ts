@@ -5,7 +5,8 @@
  */
 import { digestOf } from '../util/digest.js';
 import type { CachePolicy } from './cache-policy.js';
-import type { HttpMatch, HttpRoute, HttpRule, PathMatch, WeightedBackend } from './http.js';
+import type { HttpMatch, HttpRoute, HttpRule, WeightedBackend } from './http.js';
+import { mayTakeRequests } from './match-precedence.js';
 import type { SnippetProgram } from './snippet.js';
 import { backendNameOf } from './upstream.js';
 
@@ -51,49 +52,49 @@ export function cacheOwnerOf(cached: CachedBackend, controlOf: ControlOf): strin
     [...rule.filters, ...backend.filters].filter(({ type }) => !WITHOUT_EFFECT.has(type)),
     controls,
     backendNameOf(backend.upstream ?? ''),
+    ...sharingSettingsOf(policy),
+    ...bypassMatches.map(digestOf).sort(),
+  ]);
+}
+
+function sharingSettingsOf(policy: CachePolicy): readonly unknown[] {
+  return [
     keySettingsOf(policy),
     [policy.bypassCookies, policy.bypassExceptCookies, policy.bypassHeaders, policy.keyIgnoredHeaders].map(
       (names) => names ?? [],
     ),
     policy.provider && policy.seriesIgnoredHeaders,
     [policy.cookiesRequirePublic, policy.storesWithoutCookies].map(Boolean),
-    ...bypassMatches.map(digestOf).sort(),
-  ]);
+  ];
 }
 
 /**
- * The header matches by which other rules of the route send requests for this rule's URLs to the same backend, uncached.
- * Like the policy's `bypass`, they decide whose responses are stored.
+ * The header matches by which other rules of the route take this rule's requests to the same backend, uncached or with other
+ * sharing settings. Like the policy's `bypass`, they decide whose responses this rule stores.
  */
 export function bypassMatchesOf(
   { rules }: Pick<HttpRoute, 'rules'>,
-  { rule, backend }: Pick<CachedBackend, 'rule' | 'backend'>,
+  { rule, backend, policy }: Pick<CachedBackend, 'rule' | 'backend' | 'policy'>,
   policyOf: (key: string) => CachePolicy | undefined,
 ): readonly HttpMatch[] {
-  const name = backendNameOf(backend.upstream ?? '');
-  const isUncached = (other: HttpRule): boolean =>
+  const sharesAlike = (other: CachePolicy | undefined): boolean =>
+    other?.handler === 'proxycache' &&
+    other.maxTtlMs !== 0 &&
+    digestOf(sharingSettingsOf(other)) === digestOf(sharingSettingsOf(policy));
+  const isBypass = (other: HttpRule): boolean =>
     other.backends.some(
-      ({ upstream = '', policy = other.policy ?? '' }) =>
-        backendNameOf(upstream) === name && policyOf(policy)?.handler !== 'proxycache',
+      ({ upstream = '', policy: key = other.policy ?? '' }) =>
+        backendNameOf(upstream) === backendNameOf(backend.upstream ?? '') && !sharesAlike(policyOf(key)),
     );
-  const takesRequests = (match: HttpMatch): boolean =>
-    match.headers.length > 0 &&
-    rule.matches.some((own) => mayBeWithin(match.path, own.path) && !haveConflictingHeaders(match, own));
+  // Only time series are cached for other methods.
+  const selectsClients = ({ headers, method = 'GET' }: HttpMatch): boolean =>
+    headers.length > 0 && (method === 'GET' || policy.provider !== undefined);
   return rules
-    .filter((other) => other.matches.some(takesRequests) && isUncached(other))
-    .flatMap(({ matches }) => matches.filter(takesRequests));
-}
-
-/** Paths are compared before headers, so a less specific path takes no requests. */
-function mayBeWithin(inner: PathMatch, outer: PathMatch): boolean {
-  if (outer.type === 'exact') return inner.type === 'exact' && inner.value === outer.value;
-  if (inner.type === 'regex' || outer.type === 'regex') return inner.type !== 'prefix';
-  return `${inner.value}/`.startsWith(outer.isText ? outer.value : `${outer.value}/`);
-}
-
-function haveConflictingHeaders(one: HttpMatch, other: HttpMatch): boolean {
-  const exact = [...one.headers, ...other.headers].filter(({ type }) => type === 'exact');
-  return exact.some((a) => exact.some((b) => a.name === b.name && a.value !== b.value));
+    .filter((other) => other !== rule && other.matches.some(selectsClients) && isBypass(other))
+    .flatMap(({ matches, index }) =>
+      matches.filter((match) => rule.matches.some((own) => mayTakeRequests(match, own, index < rule.index))),
+    )
+    .filter(selectsClients);
 }
 
 /** The parts of the owner in the keys of releases before 0.7.0, which named a rule by its name or else its position. */

@@ -242,7 +242,7 @@ export class Behaviors {
       backends.flatMap((backend) => {
         const policy = this.#policy(backend.policy ?? rule.policy);
         if (policy?.handler !== 'proxycache') return [];
-        const bypassMatches = bypassMatchesOf(route, { rule, backend }, this.#policy);
+        const bypassMatches = bypassMatchesOf(route, { rule, backend, policy }, this.#policy);
         const owner = cacheOwnerOf(
           { route: route.key, rule, backend, policy, bypassMatches },
           this.#controlOf,

@@ -23,24 +23,31 @@ const PATH = { type: 'PathPrefix', value: '/pages' };
 const SESSION = [{ type: 'RegularExpression', name: 'cookie', value: '.*session=.*' }];
 const tenant = (value: string) => ({ headers: [{ name: 'x-tenant', value }] });
 
-/** `inserted` and `own` change the matches of the new rule and of the cached rule. */
+/** `inserted` and `own` change the matches of the new rule and of the cached rule. `policy` is the new rule's. */
 const CASES = [
   { name: 'same-path', isEmptied: true },
   { name: 'longer-path', isEmptied: true, inserted: { path: { type: 'Exact', value: '/pages/a' } } },
   { name: 'pattern', isEmptied: true, inserted: { path: { type: 'RegularExpression', value: '/.*/a' } } },
+  { name: 'reordered', isEmptied: true, own: tenant('a'), wasLast: true },
+  { name: 'own-bypass', isEmptied: true, policy: { bypass: { cookies: ['session'] } } },
+  { name: 'own-key', isEmptied: true, policy: { key: { cookies: ['session'] } } },
+  { name: 'never-fresh', isEmptied: true, policy: { freshness: { maxTTL: '0s' } } },
+  { name: 'post', isEmptied: false, inserted: { method: 'POST' } },
+  { name: 'shadowed', isEmptied: false, own: { method: 'GET' } },
   { name: 'shorter-path', isEmptied: false, inserted: { path: { ...PATH, value: '/' } } },
   { name: 'other-path', isEmptied: false, inserted: { path: { ...PATH, value: '/pages2' } } },
   { name: 'no-header', isEmptied: false, inserted: { path: { ...PATH, value: '/pages/b' }, headers: [] } },
   { name: 'other-tenant', isEmptied: false, inserted: tenant('b'), own: tenant('a') },
   { name: 'canary', isEmptied: false, service: 'canary' },
-  { name: 'cached-too', isEmptied: false, target: {} },
+  { name: 'cached-too', isEmptied: false, policy: { freshness: { maxTTL: '1m' } } },
 ];
 
 function siteOf(
-  { name, inserted, own, service = 'site', target }: (typeof CASES)[number],
+  { name, inserted, own, service = 'site', policy, wasLast }: (typeof CASES)[number],
   isEdited: boolean,
 ) {
   const added = {
+    name: 'members',
     matches: [{ path: PATH, headers: SESSION, ...inserted }],
     backendRefs: [{ name: service, port: 80 }],
   };
@@ -49,16 +56,24 @@ function siteOf(
     matches: [{ path: PATH, ...own }],
     backendRefs: [{ name: 'site', port: 80 }],
   };
-  const targetRefs = [{ kind: 'HTTPRoute', name, ...(target ?? { sectionName: 'pages' }) }];
+  const cacheOf = (sectionName: string, settings = {}) =>
+    policyOf(
+      'HTTPRoute',
+      `${name}-${sectionName}`,
+      { targetRefs: [{ kind: 'HTTPRoute', name, sectionName }], handler: 'proxycache', ...settings },
+      'Cache',
+    );
+  const original = wasLast ? [cached, added] : [cached];
   return [
     shopObject('gateway.networking.k8s.io/v1', 'HTTPRoute', name, {
       spec: {
         parentRefs: [{ name: 'gw' }],
         hostnames: [`${name}.test`],
-        rules: isEdited ? [added, cached] : [cached],
+        rules: isEdited ? [added, cached] : original,
       },
     }),
-    policyOf('HTTPRoute', name, { targetRefs, handler: 'proxycache' }, 'Cache'),
+    cacheOf('pages'),
+    ...(policy && isEdited ? [cacheOf('members', policy)] : []),
   ];
 }
 
@@ -103,7 +118,7 @@ describe('a rule is inserted beside a cached rule', () => {
       expect(await pageOf(one.name)).to.equal(one.isEmptied ? 'guest' : 'member');
       const { text } = runDiff(manifests(siteOf(one, false)), manifests(siteOf(one, true)));
       // A new cached rule has an empty cache of its own.
-      if (!one.target) expect(text.includes('starts with an empty cache'), text).to.equal(one.isEmptied);
+      if (!one.policy) expect(text.includes('starts with an empty cache'), text).to.equal(one.isEmptied);
     });
   }
 });

@@ -1,5 +1,6 @@
 import { decodedPath } from '../../../shared/formats/http/path-readings.js';
 import type { HttpMatch, HttpRoute, HttpRule, ValueMatch } from '../../../shared/ir/http.js';
+import { compareConditions } from '../../../shared/ir/match-precedence.js';
 import { compareText } from '../../../shared/util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { Fields } from '../exchange/message/fields.js';
@@ -116,9 +117,7 @@ export function compareCandidates<R>(left: Candidate<R>, right: Candidate<R>): n
   const a = left.source;
   const b = right.source;
   return (
-    Number(b.match.method !== undefined) - Number(a.match.method !== undefined) ||
-    b.match.headers.length - a.match.headers.length ||
-    b.match.queryParams.length - a.match.queryParams.length ||
+    compareConditions(a.match, b.match) ||
     compareRoutes(a.route, b.route) ||
     a.rule.index - b.rule.index ||
     a.matchIndex - b.matchIndex

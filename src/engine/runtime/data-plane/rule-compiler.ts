@@ -227,7 +227,7 @@ function compileBackend(
         rule,
         backend,
         policy,
-        bypassMatches: bypassMatchesOf(route, { rule, backend }, services.policy),
+        bypassMatches: bypassMatchesOf(route, { rule, backend, policy }, services.policy),
       }),
     constantHeaders:
       policy &&
