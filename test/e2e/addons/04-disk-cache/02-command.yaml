@@ -10,9 +10,8 @@ commands:
     expect: [disk-cache-trickster-gateway-0, disk-cache-trickster-gateway-1]
   - run: request "http://any/page?cc=max-age=3600" --host shop.$CASE.test --at every --response-header 'x-trickster-result=status=hit'
     retry: true
-  - run: |
-      kubectl -n trickster-gateway delete pod trickster-gateway-0 trickster-gateway-1
-    timeout: 90
+  # kubectl can wait forever for an object that is recreated under its name. `replicas` leaves out terminating pods.
+  - run: kubectl -n trickster-gateway delete pod trickster-gateway-0 trickster-gateway-1 --wait=false
   - run: '[ "$(replicas | wc -l)" = 2 ]'
     retry: true
     timeout: 90

@@ -1,6 +1,6 @@
 commands:
   # The leader writes it again, without the routes that earlier cases left detached.
-  - run: kubectl -n trickster-gateway delete configmap trickster-gateway-hostnames
+  - run: kubectl -n trickster-gateway delete configmap trickster-gateway-hostnames --wait=false
   - run: |
       k wait gateway first second own --for condition=Programmed --timeout=10s
       record=$(kubectl -n trickster-gateway get configmap trickster-gateway-hostnames -o yaml)
