@@ -25,6 +25,9 @@ function mayBeMoreSpecific(inner: PathMatch, outer: PathMatch): boolean {
 }
 
 function haveConflictingHeaders(one: HttpMatch, other: HttpMatch): boolean {
-  const exact = [...one.headers, ...other.headers].filter(({ type }) => type === 'exact');
-  return exact.some((a) => exact.some((b) => a.name === b.name && a.value !== b.value));
+  const required = new Map<string, string>();
+  for (const { type, name, value } of one.headers) if (type === 'exact') required.set(name, value);
+  return other.headers.some(
+    ({ type, name, value }) => type === 'exact' && (required.get(name) ?? value) !== value,
+  );
 }
