@@ -8,6 +8,7 @@ import { loadKoffi } from '../../../src/engine/transport/load-koffi.js';
 import { OpenSslContext } from '../../../src/engine/transport/openssl/openssl-context.js';
 import { readPeerCertificate } from '../../../src/engine/transport/openssl/peer-certificate.js';
 import type { IssuedCertificate } from '../certificates.js';
+import { noteWait } from '../until.js';
 
 export interface QuicClientOptions {
   readonly serverName?: string;
@@ -94,11 +95,13 @@ export class QuicClient {
 
   /** Calls `step` after every event until it returns something. */
   until<T>(step: () => T | undefined | false): Promise<T> {
+    const forget = noteWait(step);
     return new Promise((resolve) => {
       const waiter = (): void => {
         const result = step();
         if (result === undefined || result === false) return;
         this.#waiters.delete(waiter);
+        forget();
         resolve(result);
       };
       this.#waiters.add(waiter);

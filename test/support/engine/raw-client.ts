@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { noteWait } from '../until.js';
 
 export interface RawResponse {
   readonly status: number;
@@ -59,12 +60,14 @@ export class RawClient {
 
   /** Waits until the condition holds or nothing more can come. */
   async until(condition: () => boolean): Promise<void> {
+    const forget = noteWait(condition);
     while (!condition() && !this.ended) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
     }
     this.#wake = undefined;
+    forget();
   }
 
   /** Waits for the gateway to close. */
