@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import { AcmeSession } from '../../src/control-plane/acme/acme-session.js';
 import { freePorts } from '../support/free-ports.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
-import { until } from '../support/until.js';
+import { until, waitFor } from '../support/until.js';
 import { CA_FILE, Pebble, Program } from './pebble.js';
 
 const MAIN = 'dist/src/main.js';
@@ -44,7 +44,7 @@ export class Instance extends Program {
   }
 
   logs(pattern: RegExp): Promise<void> {
-    return until(() => pattern.test(this.output), 20);
+    return waitFor(`${String(pattern)} in the log`, () => pattern.test(this.output), 20);
   }
 }
 

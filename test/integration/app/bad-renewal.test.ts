@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { ClusterGateway } from '../../support/app/cluster-gateway.js';
 import { selfSigned, type IssuedCertificate } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { waitFor } from '../../support/until.js';
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64');
 
@@ -41,7 +41,7 @@ ${secret(first, first)}`);
   after(() => gateway.stop());
 
   const untilStatus = (text: string): Promise<void> =>
-    until(() => gateway.status('Gateway', 'gw').includes(text), 20);
+    waitFor(`"${text}" in the status`, () => gateway.status('Gateway', 'gw').includes(text), 20);
 
   const handshake = (): Promise<string> =>
     new Promise((resolve, reject) => {

@@ -11,7 +11,7 @@ import { gatewayOf, manifestsOf, policyOf, routeOf, serviceOf } from '../../supp
 import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { until, waitFor } from '../../support/until.js';
 
 const LIMITS = {
   crowd: { maxRequests: 20 },
@@ -79,7 +79,7 @@ describe('The concurrency limit of a backend, with two workers', function () {
     (await Promise.all(responses)).map(({ statusCode }) => statusCode);
 
   const queueIs = (site: Site, wanted: Partial<QueueView>): Promise<void> =>
-    until(async () => {
+    waitFor(`${JSON.stringify(wanted)} in the queue of ${site}`, async () => {
       const { queues } = (await (await fetch(`${gateway.mgmt}/trickster/traffic`)).json()) as TrafficReport;
       const queue = queues?.find(({ id }) => id === `Service/shop/${site}/80`);
       return JSON.stringify({ ...queue, ...wanted }) === JSON.stringify(queue);

@@ -19,7 +19,7 @@ import { type StandaloneGateway, startStandalone } from '../../support/app/stand
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { NO_LOAD_SHEDDING } from '../../support/no-load-shedding.js';
-import { until } from '../../support/until.js';
+import { until, waitFor } from '../../support/until.js';
 
 class Pod {
   /** No other test listens on this address, so the port stays free during a restart. */
@@ -124,11 +124,15 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
     Promise.all(Array.from({ length: count }, async () => (await send(name, options)).status));
 
   const queueIs = (site: string, wanted: Partial<QueueView>): Promise<void> =>
-    until(async () => {
-      const { queues } = (await (await fetch(`${gateway.mgmt}/trickster/traffic`)).json()) as TrafficReport;
-      const queue = queues?.find(({ id }) => id === `Service/shop/${site}/80`);
-      return JSON.stringify({ ...queue, ...wanted }) === JSON.stringify(queue);
-    }, 20);
+    waitFor(
+      `${JSON.stringify(wanted)} in the queue of ${site}`,
+      async () => {
+        const { queues } = (await (await fetch(`${gateway.mgmt}/trickster/traffic`)).json()) as TrafficReport;
+        const queue = queues?.find(({ id }) => id === `Service/shop/${site}/80`);
+        return JSON.stringify({ ...queue, ...wanted }) === JSON.stringify(queue);
+      },
+      20,
+    );
 
   /** The checks that do not pass, through a filter and a policy in turn. */
   async function failedChecks(service: string): Promise<number[]> {

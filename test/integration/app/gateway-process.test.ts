@@ -14,7 +14,7 @@ import type { PassOutcome } from '../../../src/control-plane/aggregation/control
 import { METRICS } from '../../../src/shared/telemetry/metrics-catalog.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { until, waitFor } from '../../support/until.js';
 
 const gateway = (port: number): string => `
 apiVersion: gateway.networking.k8s.io/v1
@@ -80,7 +80,7 @@ describe('GatewayProcess on files', function () {
   const mgmt = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${String(mgmtPort)}${path}`);
 
   const untilMarker = (marker: string): Promise<void> =>
-    until(async () => (await sendRequest()).headers.get('x-marker') === marker);
+    waitFor(`the marker ${marker}`, async () => (await sendRequest()).headers.get('x-marker') === marker);
 
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'gateway-'));

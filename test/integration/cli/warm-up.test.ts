@@ -9,7 +9,7 @@ import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { getStatus } from '../../support/site-client.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { waitFor } from '../../support/until.js';
 
 describe('The warm-up', function () {
   this.timeout(120_000);
@@ -57,7 +57,8 @@ describe('The warm-up', function () {
       log: () => log,
       metrics: () => read(`http://127.0.0.1:${metrics}/metrics`),
       reaches: (state: string) =>
-        until(
+        waitFor(
+          `the readiness "${state}"`,
           async () => (await read(`http://127.0.0.1:${management}/trickster/ready`)).trim() === state,
           20,
           100_000,

@@ -11,7 +11,7 @@ import { expect } from 'chai';
 
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { until, waitFor } from '../../support/until.js';
 
 const MIB = 1024 * 1024;
 const BYTES = randomBytes(24 * MIB);
@@ -102,7 +102,7 @@ describe('a cache whose workers serve from disk', function () {
   const stateOf = (): ReturnType<CachingPool['pool']['caches']>[number] | undefined =>
     pool?.pool.caches().find(({ provider }) => provider === 'filesystem');
   const persisted = (objects: number): Promise<unknown> =>
-    until(() => stateOf()?.usage.objects === objects, 20, 60_000);
+    waitFor(`${objects} objects on disk`, () => stateOf()?.usage.objects === objects, 20, 60_000);
   const finishHeld = (path: string): void =>
     void held[0]?.end(bodyOf(path).subarray(bodyOf(path).length / 2));
 

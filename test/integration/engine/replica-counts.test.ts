@@ -12,7 +12,7 @@ import { rateLimitOf } from '../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../support/engine/fake-exchange.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
-import { until } from '../../support/until.js';
+import { until, waitFor } from '../../support/until.js';
 
 /** In a window that does not end before the tests do. */
 const LIMIT = rateLimitOf({ requests: 10, windowMs: 1e12 });
@@ -67,7 +67,7 @@ describeWithRedis('a rate limit of several replicas', function () {
 
   /** Waits until so many requests are known to all readers. */
   const published = (requests: number): Promise<void> =>
-    until(async () => {
+    waitFor(`a count of ${requests} in Redis`, async () => {
       const [key] = await redis.keys('test:limits:{*').catch(() => []);
       const counts = key === undefined ? [] : await redis.hvals(key);
       return counts.reduce((sum, count) => sum + Number(count), 0) === requests;

@@ -15,7 +15,7 @@ import { BASICS } from '../basic-objects.js';
 import { freePort } from '../free-port.js';
 import { MAIN } from './command.js';
 import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
-import { until } from '../until.js';
+import { waitFor } from '../until.js';
 
 const NAMESPACE = `---
 apiVersion: v1
@@ -119,10 +119,14 @@ class Replica {
   }
 
   untilReadiness(expected: RegExp): Promise<void> {
-    return until(async () => {
-      if (this.#process.exitCode !== null) throw new Error('the gateway has ended');
-      return expected.test(await this.readiness());
-    }, 20);
+    return waitFor(
+      `the readiness ${String(expected)}`,
+      async () => {
+        if (this.#process.exitCode !== null) throw new Error('the gateway has ended');
+        return expected.test(await this.readiness());
+      },
+      20,
+    );
   }
 
   async kill(): Promise<void> {

@@ -3,7 +3,7 @@ import * as frame from '../../../src/engine/protocols/http2/frame.js';
 import { HeaderDecoder } from '../../../src/engine/protocols/http2/hpack/header-decoder.js';
 import { HeaderEncoder } from '../../../src/engine/protocols/http2/hpack/header-encoder.js';
 import { CLIENT_PREFACE } from '../../../src/engine/base/http/preface.js';
-import { until } from '../until.js';
+import { waitFor } from '../until.js';
 
 export interface RawFrame {
   readonly type: number;
@@ -96,7 +96,7 @@ export class RawPeer {
   }
 
   async until(condition: (peer: RawPeer) => boolean): Promise<void> {
-    await until(() => condition(this), 1);
+    await waitFor(condition, () => condition(this), 1);
   }
 
   /** The code of the GOAWAY, after the connection has been closed. */

@@ -6,7 +6,7 @@ import {
   TLSSocket,
   type ConnectionOptions,
 } from 'node:tls';
-import { until } from '../until.js';
+import { waitFor } from '../until.js';
 
 /** A socket with everything that has happened to it. */
 export class StreamPeer {
@@ -50,7 +50,7 @@ export class StreamPeer {
   }
 
   async receives(text: string): Promise<void> {
-    await until(() => this.text === text);
+    await waitFor(`the text ${JSON.stringify(text.slice(0, 200))}`, () => this.text === text);
   }
 }
 
