@@ -78,8 +78,10 @@ async function responseWithin(ms: number): Promise<string> {
     try {
       const response = await fetch(URL_OF_SAMPLE);
       if (response.status === 200) return await response.text();
+      throw new Error(`status ${response.status}`);
     } catch (error) {
-      if (performance.now() > deadline) throw error;
+      if (performance.now() > deadline)
+        throw new Error(`waited ${ms} ms for status 200 from ${URL_OF_SAMPLE}`, { cause: error });
     }
     await new Promise((resolve) => setTimeout(resolve, 100));
   }

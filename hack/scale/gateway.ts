@@ -6,6 +6,7 @@ import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { freePorts } from '../../test/support/free-ports.js';
+import { waitFor } from '../../test/support/until.js';
 import type { ScaleInput } from './inputs.js';
 import { addressOf, GATEWAYS, hostOf, PORT } from './objects.js';
 
@@ -94,19 +95,22 @@ export class MeasuredGateway {
       const elapsed = performance.now() - started;
       if (reply && isExpected(reply)) return elapsed;
       this.#checkAlive();
-      if (elapsed > TIMEOUT_MS) throw new Error(`route ${String(route)} does not serve what it should`);
+      if (elapsed > TIMEOUT_MS)
+        throw new Error(`route ${route} serves ${JSON.stringify(reply)}; waited for ${String(isExpected)}`);
       await wait(pauseMs);
     }
   }
 
   /** Resolves when all routes up to the last have been told that they are accepted; false where nobody tells them. */
   async untilAccepted(input: ScaleInput, last: number): Promise<boolean> {
-    for (;;) {
-      const is = input.areAccepted(last);
-      if (is !== false) return is === true;
+    let accepted: boolean | undefined;
+    const isDecided = (): boolean => {
       this.#checkAlive();
-      await wait(20);
-    }
+      accepted = input.areAccepted(last);
+      return accepted !== false;
+    };
+    await waitFor(`the routes up to ${last} to be accepted`, isDecided, 20, TIMEOUT_MS);
+    return accepted === true;
   }
 
   /** Of metrics without labels, from one scrape: it makes some of them begin anew. */

@@ -183,7 +183,10 @@ describe('FileSource', () => {
       for (const [index, text] of files.entries()) directory.write(`${String(index)}.yaml`, text);
       start();
       let turns = 0;
-      for (; states.length === 0; turns++) await new Promise((resolve) => setImmediate(resolve));
+      await until(() => {
+        if (states.length === 0) turns++;
+        return states.length > 0;
+      }, 0);
       expect(turns).to.be.at.least(20);
       expect(states[0]?.cluster.HTTPRoute.size).to.equal(200);
     });

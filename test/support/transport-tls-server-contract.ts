@@ -220,7 +220,7 @@ export function transportTlsServerContract(name: string, create: (report: FaultR
       client.write(sent);
       await server.until(() => server.bytesReceived > 0, 'first bytes');
       for (let turn = 0; server.bytesReceived < sent.length; turn++) {
-        expect(turn).to.be.below(1_000);
+        expect(turn, 'turns until all bytes are received').to.be.below(1_000);
         await new Promise((resolve) => setImmediate(resolve));
         expect(own.equals(copy)).to.equal(true);
         server.connection.resume();

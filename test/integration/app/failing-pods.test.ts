@@ -134,6 +134,18 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
       20,
     );
 
+  /** A path that is hashed to each pod, by the pod's port. */
+  async function pathsByPod(): Promise<ReadonlyMap<number, string>> {
+    const paths = new Map<number, string>();
+    let tries = 0;
+    await until(async () => {
+      const path = `/${tries++}`;
+      paths.set(Number((await send('hrw', { path })).body), path);
+      return paths.size === pods.length;
+    }, 0);
+    return paths;
+  }
+
   /** The checks that do not pass, through a filter and a policy in turn. */
   async function failedChecks(service: string): Promise<number[]> {
     const statuses: number[] = [];
@@ -228,9 +240,7 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
   });
 
   it('lets the keys of a hanging pod wait for it, and serves the others meanwhile', async () => {
-    const paths = new Map<number, string>();
-    for (let i = 0; paths.size < pods.length; i++)
-      paths.set(Number((await send('hrw', { path: `/${i}` })).body), `/${i}`);
+    const paths = await pathsByPod();
     bad.status = 'hang';
     const waiting = [send('hrw', { path: paths.get(bad.port)! })];
     await until(() => bad.held.length === 1);
@@ -244,9 +254,7 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
   });
 
   it('keeps sending its keys to a pod whose open streams hold most slots', async () => {
-    const paths = new Map<number, string>();
-    for (let i = 0; paths.size < pods.length; i++)
-      paths.set(Number((await send('hrw', { path: `/${i}` })).body), `/${i}`);
+    const paths = await pathsByPod();
     bad.status = 'stall';
     const streams = sendMany(7, 'hrw', { path: paths.get(bad.port)! });
     await until(() => bad.held.length === 7);

@@ -132,8 +132,10 @@ describe('Endpoints that are watched', function () {
     await origins[0]!.become('failing');
     const startedAt = performance.now();
     let failed = 0;
-    while (failed < 5 || performance.now() - startedAt < 1_500)
+    await until(async () => {
       if ((await sendRequest()).status === 500) failed++;
+      return failed >= 5 && performance.now() - startedAt >= 1_500;
+    }, 0);
     // 50, 100, 200, 400, 800 ms: one error for each return.
     expect(failed).to.be.at.most(10);
   });

@@ -22,7 +22,7 @@ import {
 } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 import { TRANSPORT_NAMES } from '../../support/transports.js';
-import { until } from '../../support/until.js';
+import { until, waitFor } from '../../support/until.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 import { skipWithout } from '../../support/prerequisites.js';
 
@@ -97,12 +97,17 @@ for (const name of TRANSPORT_NAMES) {
       await origin.stop();
     });
 
+    const openUntilEviction = (): Promise<void> =>
+      until(async () => {
+        expect((await (await open()).get('/')).status).to.equal(200);
+        return counters.read('connectionsEvicted') > 0;
+      }, 0);
+
     it('closes the longest idle connections and serves new clients', async () => {
       const first = await open();
       await first.get('/');
       await new Promise((resolve) => setTimeout(resolve, 400));
-      while (counters.read('connectionsEvicted') === 0)
-        expect((await (await open()).get('/')).status).to.equal(200);
+      await openUntilEviction();
       await first.closed();
       expect(clients.at(-1)?.ended).to.equal(false);
     });
@@ -112,31 +117,39 @@ for (const name of TRANSPORT_NAMES) {
       expect((await stalled.response()).status).to.equal(200);
       await new Promise((resolve) => setTimeout(resolve, OPENING_GRACE_MS + 400));
       expect(stalled.ended).to.equal(false);
-      while (counters.read('connectionsEvicted') === 0) await (await open()).get('/');
+      await openUntilEviction();
       await stalled.closed();
     });
 
     it('closes new TCP connections of the namespace that holds the descriptors, and serves the other', async () => {
-      for (let isClosed = false; !isClosed;) {
-        const seen = origin.connections.length;
-        // The reset may arrive before the client has noticed that it is connected.
-        const client = await open(relayPort).catch(() => ({ ended: true }));
-        await until(() => origin.connections.length > seen || client.ended, 1);
-        isClosed = client.ended;
-      }
+      await waitFor(
+        'a new connection to be closed',
+        async () => {
+          const seen = origin.connections.length;
+          // The reset may arrive before the client has noticed that it is connected.
+          const client = await open(relayPort).catch(() => ({ ended: true }));
+          await until(() => origin.connections.length > seen || client.ended, 1);
+          return client.ended;
+        },
+        0,
+      );
       expect(counters.read('connectionsShed')).to.equal(0);
       expect((await (await open()).get('/')).status).to.equal(200);
     });
 
     it('rejects new requests of the namespace that holds the descriptors, and serves the other', async () => {
       // The clients and the origin are in this process, and take half of its descriptors.
-      let last: RawClient;
-      do {
-        const seen = origin.requests;
-        const client = (last = (await open()).send('GET /silent HTTP/1.1\r\nHost: app.test\r\n\r\n'));
-        await until(() => origin.requests > seen || client.text !== '', 1);
-      } while (last.text === '');
-      expect((await last.response()).status).to.equal(503);
+      await waitFor(
+        'a new request to be rejected',
+        async () => {
+          const seen = origin.requests;
+          const client = (await open()).send('GET /silent HTTP/1.1\r\nHost: app.test\r\n\r\n');
+          await until(() => origin.requests > seen || client.text !== '', 1);
+          return client.text !== '';
+        },
+        0,
+      );
+      expect((await clients.at(-1)!.response()).status).to.equal(503);
       expect((await (await open()).get('/')).status).to.equal(200);
     });
   });

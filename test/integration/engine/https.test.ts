@@ -12,6 +12,7 @@ import type { ServerTls } from '../../../src/shared/ir/tls.js';
 import { TestAuthority, type IssuedCertificate } from '../../support/certificates.js';
 import { streamSuite, streamUpstream, toCertificate } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
 
 const authority = new TestAuthority();
 const clients = new TestAuthority('Client CA');
@@ -167,7 +168,7 @@ streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
     const echoes = async (sent: Buffer): Promise<void> => {
       received = Buffer.alloc(0);
       socket.write(sent);
-      while (received.length < sent.length) await once(socket, 'data');
+      await until(() => received.length >= sent.length, 0);
       expect(received.equals(sent)).to.equal(true);
     };
     for (let i = 1; i <= 20; i++) await echoes(Buffer.alloc(i * 1000, i));

@@ -54,7 +54,10 @@ describeWithEpoll('popular bodies in memory', () => {
   }
 
   async function makePopular(path: string): Promise<void> {
-    while (copies() === 0) await Promise.all(Array.from({ length: 16 }, () => download(path)));
+    await until(async () => {
+      if (copies() === 0) await Promise.all(Array.from({ length: 16 }, () => download(path)));
+      return copies() > 0;
+    }, 0);
   }
 
   beforeEach(async () => {

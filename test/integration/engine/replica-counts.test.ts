@@ -131,7 +131,8 @@ describeWithRedis('a rate limit of several replicas', function () {
       expect(responses.map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
       await published(8);
       let admitted = 0;
-      while ((await pools[1].sendRequest('/', sending)).status === 200) await published(8 + ++admitted);
+      while (admitted <= 5 && (await pools[1].sendRequest('/', sending)).status === 200)
+        await published(8 + ++admitted);
       // One more may come in before the response of Redis.
       expect(admitted).to.be.within(4, 5);
     } finally {

@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { SharedCaches } from '../../../src/engine/cache/stores/shared/shared-caches.js';
 import { SharedStore } from '../../../src/engine/cache/stores/shared/shared-store.js';
 import type { StoreUser } from '../../support/engine/store-user.js';
+import { until } from '../../support/until.js';
 
 const ENTRY = new URL('../../support/engine/store-user.ts', import.meta.url);
 const THREADS = 4;
@@ -42,7 +43,7 @@ describe('a shared store whose threads die', function () {
     const witness = await start(0);
     await Promise.all([1, 2, 3].map(live));
     const before = Atomics.load(new Int32Array(reads), 0);
-    while (Atomics.load(new Int32Array(reads), 0) < before + 1_000) await pause(10);
+    await until(() => Atomics.load(new Int32Array(reads), 0) >= before + 1_000, 10);
     await witness.terminate();
     await caches.forget(0);
     expect(wrong).to.deep.equal([]);

@@ -49,13 +49,8 @@ function sendRequest(
   });
 }
 
-async function untilServed(port: number): Promise<void> {
-  const deadline = Date.now() + 5_000;
-  for (;;) {
-    const reply = await sendRequest(port);
-    if (!(reply instanceof Error)) return;
-    if (Date.now() > deadline) throw reply;
-  }
+function untilServed(port: number): Promise<void> {
+  return until(async () => !((await sendRequest(port)) instanceof Error), 0, 5_000);
 }
 
 describe('WorkerPool', function () {
@@ -250,7 +245,7 @@ describe('WorkerPool', function () {
     await handles[0]?.terminate();
     // The other worker has the same port: new connections are served all the time.
     await untilServed(port);
-    while (handles.length < 3) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => handles.length >= 3, 0);
     await handles[2]?.started;
     const result = await pool.apply(simpleConfiguration({ port, origins: ports.slice(1) }));
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
@@ -287,7 +282,7 @@ describe('WorkerPool', function () {
       .catch((error: unknown) => error);
     expect(fault).to.have.property('code', 'ERR_WORKER_LOST');
     await dying;
-    while (handles.length < 2) await new Promise((resolve) => setImmediate(resolve));
+    await until(() => handles.length >= 2, 0);
     await handles[1]?.started;
     const result = await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
@@ -321,8 +316,7 @@ describe('WorkerPool', function () {
     await begun;
     const drained = pool.drain(5_000);
     // Accepting has stopped when a new connection is refused.
-    const deadline = Date.now() + 5_000;
-    while (!((await sendRequest(port)) instanceof Error)) expect(Date.now()).to.be.below(deadline);
+    await until(async () => (await sendRequest(port)) instanceof Error, 0, 5_000);
     slow.emit('finish-now');
     expect(await reply).to.include({ status: 200, body: 'first last' });
     await drained;

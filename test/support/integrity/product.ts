@@ -3,10 +3,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, renameSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { freePort } from '../free-port.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
+import { waitFor } from '../until.js';
 import type { ServiceName } from './backends.js';
 import { HOSTNAME } from './clients.js';
 import { BACKENDS, isCached, type RouteName, ROUTES } from './plan.js';
@@ -65,10 +65,11 @@ export class Product {
       mgmt: await freePort(),
     });
     const url = `http://127.0.0.1:${product.ports.mgmt}/trickster/ready`;
-    while (!(await fetch(url).catch(() => undefined))?.ok) {
+    const isReady = async (): Promise<boolean> => {
       if (!product.#isRunning()) throw new Error(`the gateway did not start: ${product.#output}`);
-      await sleep(100);
-    }
+      return (await fetch(url).catch(() => undefined))?.ok === true;
+    };
+    await waitFor('the gateway to become ready', isReady, 100, 120_000);
     return product;
   }
 

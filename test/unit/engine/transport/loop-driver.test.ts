@@ -8,6 +8,7 @@ import { loadSystemCalls, SystemCalls } from '../../../../src/engine/transport/e
 import { testTransport } from '../../../../src/engine/transport/self-test.js';
 import { type Probe, TransportBench } from '../../../support/transport-probe.js';
 import { describeWithEpoll } from '../../../support/transports.js';
+import { until } from '../../../support/until.js';
 
 describeWithEpoll("epoll transport, beside Node's event loop", () => {
   let benches: TransportBench[];
@@ -51,10 +52,11 @@ describeWithEpoll("epoll transport, beside Node's event loop", () => {
   it('comes to rest when nothing happens', async () => {
     await rally(() => false);
     // Each step of a garbage collection and each end of work in the thread pool wakes it for a reason, until those are over.
-    do {
+    await until(async () => {
       timeouts = [];
       await wait(200);
-    } while (timeouts.length >= 100);
+      return timeouts.length < 100;
+    }, 0);
     expect(timeouts.some((ms) => ms > 0)).to.equal(true);
   });
 

@@ -43,7 +43,10 @@ describe('the watchdog', () => {
 
   function secondsUntilReplaced(): number {
     let seconds = 0;
-    for (; worker.terminations === 0; seconds++) pass(1);
+    for (; worker.terminations === 0; seconds++) {
+      expect(seconds, 'seconds without a replacement').to.be.below(3_600);
+      pass(1);
+    }
     return seconds;
   }
 
