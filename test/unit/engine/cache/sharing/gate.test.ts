@@ -62,9 +62,15 @@ describe('the revalidation of a response that may be personal', () => {
 describe('stale-while-revalidate', () => {
   for (const status of [302, 401, 500])
     it(`of the policy does not spread a ${status} that has only an ETag`, () => {
-      const harness = new CacheHarness({ policy: STALE_SETTINGS });
-      harness.sendRequest({}, { status, headers: { etag: '"1"' } });
-      expect(harness.send(ANN).ended).to.equal(false);
+      const served = [status, 200].map((first) => {
+        const harness = new CacheHarness({ policy: STALE_SETTINGS });
+        harness.sendRequest({}, { status: first, headers: { etag: '"1"' } });
+        return [harness.send(ANN).ended, harness.send().ended];
+      });
+      expect(served).to.deep.equal([
+        [false, false],
+        [false, true],
+      ]);
     });
 
   for (const headers of [{ cookie: '_ga=1' }, { authorization: 'Bearer a' }])

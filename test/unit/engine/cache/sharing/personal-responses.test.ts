@@ -119,9 +119,16 @@ for (const age of [{ age: '100' }, { date: new Date(START - 100_000).toUTCString
     });
 
     it('is not served for max-stale', () => {
-      const harness = new CacheHarness();
-      harness.sendRequest(ANN, aged);
-      expect(harness.send({ headers: { 'cache-control': 'max-stale' } }).ended).to.equal(false);
+      const fresh = { headers: { 'cache-control': 'max-age=60', etag: '"ann"' } };
+      for (const first of [ANN, {}]) {
+        const served = [aged, fresh].map((response) => {
+          const harness = new CacheHarness();
+          harness.sendRequest(first, response);
+          harness.pass(61_000);
+          return harness.send({ headers: { 'cache-control': 'max-stale' } }).ended;
+        });
+        expect(served).to.deep.equal([false, true]);
+      }
     });
 
     it('is served by the stale settings only if an anonymous client has fetched it', () => {
@@ -246,6 +253,7 @@ describe('a request with Authorization', () => {
   it('does not revalidate a response whose lifetime is from the policy', () => {
     const harness = new CacheHarness({ policy });
     harness.sendRequest({}, { headers: { etag: '"1"', 'cache-control': 'stale-while-revalidate=60' } });
+    expect(harness.send().ended).to.equal(true);
     harness.send(bearer);
     expect(harness.reply().requests.fields.has('if-none-match')).to.equal(false);
   });
