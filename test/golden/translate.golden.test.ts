@@ -33,6 +33,7 @@ describe('golden translations', () => {
   }
 
   it('has a case for every golden file', () => {
+    expect(files.filter((name) => name.endsWith('.out.yaml'))).to.not.deep.equal([]);
     const orphans = files.filter(
       (name) => name.endsWith('.out.yaml') && !files.includes(name.replace('.out.yaml', '.in.yaml')),
     );

@@ -9,11 +9,15 @@ const SHELL = MANUAL.flatMap(codeBlocks).filter(({ language }) => ['sh', 'consol
 
 /** Returns the location of each match of the pattern in a shell example whose first group fails the check. */
 function failing(pattern: RegExp, check: (found: string) => boolean): readonly string[] {
-  return SHELL.flatMap(({ text, location }) =>
-    [...text.replaceAll('\\\n', '').matchAll(pattern)]
-      .filter(([, found = '']) => !check(found))
-      .map(([whole]) => `${location}: ${whole}`),
+  const matches = SHELL.flatMap(({ text, location }) =>
+    Array.from(text.replaceAll('\\\n', '').matchAll(pattern), ([whole, found = '']) => ({
+      location,
+      whole,
+      found,
+    })),
   );
+  expect(matches, `matches of ${String(pattern)}`).to.not.deep.equal([]);
+  return matches.filter(({ found }) => !check(found)).map(({ location, whole }) => `${location}: ${whole}`);
 }
 
 describe('docs/reference/commands.md', () => {

@@ -35,6 +35,7 @@ function isBroken(link: string): boolean {
 
 describe('links in the documentation', () => {
   it('lead to existing files and headings', () => {
+    expect(linksOf('CONTRIBUTING.md')).to.include('docs/internals/testing.md');
     const broken = PAGES.flatMap((page) =>
       linksOf(page)
         .filter(isBroken)
@@ -49,15 +50,18 @@ describe('links in the documentation', () => {
       const files = linksOf(page).map((link) => link.split('#')[0] ?? '');
       for (const file of files) if (PAGES.includes(file)) reached.add(file);
     }
+    expect(MANUAL).to.include('docs/internals/testing.md');
     expect(MANUAL.filter((page) => !reached.has(page))).to.deep.equal([]);
   });
 
   it('exist where messages and manifests name them', () => {
-    const broken = globSync(['src/**/*.ts', '{config,crds,examples}/**/*.{yaml,txt}']).flatMap((file) =>
-      (readFileSync(file, 'utf8').match(/(?<![\w/])docs\/[\w/-]+\.md(#[\w-]+)?/g) ?? [])
-        .filter(isBroken)
-        .map((link) => `${file}: ${link}`),
+    const named = globSync(['src/**/*.ts', '{config,crds,examples}/**/*.{yaml,txt}']).flatMap((file) =>
+      (readFileSync(file, 'utf8').match(/(?<![\w/])docs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []).map((link) => ({
+        file,
+        link,
+      })),
     );
-    expect(broken).to.deep.equal([]);
+    expect(named.map(({ file }) => file.split('/')[0])).to.include.members(['src', 'config']);
+    expect(named.filter(({ link }) => isBroken(link))).to.deep.equal([]);
   });
 });

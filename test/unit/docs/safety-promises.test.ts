@@ -25,6 +25,7 @@ describe('the safety promises of the manual', () => {
       ([, , title = '']) => title,
     );
     const named = Object.values(pages).flatMap((promises) => Object.values(promises).flat());
+    expect(named).to.not.deep.equal([]);
     expect(
       named.filter((name) => !titles.some((title) => title.includes(name))),
       `update ${INVENTORY}`,
@@ -32,13 +33,14 @@ describe('the safety promises of the manual', () => {
   });
 
   it('include every "never" and "fails closed" of the concepts and guides', () => {
-    const unlisted = globSync('{concepts,getting-started,guides,migrate}/*.md', { cwd: 'docs' }).flatMap(
-      (page) =>
-        read(`docs/${page}`)
-          .split(/\. |[|\n]/)
-          .filter((sentence) => PROMISE.test(sentence))
-          .filter((sentence) => !Object.keys(pages[page] ?? {}).some((quote) => sentence.includes(quote)))
-          .map((sentence) => `${page}: ${sentence}`),
+    const covered = globSync('{concepts,getting-started,guides,migrate}/*.md', { cwd: 'docs' });
+    expect(covered.some((page) => PROMISE.test(read(`docs/${page}`)))).to.equal(true);
+    const unlisted = covered.flatMap((page) =>
+      read(`docs/${page}`)
+        .split(/\. |[|\n]/)
+        .filter((sentence) => PROMISE.test(sentence))
+        .filter((sentence) => !Object.keys(pages[page] ?? {}).some((quote) => sentence.includes(quote)))
+        .map((sentence) => `${page}: ${sentence}`),
     );
     expect(unlisted, `add them to ${INVENTORY}`).to.deep.equal([]);
   });

@@ -68,6 +68,7 @@ describe(`the order of steps in ${PAGE}`, function () {
 
   it('names every control of a policy', () => {
     const fields = DEFINITIONS.flatMap(({ policy }) => policy?.field ?? []);
+    expect(fields).to.include('ipACL');
     expect(fields.filter((field) => !section.includes(`\`${field}\``))).to.deep.equal([]);
   });
 
