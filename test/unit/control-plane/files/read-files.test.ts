@@ -86,7 +86,8 @@ describe('readFiles', () => {
     const long = ['-', ' ', '\u00A0', '- ', 'a: ', 'x{a:'].map(
       (part) => `# =${part.repeat(100_000)}: \u00A0.`,
     );
-    expect(problems(read(`${long.join('\n')}\n${ROUTE}`))).to.deep.equal([]);
+    const state = read(`${long.join('\n')}\n${ROUTE}`);
+    expect([problems(state), state.cluster.HTTPRoute.size]).to.deep.equal([[], 1]);
   });
 
   it('reads what kubectl takes', () => {

@@ -155,5 +155,8 @@ describe('PurgeStatusWriter', () => {
     writer.report(successor, { result: 'Purged', objects: 1 });
     await replicas.clock.advance(1_000);
     expect(replicas.api.calls.slice(before)).to.deep.equal([]);
+    writer.report(PURGE, { result: 'Purged', objects: 1 });
+    await replicas.clock.advance(1_000);
+    expect(replicas.status).to.have.property('replicas').with.length(1);
   });
 });

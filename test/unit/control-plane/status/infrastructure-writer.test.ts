@@ -185,6 +185,7 @@ describe('InfrastructureWriter', () => {
     const cluster = new ServiceCluster([...BASE, dedicated('shop/shop')]);
     cluster.refuse = (request) => (request.startsWith('PATCH') ? refusal(request, 403, {}) : undefined);
     await cluster.observe();
+    expect(cluster.clock.sleeping, 'retries').to.be.above(0);
     cluster.remove('Gateway', 'shop/shop');
     cluster.refuse = () => undefined;
     await cluster.clock.advance(60_000);
@@ -247,6 +248,7 @@ describe('InfrastructureWriter', () => {
       const cluster = new ServiceCluster([...BASE, own, ofClass('trickster')]);
       cluster.refuse = (request) => refusal(request, 429, {});
       await cluster.observe();
+      expect(cluster.clock.sleeping, 'retries').to.be.above(0);
       cluster.put(dedicated('shop/shop', {}, { generation: 2 }));
       cluster.refuse = () => undefined;
       await cluster.clock.advance(60_000);

@@ -144,6 +144,7 @@ describe('status/status-writer', () => {
     for (const name of names) route(name);
     leadership$.next(term(1).leadership);
     await publish(...names.map((name) => plan(name)));
+    expect(writes()).to.have.length(names.length);
     api.calls.length = 0;
     for (let pass = 0; pass < 50; pass += 1) {
       await publish(...[...names].sort(() => (pass % 3) - 1).map((name) => plan(name)));
@@ -253,6 +254,7 @@ describe('status/status-writer', () => {
     await publish(plan('x'));
     await clock.advance(1_000);
     await writer.idle();
+    expect(writes()).to.have.length(1);
     expect(messageOf('x')).to.equal(undefined);
   });
 
@@ -294,6 +296,9 @@ describe('status/status-writer', () => {
     activeTerm.current = false;
     await settled();
     expect(writes()).to.deep.equal([]);
+    leadership$.next(term(2).leadership);
+    await settled();
+    expect(writes()).to.have.length(1);
   });
 
   it('lets a write in flight end with its term, and does not repeat it', async () => {
@@ -386,6 +391,8 @@ describe('status/status-writer', () => {
     leadership$.next(term(1).leadership);
     await publish();
     expect(api.calls).to.deep.equal([]);
+    await publish(plan('x'));
+    expect(writes()).to.have.length(1);
   });
 
   it('repairs its entries when somebody damages them, and is not disturbed by changes beside them', async () => {

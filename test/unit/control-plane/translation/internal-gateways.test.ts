@@ -216,5 +216,6 @@ describe('diff of addresses', () => {
 
   it('does not report a move to a narrower address', () => {
     expect(unprotected(site({}), site(dedicated))).to.deep.equal([]);
+    expect(unprotected(site(dedicated), site({}))).to.have.length(1);
   });
 });

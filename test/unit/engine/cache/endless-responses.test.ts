@@ -57,6 +57,7 @@ describe('endless responses', () => {
     harness.send();
     const { tap } = open(harness, 'application/json');
     harness.pass(3_100);
+    expect(harness.store.statistics.bytes).to.be.above(0);
     harness.pass(57_100);
     expect(harness.store.statistics.bytes).to.equal(0);
     tap.onEnd(undefined);

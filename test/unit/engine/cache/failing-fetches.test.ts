@@ -58,6 +58,7 @@ describe('a revalidation', () => {
   it('by HEAD renews nothing without a validator', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, FRESH);
+    expect(harness.send().ended).to.equal(true);
     harness.pass(61_000);
     harness.sendRequest({ method: 'HEAD' }, FRESH);
     expect(harness.send().ended).to.equal(false);

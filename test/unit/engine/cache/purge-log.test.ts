@@ -109,6 +109,7 @@ describe('a write', () => {
   it('invalidates the URL that a filter has chosen although the clock was set back', () => {
     const harness = new CacheHarness();
     harness.sendRequest({ target: '/page' }, { headers: { 'cache-control': 'max-age=600' }, body: 'old' });
+    expect(harness.send({ target: '/page' }).body).to.equal('old');
     harness.nowMs -= 60_000;
     const admit = harness.cache.admit.bind(harness.cache);
     const filterEffects = { cache: { keyUrl: { target: '/page' } } };
@@ -121,6 +122,7 @@ describe('a write', () => {
   it('invalidates although the clock was set back', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, { headers: { 'cache-control': 'max-age=600' }, body: 'old' });
+    expect(harness.send().body).to.equal('old');
     harness.nowMs -= 60_000;
     harness.sendRequest({ method: 'PUT' });
     expect(harness.send().ended).to.equal(false);

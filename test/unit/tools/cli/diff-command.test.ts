@@ -123,6 +123,8 @@ describe('diff', () => {
   it('ignores the order of checks that only read the request', () => {
     const inOrder = (a: string, b: string) => [WEB, acl(a, 'web'), acl(b, 'web', '10.1.0.0/16')];
     expect(summary(inOrder('x', 'y'), inOrder('y', 'x'))).to.deep.equal([]);
+    for (const one of inOrder('x', 'y').slice(1))
+      expect(summary([WEB], [WEB, one]).join()).to.include('gains IP ACL');
   });
 
   it('finds nothing in a refactoring', () => {
@@ -186,6 +188,7 @@ describe('diff', () => {
 
   it('takes a new route for younger than existing ones', () => {
     expect(summary([WEB], [WEB, route('shop/aaa', [rule('/', 'b')])])).to.deep.equal([]);
+    expect(summary([WEB], [route('shop/aaa', [rule('/', 'b')])]).join()).to.include('shop/b');
   });
 
   it('reports lost traffic and the condition that explains it', () => {
@@ -328,6 +331,7 @@ describe('diff', () => {
       policy('TricksterTrafficPolicy', 'x', 'web', { ipACL: { allow } }),
     ];
     expect(summary(list('10.0.0.0/8', '192.0.2.0/24'), list('192.0.2.0/24', '10.0.0.0/8'))).to.deep.equal([]);
+    expect(summary(list('10.0.0.0/8'), list('192.0.2.0/24'))).to.have.length(1);
   });
 
   for (const [what, before, after, value] of [

@@ -52,6 +52,8 @@ describe('findLocalProxy', () => {
     record('open/inner');
     symlinkSync(parent.at('trickster-proxy-open/inner'), parent.at('trickster-proxy-link'));
     expect(find()).to.equal(undefined);
+    record('valid');
+    expect(find()).to.equal('valid');
   });
 
   it('prefers the newest record of a management port', () => {

@@ -200,6 +200,7 @@ describe('kube/leader-elector', () => {
   it('stops although the Lease cannot be released', async () => {
     const first = candidate('one');
     await settled();
+    expect(first.leads()).to.equal(true);
     api.intercept = () => broken;
     await first.elector.stop();
     expect(first.leads()).to.equal(false);

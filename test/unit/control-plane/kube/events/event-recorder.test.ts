@@ -199,6 +199,7 @@ describe('kube/event-recorder', () => {
     };
     recorder.record(event(), { term });
     await recorder.idle();
+    expect(api.calls).to.have.length(1);
     expect(clock.sleeping).to.equal(0);
     recorder.stop();
   });

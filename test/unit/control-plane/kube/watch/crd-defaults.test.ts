@@ -68,5 +68,7 @@ describe('unknown fields after a CRD upgrade', () => {
     let reads = 0;
     await authored({}, () => Promise.resolve(reads++));
     expect(reads).to.equal(0);
+    await authored({ audience: 'Staff' }, () => Promise.resolve(reads++));
+    expect(reads).to.equal(1);
   });
 });

@@ -59,5 +59,7 @@ describe('the report of storing', () => {
     const { report, workers } = setup();
     for (let i = 0; i < 20; i++) workers[0].sendRequest({ target: `/${i}` }, { status: 500 });
     expect(refusals(report)).to.deep.equal([]);
+    for (let i = 0; i < 20; i++) workers[0].sendRequest({ target: `/${i}` });
+    expect(refusals(report)).to.deep.equal(['no-lifetime']);
   });
 });

@@ -73,6 +73,7 @@ describe('a purge', () => {
       { by: 'tag' },
       { by: 'size', value: '1' },
     ];
+    expect(isPurge(EVERYTHING)).to.equal(true);
     expect([null, ...faults.map((fault) => ({ ...EVERYTHING, ...fault }))].filter(isPurge)).to.deep.equal([]);
   });
 

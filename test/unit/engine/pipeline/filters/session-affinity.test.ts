@@ -133,13 +133,17 @@ describe('SessionAffinity', () => {
   });
 
   it('does not keep a session with a backend that is gone', () => {
-    const token = tokens.seal({
-      rule: 'r/0',
-      upstream: 'gone',
-      endpoint: 'x',
-      createdAtMs: nowMs,
-      usedAtMs: nowMs,
-    });
-    expect(affinityOf().find(new FakeExchange({ headers: { cookie: `sid=${token}` } }))).to.equal(undefined);
+    const find = (upstream: string): unknown => {
+      const token = tokens.seal({
+        rule: 'r/0',
+        upstream,
+        endpoint: 'x',
+        createdAtMs: nowMs,
+        usedAtMs: nowMs,
+      });
+      return affinityOf().find(new FakeExchange({ headers: { cookie: `sid=${token}` } }));
+    };
+    expect(find('Service/ns/a/80')).to.be.an('object');
+    expect(find('gone')).to.equal(undefined);
   });
 });

@@ -199,7 +199,12 @@ describe('RoutingCompiler', () => {
 
   it('leaves out keys without an element and drops what is gone', () => {
     const compiler = new RoutingCompiler((_rule, route) => route.name);
-    compiler.compile(sectionsOf(base));
+    const first = compiler.compile(sectionsOf(base));
+    expect([
+      first.listener(other.key),
+      tableFor(first, 'b.test'),
+      tableFor(first, 'a.test')?.paths.match(requestOf()),
+    ]).to.not.include(undefined);
     const tables = compiler.compile(sectionsOf({ listeners: [listener], virtualHosts: [hostA], routes: [] }));
     expect(tables.listener(other.key)).to.equal(undefined);
     expect(tableFor(tables, 'b.test')).to.equal(undefined);

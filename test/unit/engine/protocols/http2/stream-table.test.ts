@@ -50,6 +50,7 @@ describe('StreamTable', () => {
   it('may change while its streams are visited', () => {
     const table = new StreamTable<Stream>();
     for (let id = 1; id < 100; id += 2) table.add({ id });
+    expect(table.size).to.equal(50);
     for (const { id } of table.values()) table.delete(id);
     expect(table.size).to.equal(0);
   });

@@ -62,6 +62,7 @@ describe('EndpointRows', () => {
 
   it('are for watched upstreams only', () => {
     expect(serve(upstream([1], { slowStartMs: 0 }))).to.deep.equal([]);
+    expect(serve(upstream([1]))).to.have.length(1);
   });
 
   it('forget what a refused revision would have had', () => {

@@ -166,6 +166,7 @@ describe('proposePolicies', () => {
       (user: string) => [seen(user, '/', [942100], { target: undefined })],
     ])
       expect(valuesOf(USERS.flatMap(ofUser))).to.deep.equal([]);
+    expect(valuesOf(USERS.map((user) => seen(user, '/edit', [942100])))).to.have.length(1);
   });
 
   it('lets no single client add or widen a line', () => {
