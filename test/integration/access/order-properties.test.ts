@@ -301,15 +301,20 @@ describe('generated rules with three to five features', function () {
 
   it('a guard admits no request that was denied', async () => {
     const admitted = [];
+    let denied = 0;
     for (const { rule, guarded } of CASES)
-      for (const probe of PROBES)
-        if (typeof (await send(rule, probe)) === 'number' && typeof (await send(guarded, probe)) !== 'number')
-          admitted.push(titleOf(guarded, probe));
+      for (const probe of PROBES) {
+        if (typeof (await send(rule, probe)) !== 'number') continue;
+        denied++;
+        if (typeof (await send(guarded, probe)) !== 'number') admitted.push(titleOf(guarded, probe));
+      }
+    expect(denied).to.be.above(0);
     expect(admitted).to.deep.equal([]);
   });
 
   it('no edit of a policy escapes ExternalAuth', async () => {
     const escaped = [];
+    let served = 0;
     for (const rule of RULES) {
       const position = rule.findIndex(({ name }) => name in SERVICES);
       const listedAfter = rule[position]?.name === 'backend-http' ? [] : rule.slice(position);
@@ -321,12 +326,14 @@ describe('generated rules with three to five features', function () {
       for (const probe of PROBES) {
         const got = await send(rule, probe);
         if (typeof got === 'number' || got === 'page') continue;
+        served++;
         const [url = '', tenant, internal] = got.split(',');
         const role = roleFor(url, { 'x-tenant': tenant, 'x-internal': internal });
         if (!authorized.some((subject) => got.startsWith(subject)) || !got.endsWith(role))
           escaped.push(titleOf(rule, probe));
       }
     }
+    expect(served).to.be.above(0);
     expect(escaped).to.deep.equal([]);
   });
 

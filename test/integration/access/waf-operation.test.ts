@@ -52,13 +52,15 @@ const inspectors = (): readonly number[] =>
   });
 
 /** Kills the next process that this one starts, before it has loaded anything. */
-function killNextProcess(): void {
+function killNextProcess(): { isKilled: boolean } {
+  const outcome = { isKilled: false };
   const kill = (message: unknown): void => {
     unsubscribe('child_process', kill);
     const { process: child } = message as { process: ChildProcess };
-    child.once('spawn', () => child.kill('SIGKILL'));
+    child.once('spawn', () => (outcome.isKilled = child.kill('SIGKILL')));
   };
   subscribe('child_process', kill);
+  return outcome;
 }
 
 describeWithModSecurity('an inspector that dies while it loads rules', () => {
@@ -253,8 +255,9 @@ describeWithModSecurity('a mounted rule set', () => {
   });
 
   it('is checked again at once if the process of the check dies', async () => {
-    killNextProcess();
+    const first = killNextProcess();
     expect(await missingWith(`${denying('ARGS a')}\n`)).to.deep.equal([]);
+    expect(first.isKilled).to.equal(true);
   });
 });
 

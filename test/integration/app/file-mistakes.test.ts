@@ -199,6 +199,8 @@ describe('mistakes in files', () => {
     directory.write('cache.yaml', cachePolicy('handler: proxycache\n  freshness: {maxTtl: 1m}'));
     directory.write('acl.yaml', ACL.replace('ipACL', 'ipAcl'));
     expect(lost()).to.equal('');
+    directory.write('a.yaml', BROKEN);
+    expect(lost()).to.contain('a.yaml:6: is not valid YAML');
   });
 
   it('are found in the same line with a byte-order mark, CRLF and UTF-16', () => {

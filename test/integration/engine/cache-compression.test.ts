@@ -106,6 +106,7 @@ describe('compression and the cache', function () {
   it('purges a variant with its source', async () => {
     const path = '/tagged?cache-tag=shelf';
     for (let time = 0; time < 2; time++) await pool.sendRequest(path, accepting('gzip'));
+    await until(async () => (await storedOf(path)).length === 2);
     await pool.pool.purge({ ...NOTHING, tags: ['shelf'] });
     expect(await storedOf(path)).to.deep.equal([]);
   });

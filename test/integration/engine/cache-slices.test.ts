@@ -330,6 +330,7 @@ for (const transport of TRANSPORTS) {
     it('forgets all parts when the film is replaced', async () => {
       const one = await viewer();
       await get(one, '0-200000');
+      expect(store.statistics.objects).to.be.above(1);
       one.send('PUT /film HTTP/1.1\r\nHost: app.test\r\nContent-Length: 0\r\n\r\n');
       await one.response();
       expect(store.statistics.objects).to.equal(0);

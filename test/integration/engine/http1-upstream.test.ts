@@ -124,7 +124,7 @@ fixtureSuite('HTTP/1.1 backends', (suite) => {
     const origin = await responding(() => ok('x', 'Keep-Alive: timeout=1\r\n'));
     fixture.route('/', [origin.port]);
     const client = await fixture.client();
-    await client.get('/');
+    expect((await client.get('/')).body).to.equal('x');
     await until(
       () => origin.connections[0]!.closed || fixture.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE] === 0,
     );

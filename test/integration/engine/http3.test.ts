@@ -409,6 +409,7 @@ describeWithHttp3('HTTP/3 through a data plane', function () {
   });
 
   it('gives the port to a UDP listener', async () => {
+    expect(await altSvcOf('a.test')).to.include('h3=');
     const udp = streamListener({ protocol: 'udp', port, servers: [streamServer([])] });
     await fixture.serve({ listeners: [...http3Configuration(port, originPort).listeners, udp] });
     expect(await altSvcOf('a.test')).to.equal(undefined);

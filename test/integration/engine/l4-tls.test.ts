@@ -177,6 +177,11 @@ streamSuite('TLS listeners without HTTP', ({ fixture, cleanUp }) => {
     );
     await isCut(client('a.example.test'));
     expect(started.peers).to.deep.equal([]);
+    await serve(
+      [streamServer([RELAY], { hostname: 'a.example.test' })],
+      [streamUpstream(RELAY, [started.port])],
+    );
+    await client('a.example.test').receives('secret');
   });
 
   it('serves passthrough, terminated and HTTPS side by side on one port', async () => {

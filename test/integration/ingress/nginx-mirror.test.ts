@@ -38,6 +38,7 @@ describeOverProtocols('mirrors of ingress-nginx', function (protocol) {
 
   it('leave out what proxy_set_header sets', async () => {
     await signed.sendRequest();
+    expect(signed.service.requests[0]?.headers).to.have.property('x-secret', 's');
     await until(() => plain.requests.length > 0);
     expect(plain.requests[0]?.headers).not.to.have.property('x-secret');
   });

@@ -33,7 +33,7 @@ export class TierProcess {
     const key = `probe ${randomUUID()}`;
     await until(async () => {
       await this.store(key, key);
-      return (await this.host.backing.read({ key, uri: uriOf(key) })) !== undefined;
+      return this.isInTier(key);
     });
   }
 
@@ -45,6 +45,10 @@ export class TierProcess {
     if (!writer?.write(bytes) || !writer.commit(response)) throw new Error('the object was not stored');
     await this.host.keep({ key, uri: response.uri });
     return response;
+  }
+
+  async isInTier(key: string): Promise<boolean> {
+    return (await this.host.backing.read({ key, uri: uriOf(key) })) !== undefined;
   }
 
   /** What a client gets for this key. Undefined if the request goes to the backend. */
@@ -156,10 +160,12 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
     });
 
     it('has nothing rather than an older version than clients have seen', async () => {
-      const { memory, host, loadFromTier } = bound(await start());
+      const first = await start();
+      const { memory, host, loadFromTier } = bound(first);
       const old = freshOf('k', 3, {});
       store(memory, 'k', { response: old, body: 'old' });
       await host.keep({ key: 'k', uri: uriOf('k') });
+      expect(await first.isInTier('k')).to.equal(true);
       const newer = store(memory, 'k', { response: freshOf('k', 5, {}), body: 'newer' });
       // Evicted before it was kept.
       if (newer) memory.remove(newer);
@@ -170,6 +176,7 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
     it('skips a write that exceeds the memory budget, and drops the older version', async () => {
       const first = await start();
       await first.store('k', 'old');
+      expect(await first.isInTier('k')).to.equal(true);
       memoryBudget.setLimit(64 * 1024);
       await first.store('k', 'y'.repeat(100_000)).finally(() => {
         memoryBudget.setLimit(DEFAULT_BUDGET_BYTES);
@@ -190,6 +197,7 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
     it('forgets what was removed', async () => {
       const first = await start();
       await first.store('k', 'body');
+      expect(await first.isInTier('k')).to.equal(true);
       await first.host.remove({ key: 'k', uri: uriOf('k') });
       expect(await (await another(first)).loadFromTier('k')).to.equal(undefined);
     });

@@ -100,6 +100,7 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
       if (i % 40 === 39) await peer.body(2 * i + 1);
     }
     await peer.body(2999);
+    expect(peer.of(frame.HEADERS)).to.have.length(1500);
     expect(peer.of(frame.GOAWAY)).to.have.length(0);
   });
 });
