@@ -16,18 +16,6 @@ describe('Memo', () => {
     expect(memo.get('a', [{}], compute)).to.deep.equal({ n: 2 });
     expect(memo.get('a', [{}, 1], compute)).to.deep.equal({ n: 3 });
   });
-
-  it('forgets what was not requested during a pass', () => {
-    const cache = new GenerationCache<object>();
-    const entry = {};
-    cache.set('a', entry);
-    cache.set('b', {});
-    cache.endGeneration();
-    expect(cache.find('a')).to.equal(entry);
-    cache.endGeneration();
-    expect(cache.find('b')).to.equal(undefined);
-    expect(cache.find('a')).to.equal(entry);
-  });
 });
 
 describe('GenerationCache', () => {

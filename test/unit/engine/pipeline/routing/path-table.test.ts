@@ -31,34 +31,6 @@ function expectTargets(
 }
 
 describe('PathTable', () => {
-  it('compares prefixes by whole elements', () => {
-    expectTargets(tableOf([routeOf('r', [[pathMatch('prefix', '/abc')]])]), {
-      '/abc': 'r/0/0',
-      '/abc/': 'r/0/0',
-      '/abc/d': 'r/0/0',
-      '/abc?x': 'r/0/0',
-      '/abcd': undefined,
-      '/ab': undefined,
-      '//abc': undefined,
-      '*': undefined,
-    });
-  });
-
-  it('finds the longest of many prefixes, too', () => {
-    const many = ['', '/abc', '/a/b', '/a/b/c', '/1', '/2', '/3', '/4', '/5', '/6'];
-    expectTargets(tableOf([routeOf('r', [many.map((value) => pathMatch('prefix', value))])]), {
-      '/abc/d': 'r/0/1',
-      '/abcd': 'r/0/0',
-      '/a': 'r/0/0',
-      '/a/b/': 'r/0/2',
-      '/a/b/c': 'r/0/3',
-      '/a/b/c/d/e': 'r/0/3',
-      '/7': 'r/0/0',
-      '/6/': 'r/0/9',
-      '*': undefined,
-    });
-  });
-
   it('anchors regular expressions at both ends and survives one that does not compile', () => {
     const table = tableOf([routeOf('r', [[pathMatch('regex', '/(a|b'), pathMatch('regex', '/x|/y')]])]);
     expectTargets(table, {
@@ -191,7 +163,17 @@ const routeArbitrary = fc.record({
 const requestArbitrary = fc
   .record({
     method: fc.constantFrom('GET', 'POST', 'PUT'),
-    target: fc.constantFrom('/', ...pathValues.slice(1), '/a/', '/a/b/', '/a/b/c/d', '/abcd'),
+    target: fc.constantFrom(
+      '/',
+      ...pathValues.slice(1),
+      '/a/',
+      '/a/b/',
+      '/a/b/c/d',
+      '/abcd',
+      '/ab',
+      '//abc',
+      '*',
+    ),
     query: fc.constantFrom('', '?p=1', '?q=2&p=1', '?p=2'),
     headers: fc.constantFrom({}, { 'x-a': '1' }, { 'x-a': '1', 'x-b': '2' }),
   })

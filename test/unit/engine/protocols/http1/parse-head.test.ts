@@ -6,10 +6,16 @@ import { RawRequestHead, RawResponseHead } from '../../../../../src/engine/proto
 
 type Verdict = 'ok' | 'more' | 'refused';
 
-function verdict(text: string): { verdict: Verdict; head: RawRequestHead; result: number } {
+/** Parses the text as it arrives in chunks of `step` bytes. */
+function verdict(
+  text: string,
+  step = text.length,
+): { verdict: Verdict; head: RawRequestHead; result: number } {
   const head = new RawRequestHead();
   const bytes = Buffer.from(text, 'latin1');
-  const result = parseRequestHead(bytes, 0, bytes.length, head);
+  let result = 0;
+  for (let end = step; result === 0 && end < bytes.length + step; end += step)
+    result = parseRequestHead(bytes, 0, Math.min(end, bytes.length), head);
   return { verdict: result > 0 ? 'ok' : result === 0 ? 'more' : 'refused', head, result };
 }
 
@@ -147,17 +153,8 @@ describe('parseRequestHead', () => {
   for (const [name, text, want] of requests) {
     it(`${name} → ${want}`, () => {
       expect(verdict(text).verdict).to.equal(want);
-    });
-
-    it(`${name} → the same when it comes in pieces`, () => {
-      const bytes = Buffer.from(text, 'latin1');
-      const step = bytes.length > 1000 ? 997 : 1;
-      const head = new RawRequestHead();
-      let result = 0;
-      for (let end = step; result === 0 && end < bytes.length + step; end += step) {
-        result = parseRequestHead(bytes, 0, Math.min(end, bytes.length), head);
-      }
-      expect(result > 0 ? 'ok' : result === 0 ? 'more' : 'refused').to.equal(want);
+      // The model below covers short heads in chunks, but generates none that reaches a limit.
+      if (text.length > 500) expect(verdict(text, 97).verdict, 'in chunks').to.equal(want);
     });
   }
 
@@ -248,24 +245,6 @@ describe('parseRequestHead', () => {
     const end = head.fields.writeHttp1(out, 0);
     expect(out.toString('latin1', 0, end)).to.equal('Host: a\r\nX-A: b\r\nX-C: d\r\n');
   });
-
-  it('never throws, and agrees with itself at any split', () => {
-    const token = fc.constantFrom(
-      'GET ', 'POST ', '/', '/a/../b', '%2e', ' HTTP/1.1', ' HTTP/1.0', '\r\n', '\n', '\r', 'Host: a', 'Host:b\r\n',
-      'Content-Length: 3', 'Transfer-Encoding: chunked', 'X: ', 'y', ' ', '\t', ':', '\0', 'Connection: close', '#',
-    ); // prettier-ignore
-    fc.assert(
-      fc.property(fc.array(token, { maxLength: 14 }), fc.nat(40), (tokens, split) => {
-        const bytes = Buffer.from(tokens.join('') + '\r\n\r\n', 'latin1');
-        const whole = parseRequestHead(bytes, 0, bytes.length, new RawRequestHead());
-        const head = new RawRequestHead();
-        const first = parseRequestHead(bytes, 0, Math.min(split, bytes.length), head);
-        const result = first === 0 ? parseRequestHead(bytes, 0, bytes.length, head) : first;
-        return Math.sign(result) === Math.sign(whole);
-      }),
-      { numRuns: 500 },
-    );
-  });
 });
 
 describe('parseRequestHead, compared with a plain reading of the rules', () => {
@@ -337,12 +316,12 @@ describe('parseRequestHead, compared with a plain reading of the rules', () => {
       return `${text}\r\n\r\n`;
     });
 
-  it('refuses what it refuses, and understands the same of the rest', () => {
+  it('refuses what it refuses, and understands the same of the rest, in chunks of any size', () => {
     let understood = 0;
     fc.assert(
-      fc.property(head, (text) => {
+      fc.property(head, fc.constantFrom(undefined, 1, 2, 7), (text, step) => {
         const want = parseNaively(text);
-        const { verdict: got, head: seen } = verdict(text);
+        const { verdict: got, head: seen } = verdict(text, step);
         const read = {
           method: seen.method,
           path: seen.path,

@@ -17,13 +17,6 @@ describe('shareStructure', () => {
     expect(next.hostnames).to.equal(previous.hostnames);
   });
 
-  it('tells a removed field from one that is undefined', () => {
-    const previous = { a: 1, b: 2 };
-    expect(shareStructure(previous, { a: 1 }))
-      .to.deep.equal({ a: 1 })
-      .and.not.equal(previous);
-  });
-
   it('always equals the next value, and is the previous one exactly when both are equal', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), fc.jsonValue({ maxDepth: 4 }), (previous, next) => {
