@@ -18,6 +18,7 @@ import type { UpstreamTarget } from '../../engine/pipeline/exchange/contracts/up
 
 const TAG_FIELD = 'cache-tag';
 const DEFAULT_ORIGIN = 'https://example.com';
+const COMPILER = new FilterCompiler();
 
 /** What has happened to a request, in the terms of `expect`. */
 type Outcome = Omit<TestCase['expect'], 'headers' | 'requestHeaders'> & {
@@ -32,10 +33,9 @@ export function runFilterTests(files: readonly string[]): {
   readonly isPassed: boolean;
 } {
   const lines: string[] = [];
-  const compiler = new FilterCompiler();
   const results = files.flatMap((file) => {
     try {
-      return runFile(file, compiler, lines);
+      return runFile(file, lines);
     } catch (error) {
       lines.push(`FAIL ${file}: ${messageOf(error)}`);
       return [false];
@@ -46,9 +46,9 @@ export function runFilterTests(files: readonly string[]): {
   return { text: `${lines.join('\n')}\n`, isPassed: failed === 0 };
 }
 
-function runFile(file: string, compiler: FilterCompiler, lines: string[]): readonly boolean[] {
+function runFile(file: string, lines: string[]): readonly boolean[] {
   const { origin, program, backends, cases } = readTestFile(file);
-  const compiled = compiler.compile(program, file);
+  const compiled = COMPILER.compile(program, file);
   if ('problem' in compiled) throw new Error(`${origin}: ${compiled.problem}`);
   return cases.map((one) => {
     const logged: string[] = [];
