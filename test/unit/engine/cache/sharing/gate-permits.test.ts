@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { VARIANT_INDEX_STATUS } from '../../../../../src/engine/cache/keys/variants.js';
 import { NO_TERMS } from '../../../../../src/engine/cache/semantics/request-terms.js';
 import * as gate from '../../../../../src/engine/cache/sharing/gate.js';
-import type { SharedResult } from '../../../../../src/engine/cache/sharing/verdicts.js';
+import type { SharedResult, StoringTerms } from '../../../../../src/engine/cache/sharing/verdicts.js';
 import type { StoredResponse } from '../../../../../src/engine/cache/stored-response.js';
 import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../../../../src/engine/cache/stores/cache-store.js';
@@ -14,6 +14,7 @@ import {
 } from '../../../../../src/engine/pipeline/exchange/contracts/cache-directives.js';
 import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
+import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 import { Requester, RequesterRules } from '../../../../../src/engine/cache/sharing/requester.js';
@@ -26,6 +27,7 @@ const USER = requesterOf(
   Object.assign(new FakeExchange({}), { caller: { user: '', identity: [], principal: 'ann' } }),
 );
 const BEARER = requesterOf(new FakeExchange({ headers: { authorization: 'Bearer ann' } }));
+const COOKIE = requesterOf(new FakeExchange({ headers: { cookie: 'sid=ann' } }));
 const FRESH = 'max-age=60, stale-if-error=60';
 
 const headersOf = (control: string, ...more: string[]) =>
@@ -37,25 +39,32 @@ function exchangeOf(directives: Partial<CacheDirectives> = {}, method = 'GET'): 
   return exchange;
 }
 
-function offer(
-  fields: FieldList,
-  { status = 200, requester = ANONYMOUS, exchange = exchangeOf(), ignoresQuery = false } = {},
-) {
-  const plan = { policy: CACHING_POLICY, rules: RULES, keys: { ignoresPartOfQuery: () => ignoresQuery } };
-  return gate.permitStoring(
-    { exchange, requester, uriKey: URI_KEY, key: URI_KEY, store: {} as CacheStore, plan },
-    { status, fields, receivedAtMs: 0 },
-  );
+const storeOf = (...objects: StoredObject[]) => ({ lookup: () => objects }) as unknown as CacheStore;
+
+interface Offer extends Partial<gate.ServingRequest> {
+  readonly status?: number;
+  readonly ignoresQuery?: boolean;
+  readonly version?: string | undefined;
+}
+
+function offer(fields: FieldList, { status = 200, ignoresQuery = false, version, ...changes }: Offer = {}) {
+  const request = requestOf(changes);
+  const plan = { ...request.plan, keys: { ignoresPartOfQuery: () => ignoresQuery } };
+  return gate.permitStoring({ ...request, plan }, { status, fields, version, receivedAtMs: 0 });
+}
+
+function termsOf(fields: FieldList, given?: Offer): StoringTerms {
+  const terms = offer(fields, given);
+  if (typeof terms === 'string') throw new Error(terms);
+  return terms;
 }
 
 /** An object that arrived at time 0. It has only the members that the gate reads. */
 function objectOf(fields: FieldList, changes: Partial<StoredResponse> = {}, key = URI_KEY): StoredObject {
-  const terms = offer(fields);
-  if (typeof terms === 'string') throw new Error(terms);
   const response: Partial<StoredResponse> = {
     status: 200,
     fields: fields.toFlat(),
-    terms,
+    terms: termsOf(fields),
     arrivedAtMs: 0,
     ageAtArrivalMs: 0,
     selectors: [],
@@ -70,13 +79,18 @@ function requestOf(changes: Partial<gate.ServingRequest> = {}): gate.ServingRequ
     exchange,
     plan,
     requester: ANONYMOUS,
-    store: {} as CacheStore,
+    store: storeOf(),
     uriKey: URI_KEY,
     key: URI_KEY,
     terms: NO_TERMS,
     ...changes,
   };
 }
+
+/** The policy has changed since the response was stored, but the key has not. */
+const under = (policy: Partial<CachePolicy>, rules: Partial<gate.StoringRules> = {}) => ({
+  plan: { policy: { ...CACHING_POLICY, ...policy }, rules: { ...RULES, ...rules } },
+});
 
 describe('the permission to store', () => {
   it('is withheld if a filter or a snippet refuses it', () => {
@@ -115,6 +129,12 @@ describe('the permission to store', () => {
 
   it('does not follow from must-revalidate if the gateway has authenticated the user', () => {
     expect(offer(headersOf('max-age=60, must-revalidate'), { requester: USER })).to.equal('authorization');
+  });
+
+  it('does not follow from s-maxage if cookies require public', () => {
+    const rules = new RequesterRules({ ...CACHING_POLICY, cookiesRequirePublic: true });
+    const requester = new Requester(new FakeExchange({ headers: { cookie: 'sid=ann' } }), rules);
+    expect(offer(headersOf('s-maxage=60'), { requester })).to.equal('cookie');
   });
 
   it('is predicted for an anonymous request', () => {
@@ -188,6 +208,51 @@ describe('the permission to serve', () => {
     expect(groundsOf(objectOf(headersOf(FRESH)), { requester: BEARER })).to.deep.equal(ALL);
   });
 
+  const cookiePolicies: readonly (readonly [Partial<CachePolicy>, isStrict: boolean])[] = [
+    [{}, false],
+    [{ cookiesRequirePublic: true }, true],
+    [{ bypassCookies: ['*'] }, true],
+    [{ bypassCookies: ['cart'] }, false],
+    [{ bypassCookies: ['*'], bypassExceptCookies: ['sid'] }, false],
+  ];
+  for (const [policy, isStrict] of cookiePolicies)
+    it(`is given ${isStrict ? 'only with' : 'without'} public for the response to a cookie under ${JSON.stringify(policy)}`, () => {
+      const groundsAfter = (requester: Requester, fields: FieldList) =>
+        groundsOf(objectOf(fields, { terms: termsOf(fields, { requester }) }), under(policy));
+      expect(groundsAfter(COOKIE, headersOf(FRESH))).to.deep.equal(isStrict ? [] : ALL);
+      expect(groundsAfter(COOKIE, headersOf(`public, ${FRESH}`))).to.deep.equal(ALL);
+      expect(groundsAfter(ANONYMOUS, headersOf(FRESH))).to.deep.equal(ALL);
+    });
+
+  const shorterLifetimes = [
+    [200, under({}, { overrideTtlMs: 10 })],
+    [200, under({}, { statusTtls: { 200: 10 } })],
+    [206, under({}, { statusTtls: { 200: 10 } })],
+    [200, under({ maxTtlMs: 10 }, { overrideTtlMs: 30_000 })],
+  ] as const;
+  for (const [status, changes] of shorterLifetimes)
+    it(`ends for a stored ${status} with the shorter lifetime of ${JSON.stringify(changes.plan.rules)}`, () => {
+      const [request, stored] = [requestOf(changes), objectOf(headersOf(FRESH), { status })];
+      const grounds = [9, 11].map((nowMs) => gate.permitHit(request, stored, nowMs)?.grounds);
+      expect(grounds).to.deep.equal(['fresh', undefined]);
+    });
+
+  it('is given for a stale response to a request with Authorization only if its refresh could be stored', () => {
+    const grounds = ['', 'public, '].map((mark) => {
+      const stored = objectOf(headersOf(`${mark}max-age=1, stale-while-revalidate=60`));
+      return gate.permitHit(requestOf({ requester: BEARER }), stored, 2000)?.grounds;
+    });
+    expect(grounds).to.deep.equal([undefined, 'revalidate-behind']);
+  });
+
+  it('is given in an outage for a page without a lifetime to a request for a part, but not the reverse', () => {
+    const [fields, headers] = [headersOf('stale-if-error=60'), { 'hx-request': 'true' }];
+    const htmx = requesterOf(new FakeExchange({ headers }));
+    const part = objectOf(fields, { terms: termsOf(fields, { requester: htmx }) });
+    expect(groundsOf(objectOf(fields), { requester: htmx })).to.deep.equal(['stale-if-error']);
+    expect(groundsOf(part)).to.deep.equal([]);
+  });
+
   it('is not given for a variant index or a failed precondition', () => {
     for (const status of [VARIANT_INDEX_STATUS, 412, 416])
       expect(groundsOf(objectOf(headersOf(FRESH), { status }))).to.deep.equal([]);
@@ -200,6 +265,18 @@ describe('the permission to serve', () => {
     expect(groundsOf(objectOf(headersOf(FRESH), variant, VARIANT_KEY), { key: VARIANT_KEY })).to.deep.equal(
       ALL,
     );
+  });
+
+  it('is required to join a running fetch, and to fall back on a stored response', () => {
+    const page = objectOf(headersOf(FRESH));
+    const variant = objectOf(headersOf(FRESH), { selectors: [{ name: 'x-team', value: 'a', line: 'a' }] });
+    const usesOf = (stored: StoredObject, requester: Requester) => {
+      const request = requestOf({ requester, store: storeOf(stored) });
+      return [gate.suits(request, stored.response), gate.fallbackOf(request) === stored];
+    };
+    expect(usesOf(page, ANONYMOUS)).to.deep.equal([true, true]);
+    expect(usesOf(page, USER)).to.deep.equal([false, false]);
+    expect(usesOf(variant, ANONYMOUS)).to.deep.equal([false, false]);
   });
 
   it('is not given to a waiting request for a response without a lifetime', () => {
@@ -251,6 +328,70 @@ describe('the permission to serve', () => {
       grounds: 'confirmed',
     });
   });
+});
+
+describe('after a rollout', () => {
+  const IMMUTABLE = headersOf(`${FRESH}, immutable`);
+  const policy = { ...CACHING_POLICY, followsRollouts: true };
+  const plan = { policy, rules: RULES, upstream: { versions: ['new'] } };
+  const sentBy = (version: string | undefined, fields: FieldList, changes?: Partial<StoredResponse>) =>
+    objectOf(fields, { terms: termsOf(fields, { version }), etag: '"1"', ...changes });
+
+  it('a page of an old or unknown version is fetched in full', () => {
+    const isValidated = (version?: string) =>
+      gate.mayValidate(requestOf({ plan }), sentBy(version, headersOf(FRESH)).response);
+    expect(['new', 'old', undefined].map(isValidated)).to.deep.equal([true, false, false]);
+  });
+
+  it('a reload replaces every immutable asset but those of the old version', () => {
+    const reload = requestOf({ plan, terms: { ...NO_TERMS, noCache: true } });
+    const isKept = (version?: string) => gate.permitHit(reload, sentBy(version, IMMUTABLE), 1) !== undefined;
+    expect(['old', 'new', undefined].map(isKept)).to.deep.equal([true, false, false]);
+  });
+
+  it("a canary's response is served until its version leaves, and no 404 is served beside a canary", () => {
+    const isServed = (stored: StoredObject, versions: string[]) => {
+      const request = requestOf({ plan: { ...plan, siblings: [{ key: 'canary', versions }] } });
+      return gate.permitHit(request, stored, 1) !== undefined;
+    };
+    const page = sentBy('1@canary', headersOf(FRESH));
+    expect([isServed(page, ['1']), isServed(page, ['2'])]).to.deep.equal([true, false]);
+    expect(isServed(sentBy('new', headersOf(FRESH), { status: 404 }), ['1'])).to.equal(false);
+  });
+
+  const indexOf = (version: string | undefined, fields = IMMUTABLE, ageAtArrivalMs = 0) =>
+    sentBy(version, fields, { status: VARIANT_INDEX_STATUS, ageAtArrivalMs });
+  const responses = [
+    [404, 'text/plain', false],
+    [301, 'text/plain', false],
+    [200, 'text/html', false],
+    [200, 'text/css', true],
+  ] as const;
+  for (const [status, type, isStored] of responses)
+    it(`a ${status} with ${type} ${isStored ? 'displaces' : 'does not displace'} an old asset`, () => {
+      const result = offer(headersOf(FRESH, 'content-type', type), {
+        plan,
+        status,
+        store: storeOf(indexOf('old')),
+      });
+      expect(typeof result === 'string' ? result : 'stored').to.equal(
+        isStored ? 'stored' : 'temporary-status',
+      );
+    });
+
+  const unprotected = {
+    'an expired asset': () => [indexOf('old', IMMUTABLE, 61_000)],
+    'a current asset': () => [indexOf('new')],
+    'an asset of an unknown version': () => [indexOf(undefined)],
+    'a file without immutable': () => [indexOf('old', headersOf(FRESH))],
+    nothing: () => [],
+  };
+  for (const [name, objectsOf] of Object.entries(unprotected))
+    it(`a 404 is stored if the cache has ${name}`, () => {
+      expect(offer(headersOf(FRESH), { plan, status: 404, store: storeOf(...objectsOf()) })).to.include({
+        lifetimeMs: 60_000,
+      });
+    });
 });
 
 describe('the permission to query', () => {

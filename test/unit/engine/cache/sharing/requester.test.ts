@@ -74,6 +74,7 @@ describe('a requester', () => {
     [PER_USER, { ...ANN, identity: ['x-user', 'ann'] }, { authorization: 'a', 'x-user': 'ann' }],
     [PER_USER, { principal: '' }, {}, 'authorization', 'identity'],
     [SHARED, ANN, {}, 'authorization'],
+    [{}, { identity: [], credentialHeader: 'x-token' }, { 'x-token': 'a' }, 'x-token'],
     [SHARED, {}, { authorization: 'a' }, 'authorization', 'authorization'],
     [{ keyHeaders: ['authorization', 'cookie'] }, undefined, { authorization: 'a', cookie: 'a=1' }],
     [{ keyCookies: ['a'], bypassExceptCookies: ['b*'] }, undefined, { cookie: 'a=1; bc=1' }],
@@ -96,6 +97,27 @@ describe('a requester', () => {
       );
       expect([requester.header, requester.consent]).to.deep.equal([header, consent]);
     });
+
+  it("is not made anonymous by a constant that replaces its Authorization, or by another header's constant", () => {
+    const rules = new RequesterRules(CACHING_POLICY, [{ name: 'Authorization', value: 'gateway' }]);
+    const headerOf = (headers: Record<string, string>) => {
+      const exchange = requestBy(undefined, headers);
+      exchange.request.fields.set('authorization', 'gateway');
+      return new Requester(exchange, rules).header;
+    };
+    expect([
+      headerOf({}),
+      headerOf({ authorization: 'ann' }),
+      headerOf({ 'x-key': 'gateway' }),
+    ]).to.deep.equal([undefined, 'authorization', 'x-key']);
+  });
+
+  it('stays personal if a step removes every cookie but an excepted one', () => {
+    const exchange = requestBy(undefined, { cookie: 'theme=dark; sid=ann' });
+    exchange.request.fields.set('cookie', 'theme=dark');
+    const rules = new RequesterRules({ ...CACHING_POLICY, bypassExceptCookies: ['theme'] });
+    expect(new Requester(exchange, rules).header).to.equal('cookie');
+  });
 
   // A popular response is served on a path of its own.
   for (const hits of [0, 20])

@@ -41,6 +41,9 @@ describe('the tenant of a query', () => {
       caller: { principal: '', identity: ['x-user', user] },
     }),
     'the cookie of an unnamed caller': (cookie) => ({ caller: { principal: '' }, headers: { cookie } }),
+    "the query of X-Original-URI, if it is not the request's": (team) => ({
+      headers: { 'x-original-uri': `/?team=${team}` },
+    }),
     'a rewritten Host': (host) => ({ host }),
     'a header to which the policy appends': (team) => ({
       policy: changingTeam('append'),
@@ -74,6 +77,7 @@ describe('the tenant of a query', () => {
     { 'x-team': 'ann' },
     { 'x-user': 'bob' },
     { ann: 'x-role' },
+    { 'x-original-uri': '/team/' },
   ])
     it(`includes ${JSON.stringify(headers)}, which only resembles an implied header`, () => {
       const caller = { identity: ['x-user', 'ann', 'x-role', 'guest'] };
