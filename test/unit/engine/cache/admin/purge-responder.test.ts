@@ -24,6 +24,12 @@ const ACCESS = {
   tokenDigests: ['secret', ''].map((token) => hash('sha256', token)),
 };
 
+interface Upload {
+  /** Negative if the length is unknown. */
+  readonly contentLength: number;
+  readonly text: string;
+}
+
 function setUp({ isShared = false, fails = false } = {}) {
   const [bus, { logger, messages }] = [new BusNode(), new RecordingLogger()];
   const purged: PurgeRequest[] = [];
@@ -32,8 +38,14 @@ function setUp({ isShared = false, fails = false } = {}) {
     return fails ? Promise.reject(new Error('the disk is full')) : Promise.resolve(3);
   };
   const responder = new PurgeResponder({ purge, isShared: () => isShared, bus: workerBusOf(bus), logger });
-  const send = async (request: RequestFixture = {}, remoteAddress = '10.0.0.1') => {
+  const send = async (request: RequestFixture = {}, remoteAddress = '10.0.0.1', upload?: Upload) => {
     const exchange = new FakeExchange({ method: 'PURGE', ...request }, { context: { remoteAddress } });
+    if (upload) {
+      Object.assign(exchange.request, { contentLength: upload.contentLength });
+      exchange.collectBody = (limit, done) => {
+        done(upload.text.length > limit ? undefined : Buffer.from(upload.text));
+      };
+    }
     const isTaken = responder.takes(exchange, { ...CACHING_POLICY, tagHeaders: ['x-groups'] }, ACCESS);
     await setImmediate();
     expect(exchange.ended).to.equal(isTaken);
@@ -80,6 +92,18 @@ describe('PurgeResponder', () => {
     });
     expect(purged).to.deep.equal([]);
   });
+
+  const uploads = [
+    [{ contentLength: 4, text: 'news' }, 400],
+    [{ contentLength: -1, text: 'news' }, 400],
+    [{ contentLength: -1, text: '' }, 200],
+  ] as const;
+  for (const [upload, status] of uploads)
+    it(`sends ${status} for the body ${JSON.stringify(upload)}`, async () => {
+      const { send, purged } = setUp();
+      expect(await send({}, undefined, upload)).to.include({ status });
+      expect(purged).to.have.length(status === 200 ? 1 : 0);
+    });
 
   it('runs at most 64 purges at a time', async () => {
     const { send } = setUp();

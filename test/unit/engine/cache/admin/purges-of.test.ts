@@ -51,6 +51,14 @@ describe('purgesOf', () => {
     expect(targets({ everything: true, tags: ['a'] })).to.deep.equal(['everything']);
   });
 
+  it('lets the disk keep responses for revalidation only when that is requested', () => {
+    const requests = [
+      purgeRequest({ everything: true, revalidatesDisk: true }),
+      purgeRequest({ everything: true }),
+    ];
+    expect(requests.map((one) => purgesOf(one, TERMS)[0]?.revalidates)).to.deep.equal([true, undefined]);
+  });
+
   it('keeps what limits a purge', () => {
     expect(purgesOf(purgeRequest({ tags: ['a'], soft: true, namespace: 'shop' }), TERMS)).to.deep.equal([
       { by: 'tag', value: 'a', isSoft: true, atMs: 5, namespace: 'shop' },
