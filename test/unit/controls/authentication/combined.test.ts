@@ -7,7 +7,7 @@ import {
   type Verdict,
 } from '../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../../../src/engine/pipeline/exchange/message/identity-fields.js';
-import { FakeExchange } from '../../../support/engine/fake-exchange.js';
+import { FakeExchange, fieldsOf } from '../../../support/engine/fake-exchange.js';
 
 function always(verdict: Verdict, isSlow = false): Authenticator {
   return {
@@ -65,6 +65,42 @@ describe('several ways in that all have to be open', () => {
       ...alice,
       response: ['set-cookie', 'a'],
     });
+  });
+
+  /** Runs a method that verifies `identity`, and then a service that denies the request. */
+  function beforeService(identity: readonly string[], headers: Record<string, string>) {
+    const exchange = new FakeExchange({ headers });
+    let seen = {};
+    const service: Authenticator = {
+      identityFields: new IdentityFields([]),
+      authenticate: ({ request, caller }) => {
+        seen = { user: caller?.user, headers: fieldsOf(request.fields) };
+        return FORBIDDEN;
+      },
+    };
+    const verdict = new Combined('all', [always({ ...alice, identity }), service]).authenticate(exchange);
+    expect(verdict).to.equal(FORBIDDEN);
+    return { seen, exchange };
+  }
+
+  it("show a service the verified identity in place of the client's", () => {
+    const sent = { 'x-user': 'admin', x_user: 'admin', alice: 'kept' };
+    const { seen } = beforeService(['x-role', 'guest', ...alice.identity], sent);
+    expect(seen).to.deep.equal({
+      user: 'alice',
+      headers: { 'x-role': 'guest', 'x-user': 'alice', alice: 'kept' },
+    });
+  });
+
+  it('leave a service the credential that an identity header replaces later', () => {
+    const { seen } = beforeService(['authorization', 'verified'], { authorization: 'sent' });
+    expect(seen).to.deep.include({ headers: { authorization: 'sent' } });
+  });
+
+  it('record no user for a request that a later method denies', () => {
+    const { seen, exchange } = beforeService(alice.identity, {});
+    expect(seen).to.include({ user: 'alice' });
+    expect(exchange.caller).to.equal(undefined);
   });
 
   it('deny at the first denial, and when there are none', async () => {

@@ -1,6 +1,10 @@
 import { expect } from 'chai';
 
-import { type Caller, joinCallers } from '../../../../../../src/engine/pipeline/exchange/client/caller.js';
+import {
+  type Caller,
+  isVerifiedHeader,
+  joinCallers,
+} from '../../../../../../src/engine/pipeline/exchange/client/caller.js';
 
 const NOBODY: Caller = { user: '', identity: [] };
 
@@ -30,5 +34,14 @@ describe('joinCallers', () => {
 
   it('identifies no user if one part has no name', () => {
     expect(joinCallers(callerOf('device'), callerOf('')).principal).to.equal('');
+  });
+});
+
+describe('isVerifiedHeader', () => {
+  it('accepts only the names of the headers that an authenticator has set', () => {
+    const caller = { ...NOBODY, identity: ['x-user', 'x-role', 'x-team', 'shop'] };
+    const names = ['x-user', 'x-role', 'x-team', 'x-other'];
+    expect(names.filter((name) => isVerifiedHeader(caller, name))).to.deep.equal(['x-user', 'x-team']);
+    expect(isVerifiedHeader(undefined, 'x-user')).to.equal(false);
   });
 });

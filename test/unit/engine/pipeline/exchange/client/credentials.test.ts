@@ -154,6 +154,14 @@ describe('Credentials around a step that precedes an authenticator', () => {
     expect(seen()).to.deep.equal(forged);
   });
 
+  it('are hidden from a step of their own level', () => {
+    const { credentials, seen, precheck } = setUp();
+    credentials.claim(SOURCE, 'route');
+    let during = {};
+    precheck(() => (during = seen()));
+    expect([during, seen()]).to.deep.equal([HIDDEN, SHOWN]);
+  });
+
   for (const sent of [SHOWN, HIDDEN])
     it(`can be neither replaced nor supplied by the step: ${sent.path}`, () => {
       const { credentials, seen, exchange, precheck } = setUp(sent);
