@@ -1,8 +1,12 @@
 import { expect } from 'chai';
 
 import {
+  controlsOf,
   isControl,
+  isPolicyFilter,
+  isPrecheck,
   isRequestModifier,
+  lateRewrites,
   orderResponseSteps,
   restricts,
   type RuleControl,
@@ -14,6 +18,7 @@ import {
 import { orderSteps } from '../../../../src/shared/ir/order-steps.js';
 
 const CONTROLS: Readonly<Record<string, Pick<RuleControl, 'stage' | 'role' | 'isSelfContained'>>> = {
+  underscores: { stage: 'normalize', role: 'guard' },
   pages: { stage: 'errors', role: 'edit', isSelfContained: true },
   'page-service': { stage: 'errors', role: 'edit' },
   acl: { stage: 'access', role: 'check', isSelfContained: true },
@@ -22,8 +27,10 @@ const CONTROLS: Readonly<Record<string, Pick<RuleControl, 'stage' | 'role' | 'is
   service: { stage: 'access', role: 'authenticator' },
   snippet: { stage: 'access', role: 'router' },
   script: { stage: 'filter', role: 'guard' },
+  'policy-mirror': { stage: 'dispatch', role: 'edit' },
   response: { stage: 'dispatch', role: 'responder' },
   rewriter: { stage: 'request', role: 'edit' },
+  'proxy-headers': { stage: 'forward', role: 'edit' },
 };
 
 /** Each word is a type of filter, or a control with an optional `@owner`. */
@@ -54,6 +61,7 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
     '',
     'pages limit script response rewriter',
   ],
+  'removes headers with underscores before an ACL': ['acl underscores', '', 'underscores acl'],
   'keeps the listed order around ExternalAuth': [
     '',
     'request-headers external-auth rewrite',
@@ -73,6 +81,21 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
     'response rewriter script',
     'external-auth rewrite',
     'external-auth script rewriter response rewrite',
+  ],
+  "shows a policy's filter the request before a modifier": [
+    'script',
+    'request-headers external-auth',
+    'script request-headers external-auth',
+  ],
+  "rewrites before the rule's URLRewrite, and responds after a later ExternalAuth": [
+    'response rewriter',
+    'script rewrite external-auth',
+    'script rewriter rewrite external-auth response',
+  ],
+  "rewrites after the last TricksterFilter, and mirrors before the rule's modifier": [
+    'policy-mirror response rewriter',
+    'script request-headers script',
+    'script policy-mirror request-headers script response rewriter',
   ],
   'removes credentials after the last authenticator': [
     'password service acl script',
@@ -129,6 +152,12 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
     'script external-auth',
     'script@gateway script external-auth',
   ],
+  "runs a Gateway's filter before that of a route's policy": [
+    'script script@gateway',
+    '',
+    'script@gateway script',
+  ],
+  "runs a Gateway's ACL before a route's service": ['service acl@gateway', '', 'acl@gateway! service seal'],
   'advances a guard only past less trusted owners': [
     'snippet@operator snippet@gateway snippet@listener-set acl@gateway',
     '',
@@ -145,6 +174,27 @@ describe('orderSteps', () => {
   for (const [behavior, [controls, listed, expected]] of Object.entries(CASES))
     it(behavior, () => {
       expect(print(order(controls, listed))).to.equal(expected);
+    });
+
+  const prechecks = [
+    ['snippet', ['removals', 'verdict']],
+    ['service', ['verdict']],
+  ] as const;
+  for (const [step, expected] of prechecks)
+    it(`prechecks a Gateway's filter for ${expected.join(' and ')} around an ACL that precedes a route's ${step}`, () => {
+      const steps = order(`acl ${step} script@gateway`, '');
+      expect(steps.filter(isPrecheck).map(({ precheck }) => precheck)).to.deep.equal(expected);
+      expect(print(controlsOf(steps))).to.equal(`acl ${step} script@gateway`);
+    });
+
+  const urlRewrites = [
+    [{ hostname: 'b.test' }, 'rewrite script rewriter'],
+    [{ hostname: 'b.test', path: { type: 'full', value: '/' } }, 'rewriter rewrite script'],
+  ] as const;
+  for (const [changes, expected] of urlRewrites)
+    it(`runs "${expected}" if a URLRewrite changes ${Object.keys(changes).join(' and ')}`, () => {
+      const listed = [...stepsOf({ filters: [{ type: 'rewrite', ...changes }] }), ...parse('script')];
+      expect(print(order('rewriter', '', { listed }))).to.equal(expected);
     });
 
   it('removes the credentials of an authenticator that the rule skips', () => {
@@ -168,6 +218,25 @@ describe('the steps of a rule', () => {
     const filters = [{ type: 'rewrite' }] as const;
     expect(stepsOf({ filters })).to.deep.equal(parse('rewrite'));
     expect(print(stepsOf({ filters, steps: parse('acl rewrite') }))).to.equal('acl rewrite');
+  });
+
+  const waiting = [
+    ['external-auth script', 'rewriter proxy-headers'],
+    ['external-auth', ''],
+    ['script', ''],
+  ] as const;
+  for (const [listed, expected] of waiting)
+    it(`have ${expected ? 'rewrites' : 'no rewrite'} for a second call of ExternalAuth with the filters "${listed}"`, () => {
+      const steps = order('response rewriter proxy-headers', listed);
+      expect(print(steps)).to.contain('proxy-headers');
+      expect(print(lateRewrites(steps))).to.equal(expected);
+    });
+
+  it("tell a policy's TricksterFilter, whose edits ExternalAuth checks, from a listed one", () => {
+    const listed = parse('script external-auth').map((step) => ({ ...step, isListed: true }));
+    expect(print([...parse('acl script@gateway'), ...listed].filter(isPolicyFilter))).to.equal(
+      'script@gateway',
+    );
   });
 
   it('are classified by their effect on the request', () => {
