@@ -24,7 +24,12 @@ describe('shareStructure', () => {
         const copy: unknown = structuredClone(previous);
         expect(shareStructure<unknown>(previous, copy)).to.equal(previous);
       }),
-      { examples: [[{}, JSON.parse('{"__proto__":null}') as fc.JsonValue]] },
+      {
+        examples: [
+          [{}, JSON.parse('{"__proto__":null}') as fc.JsonValue],
+          [{ a: 1, b: 2 }, { a: 1 }],
+        ],
+      },
     );
   });
 
