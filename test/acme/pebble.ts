@@ -1,5 +1,4 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer as createHttpsServer, get, request, type Server } from 'node:https';
@@ -9,7 +8,7 @@ import { text } from 'node:stream/consumers';
 
 import { freePorts } from '../support/free-ports.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
-import { until } from '../support/until.js';
+import { once, until } from '../support/until.js';
 
 const BUILD = resolve('build/pebble');
 export const CA_FILE = `${BUILD}/certs/pebble.minica.pem`;

@@ -1,5 +1,4 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -9,7 +8,7 @@ import { expect } from 'chai';
 import { AcmeClient } from '../../src/control-plane/acme/acme-client.js';
 import type { IssuedCertificate } from '../../src/control-plane/acme/issued-certificate.js';
 import { systemClock } from '../../src/shared/util/async/clock.js';
-import { until } from '../support/until.js';
+import { once, until } from '../support/until.js';
 import { CA_FILE, SIX_DAYS_S } from './pebble.js';
 import { plainGet, useSite, type Visit } from './site.js';
 

@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { globSync, readFileSync } from 'node:fs';
 import { createServer, get as getPlain, type IncomingMessage } from 'node:http';
 import { get } from 'node:https';
@@ -12,7 +11,7 @@ import { promisify } from 'node:util';
 import { AcmeSession } from '../../src/control-plane/acme/acme-session.js';
 import { freePorts } from '../support/free-ports.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
-import { until, waitFor } from '../support/until.js';
+import { once, until, waitFor } from '../support/until.js';
 import { CA_FILE, Pebble, Program } from './pebble.js';
 
 const MAIN = 'dist/src/main.js';

@@ -1,9 +1,9 @@
-import { once } from 'node:events';
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createSecureServer, createServer as createHttp2Server, type Http2SecureServer } from 'node:http2';
 import { createServer, type Server, type Socket } from 'node:net';
 
 import type { IssuedCertificate } from './certificates.js';
+import { once } from './until.js';
 
 type Response = (request: IncomingMessage, response: ServerResponse) => void;
 

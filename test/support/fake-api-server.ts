@@ -1,9 +1,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 
 import { isJsonObject, textAt, valueAt, type JsonObject } from '../../src/control-plane/kube/client/json.js';
 import { withStatus } from './kube/memory-api.js';
+import { once } from './until.js';
 
 /** What a request gets in place of a response. */
 export type Fault =

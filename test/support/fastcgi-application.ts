@@ -1,5 +1,6 @@
-import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
+
+import { once } from './until.js';
 
 export interface CgiCall {
   readonly variables: Readonly<Record<string, string>>;

@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
-import { once } from 'node:events';
 import { createServer } from 'node:net';
+
+import { once } from './until.js';
 
 /** Below the ports that systems give to outgoing connections, which could take a port before its listener does. */
 const LOWEST = 12_000;

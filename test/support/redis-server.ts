@@ -1,10 +1,9 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { createConnection } from 'node:net';
 
 import { freePort } from './free-port.js';
 import type { TemporaryDirectory } from './temporary-directory.js';
-import { until } from './until.js';
+import { once, until } from './until.js';
 import { describeNeeding } from './prerequisites.js';
 
 /** Redis of the system, or Valkey; undefined when there is none. */

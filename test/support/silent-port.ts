@@ -1,6 +1,7 @@
-import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
+
+import { once } from './until.js';
 
 /** Its queue holds one connection more than it says. */
 const BACKLOG = 1;

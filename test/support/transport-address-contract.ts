@@ -1,9 +1,8 @@
-import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
 import type { FaultReport, Transport } from '../../src/engine/transport/transport.js';
-import { until } from './until.js';
+import { once, until } from './until.js';
 import { TransportBench } from './transport-probe.js';
 
 const DEAF_LISTENER = `

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { connect as netConnect, type Socket } from 'node:net';
 import { expect } from 'chai';
@@ -11,6 +10,7 @@ import {
 } from '../../src/engine/transport/transport.js';
 import { pattern, TransportBench, type Probe } from './transport-probe.js';
 import { skipWithout } from './prerequisites.js';
+import { once } from './until.js';
 
 const hexOf = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
 const MEGABYTE = 1024 * 1024;

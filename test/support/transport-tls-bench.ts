@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { connect as netConnect, type AddressInfo, type Socket } from 'node:net';
 import {
   connect as tlsConnect,
@@ -19,6 +18,7 @@ import {
 import type { Acceptor, ClientTlsOptions, ServerTlsOptions } from '../../src/engine/transport/transport.js';
 import { TestAuthority, type IssuedCertificate } from './certificates.js';
 import { TransportBench, type Probe } from './transport-probe.js';
+import { once } from './until.js';
 
 export const authority = new TestAuthority('Server CA');
 export const clientAuthority = new TestAuthority('Client CA', { keyType: 'rsa' });

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { Duplex } from 'node:stream';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { expect } from 'chai';
@@ -17,6 +16,7 @@ import type { TlsParameters } from '../../src/shared/formats/tls/tls-parameters.
 import { TestAuthority } from './certificates.js';
 import { pattern, type Probe } from './transport-probe.js';
 import { sending, authority, clientAuthority, pairOf, siteA, TlsBench } from './transport-tls-bench.js';
+import { once } from './until.js';
 
 /** What the options of a server's context mean, and what becomes of its records: the same for every transport. */
 export function transportTlsContextContract(name: string, create: (report: FaultReport) => Transport): void {

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { expect } from 'chai';
 import {
   FAILED,
@@ -10,6 +9,7 @@ import {
 import { expired, forge, TestAuthority } from './certificates.js';
 import { pattern } from './transport-probe.js';
 import { sending, clientAuthority, siteA, siteB, TlsBench } from './transport-tls-bench.js';
+import { once } from './until.js';
 
 /** What every transport must do as a TLS server, seen by Node's own client. */
 export function transportTlsServerContract(name: string, create: (report: FaultReport) => Transport): void {

@@ -1,3 +1,4 @@
+import { type Abortable, type EventEmitter, once as nextEvent } from 'node:events';
 import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
 
 type Condition = () => boolean | Promise<boolean>;
@@ -48,4 +49,14 @@ export async function waitFor(
   } finally {
     forget();
   }
+}
+
+/** Node's `once`, for which a timeout of the test names the event. */
+export function once(
+  emitter: EventEmitter | EventTarget,
+  event: string,
+  options?: Abortable,
+): ReturnType<typeof nextEvent> {
+  const forget = noteWait(`the event '${event}' of ${emitter.constructor.name}`);
+  return nextEvent(emitter as EventEmitter, event, options).finally(forget);
 }

@@ -1,10 +1,10 @@
-import { once } from 'node:events';
 import { connect } from 'node:net';
 
 import { expect } from 'chai';
 
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import { once } from '../../support/until.js';
 
 const CLAIMS =
   `X-Forwarded-Client-Cert X-Forwarded-Tls-Client-Cert-Info X-Forwarded-Prefix Client-Cert Client-Cert-Chain

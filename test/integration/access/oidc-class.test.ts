@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -9,6 +8,7 @@ import { expect } from 'chai';
 
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { TestBrowser } from '../../support/access/test-browser.js';
+import { once } from '../../support/until.js';
 
 describe('OpenID Connect as the authenticator of a class', function () {
   this.timeout(60_000);

@@ -1,5 +1,4 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { once } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 
@@ -13,7 +12,7 @@ import {
   ORDINARY_TEXTS,
 } from '../../support/access/ordinary-texts.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const SQL = "1' or '1'='1";
 const JSON_TYPE = { 'content-type': 'application/json' };

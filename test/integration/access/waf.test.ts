@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto';
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, request as httpRequest } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { type AddressInfo, connect } from 'node:net';
@@ -18,7 +17,7 @@ import {
 } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const SQL = "1' or '1'='1";
 const SQL_QUERY = `q=${encodeURIComponent(SQL)}`;

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -17,7 +16,7 @@ import { type StandaloneGateway, startStandalone } from '../../support/app/stand
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { runDiff } from '../../support/diff.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const PATH = { type: 'PathPrefix', value: '/pages' };
 const SESSION = [{ type: 'RegularExpression', name: 'cookie', value: '.*session=.*' }];

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { type AddressInfo, connect, type Socket } from 'node:net';
@@ -11,7 +10,7 @@ import { gatewayOf, manifestsOf, policyOf, routeOf, serviceOf } from '../../supp
 import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
-import { until, waitFor } from '../../support/until.js';
+import { once, until, waitFor } from '../../support/until.js';
 
 const LIMITS = {
   crowd: { maxRequests: 20 },

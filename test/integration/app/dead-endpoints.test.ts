@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { Agent, createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import {
   createServer as createHttp2Server,
@@ -27,7 +26,7 @@ import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { encodeVerdict } from '../../support/engine/ext-authz.js';
 import { freePort } from '../../support/free-port.js';
 import { freePorts } from '../../support/free-ports.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const PODS = [0, 1, 2, 3];
 /** Bit n is set if pod n is dead. */

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
@@ -23,7 +22,7 @@ import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { type IssuedCertificate, selfSigned } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { silentPort } from '../../support/silent-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const PROTOCOLS = { http1: undefined, h2c: 'kubernetes.io/h2c' };
 const SIZES = [70_000, 1_000_000];

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { connect, createServer as createTcpServer, type Server, type Socket } from 'node:net';
@@ -21,7 +20,7 @@ import { type StandaloneGateway, startStandalone } from '../../support/app/stand
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { silentPort } from '../../support/silent-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const ROUTES = Array.from({ length: 10 }, (_, index) => `budget-${index}`);
 

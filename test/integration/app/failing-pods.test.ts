@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,7 +18,7 @@ import { type StandaloneGateway, startStandalone } from '../../support/app/stand
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { NO_LOAD_SHEDDING } from '../../support/no-load-shedding.js';
-import { until, waitFor } from '../../support/until.js';
+import { once, until, waitFor } from '../../support/until.js';
 
 class Pod {
   /** No other test listens on this address, so the port stays free during a restart. */

@@ -1,5 +1,4 @@
 import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 
 import { expect } from 'chai';
 
@@ -9,7 +8,7 @@ import { siteOn } from '../../support/basic-objects.js';
 import { describeWithHttp3 } from '../../support/client-protocols.js';
 import { freePort } from '../../support/free-port.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { createGateway, testOptions } from '../../support/app/standalone-gateway.js';
 
 describe('the HTTP/3 condition of a running listener', function () {

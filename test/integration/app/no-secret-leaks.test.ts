@@ -1,5 +1,4 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +9,7 @@ import { stringify } from 'yaml';
 import { TestAuthority } from '../../support/certificates.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { MAIN } from '../../support/app/command.js';
 
 /** Secrets that nobody may see again, each with where it is given. */

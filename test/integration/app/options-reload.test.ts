@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { renameSync, symlinkSync } from 'node:fs';
 import { type IncomingMessage, request } from 'node:http';
 
@@ -12,7 +11,7 @@ import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePorts } from '../../support/free-ports.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 describe('the configuration file of a running gateway', function () {
   this.timeout(30_000);

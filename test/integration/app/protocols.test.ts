@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 import {
   type ClientHttp2Session,
@@ -14,7 +13,7 @@ import { type StandaloneGateway, startStandalone } from '../../support/app/stand
 import { BASICS } from '../../support/basic-objects.js';
 import { portOf } from '../../support/engine/http2-bench.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const GRPC = {
   ':method': 'POST',

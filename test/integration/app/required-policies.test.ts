@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -14,7 +13,7 @@ import {
   routeManifest,
   trafficPolicyManifest,
 } from '../../support/translation/manifests.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 describe('a rule that requires a policy', () => {
   const backend = createServer((_request, response) => response.end());

@@ -5,8 +5,7 @@ import { parseOptions } from '../../../src/options/parse-options.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { startStandalone } from '../../support/app/standalone-gateway.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
-import { once } from 'node:events';
+import { once, until } from '../../support/until.js';
 import { type AddressInfo, createServer } from 'node:net';
 
 const API = 'gateway.networking.k8s.io/v1';

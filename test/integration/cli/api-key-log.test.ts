@@ -1,11 +1,10 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 
 import { expect } from 'chai';
 
 import { freePorts } from '../../support/free-ports.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const API = 'apiVersion: gateway.networking.k8s.io/v1';
 

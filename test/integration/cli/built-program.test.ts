@@ -1,11 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
 import { expect } from 'chai';
 
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const MAIN = 'dist/src/main.js';
 /** Makes a call inside the program throw, which it reports as a bug. */

@@ -1,5 +1,4 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 
 import { expect } from 'chai';
 
@@ -7,7 +6,7 @@ import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { getStatus } from '../../support/site-client.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { MAIN } from '../../support/app/command.js';
 

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { chmodSync, readFileSync } from 'node:fs';
 import { createServer, get, type IncomingMessage, type Server } from 'node:http';
 
@@ -23,7 +22,7 @@ import {
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 /** Each pod's container port is the real port of a gateway, so a port forward only has to name it. */
 const FAKE_KUBECTL = `#!/bin/sh

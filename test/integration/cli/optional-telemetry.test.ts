@@ -1,5 +1,4 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 
 import { expect } from 'chai';
 import { stringify } from 'yaml';
@@ -8,7 +7,7 @@ import { freePorts } from '../../support/free-ports.js';
 import { sendRequest } from '../../support/ingress/send-request.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { MAIN } from '../../support/app/command.js';
 
 const TRACE = 'a'.repeat(32);

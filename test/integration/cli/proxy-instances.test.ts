@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 
@@ -8,7 +7,7 @@ import { runCommand, RunningCommand } from '../../support/app/command.js';
 import { codeBlocks } from '../../support/docs/pages.js';
 import { freePorts } from '../../support/free-ports.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 describe('two proxy commands on one machine', function () {
   this.timeout(120_000);

@@ -1,5 +1,4 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import { get } from 'node:https';
@@ -14,7 +13,7 @@ import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { MAIN } from '../../support/app/command.js';
 import { selfSigned } from '../../support/certificates.js';
 import { freePorts } from '../../support/free-ports.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 describe('the command line without files', function () {
   this.timeout(120_000);

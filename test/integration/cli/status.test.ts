@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 
 import { expect } from 'chai';
@@ -14,6 +13,7 @@ import {
   manifest,
   routeManifest,
 } from '../../support/translation/manifests.js';
+import { once } from '../../support/until.js';
 
 const service = (name: string) =>
   manifest('Service v1', `shop/${name}`, { ports: [{ name: 'http', port: 80 }] });

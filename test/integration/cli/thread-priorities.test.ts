@@ -1,12 +1,11 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { getPriority } from 'node:os';
 
 import { expect } from 'chai';
 
 import { niceValues } from '../../../hack/bench/process-meter.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { MAIN } from '../../support/app/command.js';
 import { skipWithout } from '../../support/prerequisites.js';
 

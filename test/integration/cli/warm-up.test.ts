@@ -1,5 +1,4 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -9,7 +8,7 @@ import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { getStatus } from '../../support/site-client.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { waitFor } from '../../support/until.js';
+import { once, waitFor } from '../../support/until.js';
 
 describe('The warm-up', function () {
   this.timeout(120_000);

@@ -1,5 +1,4 @@
 /** What docs/guides/routing.md says beyond its `curl` sessions, with its manifests in front of real backends. */
-import { once } from 'node:events';
 import { createServer, request, type IncomingMessage, type RequestOptions } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { json, text } from 'node:stream/consumers';
@@ -12,6 +11,7 @@ import { ExampleGateway } from '../../support/docs/example-gateway.js';
 import { ExampleState } from '../../support/docs/example-state.js';
 import { codeBlocks, sectionOf } from '../../support/docs/pages.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { once } from '../../support/until.js';
 
 const PAGE = 'docs/guides/routing.md';
 

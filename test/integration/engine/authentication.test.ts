@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import {
   type ClientRequest,
   createServer,
@@ -32,6 +31,7 @@ import {
 } from '../../support/translation/authentication.js';
 import { ruleControls } from '../../support/engine/rule-controls.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
+import { once } from '../../support/until.js';
 
 const OPTIONS: DataPlaneOptions = {
   transport: 'auto',

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { createServer, get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
@@ -16,7 +15,7 @@ import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/shared/util/mem
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
 import { Http1Fixture, TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import { privateStore } from '../../support/engine/private-store.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const TEXT = randomBytes(150_000).toString('hex');
 const GZIP = { 'accept-encoding': 'gzip' };

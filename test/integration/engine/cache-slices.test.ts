@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect } from 'chai';
@@ -10,7 +9,7 @@ import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
 import { Http1Fixture, TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import type { RawClient, RawResponse } from '../../support/engine/raw-client.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { privateStore } from '../../support/engine/private-store.js';
 
 const SLICE = 64 * 1024;

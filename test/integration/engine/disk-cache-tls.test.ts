@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
 import { type ClientHttp2Session, connect as connectHttp2 } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
@@ -12,7 +11,7 @@ import { selfSigned } from '../../support/certificates.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { toCertificate } from '../../support/engine/stream-fixture.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 /** A body of up to MAX_VIEW_BYTES is sent together with its head, from a buffer that later responses reuse. */
 const SIZES = [40_000, 100_000, MAX_VIEW_BYTES - 1, MAX_VIEW_BYTES, MAX_VIEW_BYTES + 1, 400_000];

@@ -1,5 +1,4 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { open as openFile } from 'node:fs/promises';
 import { get, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
@@ -11,7 +10,7 @@ import { expect } from 'chai';
 
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until, waitFor } from '../../support/until.js';
+import { once, until, waitFor } from '../../support/until.js';
 
 const MIB = 1024 * 1024;
 const BYTES = randomBytes(24 * MIB);

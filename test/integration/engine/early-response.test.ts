@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 
@@ -9,6 +8,7 @@ import { RawClient } from '../../support/engine/raw-client.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { streamSuite } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
+import { once } from '../../support/until.js';
 
 const UPLOAD = Buffer.alloc(8 * 1024 * 1024, 'x');
 const REFUSAL = 'HTTP/1.1 401 Unauthorized\r\nContent-Length: 7\r\nConnection: close\r\n\r\nsign in';

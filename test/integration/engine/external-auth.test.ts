@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -16,6 +15,7 @@ import { decodeCheck, encodeVerdict, headerOf } from '../../support/engine/ext-a
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { freePort } from '../../support/free-port.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
+import { once } from '../../support/until.js';
 
 const OPTIONS: DataPlaneOptions = {
   transport: 'auto',

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer as createHttp } from 'node:http';
 import { createSecureServer, createServer as createHttp2, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, createServer as createTcp, type Server, type Socket } from 'node:net';
@@ -11,7 +10,7 @@ import type { HealthCheck, HttpProbe, Upstream } from '../../../src/shared/ir/up
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { TestAuthority } from '../../support/certificates.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const HTTP: HttpProbe = {
   type: 'http',

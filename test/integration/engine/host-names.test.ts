@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 
@@ -10,7 +9,7 @@ import type { ConnectOptions, Transport, TransportError } from '../../../src/eng
 import { NameResolver } from '../../../src/shared/formats/network/name-resolver.js';
 import { TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import { silentPort } from '../../support/silent-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 for (const { name, make } of TRANSPORTS)
   describe(`connections to a host name over the ${name} transport`, function () {

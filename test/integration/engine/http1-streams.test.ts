@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
@@ -10,7 +9,7 @@ import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk
 import { RESPONDED } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import type { Exchange } from '../../../src/engine/pipeline/exchange/exchange.js';
 
 /** Text in which every position is different enough to notice a shift. */

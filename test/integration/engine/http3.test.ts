@@ -1,5 +1,4 @@
 import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2';
 import { get } from 'node:https';
 import { buffer } from 'node:stream/consumers';
@@ -19,7 +18,7 @@ import { digestOf, http3Configuration, Http3Origin, patterned } from '../../supp
 import { QuicClient, type QuicClientOptions } from '../../support/engine/quic-client.js';
 import { StreamFixture, streamListener, streamServer } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 interface Described {
   readonly headers: Record<string, string>;

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { X509Certificate } from 'node:crypto';
 import { createServer } from 'node:http';
 import * as http2 from 'node:http2';
@@ -12,7 +11,7 @@ import type { ServerTls } from '../../../src/shared/ir/tls.js';
 import { TestAuthority, type IssuedCertificate } from '../../support/certificates.js';
 import { streamSuite, streamUpstream, toCertificate } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const authority = new TestAuthority();
 const clients = new TestAuthority('Client CA');

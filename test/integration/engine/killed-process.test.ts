@@ -1,5 +1,4 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
@@ -13,7 +12,7 @@ import { DiskStore } from '../../../src/engine/cache/tiers/files/disk-store.js';
 import { decodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import { type Change, FILE_KEYS, versionedBody } from '../../support/engine/killed/versioned-body.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { skipWithout } from '../../support/prerequisites.js';
 
 /** The short form; `STRESS_KILLS` makes it long. */

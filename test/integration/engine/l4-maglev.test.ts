@@ -1,5 +1,4 @@
 import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { connect } from 'node:net';
 
 import { expect } from 'chai';
@@ -15,6 +14,7 @@ import {
 } from '../../support/engine/stream-fixture.js';
 import { StreamOrigin } from '../../support/engine/stream-peer.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';
+import { once } from '../../support/until.js';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'] as const;
 /** All of the loopback network are this machine's. */

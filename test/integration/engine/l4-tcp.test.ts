@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 
 import { expect } from 'chai';
 
@@ -14,7 +13,7 @@ import {
 } from '../../support/engine/stream-fixture.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
 import { silentPort } from '../../support/silent-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const A = 'Service/ns/a/80/relay';
 const B = 'Service/ns/b/80/relay';

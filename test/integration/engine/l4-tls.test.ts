@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import type { ConnectionOptions } from 'node:tls';
 
 import { expect } from 'chai';
@@ -17,7 +16,7 @@ import {
   toCertificate,
 } from '../../support/engine/stream-fixture.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const RELAY = 'Service/ns/a/443/relay';
 const OTHER = 'Service/ns/b/443/relay';

@@ -1,5 +1,4 @@
 import { createSocket, type Socket } from 'node:dgram';
-import { once } from 'node:events';
 
 import { expect } from 'chai';
 
@@ -12,7 +11,7 @@ import {
   streamUpstream,
 } from '../../support/engine/stream-fixture.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const A = 'Service/ns/a/53/relay/udp';
 const B = 'Service/ns/b/53/relay/udp';

@@ -1,5 +1,4 @@
 import { connect } from 'node:http2';
-import { once } from 'node:events';
 
 import { expect } from 'chai';
 
@@ -9,7 +8,7 @@ import { ok, RawOrigin } from '../../support/engine/raw-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { streamSuite } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const SELF = 'Service/ns/self/80';
 const HEADERS = { type: 'request-headers', set: [], add: [], remove: [] } as const;

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { connect } from 'node:net';
@@ -9,7 +8,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 
 import { CachingPool } from '../../support/engine/caching-pool.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { describeWithEpoll } from '../../support/transports.js';
 
 const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 
@@ -18,7 +17,7 @@ import { TierProcess } from '../../support/engine/lower-tier-contract.js';
 import { freePort } from '../../support/free-port.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const at = (port: number): Pick<RedisOptions, 'endpoints'> => ({ endpoints: [{ host: '127.0.0.1', port }] });
 const purgeOf = (target: PurgeTarget): Purge => ({ ...target, isSoft: false, atMs: Date.now() });

@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -12,7 +11,7 @@ import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.j
 import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
 import { modelResponse } from '../../support/engine/model-prometheus.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const CACHING_PROCESS = new URL('../../support/engine/killed/caching-process.ts', import.meta.url);
 /** Replicas have the same keys only if they have the same policy. */

@@ -1,11 +1,10 @@
-import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
 import { SharedCaches } from '../../../src/engine/cache/stores/shared/shared-caches.js';
 import { SharedStore } from '../../../src/engine/cache/stores/shared/shared-store.js';
 import type { StoreUser } from '../../support/engine/store-user.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const ENTRY = new URL('../../support/engine/store-user.ts', import.meta.url);
 const THREADS = 4;

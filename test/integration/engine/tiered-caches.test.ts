@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 
@@ -8,7 +7,7 @@ import type { RedisOptions, TierOptions } from '../../../src/engine/cache/tiers/
 import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const FILM = '0123456789'.repeat(150_000);
 const CACHE_STATUS = 'cache-status';

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { gzipSync } from 'node:zlib';
 
@@ -6,7 +5,7 @@ import { expect } from 'chai';
 
 import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const MIB = 1024 * 1024;
 const THEN = 1_700_000_000;

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import type { OutgoingHttpHeaders } from 'node:http';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -7,7 +6,7 @@ import { expect } from 'chai';
 
 import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const TOP = 'SELECT url, count() FROM m WHERE ts > now() - 60 GROUP BY url';
 

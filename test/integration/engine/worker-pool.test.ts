@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { Agent, createServer, get, type Server } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 
@@ -11,7 +10,7 @@ import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 import { keyOfPort, simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 

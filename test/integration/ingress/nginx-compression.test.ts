@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { get, type IncomingMessage, type ServerResponse } from 'node:http';
 import { connect } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
@@ -8,6 +7,7 @@ import { brotliDecompressSync, createGunzip, gunzipSync, zstdDecompressSync } fr
 import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { once } from '../../support/until.js';
 
 const TEXT = randomBytes(3_000_000).toString('hex');
 const PAGE = TEXT.slice(0, 100_000);

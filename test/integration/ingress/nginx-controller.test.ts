@@ -1,11 +1,11 @@
 import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 import { freePorts } from '../../support/free-ports.js';
 import { sendRequest } from '../../support/ingress/send-request.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { FixtureService, CERTIFICATE } from '../../support/ingress/fixture-service.js';
+import { once } from '../../support/until.js';
 
 const configMap = (name: string, data: object): string =>
   stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'infra', name }, data });

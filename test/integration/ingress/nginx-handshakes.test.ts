@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
@@ -7,6 +6,7 @@ import { stringify } from 'yaml';
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { revocationList } from '../../support/revocation-list.js';
+import { once } from '../../support/until.js';
 
 const SHORT = 'ECDHE-ECDSA-AES128-GCM-SHA256';
 const LONG = 'ECDHE-ECDSA-AES256-GCM-SHA384';

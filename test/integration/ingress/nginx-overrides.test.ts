@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { get, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { connect } from 'node:http2';
 import { text } from 'node:stream/consumers';
@@ -7,6 +6,7 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { once } from '../../support/until.js';
 
 function configMapOf(snippet: string): string {
   const metadata = { name: 'nginx', namespace: 'shop' };

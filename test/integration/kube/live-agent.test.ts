@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createSecureServer, type Http2SecureServer } from 'node:http2';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
@@ -9,6 +8,7 @@ import { KubeAuthentication } from '../../../src/control-plane/kube/client/kube-
 import { systemClock } from '../../../src/shared/util/async/clock.js';
 import { selfSigned } from '../../support/certificates.js';
 import { configFor } from '../../support/kube/connect.js';
+import { once } from '../../support/until.js';
 
 /** Forwards bytes until it is told to forget its connections: then it keeps them open and says nothing. */
 class ForgetfulFirewall {

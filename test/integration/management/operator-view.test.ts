@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, get, type IncomingMessage, type Server } from 'node:http';
 import { connect as connectHttp2, type IncomingHttpHeaders } from 'node:http2';
 import { connect } from 'node:net';
@@ -17,7 +16,7 @@ import {
 } from '../../support/app/standalone-gateway.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
-import { until } from '../../support/until.js';
+import { once, until } from '../../support/until.js';
 
 const PORT_NAMES = ['http', 'tcp', 'origin', 'late', 'closed'] as const;
 type Ports = Record<(typeof PORT_NAMES)[number], number>;

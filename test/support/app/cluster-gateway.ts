@@ -1,5 +1,4 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +14,7 @@ import { BASICS } from '../basic-objects.js';
 import { freePort } from '../free-port.js';
 import { MAIN } from './command.js';
 import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
-import { waitFor } from '../until.js';
+import { once, waitFor } from '../until.js';
 
 const NAMESPACE = `---
 apiVersion: v1

@@ -1,8 +1,7 @@
 /** Runs the command line as a process. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { once } from 'node:events';
 
-import { until } from '../until.js';
+import { once, until } from '../until.js';
 
 /** The arguments of Node that start the command line. `make test` has built it, and sets TEST_BUILT. */
 export const MAIN: readonly string[] =

@@ -1,6 +1,5 @@
 /** Converts the manifests of another implementation with `migrate`, and serves the result next to the originals. */
 
-import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -19,6 +18,7 @@ import { TemporaryDirectory } from '../temporary-directory.js';
 import { FROM_ALL, manifest } from '../translation/manifests.js';
 import { CONTROLLER_NAME } from '../translation/settings.js';
 import { type StandaloneGateway, startStandalone } from './standalone-gateway.js';
+import { once } from '../until.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 

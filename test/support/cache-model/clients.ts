@@ -1,6 +1,5 @@
 /** Sends the requests of a plan over HTTP/1.1 and HTTP/2, and records their outcomes. */
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { once } from 'node:events';
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request as requestHttp1 } from 'node:http';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import type { Readable } from 'node:stream';
@@ -9,6 +8,7 @@ import { crc32 } from 'node:zlib';
 import { type Exchange, type History, type Response, STEP_SECONDS, timeOf } from './history.js';
 import { type Origin, representationOf, SITE_HEADER, TENANT_HEADER, variantHeader } from './origin.js';
 import type { Request, Resource } from './plan.js';
+import { once } from '../until.js';
 
 export const PASSWORD = 'password';
 export const TOKEN_KEYS = generateKeyPairSync('ed25519');

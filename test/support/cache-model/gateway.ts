@@ -1,13 +1,12 @@
 /** The built gateway as a process of its own, with two workers and the routes of a plan. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { once } from 'node:events';
 import { renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { freePort } from '../free-port.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
-import { until } from '../until.js';
+import { once, until } from '../until.js';
 import { PASSWORD, TOKEN_KEYS } from './clients.js';
 import { SITE_HEADER, TENANT_HEADER } from './origin.js';
 import { edited, LONG, MIB, type Route, type Step, USERS } from './plan.js';

@@ -1,5 +1,4 @@
 /** The backend of every route, and the authentication service. Each response names its user, variant and version. */
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -14,6 +13,7 @@ import {
   STEP_SECONDS,
 } from './history.js';
 import { type Resource, USERS, type Wave } from './plan.js';
+import { once } from '../until.js';
 
 /** VictoriaMetrics selects a tenant with this header. */
 export const TENANT_HEADER = 'accountid';

@@ -1,10 +1,10 @@
-import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 import { Gateway } from './gateway.js';
 import { type Page, siteObjects, type SiteRequest } from './purge-forms.js';
+import { once } from '../until.js';
 
 /** A gateway of the purge model, behind a relay that can hold back everything that Redis sends to it. */
 export class PurgeReplica {

@@ -1,5 +1,4 @@
 /** One seeded history of purges on two replicas, which share Redis and have a disk each. */
-import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -7,7 +6,7 @@ import { expect } from 'chai';
 
 import { RedisServer } from '../redis-server.js';
 import { Dice } from '../seeded-random.js';
-import { until } from '../until.js';
+import { once, until } from '../until.js';
 import { type Page, PAGES, type PurgeForm, purgeFormsOf } from './purge-forms.js';
 import { PurgeReplica } from './purge-replica.js';
 

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import {
   createServer,
   type IncomingHttpHeaders,
@@ -21,6 +20,7 @@ import { CACHING_POLICY } from './cache-harness.js';
 import { simpleConfiguration } from './simple-configuration.js';
 import { ruleControls } from './rule-controls.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
+import { once } from '../until.js';
 
 export interface Response {
   readonly status: number;

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { ListenerSettings } from '../../../src/shared/ir/listener.js';
@@ -8,6 +7,7 @@ import type { ServerTls } from '../../../src/shared/ir/tls.js';
 import { selfSigned } from '../certificates.js';
 import { simpleConfiguration } from './simple-configuration.js';
 import { toCertificate } from './stream-fixture.js';
+import { once } from '../until.js';
 
 export const digestOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 

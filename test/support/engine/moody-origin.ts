@@ -1,6 +1,7 @@
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+
+import { once } from '../until.js';
 
 /** What an origin does with a request. */
 export type Mood = 'well' | 'failing' | 'hanging' | 'gone';

@@ -1,6 +1,5 @@
-import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { noteWait } from '../until.js';
+import { noteWait, once } from '../until.js';
 
 export interface RawResponse {
   readonly status: number;

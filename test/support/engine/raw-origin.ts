@@ -1,5 +1,6 @@
-import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+
+import { once } from '../until.js';
 
 /** What an origin does with one connection; `requests` counts the connection's complete request heads. */
 export type OriginScript = (connection: OriginConnection) => void;

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import {
   connect as connectTls,
@@ -6,7 +5,7 @@ import {
   TLSSocket,
   type ConnectionOptions,
 } from 'node:tls';
-import { waitFor } from '../until.js';
+import { once, waitFor } from '../until.js';
 
 /** A socket with everything that has happened to it. */
 export class StreamPeer {

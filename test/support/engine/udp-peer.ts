@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram';
-import { once } from 'node:events';
+
+import { once } from '../until.js';
 
 export interface Received {
   readonly bytes: Buffer;

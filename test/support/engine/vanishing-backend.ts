@@ -1,14 +1,13 @@
 /** Runs in a network namespace of its own. Prints what a probe says of a slow backend, and of one that has vanished. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { NO_HANDLER } from '../../../src/engine/transport/transport-faults.js';
 import type { Connection } from '../../../src/engine/transport/transport.js';
-import { until } from '../until.js';
+import { once, until } from '../until.js';
 
 const PORT = 9001;
 const ip = (words: string): unknown => execFileSync('ip', words.split(' '));

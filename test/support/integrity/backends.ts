@@ -1,5 +1,4 @@
 /** The backends of the integrity test, built on Node's own servers. They act on plans and record what arrives. */
-import { once } from 'node:events';
 import * as http from 'node:http';
 import * as http2 from 'node:http2';
 import * as https from 'node:https';
@@ -14,6 +13,7 @@ import { type BackendName, isCached } from './plan.js';
 import { playRelay } from './relays.js';
 import { abortOffset, chunksOf, type Headers, ignore, Receipt, receive, send, write } from './transfer.js';
 import type { RelayTrial, Role, Trial } from './trial.js';
+import { once } from '../until.js';
 
 export type ServiceName = BackendName | 'mirror-h1' | 'mirror-h2' | 'auth' | 'prometheus' | 'tcp' | 'tls';
 

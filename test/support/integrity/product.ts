@@ -1,12 +1,11 @@
 /** The built gateway as a process of its own, with a route for every feature that touches a body. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, renameSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { freePort } from '../free-port.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
-import { waitFor } from '../until.js';
+import { once, waitFor } from '../until.js';
 import type { ServiceName } from './backends.js';
 import { HOSTNAME } from './clients.js';
 import { BACKENDS, isCached, type RouteName, ROUTES } from './plan.js';

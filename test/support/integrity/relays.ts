@@ -1,5 +1,4 @@
 /** Both ends of the relayed and upgraded connections of the integrity test. */
-import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
@@ -9,6 +8,7 @@ import { ByteReader, type Clients, fieldLines, HOSTNAME, http2Body, TLS_CLIENT }
 import type { Ports } from './product.js';
 import { ignore, receive, send, write } from './transfer.js';
 import type { RelayTrial } from './trial.js';
+import { once } from '../until.js';
 
 export interface RelayEnd {
   readonly input: AsyncIterable<Buffer>;

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import {
   createServer,
   type IncomingHttpHeaders,
@@ -6,6 +5,8 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http';
+
+import { once } from '../until.js';
 
 interface ReceivedRequest {
   readonly method: string;

@@ -1,10 +1,10 @@
-import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Dice } from '../seeded-random.js';
 import { drained } from './drained.js';
 import { firstFault, patternOf } from './pattern.js';
 import { readTarget, type Framing } from './task.js';
+import { once } from '../until.js';
 
 /**
  * An HTTP/1.1 origin that responds with patterns. It writes and reads at random split points, with pauses.

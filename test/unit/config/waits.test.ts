@@ -1,8 +1,10 @@
+import { Socket } from 'node:net';
+
 import { expect } from 'chai';
 import { Test } from 'mocha';
 
 import { messageOf } from '../../../src/shared/util/errors.js';
-import { until, waitFor } from '../../support/until.js';
+import { once, until, waitFor } from '../../support/until.js';
 
 describe('a failed wait', () => {
   it('names its condition at the deadline', async () => {
@@ -13,10 +15,14 @@ describe('a failed wait', () => {
 
   it('is named by a timeout of the test that comes first, unlike a wait that has ended', async () => {
     await waitFor('the start', () => true);
-    const hanging = new Test('hangs', () => waitFor('a reply', () => new Promise(() => undefined)));
+    const hanging = new Test('hangs', () =>
+      Promise.all([waitFor('a reply', () => new Promise(() => undefined)), once(new Socket(), 'close')]),
+    );
     const error = await new Promise((resolve) => {
       hanging.timeout(1).run(resolve);
     });
-    expect(messageOf(error)).to.equal('Timeout of 1ms exceeded while waiting for a reply');
+    expect(messageOf(error)).to.equal(
+      "Timeout of 1ms exceeded while waiting for a reply; the event 'close' of Socket",
+    );
   });
 });

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import { createSecureContext } from 'node:tls';
 import { expect } from 'chai';
@@ -8,7 +7,7 @@ import type { ClientTlsOptions, ServerTlsOptions } from '../../../../src/engine/
 import { TestAuthority } from '../../../support/certificates.js';
 import { Http2Bench, portOf } from '../../../support/engine/http2-bench.js';
 import { RelayRunner } from '../../../support/engine/relay-runner.js';
-import { until } from '../../../support/until.js';
+import { once, until } from '../../../support/until.js';
 import { pairOf, siteA } from '../../../support/transport-tls-bench.js';
 
 const authority = new TestAuthority();

@@ -1,8 +1,8 @@
-import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import { expect } from 'chai';
 import { Http2Bench, portOf } from '../../../support/engine/http2-bench.js';
 import { RelayRunner } from '../../../support/engine/relay-runner.js';
+import { once } from '../../../support/until.js';
 
 describe('WebSocket over HTTP/2 (RFC 8441)', () => {
   let bench: Http2Bench;

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createServer, type Server } from 'node:net';
 import { createSecureContext, createServer as createTlsServer } from 'node:tls';
@@ -14,7 +13,7 @@ import { TestAuthority } from '../../../support/certificates.js';
 import { Http2Bench, portOf } from '../../../support/engine/http2-bench.js';
 import { frameOf, RawPeer, settingsOf, uint32 } from '../../../support/engine/raw-http2.js';
 import { UpstreamRecorder } from '../../../support/engine/upstream-recorder.js';
-import { until } from '../../../support/until.js';
+import { once, until } from '../../../support/until.js';
 
 const POST = { method: 'POST', contentLength: -1 } as const;
 

@@ -1,5 +1,4 @@
 /** Directories that are broken in ways that pebble cannot imitate. `make test-acme` covers a working one. */
-import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -12,6 +11,7 @@ import { parseRetryAfter, sendToCa } from '../../../../src/control-plane/acme/ac
 import { generateKey } from '../../../../src/control-plane/acme/issued-certificate.js';
 import { TestAuthority } from '../../../support/certificates.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
+import { once } from '../../../support/until.js';
 
 type Handler = (response: ServerResponse) => unknown;
 

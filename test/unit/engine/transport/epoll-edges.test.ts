@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
 import { Worker } from 'node:worker_threads';
@@ -10,7 +9,7 @@ import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-tra
 import { ReadAllowance } from '../../../../src/engine/transport/epoll/read-allowance.js';
 import { decodeAddress, encodeAddress } from '../../../../src/engine/transport/epoll/socket-addresses.js';
 import { loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
-import { until } from '../../../support/until.js';
+import { once, until } from '../../../support/until.js';
 import { pattern, type Probe, TransportBench } from '../../../support/transport-probe.js';
 import { describeWithEpoll } from '../../../support/transports.js';
 

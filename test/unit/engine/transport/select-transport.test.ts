@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
 import { NetTransport } from '../../../../src/engine/transport/net/net-transport.js';
@@ -18,7 +17,7 @@ import type {
 import { messageOf, OperatorError } from '../../../../src/shared/util/errors.js';
 import type { Logger } from '../../../../src/shared/telemetry/logger.js';
 import { pino } from 'pino';
-import { until } from '../../../support/until.js';
+import { once, until } from '../../../support/until.js';
 import { TRANSPORT_NAMES } from '../../../support/transports.js';
 
 const [FASTEST] = TRANSPORT_NAMES;

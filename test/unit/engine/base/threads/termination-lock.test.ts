@@ -1,8 +1,7 @@
-import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { expect } from 'chai';
 import { TerminationLock } from '../../../../../src/engine/base/threads/termination-lock.js';
-import { until } from '../../../../support/until.js';
+import { once, until } from '../../../../support/until.js';
 
 function start({ memory }: TerminationLock): { thread: Worker; finished: Int32Array } {
   const finished = new Int32Array(new SharedArrayBuffer(4));

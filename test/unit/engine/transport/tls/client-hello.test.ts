@@ -1,9 +1,9 @@
-import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { CLIENT_HELLO_LIMIT, readClientHello } from '../../../../../src/engine/transport/tls/client-hello.js';
+import { once } from '../../../../support/until.js';
 
 const u16 = (value: number): Buffer => Buffer.of(value >> 8, value & 0xff);
 const vector8 = (bytes: Buffer): Buffer => Buffer.concat([Buffer.of(bytes.length), bytes]);

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect } from 'chai';
@@ -8,7 +7,7 @@ import { postSpans } from '../../../../../src/shared/telemetry/tracing/otlp-clie
 import { SpanExporter } from '../../../../../src/shared/telemetry/tracing/span-exporter.js';
 import type { Span, TracerOptions } from '../../../../../src/shared/telemetry/tracing/span.js';
 import { freePort } from '../../../../support/free-port.js';
-import { until } from '../../../../support/until.js';
+import { once, until } from '../../../../support/until.js';
 
 const SPAN: Span = {
   traceId: 'a',
