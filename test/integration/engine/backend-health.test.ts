@@ -118,6 +118,17 @@ describe('Endpoints that are watched', function () {
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/most recently status 500/);
   });
 
+  it('sends a new endpoint a small part of its share during slow start', async () => {
+    const all = configurationOf({ slowStartMs: 3_600_000 });
+    const upstreams = all.upstreams.map((one) => ({ ...one, endpoints: one.endpoints.slice(0, 2) }));
+    await pool.apply({ ...all, upstreams });
+    expect(bodiesOf(await sendMany(12))).to.deep.equal(['a', 'b']);
+    await pool.apply(all);
+    // Its full share would be 70 requests.
+    expect((await sendMany(210)).filter(({ body }) => body === 'c').length).to.be.below(35);
+    await until(async () => (await sendRequest()).body === 'c', 0);
+  });
+
   it('tries an ejected endpoint again later [extended]', async () => {
     await pool.apply(configurationOf({ ejection: EJECTION }));
     await origins[0]!.become('failing');

@@ -1,0 +1,78 @@
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import { BASIC_OBJECTS, gatewayOn } from '../../support/basic-objects.js';
+import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
+import { FixtureService } from '../../support/ingress/fixture-service.js';
+import { sendRequest } from '../../support/ingress/send-request.js';
+
+const [CLASS, POOL] = BASIC_OBJECTS;
+const PARAMETERS = { name: 'controls', namespace: 'trickster-gateway' };
+
+describe('the controls that a class references', () => {
+  const app = new FixtureService('app', [
+    ({ url, socket }, response) => (url === '/broken' ? socket.destroy() : response.end('app')),
+  ]);
+  let gateway: FixtureGateway;
+
+  before(async () => {
+    const objects = [
+      POOL,
+      {
+        ...CLASS,
+        spec: {
+          controllerName: 'trickstercache.org/gateway-controller',
+          parametersRef: { group: '', kind: 'ConfigMap', ...PARAMETERS },
+        },
+      },
+      {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: PARAMETERS,
+        data: { ip_acl_name: 'office', rate_limiter_name: 'fair', error_pages_name: 'friendly' },
+      },
+      {
+        apiVersion: 'gateway.networking.k8s.io/v1',
+        kind: 'HTTPRoute',
+        metadata: { name: 'app', namespace: 'shop' },
+        spec: { parentRefs: [{ name: 'gw' }], rules: [{ backendRefs: [{ name: 'app', port: 80 }] }] },
+      },
+      await app.start(),
+    ];
+    gateway = await FixtureGateway.start(
+      ({ http }) => [...objects, ...gatewayOn(http, 'TCP')].map((one) => stringify(one)).join('---\n'),
+      {
+        listeners: { default: { trusted_proxies: ['127.0.0.1'] } },
+        ip_acls: { office: { allow: ['192.0.2.0/24'] } },
+        rate_limiters: { fair: { limit: 2, window: '1h' } },
+        error_pages: { friendly: { '5xx': { body: 'We are sorry.' } } },
+      },
+    );
+  });
+  after(async () => {
+    await gateway.stop();
+    app.stop();
+  });
+
+  const send = (client: string, path = '/') =>
+    sendRequest(gateway.ports, { host: 'shop.test', path }, { headers: { 'x-forwarded-for': client } });
+
+  async function statusesOf(...clients: string[]): Promise<number[]> {
+    const statuses = [];
+    for (const client of clients) statuses.push((await send(client)).status);
+    return statuses;
+  }
+
+  it('allow only the clients of the IP ACL', async () => {
+    expect(await statusesOf('192.0.2.1', '198.51.100.1')).to.deep.equal([200, 403]);
+  });
+
+  it('limit the rate of each client', async () => {
+    const statuses = await statusesOf('192.0.2.2', '192.0.2.2', '192.0.2.2', '192.0.2.3');
+    expect(statuses).to.deep.equal([200, 200, 429, 200]);
+  });
+
+  it("replace the gateway's error with the error page", async () => {
+    expect(await send('192.0.2.4', '/broken')).to.include({ status: 503, body: 'We are sorry.' });
+  });
+});
