@@ -9,7 +9,7 @@ const pathOf = (name) =>
 const DEFINITIONS = '^src/controls/.*(definition|definitions|schema-parts|/options)[.]ts$';
 const CONFIGS = '^src/controls/.*/config[.]ts$';
 
-/** A layer may import itself, `util`, `formats`, and what is listed. */
+/** A layer may import itself, `util`, `formats`, `causes`, and what is listed. */
 const layerRules = Object.entries(layers)
   .filter(([, { mayImport }]) => mayImport !== 'everything')
   .map(([layer, { mayImport }]) => ({
@@ -18,7 +18,7 @@ const layerRules = Object.entries(layers)
     from: { path: `^(src/)?${layer}/` },
     to: {
       path: '^(src|controllers)/',
-      pathNot: `^(src/)?(${[layer, ...['util', ...(layer === 'shared/util' ? [] : ['formats']), ...mayImport].map(pathOf)].join('|')})[/.]`,
+      pathNot: `^(src/)?(${[layer, ...['util', ...(layer === 'shared/util' ? [] : ['formats', 'causes']), ...mayImport].map(pathOf)].join('|')})[/.]`,
     },
   }));
 

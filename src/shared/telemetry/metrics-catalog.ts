@@ -51,6 +51,12 @@ export const METRICS = {
     ),
     buckets: [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20],
   },
+  failures: metric(
+    'counter',
+    'failures_total',
+    ['cause'],
+    'Requests that the gateway refused, and streams and connections that it ended, by cause',
+  ),
   routeRequests: metric(
     'counter',
     'route_requests_total',

@@ -1,3 +1,4 @@
+import { CAUSE_IDS, type CauseId } from '../causes/causes.js';
 import { DURATION_BUCKETS } from './duration-buckets.js';
 import {
   COUNTERS_LENGTH,
@@ -90,9 +91,13 @@ const WORKER_LAYOUT = {
   /** Likewise, for the bytes of response bodies. */
   cacheBytes: WORKER_CELLS + 7 + CACHE_STATUSES.length,
   /** Requests to rules with caching enabled. */
-  cacheRequests: WORKER_CELLS + 5 + 2 * CACHE_STATUSES.length,
+  cacheRequests: WORKER_CELLS + 7 + 2 * CACHE_STATUSES.length,
 } as const;
-const WORKER_ROW = WORKER_LAYOUT.cacheRequests + 1;
+/** After these fields, one slot for each cause. */
+const CAUSE_SLOTS = new Map(
+  CAUSE_IDS.map((cause, index) => [cause, WORKER_LAYOUT.cacheRequests + 1 + index]),
+);
+const WORKER_ROW = WORKER_LAYOUT.cacheRequests + 1 + CAUSE_SLOTS.size;
 
 const LEVELS = [UPSTREAM_CONNECTIONS_ACTIVE, TUNNELS_ACTIVE];
 
@@ -196,6 +201,14 @@ export class TrafficCounters {
   countRouteCacheResult(row: number, word: string): void {
     const base = WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.cacheResults;
     increase(this.#slots, base + statusAt(word), 1);
+  }
+
+  countCause(cause: CauseId): void {
+    increase(this.#slots, CAUSE_SLOTS.get(cause) ?? -1, 1);
+  }
+
+  readCause(cause: CauseId): number {
+    return this.#slots[CAUSE_SLOTS.get(cause) ?? -1] ?? 0;
   }
 
   count(field: WorkerField, amount: number): void {

@@ -1,5 +1,6 @@
 import { Histogram, type Registry } from 'prom-client';
 
+import { CAUSE_IDS } from '../causes/causes.js';
 import { DURATION_BUCKETS } from './duration-buckets.js';
 import { METRICS, type MetricDescription } from './metrics-catalog.js';
 import { metricOptions } from './metrics.js';
@@ -49,6 +50,12 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
 
   registerWorkers(registry, source);
   registerSeriesChecks(registry, source);
+  registerAtScrape(registry, METRICS.failures, () =>
+    CAUSE_IDS.map((cause) => ({
+      labels: { cause },
+      value: total(source.blocks().map((block) => block.readCause(cause))),
+    })).filter(isCounted),
+  );
   registerAtScrape(registry, METRICS.cacheServedBytes, () =>
     CACHE_STATUSES.map((status) => ({
       labels: { cache_status: status },

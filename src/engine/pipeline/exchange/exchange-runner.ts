@@ -1,3 +1,4 @@
+import type { RefusalId } from '../../../shared/causes/causes.js';
 import type { InboundExchange } from './exchange.js';
 import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
 import type { RequestHead } from './message/heads.js';
@@ -12,6 +13,6 @@ export interface ExchangeRunner {
    * over by then, the codec retains the head.
    */
   begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange;
-  /** Counts and logs a request that the codec rejected with `status` before an exchange existed. */
-  reject(context: DownstreamContext, status: number, problem: string): void;
+  /** Counts and logs a request that the codec refused before an exchange existed. `detail` adds to the cause's text. */
+  reject(context: DownstreamContext, cause: RefusalId | number, detail?: string): void;
 }

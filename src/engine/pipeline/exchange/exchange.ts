@@ -8,6 +8,7 @@
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
  * backend checks → attempts → tap → response steps (backend's, then rule's) → client.
  */
+import type { CauseId } from '../../../shared/causes/causes.js';
 import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
 import type { RetryPolicy, Refusal } from '../../../shared/ir/upstream.js';
 import type { HeaderValue } from '../../../shared/ir/http-filter.js';
@@ -245,8 +246,11 @@ export interface InboundExchange {
   onRequestData(chunk: BodyChunk): WriteOutcome;
   /** The request body ended with trailers. */
   onRequestTrailers(fields: Fields): void;
-  /** The client disconnected, or sent invalid framing. No call to the stream follows. */
-  onRequestAbort(detail: string): void;
+  /**
+   * The client disconnected, or the codec has ended the stream with a `cause`, which it has reported itself. No call to the
+   * stream follows.
+   */
+  onRequestAbort(detail: string, cause?: CauseId): void;
   /**
    * The client's connection has ended. Returns true if the exchange goes on to deliver the request, and then needs no
    * `onRequestAbort`: it ends when it fails to send the response.

@@ -1,3 +1,5 @@
+import { reportCause } from '../../../shared/causes/report-cause.js';
+import { CAUSES, type RefusalId, statusOfCause } from '../../../shared/causes/causes.js';
 import { DetachedStream } from './body/detached-stream.js';
 import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
 import type { ExchangeRunner } from './exchange-runner.js';
@@ -30,8 +32,14 @@ export class HttpExchangeRunner implements ExchangeRunner, BackgroundFetcher {
     return exchange;
   }
 
-  reject(context: DownstreamContext, status: number, problem: string): void {
-    this.#services.observer.onRequestRefused(context, status, problem);
+  reject(context: DownstreamContext, cause: RefusalId | number, detail = ''): void {
+    const { observer } = this.#services;
+    if (typeof cause === 'number') {
+      observer.onRequestRefused(context, cause, detail);
+      return;
+    }
+    reportCause(cause, context, detail);
+    observer.onRequestRefused(context, statusOfCause(cause), detail || CAUSES[cause].text);
   }
 
   fetch(like: Exchange, head: RequestHead, tap: ResponseTap, body: Buffer = NO_BODY): void {

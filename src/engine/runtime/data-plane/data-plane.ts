@@ -6,6 +6,8 @@
  */
 import { getHeapStatistics } from 'node:v8';
 
+import { watchCauses } from '../../../shared/causes/report-cause.js';
+import { CauseLog } from '../../../shared/telemetry/cause-log.js';
 import type { ListenerOutcome } from '../../../shared/ir/proxy-engine.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import { doInBatches } from '../../../shared/util/async/steps.js';
@@ -61,6 +63,7 @@ export class DataPlane {
   readonly #listeners: ListenerManager;
   readonly #revisions: Revisions;
   readonly #levels: NodeJS.Timeout;
+  readonly #unwatchCauses: () => void;
   #guard: DescriptorGuard | undefined;
 
   constructor(given: DataPlaneInit) {
@@ -71,6 +74,11 @@ export class DataPlane {
     const backends = new BackendWatch(bus);
     const watches = { backends, rules: new RuleWatch(bus) };
     this.#observer = new TrafficObserver(counters, watches, this.#tracing, new RequestTail(bus));
+    const causeLog = new CauseLog(logger);
+    this.#unwatchCauses = watchCauses((cause, peer, detail) => {
+      counters.countCause(cause);
+      causeLog.write(cause, peer, detail);
+    });
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
 
@@ -199,6 +207,7 @@ export class DataPlane {
     this.#streams.close();
     await this.#http.close();
     this.#wheel.stop();
+    this.#unwatchCauses();
   }
 
   /** Returns `init` with a transport that stays below the descriptor limit. */

@@ -1,3 +1,4 @@
+import type { CauseId } from '../../../../shared/causes/causes.js';
 import type { RetryPolicy, UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import type { WriteOutcome } from '../../../transport/transport.js';
 import type { Reachability } from '../attempts/reachability.js';
@@ -139,6 +140,8 @@ export interface UpstreamHandler {
  */
 export interface UpstreamFailure {
   readonly kind: 'connect' | 'exhausted' | 'tls' | 'early' | 'timeout' | 'protocol' | 'truncated';
+  /** More exact than the cause that `kind` implies. The exchange reports it if the request fails. */
+  readonly cause?: CauseId | undefined;
   /** For the access log: `ECONNREFUSED`, `bad chunk size`, … */
   readonly detail: string;
   /** The gateway itself has ended the request, so the endpoint is not avoided and no other is tried. */

@@ -2,9 +2,15 @@
  * `Proxy-Status` (RFC 9209) for the errors that the gateway generates. Anyone can read it, so it has the error type only:
  * no `next-hop` and no `details`, which would reveal internal addresses (§4).
  */
+import { proxyErrorOf, type RefusalId, statusOfCause } from '../../../../shared/causes/causes.js';
 import type { UpstreamFailure } from '../contracts/upstream.js';
 
 export const PROXY_STATUS = 'proxy-status';
+
+/** The value of the header. `status` is the one that is sent. */
+export function proxyStatusOf(cause: RefusalId, status = statusOfCause(cause)): string {
+  return withError(proxyErrorOf(cause, status));
+}
 
 export type RefusalCause = 'request' | 'no-route' | 'configuration' | 'no-endpoint';
 

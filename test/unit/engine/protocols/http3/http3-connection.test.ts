@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
+import { statusOfCause } from '../../../../../src/shared/causes/causes.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { ConnectionContext } from '../../../../../src/engine/pipeline/exchange/contracts/connection-context.js';
 import type { DownstreamStream } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
@@ -62,7 +63,7 @@ class Fixture {
   readonly seen: Seen[] = [];
   readonly rejected: number[] = [];
   readonly connection = new Http3Connection(this.quic, CONTEXT, {
-    reject: (_, status) => this.rejected.push(status),
+    reject: (_, cause) => this.rejected.push(typeof cause === 'number' ? cause : statusOfCause(cause)),
     begin: (stream, head, first) => {
       const seen: Seen = {
         stream,

@@ -1,0 +1,31 @@
+import type { CauseId } from './causes.js';
+
+/** The other end of a connection, as far as it is known. A `DownstreamContext` is one. */
+export interface CausePeer {
+  /** `Listener.key`. Absent for a backend. */
+  readonly listener?: string | undefined;
+  readonly remoteAddress?: string | undefined;
+}
+
+export type CauseListener = (cause: CauseId, peer: CausePeer | undefined, detail: string) => void;
+
+/** Of this thread. */
+const listeners = new Set<CauseListener>();
+
+/**
+ * Reports that the gateway ends a stream or connection on its own initiative. The data plane counts the cause, logs it at
+ * a limited rate and shows it in `tail`. A refused request is reported by its exchange or by `ExchangeRunner.reject` instead.
+ *
+ * @param detail adds to the text of the cause. It must hold no header value or body of the peer.
+ */
+export function reportCause(cause: CauseId, peer?: CausePeer, detail = ''): void {
+  for (const listener of listeners) listener(cause, peer, detail);
+}
+
+/** Returns the function that ends the subscription. */
+export function watchCauses(listener: CauseListener): () => void {
+  listeners.add(listener);
+  return () => {
+    listeners.delete(listener);
+  };
+}
