@@ -12,7 +12,7 @@ export const EXTENDED_TITLES: string = [
 export const EXTENDED_FILES: readonly string[] = [
   // Load, and generated cases beyond the examples of the same feature
   'access/{cache-privacy,guarded-paths,pairwise}',
-  'app/dead-endpoints',
+  'backends/dead-endpoints',
   'cli/diff-property',
   'engine/*-stress',
   'engine/time-series-crowds',
@@ -27,7 +27,8 @@ export const EXTENDED_FILES: readonly string[] = [
   'engine/{disk-cache-tls,popular-bodies,redis-clients,shared-cache,tiered-caches}',
   // Further cases of a feature that has a shorter test
   'access/{combined-steps,early-filters,external-auth-headers,filter-edits,final-request,safeguards,waf-defaults}',
-  'app/{default-failover,endpoint-verdicts,foreign-guards,no-secret-leaks,nothing-open}',
+  'app/{foreign-guards,no-secret-leaks,nothing-open}',
+  'backends/{default-failover,endpoint-verdicts}',
   'cli/{diff-migrate,diff-mutations,migrate-envoy-gateway,migrate-foreign-ingresses,migrate-meaning,optional-telemetry,proxy-instances,thread-priorities}',
   'docs/routing-guide',
   'engine/{descriptor-limit,peer-probe,time-series-budget,time-series-databases,time-series-passed,time-series-sharing}',
