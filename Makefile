@@ -54,7 +54,7 @@ format: install ## format every file
 
 .PHONY: measure-scale
 measure-scale: build ## measure the cost of a change by number of routes; SIZES="1000 5000" INPUTS="files cluster kube-apiserver"
-	@npx --no-install tsx hack/measure-scale.ts
+	@npx --no-install tsx hack/bench/scale/main.ts
 
 include $(wildcard mk/*.mk)
 

@@ -58,4 +58,4 @@ soak: build ## churn, aborts, certificate rotation; MINUTES=30 SEED=n
 
 .PHONY: measure-waf
 measure-waf: build ## how much ordinary prose the default firewall refuses; MESSAGES=n RULE_SET=DIR
-	@npx --no-install tsx hack/waf/measure-prose.ts
+	@npx --no-install tsx hack/bench/waf/measure-prose.ts

@@ -7,7 +7,7 @@ cache-tests: build ## the suite http-tests/cache-tests in DIR=…; WORKERS=1,2 I
 
 .PHONY: measure-tiers
 measure-tiers: build ## measure the disk tier and Redis at scale; PARTS="objects download replicas" BASELINE=dist
-	@$(NODE) --import ./hack/register-typescript.mjs hack/tiers/main.ts $(PARTS)
+	@$(NODE) --import ./hack/register-typescript.mjs hack/bench/tiers/main.ts $(PARTS)
 
 .PHONY: stress-cache
 stress-cache: build ## random users, headers and policies against a model of the cache; STRESS_{ROUNDS,SEED}=n

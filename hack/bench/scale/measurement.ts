@@ -1,19 +1,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
 
-import { openLoop } from '../bench/load/native.js';
-import {
-  cpuMicros,
-  machineCpuMicros,
-  mostResidentBytes,
-  residentBytes,
-  wakeUps,
-} from '../bench/process-meter.js';
+import { openLoop } from '../load/native.js';
+import { cpuMicros, machineCpuMicros, mostResidentBytes, residentBytes, wakeUps } from '../process-meter.js';
 import { CHANGES, type Change, type Origins } from './changes.js';
 import type { MeasuredGateway } from './gateway.js';
 import { inParallel } from './in-parallel.js';
 import type { ScaleInput } from './inputs.js';
 import { PORT, routeObject, serviceObject, sliceObject } from './objects.js';
-import type { LoadResult } from '../bench/load/load-result.js';
+import type { LoadResult } from '../load/load-result.js';
 
 /** Of each kind, once to see when it is served, and once to see what it costs. */
 const COUNT = Number(process.env['CHANGES'] ?? 100);

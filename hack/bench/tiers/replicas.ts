@@ -7,11 +7,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { modelResponse } from '../../test/support/engine/model-prometheus.js';
-import { RedisServer } from '../../test/support/redis-server.js';
-import { until } from '../../test/support/until.js';
-import { Gateway } from '../apps/support/gateway.js';
-import type { TestRun } from '../apps/support/test-run.js';
+import { modelResponse } from '../../../test/support/engine/model-prometheus.js';
+import { RedisServer } from '../../../test/support/redis-server.js';
+import { until } from '../../../test/support/until.js';
+import { Gateway } from '../../apps/support/gateway.js';
+import type { TestRun } from '../../apps/support/test-run.js';
 import { cachedBackend, isHit, send } from './cached-backend.js';
 
 const REPLICAS = 8;

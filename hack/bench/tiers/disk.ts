@@ -9,12 +9,12 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 
-import { DiskStore, folderOf } from '../../src/engine/cache/tiers/files/disk-store.js';
-import { decodeRecord, encodeRecord } from '../../src/engine/cache/tiers/record.js';
-import { until } from '../../test/support/until.js';
-import { Gateway } from '../apps/support/gateway.js';
-import type { TestRun } from '../apps/support/test-run.js';
-import { mostResidentBytes, residentBytes } from '../bench/process-meter.js';
+import { DiskStore, folderOf } from '../../../src/engine/cache/tiers/files/disk-store.js';
+import { decodeRecord, encodeRecord } from '../../../src/engine/cache/tiers/record.js';
+import { until } from '../../../test/support/until.js';
+import { Gateway } from '../../apps/support/gateway.js';
+import type { TestRun } from '../../apps/support/test-run.js';
+import { mostResidentBytes, residentBytes } from '../process-meter.js';
 import { cachedBackend, isHit, send } from './cached-backend.js';
 
 const MIB = 1024 * 1024;

@@ -7,8 +7,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import path from 'node:path';
 
-import { freePort } from '../../test/support/free-port.js';
-import { startProduct } from '../h2spec/product.js';
+import { freePort } from '../../../test/support/free-port.js';
+import { startProduct } from '../../h2spec/product.js';
 import { LANGUAGES, messagesOf } from './prose.js';
 
 const half = process.env['HALF'] === 'tuning' ? 'tuning' : 'test';

@@ -7,9 +7,9 @@ import {
   type RequestListener,
 } from 'node:http';
 
-import { freePort } from '../../test/support/free-port.js';
-import type { Gateway, GatewaySetup } from '../apps/support/gateway.js';
-import type { TestRun } from '../apps/support/test-run.js';
+import { freePort } from '../../../test/support/free-port.js';
+import type { Gateway, GatewaySetup } from '../../apps/support/gateway.js';
+import type { TestRun } from '../../apps/support/test-run.js';
 
 /** Starts a backend, and returns the setup of a gateway that caches its objects and its time series in `cache`. */
 export async function cachedBackend(

@@ -1,4 +1,4 @@
-import { freePort } from '../../test/support/free-port.js';
+import { freePort } from '../../../test/support/free-port.js';
 
 /** Generated objects: a few Gateways, and routes that each have a host, a Service and an EndpointSlice of their own. */
 export const GATEWAYS = 10;

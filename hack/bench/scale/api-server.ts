@@ -1,8 +1,8 @@
 import path from 'node:path';
-import { HttpKubeClient } from '../../src/control-plane/kube/client/http-kube-client.js';
-import { KubeAuthentication } from '../../src/control-plane/kube/client/kube-authentication.js';
-import { loadKubeConfig } from '../../src/control-plane/kube/client/kube-config.js';
-import { systemClock } from '../../src/shared/util/async/clock.js';
+import { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube-client.js';
+import { KubeAuthentication } from '../../../src/control-plane/kube/client/kube-authentication.js';
+import { loadKubeConfig } from '../../../src/control-plane/kube/client/kube-config.js';
+import { systemClock } from '../../../src/shared/util/async/clock.js';
 import type { ScaleInput } from './inputs.js';
 import { nameOf, routeObject, type ScaleObject } from './objects.js';
 import { pathOf } from './paths.js';

@@ -3,9 +3,9 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 
-import { freePort } from '../../test/support/free-port.js';
-import { BINARIES } from '../bench/paths.js';
-import { LOAD_CORE, PinnedProcess } from '../bench/pinned-process.js';
+import { freePort } from '../../../test/support/free-port.js';
+import { BINARIES } from '../paths.js';
+import { LOAD_CORE, PinnedProcess } from '../pinned-process.js';
 import type { Origins } from './changes.js';
 import type { Endpoint } from './objects.js';
 

@@ -1,13 +1,13 @@
 /**
- * How long purges take a thread, in a cache with many objects: `npx tsx hack/measure-purge.ts [OBJECTS]`, a million of them when no number is
+ * How long purges take a thread, in a cache with many objects: `npx tsx hack/bench/purge.ts [OBJECTS]`, a million of them when no number is
  * given (1.7 GB of memory). Each object has three tags: one of its own, one of a thousand objects, one of all.
  */
-import { restoredTerms } from '../src/engine/cache/sharing/restored-terms.js';
-import { cacheKeyOf } from '../src/engine/cache/stores/cache-key.js';
-import { createStoreMemory } from '../src/engine/cache/stores/shared/create-store-memory.js';
-import { SharedStore } from '../src/engine/cache/stores/shared/shared-store.js';
-import type { PurgeTarget } from '../src/engine/cache/stores/purge.js';
-import type { StoredResponse } from '../src/engine/cache/stored-response.js';
+import { restoredTerms } from '../../src/engine/cache/sharing/restored-terms.js';
+import { cacheKeyOf } from '../../src/engine/cache/stores/cache-key.js';
+import { createStoreMemory } from '../../src/engine/cache/stores/shared/create-store-memory.js';
+import { SharedStore } from '../../src/engine/cache/stores/shared/shared-store.js';
+import type { PurgeTarget } from '../../src/engine/cache/stores/purge.js';
+import type { StoredResponse } from '../../src/engine/cache/stored-response.js';
 
 const objects = Number(process.argv[2] ?? 1_000_000);
 const BYTES_PER_OBJECT = 1700;

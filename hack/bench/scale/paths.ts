@@ -1,5 +1,5 @@
-import { KINDS } from '../../src/control-plane/apis/kinds.js';
-import { objectPath } from '../../src/control-plane/kube/client/resource-path.js';
+import { KINDS } from '../../../src/control-plane/apis/kinds.js';
+import { objectPath } from '../../../src/control-plane/kube/client/resource-path.js';
 import type { ScaleObject } from './objects.js';
 
 /** Of an object at the API server. */

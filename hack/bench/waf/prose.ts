@@ -5,7 +5,7 @@ import { globSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
-import { unpackPackages } from '../time-series/packages.js';
+import { unpackPackages } from '../../time-series/packages.js';
 
 /** The package of each language, and its files. */
 export const LANGUAGES = {

@@ -1,10 +1,10 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
-import { KINDS } from '../../src/control-plane/apis/kinds.js';
-import { apiVersionOf } from '../../src/control-plane/kube/client/resource-path.js';
-import { FakeApiServer } from '../../test/support/fake-api-server.js';
-import { configFor } from '../../test/support/kube/connect.js';
+import { KINDS } from '../../../src/control-plane/apis/kinds.js';
+import { apiVersionOf } from '../../../src/control-plane/kube/client/resource-path.js';
+import { FakeApiServer } from '../../../test/support/fake-api-server.js';
+import { configFor } from '../../../test/support/kube/connect.js';
 import { openApiServer } from './api-server.js';
 import { routeObject, type ScaleObject } from './objects.js';
 import { pathOf } from './paths.js';

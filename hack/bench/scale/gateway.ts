@@ -5,8 +5,8 @@ import { Agent, get } from 'node:http';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
-import { freePorts } from '../../test/support/free-ports.js';
-import { waitFor } from '../../test/support/until.js';
+import { freePorts } from '../../../test/support/free-ports.js';
+import { waitFor } from '../../../test/support/until.js';
 import type { ScaleInput } from './inputs.js';
 import { addressOf, GATEWAYS, hostOf, PORT } from './objects.js';
 

@@ -2,8 +2,8 @@
  * `make measure-tiers`: the built gateway with a large disk tier, and as several replicas that share Redis. It needs Linux,
  * `redis-server` and 8 GB in the temporary directory, and prints the figures of docs/performance.md.
  */
-import { TestRun } from '../apps/support/test-run.js';
-import { Checklist } from '../testing/checklist.js';
+import { TestRun } from '../../apps/support/test-run.js';
+import { Checklist } from '../../testing/checklist.js';
 import { measureDownload, measureObjects } from './disk.js';
 import { measureReplicas } from './replicas.js';
 

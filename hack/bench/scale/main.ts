@@ -10,11 +10,11 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 
-import { Cluster, repository } from '../test/e2e/runner/cluster.js';
-import { run } from '../test/e2e/runner/command.js';
-import { ensurePrograms } from './bench/prerequisites.js';
-import { INPUTS } from './scale/inputs.js';
-import { measureSize } from './scale/measure-size.js';
+import { Cluster, repository } from '../../../test/e2e/runner/cluster.js';
+import { run } from '../../../test/e2e/runner/command.js';
+import { ensurePrograms } from '../prerequisites.js';
+import { INPUTS } from './inputs.js';
+import { measureSize } from './measure-size.js';
 
 const listOf = (name: string, usual: string): readonly string[] => (process.env[name] ?? usual).split(' ');
 
