@@ -1,4 +1,3 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, readFileSync, renameSync } from 'node:fs';
 import type { Server } from 'node:http';
@@ -6,20 +5,19 @@ import type { Server } from 'node:http';
 import { parse, stringify } from 'yaml';
 
 import { freePort } from '../../test/support/free-port.js';
+import { GatewayProcess } from '../../test/support/launch-gateway.js';
 import { TemporaryDirectory } from '../../test/support/temporary-directory.js';
-import { until } from '../../test/support/until.js';
 import { shopObjects, toYaml } from './shop-objects.js';
 import { shopOrigin } from './shop-origin.js';
 
 /** The ports of the standalone sample. */
 const SAMPLE_PORTS = { http: 8480, metrics: 8481, https: 8483, management: 8484, v1: 8491, v2: 8492 };
-const START_MS = 60_000;
 
 /** The built gateway on a temporary copy of the standalone sample. */
 export class DemoGateway {
   readonly ports = { ...SAMPLE_PORTS };
   readonly directory = new TemporaryDirectory();
-  #process: ChildProcess | undefined;
+  #process: GatewayProcess | undefined;
   #origin: Server | undefined;
 
   get dashboardUrl(): string {
@@ -54,27 +52,15 @@ export class DemoGateway {
       'config.yaml',
       stringify(Object.assign({}, sample, { logging: { log_level: 'error' } }, options)),
     );
-    const child = spawn(process.execPath, ['dist/src/main.js', 'run', '--config', config, ...input], {
-      stdio: ['ignore', 'ignore', 'inherit'],
-      env: { ...process.env, POD_NAME: 'demo' },
+    this.#process = new GatewayProcess(['run', '--config', config, ...input], {
+      env: { POD_NAME: 'demo' },
+      printsErrors: true,
     });
-    this.#process = child;
-    const isReady = async (): Promise<boolean> => {
-      if (child.exitCode !== null) throw new Error(`The gateway exited with status ${child.exitCode}.`);
-      const response = await fetch(`http://127.0.0.1:${this.ports.management}/trickster/ready`).catch(
-        () => undefined,
-      );
-      return response?.ok === true;
-    };
-    await until(isReady, 100, START_MS);
+    await this.#process.ready(this.ports.management);
   }
 
   async stop(): Promise<void> {
-    const child = this.#process;
-    if (child?.exitCode === null && child.signalCode === null) {
-      child.kill('SIGKILL');
-      await once(child, 'exit');
-    }
+    await this.#process?.stop();
     this.#origin?.closeAllConnections();
     this.#origin?.close();
     this.directory.remove();

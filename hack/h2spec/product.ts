@@ -1,23 +1,19 @@
 /**
- * Starts the product as shipped (`node dist/src/main.js run --source DIR`) for suites that others wrote.
+ * Starts the product as shipped for suites that others wrote.
  *
  * In: backends by hostname. Out: a Gateway with one HTTP and one HTTPS listener that serve them.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { connect } from 'node:net';
 import path from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { BASIC_OBJECTS } from '../../test/support/basic-objects.js';
 import { freePorts } from '../../test/support/free-ports.js';
+import { type GatewayProcess, launchGateway } from '../../test/support/launch-gateway.js';
 import { issueCertificate } from '../../src/shared/formats/tls/issue-certificate.js';
 
 export const ROOT = path.resolve(import.meta.dirname, '../..');
 const NAMESPACE = 'default';
 const DAY_MS = 86_400_000;
-const START_DEADLINE_MS = 60_000;
 
 export interface Backend {
   readonly name: string;
@@ -47,7 +43,7 @@ export interface Product {
   stop(): Promise<void>;
 }
 
-/** Resolves when both listeners accept connections. `directory` is made anew. */
+/** Resolves when the gateway is ready. `directory` is made anew. */
 export async function startProduct(
   directory: string,
   backends: readonly Backend[],
@@ -82,48 +78,17 @@ export async function startProduct(
     path.join(source, 'objects.yaml'),
     objects.map((object) => stringify(object)).join('---\n'),
   );
-  const main = path.join(ROOT, 'dist/src/main.js');
-  const child = spawn(process.execPath, [main, 'run', '--config', configFile, '--source', source], {
+  const child = await launchGateway(['run', '--config', configFile, '--source', source], management, {
     cwd: directory,
-    env: { ...process.env, ...extras.environment },
-    stdio: ['ignore', 'ignore', 'inherit'],
+    env: extras.environment,
+    printsErrors: true,
   });
-  try {
-    await Promise.all([accepts(child, http), accepts(child, https)]);
-  } catch (error) {
-    child.kill('SIGKILL');
-    throw error;
-  }
   return { http, https, management, caFile, stop: () => stop(child) };
 }
 
-async function stop(child: ChildProcess): Promise<void> {
-  if (child.exitCode !== null) throw new Error(`the gateway ended by itself with status ${child.exitCode}`);
-  const exited = once(child, 'exit');
-  child.kill('SIGTERM');
-  await exited;
-}
-
-async function accepts(child: ChildProcess, port: number): Promise<void> {
-  const deadline = performance.now() + START_DEADLINE_MS;
-  while (!(await isOpen(port))) {
-    if (child.exitCode !== null) throw new Error(`the gateway ended with status ${child.exitCode}`);
-    if (performance.now() > deadline) throw new Error(`the gateway does not listen on port ${port}`);
-    await wait(50);
-  }
-}
-
-function isOpen(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1');
-    socket.once('connect', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', () => {
-      resolve(false);
-    });
-  });
+async function stop(child: GatewayProcess): Promise<void> {
+  if (!child.isRunning) throw new Error('the gateway ended by itself');
+  await child.stop('SIGTERM');
 }
 
 function certificates(hostnames: readonly string[]): { ca: string; secret: object } {

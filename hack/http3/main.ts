@@ -1,8 +1,7 @@
 /** `make check-http3`: the product as shipped, with two workers, against three QUIC clients that others wrote. */
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { createHash, X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -13,6 +12,7 @@ import { stringify } from 'yaml';
 
 import { digestOf, Http3Origin, patterned } from '../../test/support/engine/http3-fixture.js';
 import { freePorts } from '../../test/support/free-ports.js';
+import { GatewayProcess } from '../../test/support/launch-gateway.js';
 import { until } from '../../test/support/until.js';
 import { makeCertificate } from '../bench/bench-certificate.js';
 import { gatewayObjects, httpRoutes } from '../bench/contenders/bench-objects.js';
@@ -46,8 +46,8 @@ writeFileSync(
     logging: { log_level: 'warn' },
   }),
 );
-const command = ['dist/src/main.js', 'run', '--config', within('config.yaml'), '--source', within('source')];
-const gateway = spawn(process.execPath, command, { stdio: 'inherit' });
+const command = ['run', '--config', within('config.yaml'), '--source', within('source')];
+const gateway = new GatewayProcess(command, { printsErrors: true });
 
 /** Returns the body, which the client saves under the last segment of the path. */
 async function gtlsclient(target: string, options: readonly string[] = [], port = https): Promise<Buffer> {
@@ -165,9 +165,9 @@ try {
   await list.check('Chromium loads a page, 150 resources at once, and uploads', browse);
   await list.check(`memory stays flat over ${CONNECTIONS} short connections`, async () => {
     await connectBriefly(CONNECTIONS / 2);
-    const before = residentBytes(gateway.pid ?? 0);
+    const before = residentBytes(gateway.pid);
     await connectBriefly(CONNECTIONS);
-    const grown = residentBytes(gateway.pid ?? 0) - before;
+    const grown = residentBytes(gateway.pid) - before;
     console.log(
       `     resident memory: ${Math.round(before / 1e6)} MB, grown by ${Math.round(grown / 1e3)} KB`,
     );
@@ -177,8 +177,7 @@ try {
   await list.check('shutdown completes the accepted requests', async () => {
     const responses = Promise.all(Array.from({ length: 6 }, () => gtlsclient('/held')));
     await until(() => origin.held.length === 6);
-    const exited = once(gateway, 'exit');
-    gateway.kill('SIGTERM');
+    const exited = gateway.stop('SIGTERM');
     await until(
       () =>
         fetch(`http://127.0.0.1:${http}/`).then(
@@ -189,10 +188,10 @@ try {
     );
     for (const { response } of origin.held) response.end(patterned(200_000));
     for (const body of await responses) assert.deepEqual(body, patterned(200_000));
-    assert.deepEqual(await exited, [0, null]);
+    assert.equal(await exited, 0);
   });
 } finally {
-  gateway.kill('SIGKILL');
+  await gateway.stop();
   origin.close();
   rmSync(directory, { recursive: true });
 }

@@ -10,11 +10,10 @@ import { promisify } from 'node:util';
 
 import { AcmeSession } from '../../src/control-plane/acme/acme-session.js';
 import { freePorts } from '../support/free-ports.js';
+import { gatewayCommand } from '../support/launch-gateway.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
 import { once, until, waitFor } from '../support/until.js';
 import { CA_FILE, Pebble, Program } from './pebble.js';
-
-const MAIN = 'dist/src/main.js';
 
 export interface Visit {
   readonly status: number | undefined;
@@ -30,12 +29,13 @@ export class Instance extends Program {
     readonly ports: { readonly https: number; readonly mgmt: number; readonly metrics: number },
     home: string,
   ) {
-    super(process.execPath, [MAIN, ...words], { HOME: home, TMPDIR: home, TRICKSTER_WARM_UP: '0s' });
+    const [node, ...rest] = gatewayCommand(words);
+    super(node, rest, { HOME: home, TMPDIR: home, TRICKSTER_WARM_UP: '0s' });
   }
 
   async status(): Promise<string> {
-    const words = [MAIN, 'status', '--mgmt', `http://127.0.0.1:${this.ports.mgmt}`];
-    return (await promisify(execFile)(process.execPath, words)).stdout;
+    const [node, ...words] = gatewayCommand(['status', '--mgmt', `http://127.0.0.1:${this.ports.mgmt}`]);
+    return (await promisify(execFile)(node, words)).stdout;
   }
 
   async metrics(): Promise<string> {

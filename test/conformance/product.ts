@@ -6,6 +6,7 @@ import { parseAllDocuments, stringify } from 'yaml';
 
 import { repository, type Cluster } from '../e2e/runner/cluster.js';
 import { eventually, launch } from '../e2e/runner/command.js';
+import { gatewayCommand } from '../support/launch-gateway.js';
 
 export const gatewayClass = 'trickster';
 
@@ -70,17 +71,8 @@ async function launchLocally(cluster: Cluster, text: string, folder: string): Pr
   );
   const file = join(folder, 'trickster-gateway.yaml');
   await writeFile(file, configuration?.data?.['trickster-gateway.yaml'] ?? '');
-  const main = join(repository, 'dist', 'src', 'main.js');
   const child = launch(
-    cluster.inside([
-      process.execPath,
-      main,
-      'run',
-      '--kubeconfig',
-      cluster.kubeconfig(true),
-      '--config',
-      file,
-    ]),
+    cluster.inside(gatewayCommand(['run', '--kubeconfig', cluster.kubeconfig(true), '--config', file])),
     {
       env: {
         ...process.env,

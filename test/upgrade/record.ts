@@ -2,17 +2,15 @@
  * `record.ts CHECKOUT SCENARIOS OUTCOMES` serves the scenarios with the built gateway of a checkout, and writes the
  * outcome of each request. It runs in a network namespace of its own, so both releases use the manifests' own ports.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
 import { merged } from '../support/docs/example-state.js';
+import { GatewayProcess } from '../support/launch-gateway.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
-import { until } from '../support/until.js';
 import { Backends } from './backends.js';
 import {
   CONTROLLER,
@@ -27,13 +25,13 @@ const MANAGEMENT = 'http://127.0.0.1:8484/trickster';
 const TOKEN = 'token-of-the-upgrade-test';
 
 const [checkout = '', input = '', output = ''] = process.argv.slice(2);
-const log = openSync(`${output}.log`, 'w');
+const log = `${output}.log`;
+writeFileSync(log, '');
 const backends = new Backends();
 
 class Gateway {
   readonly #directory = new TemporaryDirectory();
-  readonly #child;
-  readonly #ended: Promise<unknown>;
+  readonly #process: GatewayProcess;
   #revision = 0;
 
   constructor(configuration: unknown) {
@@ -43,12 +41,11 @@ class Gateway {
     });
     this.#directory.write('objects/all.yaml', '');
     const flags = ['--config', this.#directory.write('config.yaml', JSON.stringify(file))];
-    this.#child = spawn(
-      join(checkout, 'node_modules/.bin/node'),
-      [join(checkout, 'dist/src/main.js'), 'run', ...flags, '--source', this.#directory.at('objects')],
-      { stdio: ['ignore', log, log], env: { ...process.env, TRICKSTER_WARM_UP: '0s' } },
-    );
-    this.#ended = once(this.#child, 'exit');
+    this.#process = new GatewayProcess(['run', ...flags, '--source', this.#directory.at('objects')], {
+      dist: join(checkout, 'dist'),
+      node: [join(checkout, 'node_modules/.bin/node')],
+      env: { TRICKSTER_WARM_UP: '0s' },
+    });
   }
 
   /** Leaves nothing of the earlier scenario: no cached response, and no last valid version of an object. */
@@ -64,8 +61,8 @@ class Gateway {
   }
 
   async stop(): Promise<void> {
-    this.#child.kill('SIGKILL');
-    await this.#ended;
+    await this.#process.stop();
+    appendFileSync(log, this.#process.output);
     this.#directory.remove();
   }
 
@@ -76,15 +73,10 @@ class Gateway {
     const marker = { apiVersion: `${GATEWAY_API}/v1`, kind: 'GatewayClass', metadata: { name }, spec };
     const yaml = [...objects, marker].map((object) => JSON.stringify(object)).join('\n---\n');
     renameSync(this.#directory.write('next', yaml), this.#directory.at('objects/all.yaml'));
-    await until(
-      async () => {
-        if (this.#child.exitCode !== null) throw new Error(`the gateway has exited; see ${output}.log`);
-        const status = await fetch(`${MANAGEMENT}/status`).catch(() => undefined);
-        return (await status?.text())?.includes(name) === true;
-      },
-      30,
-      120_000,
-    );
+    await this.#process.until(`the status of ${name}`, async () => {
+      const status = await fetch(`${MANAGEMENT}/status`).catch(() => undefined);
+      return (await status?.text())?.includes(name) === true;
+    });
   }
 }
 

@@ -1,11 +1,10 @@
 /** `proxy --cache`, as the README starts it, and what the checks of web frameworks share. */
 import assert from 'node:assert/strict';
-import path from 'node:path';
 
 import { stringify } from 'yaml';
 
 import { freePort } from '../../../test/support/free-port.js';
-import { ROOT } from './packages.js';
+import { gatewayCommand } from '../../../test/support/launch-gateway.js';
 import type { TestRun } from './test-run.js';
 
 /** Returns the origin of the proxy. The configuration file only keeps its ports apart from those of other tests. */
@@ -18,7 +17,8 @@ export async function startCachedProxy(run: TestRun, backendPort: number, flag =
   };
   const config = run.directory.write(`proxy-${port}.yaml`, stringify(configuration));
   const flags = ['--to', `http://127.0.0.1:${backendPort}`, flag, '--port', String(port), '--config', config];
-  await run.start(process.execPath, [path.join(ROOT, 'dist/src/main.js'), 'proxy', ...flags], {
+  const [node, ...args] = gatewayCommand(['proxy', ...flags]);
+  await run.start(node, args, {
     port: management,
     isReady: async () => (await fetch(`http://127.0.0.1:${management}/trickster/ready`)).ok,
   });

@@ -8,9 +8,10 @@ import { stringify } from 'yaml';
 import { TestAuthority } from '../../../test/support/certificates.js';
 import { merged } from '../../../test/support/docs/example-state.js';
 import { freePort } from '../../../test/support/free-port.js';
+import { gatewayCommand } from '../../../test/support/launch-gateway.js';
 import { until } from '../../../test/support/until.js';
 import { fromManual, type Manifest, sampleManifests, service } from './manifests.js';
-import { installDebian, ROOT } from './packages.js';
+import { installDebian } from './packages.js';
 import type { Server, TestRun } from './test-run.js';
 
 /** Chromium resolves every name under example.com to loopback. Other clients use `localhost`. */
@@ -92,15 +93,9 @@ export class Gateway {
       metrics: { listen_address: '127.0.0.1', listen_port: this.ports.metrics },
     };
     const config = this.#write('config.yaml', stringify(merged(defaults, setup.configuration ?? {})));
-    const args = [
-      path.resolve(ROOT, setup.build ?? 'dist', 'src/main.js'),
-      'run',
-      '--config',
-      config,
-      '--source',
-      this.#at('objects'),
-    ];
-    this.#server = await this.#run.start(process.execPath, args, {
+    const words = ['run', '--config', config, '--source', this.#at('objects')];
+    const [node, ...args] = gatewayCommand(words, { dist: setup.build });
+    this.#server = await this.#run.start(node, args, {
       port: this.ports.management,
       isReady: async () => (await fetch(`${this.managementUrl}/trickster/ready`)).ok,
     });

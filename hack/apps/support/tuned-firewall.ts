@@ -1,11 +1,10 @@
 /** One round of the firewall's guide: observe in detect mode, run `tune-waf`, apply its output, and work again. */
 import assert from 'node:assert/strict';
-import path from 'node:path';
 
+import { gatewayCommand } from '../../../test/support/launch-gateway.js';
 import { until } from '../../../test/support/until.js';
 import { Gateway } from './gateway.js';
 import { fromManual, parseManifests } from './manifests.js';
-import { ROOT } from './packages.js';
 import type { TestRun } from './test-run.js';
 
 /** A user behind a trusted proxy. `number` selects the address and the work. */
@@ -56,12 +55,12 @@ export async function checkTuning(
   await run.check('tune-waf proposes a small policy, and nothing for a lone scanner', async () => {
     await gateway.apply({ backendPort, objects: firewall('{ mode: detect }') });
     for (const number of [0, 1, 2]) await work(userOf(number));
-    const command = [path.join(ROOT, 'dist/src/main.js'), 'tune-waf', '--mgmt', gateway.managementUrl];
+    const [node, ...command] = gatewayCommand(['tune-waf', '--mgmt', gateway.managementUrl]);
     // Findings arrive in batches, so the output is complete once it lists the scanner, who comes last.
     await until(
       async () => {
         for (const marker of MARKERS) assert.ok((await statusOf(`${openPath}?${marker}`)) < 400);
-        policy = await run.exec(process.execPath, command);
+        policy = await run.exec(node, command);
         return /^# \* rule \d+ in q on .*: 1 client$/m.test(policy);
       },
       200,

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { freePorts } from '../../../test/support/free-ports.js';
+import { gatewayCommand } from '../../../test/support/launch-gateway.js';
 import { ROOT } from '../paths.js';
 import { LOAD_CORE, PinnedProcess, POLL_MS, proxyCores } from '../pinned-process.js';
 import { SITE_CACHE_MIB } from '../site-origin.js';
@@ -74,11 +75,11 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   const isProduction = setup.traffic === 'production';
   const warmsUp = ['production', 'site'].includes(setup.traffic);
   if (setup.hosts > 0 && !isProduction) write(source, 'hosts.yaml', hostRoutes(setup.hosts));
-  const main = path.join(build, 'src/main.js');
+  const words = ['run', '--config', configuration, '--source', source];
   const child = await PinnedProcess.start({
     name,
     core: proxyCores(setup.workers),
-    command: [process.execPath, ...profiling(), main, 'run', '--config', configuration, '--source', source],
+    command: gatewayCommand(words, { dist: build, node: [process.execPath, ...profiling()] }),
     port: http,
     // The Makefile turns the warm-up off.
     environment: warmsUp ? { TRICKSTER_WARM_UP: undefined } : {},

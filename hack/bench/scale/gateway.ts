@@ -1,11 +1,10 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { Agent, get } from 'node:http';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { freePorts } from '../../../test/support/free-ports.js';
+import { GatewayProcess } from '../../../test/support/launch-gateway.js';
 import { waitFor } from '../../../test/support/until.js';
 import type { ScaleInput } from './inputs.js';
 import { addressOf, GATEWAYS, hostOf, PORT } from './objects.js';
@@ -21,11 +20,11 @@ const TIMEOUT_MS = 600_000;
 
 /** The product as shipped, started by its own command. */
 export class MeasuredGateway {
-  readonly #process: ChildProcess;
+  readonly #process: GatewayProcess;
   readonly #metricsPort: number;
   readonly #agent = new Agent({ keepAlive: true });
 
-  private constructor(process: ChildProcess, metricsPort: number) {
+  private constructor(process: GatewayProcess, metricsPort: number) {
     this.#process = process;
     this.#metricsPort = metricsPort;
   }
@@ -44,26 +43,20 @@ export class MeasuredGateway {
     );
     const profile = process.env['CPU_PROFILE'];
     const profiling = profile === undefined ? [] : ['--cpu-prof', '--cpu-prof-dir', profile];
-    const command = [
-      ...profiling,
-      path.join(process.env['BUILD'] ?? 'dist', 'src/main.js'),
-      'run',
-      '--config',
-      configuration,
-      ...input.flags,
-    ];
     const cores = process.env['GATEWAY_CORES'];
     const pinning = cores === undefined ? [] : ['taskset', '-c', cores];
     // Linux shares the processor by sessions: it has its own, as a pod has its cgroup. It ends with this program.
-    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...pinning, process.execPath, ...command], {
-      stdio: ['ignore', 'ignore', 'inherit'],
+    const child = new GatewayProcess(['run', '--config', configuration, ...input.flags], {
+      dist: process.env['BUILD'],
+      node: ['setpriv', '--pdeathsig', 'KILL', ...pinning, process.execPath, ...profiling],
       detached: true,
+      printsErrors: true,
     });
     return new MeasuredGateway(child, metrics);
   }
 
   get pid(): number {
-    return this.#process.pid ?? 0;
+    return this.#process.pid;
   }
 
   /** Undefined while the route does not serve. */
@@ -123,18 +116,10 @@ export class MeasuredGateway {
   /** In order, so that a profile is written. */
   async stop(): Promise<void> {
     this.#agent.destroy();
-    if (this.#hasEnded) return;
-    const ended = once(this.#process, 'exit');
-    this.#process.kill('SIGTERM');
-    this.#process.kill('SIGTERM');
-    await ended;
-  }
-
-  get #hasEnded(): boolean {
-    return (this.#process.exitCode ?? this.#process.signalCode) !== null;
+    await Promise.all([this.#process.stop('SIGTERM'), this.#process.stop('SIGTERM')]);
   }
 
   #checkAlive(): void {
-    if (this.#hasEnded) throw new Error('the product has ended');
+    if (!this.#process.isRunning) throw new Error('the product has ended');
   }
 }

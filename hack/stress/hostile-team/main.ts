@@ -12,8 +12,7 @@ import path from 'node:path';
 import { Worker } from 'node:worker_threads';
 
 import { freePorts } from '../../../test/support/free-ports.js';
-import { until } from '../../../test/support/until.js';
-import { ROOT } from '../../bench/paths.js';
+import { type GatewayProcess, launchGateway } from '../../../test/support/launch-gateway.js';
 import { mostResidentBytes } from '../../bench/process-meter.js';
 import { reportLine } from '../report-line.js';
 import { Attacks } from './attacks.js';
@@ -28,31 +27,25 @@ const DESCRIPTORS = 4096;
 const SECONDS = Number(process.env['ATTACK_SECONDS'] ?? 40);
 
 const directory = mkdtempSync(path.join(tmpdir(), 'hostile-team-'));
-const children: ChildProcess[] = [];
-
-function start(command: string, args: readonly string[]): ChildProcess {
-  const child = spawn(command, args, {
-    cwd: directory,
-    stdio: ['ignore', command === 'sh' ? 'inherit' : 'ignore', 'inherit'],
-  });
-  children.push(child);
-  return child;
-}
+let redisServer: ChildProcess | undefined;
+let gatewayProcess: GatewayProcess | undefined;
 
 async function startGateway(ports: Ports): Promise<number> {
   mkdirSync(path.join(directory, 'objects'));
   writeFileSync(path.join(directory, 'objects/all.yaml'), manifests(ports));
   writeFileSync(path.join(directory, 'config.yaml'), configuration(ports));
   writeFileSync(path.join(directory, 'cap.cjs'), `process.constrainedMemory = () => ${CAP_MIB * MIB};`);
-  const node = [process.execPath, '--require', './cap.cjs', path.join(ROOT, 'dist/src/main.js')];
-  const run = ['run', '--config', 'config.yaml', '--source', 'objects'];
-  const { pid = 0 } = start('sh', ['-c', `ulimit -n ${DESCRIPTORS} && exec "$@"`, 'sh', ...node, ...run]);
-  await until(
-    async () => (await send(ports.management, 'localhost', { path: '/trickster/ready' })) === 200,
-    100,
-    60_000,
+  const limited = ['sh', '-c', `ulimit -n ${DESCRIPTORS} && exec "$@"`, 'sh'] as const;
+  gatewayProcess = await launchGateway(
+    ['run', '--config', 'config.yaml', '--source', 'objects'],
+    ports.management,
+    {
+      node: [...limited, process.execPath, '--require', './cap.cjs'],
+      cwd: directory,
+      printsErrors: true,
+    },
   );
-  return pid;
+  return gatewayProcess.pid;
 }
 
 async function measure(victim: Worker, seconds: number): Promise<VictimReport> {
@@ -81,7 +74,10 @@ async function choosePorts(): Promise<Ports> {
 async function main(): Promise<boolean[]> {
   const ports = await choosePorts();
   const { gateway, management, redis } = ports;
-  const redisServer = start('redis-server', ['--bind', '127.0.0.1', '--port', String(redis), '--save', '']);
+  redisServer = spawn('redis-server', ['--bind', '127.0.0.1', '--port', String(redis), '--save', ''], {
+    cwd: directory,
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   await once(redisServer, 'spawn');
   const victim = new Worker(new URL('./victim.ts', import.meta.url), { workerData: ports });
   await startHostileBackends(ports);
@@ -143,7 +139,8 @@ try {
 } catch (error) {
   console.error(error);
 }
-for (const child of children) child.kill('SIGKILL');
+redisServer?.kill('SIGKILL');
+await gatewayProcess?.stop();
 rmSync(directory, { recursive: true });
 const failed = results.filter((isPassed) => !isPassed).length;
 console.log(`${results.length - failed} passed, ${failed} failed`);

@@ -1,12 +1,11 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
 import { expect } from 'chai';
 
-import { once, until } from '../../support/until.js';
+import { gatewayCommand, GatewayProcess } from '../../support/launch-gateway.js';
 
-const MAIN = 'dist/src/main.js';
 /** Makes a call inside the program throw, which it reports as a bug. */
 const FAULT =
   "data:text/javascript,process.stderr.write=(t)=>{if(t.startsWith('error'))throw Error('x');console.log(t)}";
@@ -15,7 +14,8 @@ describe('the built program', function () {
   this.timeout(60_000);
 
   it('names source files in a stack trace', () => {
-    const { stdout } = spawnSync(process.execPath, ['--import', FAULT, MAIN, 'mistyped'], {
+    const [node, ...words] = gatewayCommand(['mistyped'], { node: [process.execPath, '--import', FAULT] });
+    const { stdout } = spawnSync(node, words, {
       encoding: 'utf8',
     });
     expect(stdout).to.match(/runProgram \(.*\/src\/tools\/cli\/program\.ts:\d+/);
@@ -26,16 +26,13 @@ describe('the built program', function () {
     const [config, source] = [`${directory}/config.yaml`, `${directory}/source`];
     mkdirSync(source);
     writeFileSync(config, 'mgmt: { listen_port: 0 }\nmetrics: { listen_port: 0 }\nengine: { workers: 1 }');
-    const child = spawn(process.execPath, [MAIN, 'run', '--config', config, '--source', source]);
-    let log = '';
-    child.stdout.on('data', (text) => (log += String(text)));
+    const child = new GatewayProcess(['run', '--config', config, '--source', source]);
     try {
-      await until(() => log.includes('/trickster/'));
-      child.kill('SIGTERM');
-      expect(await once(child, 'close')).to.deep.equal([0, null]);
-      expect(log).to.include('draining');
+      await child.until('its banner', () => child.output.includes('/trickster/'));
+      expect(await child.stop('SIGTERM')).to.equal(0);
+      expect(child.output).to.include('draining');
     } finally {
-      child.kill('SIGKILL');
+      await child.stop();
       rmSync(directory, { recursive: true });
     }
   });

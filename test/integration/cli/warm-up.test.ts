@@ -1,4 +1,3 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -6,6 +5,7 @@ import { expect } from 'chai';
 
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { GatewayProcess } from '../../support/launch-gateway.js';
 import { getStatus } from '../../support/site-client.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, waitFor } from '../../support/until.js';
@@ -19,10 +19,10 @@ describe('The warm-up', function () {
     received.push(request.url ?? '');
     response.end();
   });
-  let gateway: ChildProcess | undefined;
+  let gateway: GatewayProcess | undefined;
 
   before(() => once(origin.listen(0, '127.0.0.1'), 'listening'));
-  afterEach(() => gateway?.kill('SIGKILL'));
+  afterEach(() => gateway?.stop());
   after(() => {
     origin.close();
     directory.remove();
@@ -35,17 +35,14 @@ describe('The warm-up', function () {
       'config.yaml',
       `{mgmt: {listen_port: ${management}, shutdown_delay: 0s}, metrics: {listen_port: ${metrics}}, access_log: {enabled: true}}`,
     );
-    const child = spawn(
-      process.execPath,
+    const child = new GatewayProcess(
       [
-        ...['dist/src/main.js', 'run', '--config', config, '--source', source],
+        ...['run', '--config', config, '--source', source],
         ...['--workers', '1', '--log-level', 'debug', '--warm-up', limit],
       ],
-      { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, TRICKSTER_DEBUG_BUFFERS: '' } },
+      { env: { TRICKSTER_DEBUG_BUFFERS: '' } },
     );
     gateway = child;
-    let log = '';
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
     const read = (url: string) =>
       fetch(url).then(
         (response) => response.text(),
@@ -53,7 +50,7 @@ describe('The warm-up', function () {
       );
     return {
       port,
-      log: () => log,
+      log: () => child.output,
       metrics: () => read(`http://127.0.0.1:${metrics}/metrics`),
       reaches: (state: string) =>
         waitFor(
@@ -62,10 +59,7 @@ describe('The warm-up', function () {
           20,
           100_000,
         ),
-      stop: () => {
-        child.kill('SIGTERM');
-        return once(child, 'close');
-      },
+      stop: () => child.stop('SIGTERM'),
     };
   }
 
@@ -84,7 +78,7 @@ describe('The warm-up', function () {
     expect(total('trickster_frontend_requests_total')).to.equal(1);
     expect(total('trickster_engine_requests_shed_total')).to.equal(0);
     expect(total('trickster_cache_usage_objects')).to.equal(0);
-    expect(await running.stop()).to.deep.equal([0, null]);
+    expect(await running.stop()).to.equal(0);
     expect(received).to.deep.equal(['/early']);
     // The others of the 6,144 requests are refused or cancelled on purpose.
     expect(Number(/"requests":\[(\d+)\]/.exec(running.log())?.[1])).to.be.within(4000, 6000);
@@ -103,7 +97,7 @@ describe('The warm-up', function () {
   it('does not hold up a shutdown [extended]', async () => {
     const running = await start('50s');
     await running.reaches('warming up');
-    expect(await running.stop()).to.deep.equal([0, null]);
+    expect(await running.stop()).to.equal(0);
     expect(running.log()).not.to.match(/"level":[456]0/);
   });
 });

@@ -1,12 +1,11 @@
 /** The built gateway as a process of its own, with two workers and the routes of a plan. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { renameSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 
 import { freePort } from '../free-port.js';
+import { GatewayProcess } from '../launch-gateway.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
-import { once, until } from '../until.js';
+import { until } from '../until.js';
 import { PASSWORD, TOKEN_KEYS } from './clients.js';
 import { SITE_HEADER, TENANT_HEADER } from './origin.js';
 import { edited, LONG, MIB, type Route, type Step, USERS } from './plan.js';
@@ -71,8 +70,8 @@ export class Gateway {
   readonly port: number;
   readonly #managementPort: number;
   readonly #directory = new TemporaryDirectory();
-  #process: ChildProcess | undefined;
-  #output = '';
+  #process: GatewayProcess | undefined;
+  #earlierErrors: readonly string[] = [];
   #clockFile: string | undefined;
 
   private constructor(port: number, managementPort: number) {
@@ -114,7 +113,7 @@ export class Gateway {
 
   /** The errors in the log. */
   get faults(): readonly string[] {
-    return this.#output.split('\n').filter((line) => /"level":(?:[56]0|"error"|"fatal")/.test(line));
+    return [...this.#earlierErrors, ...(this.#process?.errors ?? [])];
   }
 
   /** Shifts the wall clock of all threads. The first call must precede `start`. */
@@ -136,27 +135,16 @@ export class Gateway {
 
   /** `CACHE_MODEL_DIST` names the `dist` directory of another build. */
   async start(dist = process.env['CACHE_MODEL_DIST'] ?? 'dist'): Promise<void> {
-    const main = resolve(dist, 'src/main.js');
     const files = ['--config', this.#directory.at('config.yaml'), '--source', this.#directory.at('objects')];
     // The ownership checks of the tests would turn off the reuse of response heads.
-    const env = { ...process.env, TRICKSTER_DEBUG_BUFFERS: '0', ...this.#clockEnvironment() };
-    const child = spawn(process.execPath, [main, 'run', ...files], {
-      env,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    this.#process = child;
-    for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (text: Buffer) => (this.#output += text.toString()));
-    const url = `http://127.0.0.1:${this.#managementPort}/trickster/ready`;
-    const isReady = async (): Promise<boolean> => {
-      if (child.exitCode !== null) throw new Error(`the gateway did not start: ${this.#output}`);
-      return (await fetch(url).catch(() => undefined))?.ok === true;
-    };
-    await until(isReady, 50, 120_000);
+    const env = { TRICKSTER_DEBUG_BUFFERS: '0', ...this.#clockEnvironment() };
+    this.#earlierErrors = this.faults;
+    this.#process = new GatewayProcess(['run', ...files], { dist, env });
+    await this.#process.ready(this.#managementPort);
   }
 
   async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    if (this.#process?.kill(signal)) await once(this.#process, 'exit');
+    await this.#process?.stop(signal);
   }
 
   async remove(): Promise<void> {

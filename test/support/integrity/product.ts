@@ -1,11 +1,9 @@
 /** The built gateway as a process of its own, with a route for every feature that touches a body. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, renameSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { renameSync } from 'node:fs';
 
 import { freePort } from '../free-port.js';
+import { GatewayProcess } from '../launch-gateway.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
-import { once, waitFor } from '../until.js';
 import type { ServiceName } from './backends.js';
 import { HOSTNAME } from './clients.js';
 import { BACKENDS, isCached, type RouteName, ROUTES } from './plan.js';
@@ -31,27 +29,18 @@ export class Product {
   readonly ports: Ports;
   readonly #options: ProductOptions;
   readonly #directory = new TemporaryDirectory();
-  readonly #process: ChildProcess;
-  #output = '';
+  readonly #process: GatewayProcess;
   #revision = 0;
 
   private constructor(options: ProductOptions, ports: Ports) {
     this.#options = options;
     this.ports = ports;
-    const main = resolve(process.env['INTEGRITY_DIST'] ?? 'dist', 'src/main.js');
-    if (!existsSync(main)) throw new Error(`${main} is missing: run make build`);
     this.#directory.write('objects/all.yaml', this.#manifests());
     const file = this.#directory.write('config.yaml', JSON.stringify(this.#configuration()));
-    this.#process = spawn(
-      process.execPath,
-      [main, 'run', '--config', file, '--source', this.#directory.at('objects')],
-      {
-        env: { ...process.env, TRICKSTER_DEBUG_BUFFERS: options.checksOwnership ? '1' : '0' },
-        stdio: ['ignore', 'pipe', 'pipe'],
-      },
-    );
-    for (const stream of [this.#process.stdout, this.#process.stderr])
-      stream?.on('data', (text: Buffer) => (this.#output += text.toString()));
+    this.#process = new GatewayProcess(['run', '--config', file, '--source', this.#directory.at('objects')], {
+      dist: process.env['INTEGRITY_DIST'],
+      env: { TRICKSTER_DEBUG_BUFFERS: options.checksOwnership ? '1' : '0' },
+    });
   }
 
   static async start(options: ProductOptions): Promise<Product> {
@@ -63,21 +52,15 @@ export class Product {
       terminate: await freePort(),
       mgmt: await freePort(),
     });
-    const url = `http://127.0.0.1:${product.ports.mgmt}/trickster/ready`;
-    const isReady = async (): Promise<boolean> => {
-      if (!product.#isRunning()) throw new Error(`the gateway did not start: ${product.#output}`);
-      return (await fetch(url).catch(() => undefined))?.ok === true;
-    };
-    await waitFor('the gateway to become ready', isReady, 100, 120_000);
+    await product.#process.ready(product.ports.mgmt);
     return product;
   }
 
   /** Errors in the log, and an unexpected exit. */
   get faults(): readonly string[] {
-    const errors = this.#output
-      .split('\n')
-      .filter((line) => /"level":(?:[56]0|"error"|"fatal")|OwnershipError/.test(line));
-    return [...errors, ...(this.#isRunning() ? [] : ['exited'])].map(
+    const { output, errors, isRunning } = this.#process;
+    const misuses = output.split('\n').filter((line) => line.includes('OwnershipError'));
+    return [...new Set([...errors, ...misuses]), ...(isRunning ? [] : ['exited'])].map(
       (line) => `gateway: ${line.slice(0, 1500)}`,
     );
   }
@@ -89,12 +72,8 @@ export class Product {
   }
 
   async stop(): Promise<void> {
-    if (this.#isRunning() && this.#process.kill('SIGKILL')) await once(this.#process, 'exit');
+    await this.#process.stop();
     this.#directory.remove();
-  }
-
-  #isRunning(): boolean {
-    return this.#process.exitCode === null && this.#process.signalCode === null;
   }
 
   /** The caches are small, so that objects are evicted, read from disk or Redis, and stored in slices. */
