@@ -8,7 +8,7 @@ import type { DesiredStatus, PlannedStatus, StatusPlan } from '../../control-pla
 import { objectId } from './object-ids.js';
 
 const NO_ADDRESS =
-  'Check that the gateway’s Service has a load balancer address. Without a load balancer, create an AddressPool.';
+  'Check that the gateway’s Service has a load balancer address. Without a load balancer, change its type to NodePort, or see “Run on bare metal” in the manual.';
 const CERTIFICATE = 'Create or correct the Secret: it needs type kubernetes.io/tls, tls.crt and tls.key.';
 const NO_BACKEND = 'Create the Service, or correct its name and port in the route.';
 const CONFLICT = 'Remove or change one of the conflicting objects. Until then the older one applies.';
