@@ -19,8 +19,11 @@ const RECHECK_WAIT_MS = 2000;
 const IPV6_WAIT_MS = 1000;
 const NO_SUCH_RECORD: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA']);
 
-/** The addresses of a name, IPv4 first, or none if it does not exist. Rejects if DNS gives no usable response. */
-export type ResolveName = (name: string) => Promise<readonly string[]>;
+/**
+ * The addresses of a name, IPv4 first, or none if it does not exist. Rejects if DNS gives no usable response. `known` are
+ * the addresses that the result would replace.
+ */
+export type ResolveName = (name: string, known?: readonly string[]) => Promise<readonly string[]>;
 
 export interface Resolution {
   readonly addresses: readonly string[];
@@ -73,10 +76,12 @@ export class NameResolver {
   }
 
   async #lookUp(name: string): Promise<Resolution> {
+    const known = this.#known.get(name)?.addresses ?? [];
     try {
-      const distinct = new Set((await this.#resolve(name)).map(canonicalAddress));
+      const distinct = new Set((await this.#resolve(name, known)).map(canonicalAddress));
       const addresses = [...distinct].slice(0, MAX_ADDRESSES);
-      this.onLookup?.(name, addresses);
+      // An empty result is confirmed only for a name that had addresses, so no other may replace those of another thread.
+      if (addresses.length > 0 || known.length > 0) this.onLookup?.(name, addresses);
       return this.learn(name, { addresses });
     } catch (error) {
       return this.learn(name, { addresses: this.#known.get(name)?.addresses ?? [], error });
@@ -96,11 +101,23 @@ export function dnsResolver(resolver = new Resolver({ timeout: 1000, tries: 2 })
   };
 }
 
-/** Resolves like any program on the machine, with the hosts file and the search path. */
-export const resolveBySystem: ResolveName = async (name) => {
-  const found = await lookup(name, { all: true, order: 'ipv4first' }).catch(noneIfAbsent);
-  return found.map(({ address }) => address);
+/**
+ * Resolves like any program on the machine, with the hosts file and the search path.
+ *
+ * getaddrinfo hides the failure of the A query if the AAAA query has a response, even a cached negative one, and the
+ * reverse. So before a name loses the address family in use, a lookup of that family alone must confirm it.
+ */
+export const resolveBySystem: ResolveName = async (name, [inUse] = []) => {
+  const found = await getAddressInfo(name, 0);
+  const family = isIP(inUse ?? '');
+  if (family === 0 || found.some((address) => isIP(address) === 4 || isIP(address) === family)) return found;
+  return [...(await getAddressInfo(name, family)), ...found];
 };
+
+async function getAddressInfo(name: string, family: number): Promise<readonly string[]> {
+  const found = await lookup(name, { family, all: true, order: 'ipv4first' }).catch(noneIfAbsent);
+  return found.map(({ address }) => address);
+}
 
 /** One spelling for each address. A connection to `::ffff:a.b.c.d` goes to `a.b.c.d` (RFC 4291 section 2.5.5.2). */
 export function canonicalAddress(address: string): string {
