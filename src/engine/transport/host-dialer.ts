@@ -16,8 +16,9 @@ import { toTransportError } from './transport-faults.js';
 
 /** For how long an address that failed is tried last. */
 const PENALTY_MS = 30_000;
-/** For how long a name is refreshed after its last connection. */
+/** For how long a name is refreshed after its last connection. A name that fails may no longer be configured. */
 const IN_USE_MS = 3_600_000;
+const FAILING_IN_USE_MS = 60_000;
 /** The system's resolver reports no TTL, so a new connection starts a refresh of addresses that are this old. */
 const MIN_REFRESH_MS = 1_000;
 
@@ -25,6 +26,8 @@ interface Host {
   readonly connections: Set<DialedConnection>;
   usedAt: number;
   refreshedAt: number;
+  /** Whether the latest refresh has failed. */
+  isFailing?: boolean;
   /** The address that the latest connection has tried first. */
   latest?: string | undefined;
 }
@@ -78,7 +81,10 @@ export class HostDialer {
       if (performance.now() - at > PENALTY_MS) this.#failedAt.delete(key);
     for (const [name, host] of this.#hosts) {
       if (host.connections.size > 0) host.usedAt = performance.now();
-      else if (performance.now() - host.usedAt > IN_USE_MS) this.#hosts.delete(name);
+      else if (performance.now() - host.usedAt > (host.isFailing ? FAILING_IN_USE_MS : IN_USE_MS)) {
+        this.#hosts.delete(name);
+        this.resolver.expire(name);
+      }
     }
     await Promise.all(
       [...this.#hosts].map(async ([name, host]) => {
@@ -96,10 +102,8 @@ export class HostDialer {
     const { addresses, error } = await lookUpInTurn(() => this.resolver.refresh(name));
     this.#refreshing.delete(name);
     host.refreshedAt = performance.now();
-    if (error === undefined) return addresses;
-    // The name may no longer be configured. Its addresses are kept, and its next connection resumes the refresh.
-    if (host.connections.size === 0) this.#hosts.delete(name);
-    return undefined;
+    host.isFailing = error !== undefined;
+    return host.isFailing ? undefined : addresses;
   }
 
   async #resolveFor(connection: DialedConnection, options: ConnectOptions): Promise<void> {
@@ -110,7 +114,9 @@ export class HostDialer {
     host.usedAt = now;
     connection.onClosed = () => host.connections.delete(connection);
     if (now - host.refreshedAt >= MIN_REFRESH_MS) void this.#follow(name, host);
-    const { addresses, error } = await this.resolver.resolve(name);
+    // If DNS is silent, the other half of the time is left for the known addresses.
+    const maxWaitMs = Math.min(options.timeoutMs, options.requestTimeoutMs ?? Infinity) / 2;
+    const { addresses, error } = await this.resolver.resolve(name, maxWaitMs);
     const ordered = following(host.latest, addresses);
     [host.latest] = ordered;
     const usable = this.#usable(ordered, options);

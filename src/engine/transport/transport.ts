@@ -109,6 +109,8 @@ export interface ConnectOptions {
   readonly fallbackAddresses?: readonly string[];
   /** Time in ms for resolving, connecting and the handshake together. */
   readonly timeoutMs: number;
+  /** The timeout of the request that needs the connection. It only shortens the wait for DNS. */
+  readonly requestTimeoutMs?: number;
   readonly tls?: ClientTlsOptions;
 }
 

@@ -33,9 +33,15 @@ for (const { name, make } of TRANSPORTS)
     });
 
     afterEach(() => {
+      Reflect.deleteProperty(performance, 'now');
       for (const connection of opened.splice(0)) connection.destroy();
       for (const server of servers.splice(0)) server.close();
     });
+
+    function pass(ms: number): void {
+      const now = performance.now.bind(performance);
+      performance.now = () => now() + ms;
+    }
 
     async function echoOn(address: string, port = 0): Promise<number> {
       const server = createServer((socket) => socket.on('error', () => undefined).pipe(socket));
@@ -47,7 +53,13 @@ for (const { name, make } of TRANSPORTS)
 
     /** Writes before the connection is open, and resolves when that is echoed or the connection has failed. */
     async function dial(port: number, options: Partial<ConnectOptions> = {}) {
-      const seen = { text: '', drains: 0, isStale: false, error: undefined as TransportError | undefined };
+      const seen = {
+        text: '',
+        drains: 0,
+        isStale: false,
+        isClosed: false,
+        error: undefined as TransportError | undefined,
+      };
       const connect: Transport['connect'] = (target, handler) => {
         tried.push(target.address);
         return transport.connect(target, handler);
@@ -60,7 +72,7 @@ for (const { name, make } of TRANSPORTS)
           onRead: (buffer, length) => (seen.text += buffer.toString('latin1', 0, length)),
           onDrain: () => seen.drains++,
           onAddressGone: () => (seen.isStale = true),
-          onClose: (error) => (seen.error = error),
+          onClose: (error) => Object.assign(seen, { error, isClosed: true }),
         },
         fail,
       )!;
@@ -163,6 +175,49 @@ for (const { name, make } of TRANSPORTS)
       expect((await dial(port)).seen.text).to.equal('hello');
     });
 
+    /** Leaves the name with the address 127.0.0.2, whose server still accepts, and no connection. */
+    async function useOnce(): Promise<number> {
+      const port = await echoOn('127.0.0.2');
+      await echoOn('127.0.0.3', port);
+      records = ['127.0.0.2'];
+      const { seen } = await dial(port);
+      opened.pop()?.destroy();
+      await until(() => seen.isClosed);
+      return port;
+    }
+
+    for (const [history, fails, pauses] of [
+      ['an hour without connections', false, [3_590_000, 11_000]],
+      ['a minute of failing lookups', true, [10_000, 45_000, 10_000]],
+    ] as const)
+      it(`sends nothing to the former address after ${history}, although the lookup is slow`, async () => {
+        const port = await useOnce();
+        if (fails) records = new Error('SERVFAIL');
+        for (const ms of pauses) {
+          pass(ms);
+          await dialer.refresh();
+        }
+        records = setTimeout(400, ['127.0.0.3']);
+        expect((await dial(port)).address).to.equal('127.0.0.3');
+      });
+
+    it('keeps refreshing a name after one failed lookup', async () => {
+      const port = await useOnce();
+      for (records of [new Error('SERVFAIL'), ['127.0.0.3']]) await dialer.refresh();
+      expect((await dial(port)).address).to.equal('127.0.0.3');
+    });
+
+    it('leaves half of the time of a request to the outdated addresses if DNS is silent', async () => {
+      const port = await useOnce();
+      pass(61_000);
+      const lookup = Promise.withResolvers<string[]>();
+      records = lookup.promise;
+      // A connection that waited the usual 2 s would go to the new address.
+      void setTimeout(1_000, ['127.0.0.3']).then(lookup.resolve);
+      expect((await dial(port, { requestTimeoutMs: 100 })).address).to.equal('127.0.0.2');
+      lookup.resolve([]);
+    });
+
     it('refreshes one name at a time, and stops for unused names that fail', async () => {
       const events: string[] = [];
       const resolver = new NameResolver(async () => {
@@ -176,7 +231,10 @@ for (const { name, make } of TRANSPORTS)
         await dial(1, { address: `silent${index}.test` });
       }
       events.length = 0;
-      for (let round = 0; round < 2; round++) await Promise.all(dialers.map((one) => one.refresh()));
+      for (let round = 0; round < 2; round++) {
+        await Promise.all(dialers.map((one) => one.refresh()));
+        pass(61_000);
+      }
       expect(events).to.deep.equal(['query', 'timeout', 'query', 'timeout']);
     });
 

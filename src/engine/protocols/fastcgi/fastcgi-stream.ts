@@ -6,6 +6,7 @@ import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
 import type {
+  ConnectLimits,
   OutboundRequest,
   RequestSender,
   UpstreamFailure,
@@ -65,7 +66,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   #handler: UpstreamHandler | undefined;
   /** Opened only when there is something to send, because a connection occupies an application process. */
   #connection: Connection | undefined;
-  readonly #connectLimitMs: number | undefined;
+  readonly #limits: ConnectLimits;
   #isConnected = false;
 
   constructor(
@@ -80,7 +81,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.#response = new CgiResponse(request.head.method);
     this.#handler = handler;
     this.namespace = request.namespace;
-    this.#connectLimitMs = request.connectLimitMs;
+    this.#limits = { connectLimitMs: request.connectLimitMs, timeoutMs: request.timeoutMs };
     this.#onOver = onOver;
     this.sendData(request.chunk);
   }
@@ -111,7 +112,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     const options = this.#options;
     backendConnections.add(this);
     options.reachability?.beginConnecting();
-    return options.transport.connect(connectOptionsOf(options, this.#connectLimitMs), this);
+    return options.transport.connect(connectOptionsOf(options, this.#limits), this);
   }
 
   /** CGI has no trailers. */

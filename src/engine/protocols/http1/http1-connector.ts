@@ -4,6 +4,7 @@ import {
   ANY,
   CERTAIN,
   type EndpointConnector,
+  type ConnectLimits,
   type OutboundRequest,
   type Reuse,
   type UpstreamHandler,
@@ -55,7 +56,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
-    const connection = this.#take(request.reuse) ?? this.#connect(request.connectLimitMs);
+    const connection = this.#take(request.reuse) ?? this.#connect(request);
     connection.begin(request, handler);
     return connection;
   }
@@ -122,11 +123,11 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
     return connectFailureOf(error, this.#options.tls !== undefined);
   }
 
-  #connect(limitMs: number | undefined): Http1UpstreamConnection {
+  #connect(limits: ConnectLimits): Http1UpstreamConnection {
     const connection = new Http1UpstreamConnection(this.#worker, this, this.endpoint);
     this.#all.add(connection);
     connection.connect((handler) =>
-      this.#worker.transport.connect(connectOptionsOf(this.#options, limitMs), handler),
+      this.#worker.transport.connect(connectOptionsOf(this.#options, limits), handler),
     );
     return connection;
   }

@@ -6,6 +6,7 @@ import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import {
   type EndpointConnector,
   FRESH,
+  type ConnectLimits,
   type OutboundRequest,
   type UpstreamHandler,
 } from '../../pipeline/exchange/contracts/upstream.js';
@@ -71,7 +72,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
     this.active++;
-    return this.#choose(request.reuse === FRESH, request.connectLimitMs).open(request, handler);
+    return this.#choose(request.reuse === FRESH, request).open(request, handler);
   }
 
   retire(): void {
@@ -88,23 +89,23 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
    * Returns the least loaded connection, or a new one if all are busy. `isFresh` limits the choice to connections
    * opened since one last ended.
    */
-  #choose(isFresh: boolean, limitMs?: number): Http2UpstreamConnection {
+  #choose(isFresh: boolean, request?: ConnectLimits): Http2UpstreamConnection {
     let best: Http2UpstreamConnection | undefined;
     for (const connection of this.#usable) {
       if (isFresh && this.#doubtful.includes(connection)) continue;
       if (best === undefined || connection.load < best.load) best = connection;
     }
-    if (best === undefined) return this.#connect(limitMs);
+    if (best === undefined) return this.#connect(request);
     const isBusy = best.load >= STREAMS_BEFORE_ANOTHER && this.#usable.length < FEW_CONNECTIONS;
     const isWanted = isBusy || !best.hasRoom;
-    return isWanted && this.#usable.length < this.#maxConnections ? this.#connect(limitMs) : best;
+    return isWanted && this.#usable.length < this.#maxConnections ? this.#connect(request) : best;
   }
 
-  #connect(limitMs: number | undefined): Http2UpstreamConnection {
+  #connect(request: ConnectLimits | undefined): Http2UpstreamConnection {
     const { transport: network, tls, wheel, limits } = this.#options;
     this.reachability?.beginConnecting();
     // No callback runs within the call, and the connection becomes the handler at once.
-    const transport = network.connect(connectOptionsOf(this.#options, limitMs), NO_HANDLER);
+    const transport = network.connect(connectOptionsOf(this.#options, request), NO_HANDLER);
     const connection = new Http2UpstreamConnection(transport, this, {
       secure: tls !== undefined,
       wheel,

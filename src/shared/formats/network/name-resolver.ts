@@ -13,8 +13,7 @@ const MAX_ADDRESSES = 32;
 const MAX_NAMES = 10_000;
 /** Addresses that nobody has refreshed for this long may belong to another host by now. */
 const OUTDATED_MS = 6 * REFRESH_MS;
-/** How long a request waits for DNS if the known addresses are outdated, and if none of them connects. */
-const OUTDATED_WAIT_MS = 250;
+/** How long a lookup may take before addresses that are in doubt are used regardless. */
 const RECHECK_WAIT_MS = 2000;
 const IPV6_WAIT_MS = 1000;
 const NO_SUCH_RECORD: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA']);
@@ -46,11 +45,12 @@ export class NameResolver {
     this.#resolve = resolve;
   }
 
-  /** Waits for DNS only if the name has no addresses, and briefly if it has been out of use. */
-  async resolve(name: string): Promise<Resolution> {
+  /** Waits for DNS only if the name has no addresses, or for at most `maxWaitMs` if they are outdated. */
+  async resolve(name: string, maxWaitMs = Infinity): Promise<Resolution> {
     const known = this.#known.get(name);
     if (!known?.addresses.length) return this.refresh(name);
-    return performance.now() - known.at < OUTDATED_MS ? known : this.recheck(name, OUTDATED_WAIT_MS);
+    if (performance.now() - known.at < OUTDATED_MS) return known;
+    return this.recheck(name, Math.min(RECHECK_WAIT_MS, maxWaitMs));
   }
 
   /** For addresses that are in doubt. Returns the known ones unless DNS responds within `waitMs` of the query. */
@@ -73,6 +73,12 @@ export class NameResolver {
   learn(name: string, resolution: Resolution): Resolution {
     this.#known.set(name, { ...resolution, at: performance.now() });
     return resolution;
+  }
+
+  /** For a name that is no longer refreshed. Its addresses are outdated, and are kept in case the next lookup fails. */
+  expire(name: string): void {
+    const known = this.#known.get(name);
+    if (known) this.#known.set(name, { ...known, at: -Infinity });
   }
 
   async #lookUp(name: string): Promise<Resolution> {

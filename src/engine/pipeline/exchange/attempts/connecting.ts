@@ -1,6 +1,7 @@
 import { isExhaustion } from '../../../transport/transport-faults.js';
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import type { ClientTlsOptions, ConnectOptions, TransportError } from '../../../transport/transport.js';
+import type { ConnectLimits } from '../contracts/upstream.js';
 
 /** How a connector opens its connections. */
 export interface ConnectSettings {
@@ -10,12 +11,16 @@ export interface ConnectSettings {
   readonly tls?: ClientTlsOptions | undefined;
 }
 
-/** `limitMs` is the `connectLimitMs` of the request that needs the connection. */
 export function connectOptionsOf(
   { endpoint, connectTimeoutMs, tls }: ConnectSettings,
-  limitMs = Infinity,
+  { connectLimitMs = Infinity, timeoutMs = 0 }: ConnectLimits = {},
 ): ConnectOptions {
-  return { ...endpoint, timeoutMs: Math.min(connectTimeoutMs, limitMs), ...(tls && { tls }) };
+  return {
+    ...endpoint,
+    timeoutMs: Math.min(connectTimeoutMs, connectLimitMs),
+    ...(timeoutMs > 0 && { requestTimeoutMs: timeoutMs }),
+    ...(tls && { tls }),
+  };
 }
 
 /** Classifies the error of a failed connection attempt as a kind of `UpstreamFailure`. */

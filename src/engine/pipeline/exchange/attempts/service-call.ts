@@ -148,6 +148,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
       reuse: this.#attempts.reuse(CERTAIN),
       namespace,
       connectLimitMs: this.#attempts.connectLimitMs(timeoutMs),
+      timeoutMs,
     });
     this.#open = [...this.#open, this.#latest];
   }

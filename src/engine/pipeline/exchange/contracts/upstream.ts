@@ -50,17 +50,23 @@ export interface RequestSender {
 }
 
 /** One attempt. The object may be reused by its owner after `open` returned. */
-export interface OutboundRequest {
+export interface OutboundRequest extends ConnectLimits {
   readonly head: RequestHead;
   /** The first part of the body. `last` is set if it is the whole body. */
   readonly chunk: BodyChunk;
   readonly reuse: Reuse;
   /** The namespace that the connection is charged to; undefined for a request that no route causes. */
   readonly namespace: string | undefined;
-  /** Shortens the backend's connect timeout, if the request opens a connection. */
-  readonly connectLimitMs?: number | undefined;
   /** Absent if the gateway itself originates the request. */
   readonly sender?: RequestSender;
+}
+
+/** The time that a request has, which matters if it opens a connection. */
+export interface ConnectLimits {
+  /** Shortens the backend's connect timeout. */
+  readonly connectLimitMs?: number | undefined;
+  /** The request's own timeout, or 0. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** The backend-facing side of one request in a codec. */

@@ -137,8 +137,17 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     body.fill(scratch);
     const reuse = this.#attempts.reuse(isIdempotent(head.method) ? ANY : CERTAIN);
     const connectLimitMs = this.#attempts.connectLimitMs(rule?.requestMs ?? 0);
+    const timeoutMs = rule && (rule.backendRequestMs || rule.requestMs);
     const stream = connector.open(
-      { head, chunk: scratch, reuse, namespace: rule?.namespace, connectLimitMs, sender: exchange },
+      {
+        head,
+        chunk: scratch,
+        reuse,
+        namespace: rule?.namespace,
+        connectLimitMs,
+        timeoutMs,
+        sender: exchange,
+      },
       this,
     );
     this.stream = stream;
