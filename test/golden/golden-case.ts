@@ -24,6 +24,7 @@ interface CaseOptions {
   readonly nginxConfigMap?: string;
   /** Objects are not checked as the API server would: an older CRD let them through. */
   readonly invalid?: boolean;
+  readonly allowsExternalNames?: boolean;
   readonly defaults?: Partial<ClassParameters>;
   /** The GeoIP databases that the configuration file names. */
   readonly geoDatabases?: readonly GeoDatabase[];
@@ -73,6 +74,7 @@ export function runCase(
 ): Translation {
   const settings = testSettings({
     defaults: { ...DEFAULT_CLASS_PARAMETERS, ...options.defaults },
+    ...(options.allowsExternalNames === true && { allowsExternalNames: true }),
     ...(options.geoDatabases && { names: { ...testSettings().names, geoDatabases: options.geoDatabases } }),
     ...(options.nginxConfigMap !== undefined && {
       ingress: { ...testSettings().ingress, nginxConfigMap: options.nginxConfigMap },

@@ -21,7 +21,7 @@ export function toUpstream(request: UpstreamRequest, { backendTls, ...sources }:
   const { key, protocol, target } = request;
   const common = { key, protocol, connectTimeoutMs: CONNECT_TIMEOUT_MS, ...request.settings } as const;
   if (target.backend) return { ...common, ...ofBackend(target, sources) };
-  const endpoints = endpointsOf(request, sources);
+  const endpoints = { ...endpointsOf(request, sources), ...externalNameOf(request, sources) };
   if (!request.allowsTls) return { ...common, ...endpoints };
   // Where TLS cannot be made as it has to be nothing may be sent, least of all in clear text.
   if (target.fault !== undefined) {
@@ -46,6 +46,15 @@ function endpointsOf(
     endpoints: selectEndpoints(target, { ...sources, followsRollouts: true }),
     versions: selectVersions(target, sources),
   };
+}
+
+/** The name lets the engine tell a changed DNS response, which ends no session, from a changed Service. */
+function externalNameOf(
+  { protocol }: UpstreamRequest,
+  { service }: EndpointSources,
+): Pick<Upstream, 'externalName'> {
+  if (protocol !== 'stream' || service?.spec.type !== 'ExternalName') return {};
+  return { externalName: service.spec.externalName ?? '' };
 }
 
 /** The addresses that stand for the whole Service. Undefined if its pods are dialled. */

@@ -17,6 +17,8 @@ export interface Upstream extends BackendSettings {
    * is ready, which ends no version.
    */
   readonly versions?: readonly string[];
+  /** For `stream`: the name of the ExternalName Service whose addresses are the endpoints. */
+  readonly externalName?: string;
   readonly tls?: UpstreamTls;
   /**
    * Set if no request may be sent, for example because the BackendTLSPolicy is unusable. Requests get this

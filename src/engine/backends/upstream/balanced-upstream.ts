@@ -17,7 +17,10 @@ import type { EndpointStates } from './endpoint-states.js';
 import { type Watched, WatchedEndpoints } from './watched-endpoints.js';
 
 /** The members common to all kinds of connector. */
-export type Connector = Pick<EndpointConnector, 'endpoint' | 'reachability' | 'retire' | 'close'>;
+export interface Connector extends Pick<EndpointConnector, 'endpoint' | 'reachability' | 'retire' | 'close'> {
+  /** DNS no longer returns the address. Returns true if it still has sessions, which continue until `retire`. */
+  unlist?(): boolean;
+}
 
 /**
  * Creates the connector to an endpoint in the protocol of its upstream. `report`, if defined, receives the
@@ -57,6 +60,8 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
   readonly #stateOf = new Map<C, EndpointState>();
   /** The rotation of an upstream without per-endpoint state. */
   #pickers: Rotations<C> = { near: undefined, far: undefined };
+  /** The connectors whose address has left the DNS response, while they have sessions. */
+  #unlisted: readonly C[] = NONE;
   readonly #byAddress = new Map<string, C>();
   #unavailable: Unavailable | undefined;
 
@@ -116,7 +121,8 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
       this.#byAddress.clear();
     }
     this.endpointWaitMs = endpointWaitMsOf(state);
-    this.#rebuild(state);
+    const { externalName } = state.upstream;
+    this.#rebuild(state, externalName !== undefined && externalName === before.upstream.externalName);
   }
 
   choose(
@@ -158,7 +164,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     this.#byAddress.clear();
   }
 
-  #rebuild({ upstream, tls, fault }: UpstreamState): void {
+  #rebuild({ upstream, tls, fault }: UpstreamState, isSameName = false): void {
     this.#unavailable = unavailabilityOf(upstream, fault);
     const gone = new Map(this.#byAddress);
     const connectors: C[] = [];
@@ -184,8 +190,9 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     }
     for (const [address, connector] of gone) {
       if (this.#byAddress.get(address) === connector) this.#byAddress.delete(address);
-      this.#giveUp(connector);
+      this.#releaseState(connector);
     }
+    this.#retireOrUnlist(gone.values(), isSameName && !upstream.refusal && fault === undefined);
     this.endpointCount = connectors.length;
     if (this.#watched) this.#watched.replace(watched);
     else this.#divide(connectors, upstream);
@@ -221,15 +228,28 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return connector;
   }
 
-  #giveUp(connector: C): void {
+  /** A changed DNS response ends no session, because the server behind the former address usually keeps running. */
+  #retireOrUnlist(gone: Iterable<C>, isChangeOfDns: boolean): void {
+    const stillUnlisted = this.#unlisted.filter(
+      (one) => this.#byAddress.get(addressOf(one.endpoint)) !== one,
+    );
+    const unlisted: C[] = [];
+    for (const connector of [...stillUnlisted, ...gone]) {
+      if (isChangeOfDns && connector.unlist?.() === true) unlisted.push(connector);
+      else connector.retire();
+    }
+    this.#unlisted = unlisted.length > 0 ? unlisted : NONE;
+  }
+
+  #releaseState(connector: C): void {
     const state = this.#stateOf.get(connector);
     if (state) this.#states.release(state);
     this.#stateOf.delete(connector);
-    connector.retire();
   }
 
   #retireAll(): void {
-    for (const connector of this.#byAddress.values()) this.#giveUp(connector);
+    for (const connector of this.#byAddress.values()) this.#releaseState(connector);
+    this.#retireOrUnlist(this.#byAddress.values(), false);
   }
 }
 
@@ -249,6 +269,7 @@ function stillGood<C extends Connector>(
 
 /** Enough for three attempts to connect. The list is no longer updated, and other pods may get its addresses. */
 const DRAIN_MS = 15_000;
+const NONE: readonly never[] = [];
 const NO_ENDPOINT: Unavailable = { status: 503, reason: 'the upstream has no endpoint' };
 
 function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavailable | undefined {

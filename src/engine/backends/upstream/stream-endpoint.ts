@@ -24,7 +24,8 @@ export class StreamEndpoint implements Connector {
   readonly #users = new Set<EndpointUser>();
   readonly #onIdle: (endpoint: StreamEndpoint) => void;
   readonly #onRetired: (endpoint: StreamEndpoint) => void;
-  #retired = false;
+  /** `unlisted` and `removed` get no new users, and the users of `removed` have been notified. */
+  #state: 'listed' | 'unlisted' | 'removed' = 'listed';
 
   constructor(
     reached: Pick<StreamEndpoint, 'endpoint' | 'tls' | 'connectTimeoutMs'> & {
@@ -53,19 +54,26 @@ export class StreamEndpoint implements Connector {
 
   remove(user: EndpointUser): void {
     if (this.#users.delete(user)) this.report?.end();
-    if (this.#retired && this.#users.size === 0) this.#onIdle(this);
+    if (this.#state !== 'listed' && this.#users.size === 0) this.#onIdle(this);
+  }
+
+  unlist(): boolean {
+    if (this.#state === 'listed') {
+      this.#state = 'unlisted';
+      if (this.#users.size > 0) this.#onRetired(this);
+    }
+    return this.#users.size > 0;
   }
 
   retire(): void {
-    if (this.#retired) return;
-    this.#retired = true;
-    if (this.#users.size === 0) return;
-    this.#onRetired(this);
+    if (this.#state === 'removed') return;
+    this.unlist();
+    this.#state = 'removed';
     for (const user of [...this.#users]) user.onEndpointGone();
   }
 
   revive(report?: EndpointReport): void {
-    this.#retired = false;
+    this.#state = 'listed';
     const before = this.report;
     this.report = report;
     for (const user of this.#users) {
@@ -77,7 +85,7 @@ export class StreamEndpoint implements Connector {
 
   close(): void {
     // Relays and sessions are closed by their owners, regardless of their endpoints.
-    this.#retired = true;
+    this.#state = 'removed';
   }
 }
 

@@ -94,6 +94,51 @@ describe('StreamRelays', () => {
     await responses();
   });
 
+  describe('to an ExternalName Service', () => {
+    const resolveTo = (ports: readonly number[], externalName = 'db.example.test'): void => {
+      services.upstreams.apply([streamUpstream(KEY, ports, { externalName })], new Map());
+    };
+
+    beforeEach(() => {
+      resolveTo([origin.port]);
+    });
+
+    it('keeps a relay through every change of the DNS response', async () => {
+      for (const ports of [[1], [], [origin.port], [origin.port, 1], [1]]) {
+        resolveTo(ports);
+        services.pass(120_000);
+        await responses();
+      }
+    });
+
+    for (const [change, apply] of [
+      [
+        'gets another name',
+        () => {
+          resolveTo([1], 'other.example.test');
+        },
+      ],
+      [
+        'gets another type',
+        () => {
+          services.upstreams.apply([streamUpstream(KEY, [1])], new Map());
+        },
+      ],
+      [
+        'is no longer used',
+        () => {
+          services.upstreams.apply([], new Map());
+        },
+      ],
+    ] as const)
+      it(`ends a relay to a former address a minute after the Service ${change}`, async () => {
+        resolveTo([1]);
+        apply();
+        services.pass(61_000);
+        await until(() => client.closed);
+      });
+  });
+
   it('has no idle timeout', async () => {
     services.pass(24 * 3_600_000);
     await responses();
