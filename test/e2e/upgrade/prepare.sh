@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 set -eu
-commit=9dde027dbb50a1f873c1e454bcbc3a6bdf222ac8 # 0.6.0
+commit=9b78b3002b00ce909814877105125bd1880ab096 # 0.7.0
 cd "$(dirname "$0")/../../.."
 out=build/previous-release
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
