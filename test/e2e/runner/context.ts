@@ -22,10 +22,10 @@ export class Context {
     readonly folder: string,
     readonly namespace: string,
     readonly variables: ReadonlyMap<string, string>,
-    results: string,
+    state: string,
   ) {
     // A kubeconfig of its own, so that objects without a namespace get that of the case, and others keep theirs.
-    this.kubeconfig = join(results, `${namespace}.kubeconfig`);
+    this.kubeconfig = join(state, `${namespace}.kubeconfig`);
     const tools = join(repository, 'test', 'e2e', 'tools', 'bin');
     this.environment = {
       ...process.env,

@@ -1,4 +1,4 @@
-/** Runs the cases of one suite. The process lives inside the cluster's network; main.ts starts it. */
+/** `inside.ts SUITE CASE…` runs cases of one suite. The process lives inside the cluster's network; main.ts starts it. */
 import { join, relative } from 'node:path';
 
 import { repository } from './cluster.js';
@@ -9,7 +9,7 @@ import { endBackground, execute } from './execute.js';
 import { FOUNDATION, readCases, readStep, readSteps, type Case } from './steps.js';
 
 const root = join(repository, 'test', 'e2e');
-const [, , suite = 'cases'] = process.argv;
+const [, , suite = 'cases', ...names] = process.argv;
 const state = process.env['STATE'] ?? '';
 const results = process.env['RESULTS'] ?? join(repository, 'build', 'e2e');
 
@@ -26,7 +26,7 @@ function contextOf(test: Case): Context {
     ['STATE', state],
     ['FIXTURES', join(root, 'fixtures')],
   ]);
-  return new Context(test.folder, namespace, variables, results);
+  return new Context(test.folder, namespace, variables, state);
 }
 
 async function prepare(context: Context): Promise<void> {
@@ -81,7 +81,8 @@ async function runCase(test: Case): Promise<boolean> {
 async function main(): Promise<number> {
   let passed = 0;
   let failed = 0;
-  for (const test of await readCases(join(root, suite), process.env['CASES'])) {
+  const cases = await readCases(join(root, suite));
+  for (const test of cases.filter(({ name }) => names.includes(name))) {
     if (await runCase(test)) passed++;
     else if (++failed > 0 && test.name.startsWith(FOUNDATION)) break;
   }

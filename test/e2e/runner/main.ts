@@ -1,14 +1,16 @@
-/** `make e2e`: runs each suite of cases in a cluster of its own. */
+/** `make e2e`: runs the suites side by side, each in clusters of its own. */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { Cluster, repository } from './cluster.js';
-import { run, type Output } from './command.js';
-import { readCases } from './steps.js';
+import { run } from './command.js';
+import { assignCases, type Case, readCases } from './steps.js';
 
 /** A folder of test/e2e. */
 interface Suite {
   readonly name: string;
+  /** How many clusters share its cases. */
+  readonly clusters: number;
   /** The script that builds what only this suite needs. */
   readonly build?: string;
 }
@@ -19,12 +21,13 @@ interface Counts {
 }
 
 const SUITES: readonly Suite[] = [
-  { name: 'cases' },
-  { name: 'upgrade', build: 'test/e2e/upgrade/prepare.sh' },
-  { name: 'addons', build: 'hack/addons/build.sh' },
+  { name: 'cases', clusters: Number(process.env['CLUSTERS'] ?? 3) },
+  { name: 'upgrade', clusters: 1, build: 'test/e2e/upgrade/prepare.sh' },
+  { name: 'addons', clusters: 1, build: 'hack/addons/build.sh' },
 ];
 /** The exit code of a build whose sources are not available. */
 const SKIPPED = 77;
+const NOTHING: Counts = { passed: 0, failed: 0 };
 const ONE_FAILURE: Counts = { passed: 0, failed: 1 };
 
 const results = join(repository, 'build', 'e2e');
@@ -33,50 +36,74 @@ function print(text: string): void {
   process.stdout.write(text);
 }
 
-/** Builds run at the lowest priority beside earlier suites, whose cases mostly wait. */
-async function startBuild({ build }: Suite): Promise<Output | undefined> {
-  return build === undefined ? undefined : run(['nice', '-n', '19', join(repository, build)]);
+function sum(all: readonly Counts[]): Counts {
+  return all.reduce((a, b) => ({ passed: a.passed + b.passed, failed: a.failed + b.failed }), NOTHING);
 }
 
-async function runSuite({ name, build = '' }: Suite, built: Output | undefined): Promise<Counts> {
+async function runCases(cluster: Cluster, suite: string, cases: readonly Case[]): Promise<Counts> {
+  if (cases.length === 0) return NOTHING;
+  const inner = [join(import.meta.dirname, 'inside.ts'), suite, ...cases.map(({ name }) => name)];
+  const { stdout } = await run(cluster.inside([process.execPath, '--import', 'tsx', ...inner]), {
+    cwd: repository,
+    env: {
+      ...process.env,
+      KUBECONFIG: cluster.kubeconfig(),
+      // kubectl keys its discovery cache by the server's address, which all test clusters have in common.
+      KUBECACHEDIR: join(cluster.state, 'kubectl-cache'),
+      STATE: cluster.state,
+      RESULTS: results,
+    },
+    onOutput: print,
+  });
+  // The cases count themselves, unless their process ended early.
+  const [, passed, failed] = /^\w+: (\d+) passed, (\d+) failed$/m.exec(stdout) ?? [];
+  return passed === undefined ? ONE_FAILURE : { passed: Number(passed), failed: Number(failed) };
+}
+
+async function runSuite({ name, clusters: count, build }: Suite): Promise<Counts> {
+  const cases = await readCases(join(repository, 'test', 'e2e', name), process.env['CASES']);
+  if (cases.length === 0) return NOTHING;
+  // A build has the lowest priority, so that it delays no case of another suite.
+  const built = build === undefined ? undefined : await run(['nice', '-n', '19', join(repository, build)]);
   if (built?.code === SKIPPED) {
     console.log(`SKIPPED ${name}: ${built.stdout.trim()}`);
-    return { passed: 0, failed: 0 };
+    return NOTHING;
   }
   if (built && built.code !== 0)
     throw new Error(`${build} ended with ${built.code}\n${built.stdout}${built.stderr}`);
-  const cluster = await Cluster.start(join(results, name), print);
+  const { shares, last } = assignCases(cases, count);
+  const clusters: Cluster[] = [];
   try {
-    const inner = join(import.meta.dirname, 'inside.ts');
-    const { stdout } = await run(cluster.inside([process.execPath, '--import', 'tsx', inner, name]), {
-      cwd: repository,
-      env: { ...process.env, KUBECONFIG: cluster.kubeconfig(), STATE: cluster.state, RESULTS: results },
-      onOutput: print,
-    });
-    // The cases count themselves, unless their process ended early.
-    const [, passed, failed] = /^\w+: (\d+) passed, (\d+) failed$/m.exec(stdout) ?? [];
-    return passed === undefined ? ONE_FAILURE : { passed: Number(passed), failed: Number(failed) };
+    const running: Promise<Counts>[] = [];
+    for (const [index, share] of shares.entries()) {
+      const cluster = await Cluster.start(join(results, index === 0 ? name : `${name}-${index}`), print);
+      clusters.push(cluster);
+      running.push(runCases(cluster, name, share));
+    }
+    const counts = await Promise.all(running);
+    return sum([...counts, await runCases(clusters[0]!, name, last)]);
   } finally {
-    await cluster.stop();
+    await Promise.all(clusters.map((cluster) => cluster.stop()));
   }
+}
+
+/** One suite after the other. */
+async function runSuites(suites: readonly Suite[]): Promise<Counts> {
+  const counts: Counts[] = [];
+  for (const suite of suites)
+    counts.push(
+      await runSuite(suite).catch((error: unknown) => {
+        console.error(error);
+        return ONE_FAILURE;
+      }),
+    );
+  return sum(counts);
 }
 
 await rm(results, { recursive: true, force: true });
 await mkdir(results, { recursive: true });
-const selected: { readonly suite: Suite; readonly built: Promise<Output | undefined> }[] = [];
-for (const suite of SUITES) {
-  const cases = await readCases(join(repository, 'test', 'e2e', suite.name), process.env['CASES']);
-  if (cases.length > 0) selected.push({ suite, built: startBuild(suite) });
-}
-let [passed, failed] = [0, 0];
-for (const { suite, built } of selected) {
-  console.log(`suite ${suite.name}`);
-  const counts = await runSuite(suite, await built).catch((error: unknown) => {
-    console.error(error);
-    return ONE_FAILURE;
-  });
-  passed += counts.passed;
-  failed += counts.failed;
-}
+const { passed, failed } = sum(
+  await Promise.all([runSuites(SUITES.slice(0, 1)), runSuites(SUITES.slice(1))]),
+);
 console.log(`${passed} passed, ${failed} failed`);
 process.exit(failed === 0 && passed > 0 ? 0 : 1);

@@ -2,22 +2,22 @@
 commands:
   - run: fault cut
   - run: |
-      kubectl -n trickster-gateway get pods -l app.kubernetes.io/name=trickster-gateway -o name | sort >/tmp/e2e-before
-      kubectl -n trickster-gateway delete "$(head -1 /tmp/e2e-before)" --wait=false
+      kubectl -n trickster-gateway get pods -l app.kubernetes.io/name=trickster-gateway -o name | sort >${STATE}/e2e-before
+      kubectl -n trickster-gateway delete "$(head -1 ${STATE}/e2e-before)" --wait=false
   - run: |
-      new=$(kubectl -n trickster-gateway get pods -l app.kubernetes.io/name=trickster-gateway -o name | sort | comm -13 /tmp/e2e-before - | head -1)
+      new=$(kubectl -n trickster-gateway get pods -l app.kubernetes.io/name=trickster-gateway -o name | sort | comm -13 ${STATE}/e2e-before - | head -1)
       kubectl -n trickster-gateway wait --for=jsonpath='{.status.phase}'=Running "$new" --timeout=10s
-      echo "$new" >/tmp/e2e-new
+      echo "$new" >${STATE}/e2e-new
     retry: true
     timeout: 60
   - run: |
       for i in $(seq 10); do
         sleep 1
-        kubectl -n trickster-gateway get "$(cat /tmp/e2e-new)" -o jsonpath='{.status.conditions[?(@.type=="Ready")].status}'
+        kubectl -n trickster-gateway get "$(cat ${STATE}/e2e-new)" -o jsonpath='{.status.conditions[?(@.type=="Ready")].status}'
       done
     reject: ['True']
   - run: fault clear
-  - run: kubectl -n trickster-gateway wait --for=condition=Ready "$(cat /tmp/e2e-new)" --timeout=60s
+  - run: kubectl -n trickster-gateway wait --for=condition=Ready "$(cat ${STATE}/e2e-new)" --timeout=60s
     timeout: 70
   - run: kubectl -n trickster-gateway rollout status deployment/trickster-gateway --timeout=90s
     timeout: 100

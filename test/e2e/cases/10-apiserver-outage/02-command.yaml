@@ -2,15 +2,15 @@ commands:
   - run: request "http://$(address)/" --host before.$CASE.test --at every --status 200
     retry: true
     timeout: 15
-  - run: address >/tmp/e2e-address
-  - run: load "http://$(cat /tmp/e2e-address)/" --host shop.$CASE.test --rate 100
+  - run: address >${STATE}/e2e-address
+  - run: load "http://$(cat ${STATE}/e2e-address)/" --host shop.$CASE.test --rate 100
     background: load
   - run: sleep 2
   - run: fault apiserver-stop
   - run: sleep 60
     timeout: 70
   # Nobody was restarted or taken out meanwhile: traffic does not depend on the API server.
-  - run: request "http://$(cat /tmp/e2e-address)/" --host before.$CASE.test --status 200
+  - run: request "http://$(cat ${STATE}/e2e-address)/" --host before.$CASE.test --status 200
   # It comes back, but for the product only after objects have changed.
   - run: fault cut
   - run: fault apiserver-start

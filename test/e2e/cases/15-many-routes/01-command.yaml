@@ -1,6 +1,6 @@
 # 200 routes at once: status is written in bounds, counts are right, and all of them are taken back.
 commands:
-  - run: date +%s >/tmp/e2e-since
+  - run: date +%s >${STATE}/e2e-since
   - run: |
       for i in $(seq 200); do
         echo "
@@ -23,7 +23,7 @@ commands:
     timeout: 30
   - run: for i in 1 100 200; do request "http://$(address)/" --host r$i.$CASE.test --at leader --status 200; done
   # At most two writes for each route, those of the Gateway included.
-  - run: sleep 3 && [ "$(status-writes "$(cat /tmp/e2e-since)")" -le 400 ]
+  - run: sleep 3 && [ "$(status-writes "$(cat ${STATE}/e2e-since)")" -le 400 ]
   - run: k delete httproutes -l many --wait=false >/dev/null
     timeout: 120
   - run: k get gateway edge -o jsonpath='{.status.listeners[0].attachedRoutes}' | grep -x 0

@@ -1,7 +1,7 @@
 commands:
   - run: |
       node -e '
-        const service = JSON.parse(require("fs").readFileSync("/tmp/e2e-service.json", "utf8"));
+        const service = JSON.parse(require("fs").readFileSync("${STATE}/e2e-service.json", "utf8"));
         const { name, namespace, labels } = service.metadata;
         const ports = service.spec.ports.map(({ nodePort, ...port }) => port);
         const spec = { type: "LoadBalancer", selector: service.spec.selector, ports };

@@ -1,14 +1,14 @@
 # A Gateway that goes to another controller's class is served no more, and nobody of ours writes to it again.
 commands:
-  - run: address >/tmp/e2e-address
+  - run: address >${STATE}/e2e-address
     retry: true
     timeout: 15
-  - run: request "http://$(cat /tmp/e2e-address)/" --host shop.$CASE.test --status 200
+  - run: request "http://$(cat ${STATE}/e2e-address)/" --host shop.$CASE.test --status 200
     retry: true
     timeout: 15
   - run: k patch gateway edge --type merge -p '{"spec":{"gatewayClassName":"'$CASE'-other"}}'
   # 404 where another Gateway has the port, else nobody listens there.
-  - run: if request "http://$(cat /tmp/e2e-address)/" --host shop.$CASE.test --status 200; then exit 1; fi
+  - run: if request "http://$(cat ${STATE}/e2e-address)/" --host shop.$CASE.test --status 200; then exit 1; fi
     retry: true
     timeout: 10
   - run: |
@@ -22,7 +22,7 @@ commands:
     retry: true
     timeout: 10
   - run: k patch gateway edge --type merge -p '{"spec":{"gatewayClassName":"trickster"}}'
-  - run: request "http://$(cat /tmp/e2e-address)/" --host shop.$CASE.test --status 200
+  - run: request "http://$(cat ${STATE}/e2e-address)/" --host shop.$CASE.test --status 200
     retry: true
     timeout: 15
   - run: kubectl delete gatewayclass $CASE-other --wait=false

@@ -4,7 +4,7 @@ commands:
     retry: true
     timeout: 30
   - run: |
-      cd /tmp
+      cd "$STATE"
       kubectl -n trickster-gateway get pods -o name >e2e-pods
       name=$(kubectl -n trickster-gateway get deployment trickster-gateway \
         -o jsonpath='{.spec.template.spec.volumes[?(@.name=="config")].configMap.name}')
@@ -19,8 +19,8 @@ commands:
     retry: true
     timeout: 120
   - run: |
-      kubectl replace -f /tmp/e2e-config.yaml
-      kubectl -n trickster-gateway get pods -o name | diff /tmp/e2e-pods -
+      kubectl replace -f ${STATE}/e2e-config.yaml
+      kubectl -n trickster-gateway get pods -o name | diff ${STATE}/e2e-pods -
   - run: |
       for replica in $(replicas); do
         curl -s -o /dev/null -w '%{http_code}\n' -H "Host: shop.$CASE.test" -d 0123456789 "http://$replica/" | grep -x 200

@@ -10,6 +10,6 @@ commands:
   # Both have it in memory, and Redis has it.
   - run: |
       request "http://any/page?cc=max-age=600&set=Cache-Tag:product-7" --host shop.$CASE.test --at every \
-        --response-header 'x-trickster-result=status=hit' >/tmp/e2e-shared-page
+        --response-header 'x-trickster-result=status=hit' >${STATE}/e2e-shared-page
     retry: true
     timeout: 30

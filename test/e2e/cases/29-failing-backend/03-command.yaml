@@ -3,12 +3,12 @@ commands:
   - run: |
       k scale deployment/origin --replicas=3
       k rollout status deployment/origin --timeout=60s
-      k get pod -l app=origin -o jsonpath='{.items[0].metadata.name} {.items[0].status.podIP}' >/tmp/e2e-failing-pod
+      k get pod -l app=origin -o jsonpath='{.items[0].metadata.name} {.items[0].status.podIP}' >${STATE}/e2e-failing-pod
   - run: |
-      read -r pod ip </tmp/e2e-failing-pod || true
+      read -r pod ip <${STATE}/e2e-failing-pod || true
       request "http://$ip:8080/?always=500" --status 500
   - run: |
-      read -r pod ip </tmp/e2e-failing-pod || true
+      read -r pod ip <${STATE}/e2e-failing-pod || true
       for turn in 1 2 3 4 5 6; do
         answer=$(request "http://any/" --host shop.$CASE.test --at every --status 200)
         case $answer in *"$pod"*) exit 1 ;; esac
@@ -16,10 +16,10 @@ commands:
     retry: true
     timeout: 60
   - run: |
-      read -r pod ip </tmp/e2e-failing-pod || true
+      read -r pod ip <${STATE}/e2e-failing-pod || true
       request "http://$ip:8080/?always=200" --status 200
   - run: |
-      read -r pod ip </tmp/e2e-failing-pod || true
+      read -r pod ip <${STATE}/e2e-failing-pod || true
       request "http://any/" --host shop.$CASE.test --at every --status 200 | grep "$pod"
     retry: true
     timeout: 60
