@@ -8,24 +8,14 @@ RUN_TYPESCRIPT := $(NODE) --import ./hack/register-typescript.mjs
 export TRICKSTER_WARM_UP ?= 0s
 WITH_WARM_UP := env -u TRICKSTER_WARM_UP
 
+# A line `##@ GROUP` sets the group of the targets that follow it in its file.
 .PHONY: help
-help: ## list the commands
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sort | awk -F ':.*## ' '{printf "  make %-14s %s\n", $$1, $$2}'
+help:
+	@awk -F ':.*## ' 'FNR == 1 { group = "Other" } /^##@ / { group = substr($$0, 5) } \
+	  /^[a-z0-9-]+:.*## / { if (!(group in rows)) order[count++] = group; rows[group] = rows[group] sprintf("  make %-21s %s\n", $$1, $$2) } \
+	  END { for (i = 0; i < count; i++) printf "%s%s\n%s", i ? "\n" : "", order[i], rows[order[i]] }' $(MAKEFILE_LIST)
 
-# npm writes this file last, so it is as old as the installation.
-node_modules/.package-lock.json: package.json package-lock.json
-	BUILT_BY_MAKE=1 npm ci --no-audit --no-fund --loglevel=error
-	@touch $@
-
-.PHONY: install
-install: node_modules/.package-lock.json ## install the dependencies
-
-dist/.built: node_modules/.package-lock.json tsconfig.json tsconfig.build.json $(wildcard hack/bundle-*.mjs) $(shell find src controllers dashboard -type f)
-	npm run --silent build
-	@touch $@
-
-.PHONY: build
-build: dist/.built ## compile to dist/
+##@ Everyday work
 
 .PHONY: run
 run: build ## start the standalone sample of examples/standalone
@@ -36,27 +26,42 @@ run: build ## start the standalone sample of examples/standalone
 test: build ## types, unit and golden tests, and an integration test of every feature
 	@$(RUN_TYPESCRIPT) hack/test.ts basic
 
-.PHONY: test-all
-test-all: build ## also stress tests and the repeats over protocols and transports; ONLY=extended omits `make test`; COVERAGE=1
-	@$(RUN_TYPESCRIPT) hack/test.ts $(or $(ONLY),all)
+.PHONY: check
+check: install ## before a commit: types, and lint and unit tests of the changed files; BASE=commit
+	@npx --no-install tsx hack/check.ts
 
 .PHONY: lint
 lint: install ## formatting, lint rules, layer boundaries and dead code
 	@$(RUN_TYPESCRIPT) hack/lint.ts
 
-.PHONY: check
-check: install ## before a commit: types, and lint and unit tests of the changed files; BASE=commit
-	@npx --no-install tsx hack/check.ts
-
 .PHONY: format
 format: install ## format every file
 	@npm run --silent format
 
-.PHONY: measure-scale
-measure-scale: build ## measure the cost of a change by number of routes; SIZES="1000 5000" INPUTS="files cluster kube-apiserver"
-	@npx --no-install tsx hack/bench/scale/main.ts
+.PHONY: test-all
+test-all: build ## also stress tests and the repeats over protocols and transports; ONLY=extended omits `make test`; COVERAGE=1
+	@$(RUN_TYPESCRIPT) hack/test.ts $(or $(ONLY),all)
 
-include $(wildcard mk/*.mk)
+.PHONY: build
+build: dist/.built ## compile to dist/
+
+.PHONY: install
+install: node_modules/.package-lock.json ## install the dependencies
+
+# npm writes this file last, so it is as old as the installation.
+node_modules/.package-lock.json: package.json package-lock.json
+	BUILT_BY_MAKE=1 npm ci --no-audit --no-fund --loglevel=error
+	@touch $@
+
+dist/.built: node_modules/.package-lock.json tsconfig.json tsconfig.build.json $(wildcard hack/bundle-*.mjs) $(shell find src controllers dashboard -type f)
+	npm run --silent build
+	@touch $@
+
+# The order of the files is the order of the groups in `make help`.
+include $(addprefix mk/,$(addsuffix .mk,apis cluster apps chaos bench package))
+include $(filter-out $(MAKEFILE_LIST),$(wildcard mk/*.mk))
+
+##@ Other programs
 
 .PHONY: test-nginx
 test-nginx: install ## compare snippets with nginx (Debian: nginx, libnginx-mod-http-headers-more-filter)

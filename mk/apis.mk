@@ -1,5 +1,7 @@
 # Schemas of src/control-plane/apis: what is generated from them, and what they are compared with.
 
+##@ Generated files
+
 .PHONY: crds
 crds: install ## write crds/ from the schemas of our own kinds
 	@npx --no-install tsx hack/generate-crds.ts

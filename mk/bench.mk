@@ -1,5 +1,7 @@
 # Speed beside other proxies, and long runs. Needs Linux with two cores; installs its peers from Debian and PyPI.
 
+##@ Measurements
+
 .PHONY: bench
 bench: build ## compare speed with peers; SCENARIOS=… ROUNDS=n CONTENDERS=… TRANSPORT=net RATE=n
 	@npx --no-install tsx hack/bench/main.ts $(SCENARIOS)
@@ -22,6 +24,8 @@ bench-engine: install ## JavaScript of one request, without a kernel; TARGETS=�
 TINY_SOCKETS := net.ipv4.tcp_wmem="4096 4096 8192" net.ipv4.tcp_rmem="4096 32768 65536"
 # With these, bodies of 100 kB meet backpressure, and bodies of several MB still pass quickly.
 SMALL_SOCKETS := net.ipv4.tcp_wmem="4096 16384 49152" net.ipv4.tcp_rmem="4096 98304 98304"
+
+##@ Stress tests and models
 
 .PHONY: stress
 stress: install ## the stress tests, long; STRESS_{REQUESTS,CONNECTIONS,DEATHS,CLUSTERS,SEED}=n ZERO_LOSS_SECONDS=n
@@ -55,6 +59,12 @@ stress-control-plane: install ## two replicas under random edits and faults, sim
 .PHONY: soak
 soak: build ## churn, aborts, certificate rotation; MINUTES=30 SEED=n
 	@npx --no-install tsx hack/stress/soak.ts
+
+##@ Measurements
+
+.PHONY: measure-scale
+measure-scale: build ## measure the cost of a change by number of routes; SIZES="1000 5000" INPUTS="files cluster kube-apiserver"
+	@npx --no-install tsx hack/bench/scale/main.ts
 
 .PHONY: measure-waf
 measure-waf: build ## how much ordinary prose the default firewall refuses; MESSAGES=n RULE_SET=DIR

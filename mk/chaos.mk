@@ -1,3 +1,5 @@
+##@ Stress tests and models
+
 .PHONY: chaos
 chaos: install chaos-settings ## pods fail under traffic, beside nginx and HAProxy; CHAOS_ROUNDS=1 CHAOS_FAULT_MS=3000 STRESS_SEED=n
 	@unshare --net sh -c 'ip link set lo up && $(NODE) --import ./hack/register-typescript.mjs hack/stress/chaos/main.ts'

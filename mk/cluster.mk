@@ -2,6 +2,8 @@
 
 TSX := npx --no-install tsx
 
+##@ Clusters and upgrades
+
 .PHONY: cluster
 cluster: install ## build the test cluster's binaries
 	hack/cluster/build.sh
@@ -25,6 +27,8 @@ conformance-doc: install ## write docs/reference/conformance.md from the last ru
 .PHONY: e2e
 e2e: build cluster helm ## deploy and test the product in a test cluster; CASES=…
 	@$(WITH_WARM_UP) $(TSX) test/e2e/runner/main.ts
+
+##@ Other programs
 
 .PHONY: test-traefik
 test-traefik: install cluster ## compare converted routes with Traefik in a test cluster; needs micromamba; STRESS_{SITES,SEED}=n

@@ -2,6 +2,8 @@
 
 AIOQUIC := build/aioquic-1.7.2
 
+##@ Other programs
+
 .PHONY: check-http3
 check-http3: build $(AIOQUIC) ## HTTP/3 with gtlsclient (ngtcp2-client), aioquic and Chromium; CONNECTIONS=600
 	@PYTHONPATH=$(AIOQUIC) $(RUN_TYPESCRIPT) hack/http3/main.ts

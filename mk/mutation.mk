@@ -4,6 +4,8 @@ hack/mutation/node_modules/.package-lock.json: hack/mutation/package.json hack/m
 	npm ci --prefix hack/mutation --ignore-scripts --no-audit --no-fund --loglevel=error
 	@touch $@
 
+##@ Stress tests and models
+
 .PHONY: mutation
 mutation: install hack/mutation/node_modules/.package-lock.json ## mutate the code for access, sharing and purging; FILES=… INCREMENTAL=1 JOBS=n
 	@$(NODE) hack/mutation/run.mjs

@@ -4,9 +4,13 @@
 sample-certificate: install
 	@$(RUN_TYPESCRIPT) hack/generate-example-certificate.ts
 
+##@ Everyday work
+
 .PHONY: demo
 demo: build sample-certificate ## run the sample with generated traffic, for the dashboard
 	@$(RUN_TYPESCRIPT) hack/demo/main.ts
+
+##@ Other programs
 
 .PHONY: check-dashboard
 check-dashboard: build sample-certificate ## test the dashboard in Chromium; SCREENSHOTS=1 saves each view in build/dashboard

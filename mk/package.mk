@@ -1,5 +1,7 @@
 # What is handed out: the npm package, the container image, the Helm chart.
 
+##@ Packages and releases
+
 .PHONY: check-package
 check-package: install ## install the package from a file and from git, and get an answer through it
 	@npx --no-install tsx hack/check-package.ts
@@ -16,9 +18,13 @@ check-image: install ## build the image with buildah and run it without privileg
 helm:
 	@hack/install-tool.sh helm3 helm4 >/dev/null
 
+##@ Generated files
+
 .PHONY: chart
 chart: install ## write what the Helm chart takes from config/ and crds/
 	@npx --no-install tsx hack/generate-chart.ts
+
+##@ Packages and releases
 
 .PHONY: check-chart
 check-chart: install ## lint and render the Helm chart, and compare it with config/default; needs kubectl, and micromamba or Go

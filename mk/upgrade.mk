@@ -1,3 +1,5 @@
+##@ Clusters and upgrades
+
 .PHONY: test-upgrade
 test-upgrade: build ## compare responses with the previous release; ONLY=regex PREVIOUS=checkout STRESS_{SITES,SEED}=n
 	@[ -n "$$PREVIOUS" ] || test/e2e/upgrade/prepare.sh
