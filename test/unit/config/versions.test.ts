@@ -31,6 +31,16 @@ describe('versions', () => {
     expect(/^## (\S+)/m.exec(read('CHANGELOG.md'))?.[1]).to.equal(version);
   });
 
+  it('each release in the changelog begins with a summary of at most five lines', () => {
+    const releases = read('CHANGELOG.md').split(/^## /m).slice(1);
+    // 0.6.0 has no summary.
+    for (const release of releases.slice(0, -1)) {
+      const [title, ...summary] = release.split('\n###')[0]!.split(/\n+/).filter(Boolean);
+      expect(summary.length, title).to.be.within(1, 5);
+    }
+    expect(releases.length).to.be.above(1);
+  });
+
   it('the image has the Node.js that the tests run on', () => {
     expectOnly(devDependencies.node, 'Dockerfile', /^FROM node:([^-\s]+)/gm);
   });
