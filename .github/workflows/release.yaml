@@ -1,14 +1,18 @@
-# Publishes the image and the downloads when a version tag is pushed.
-# Every step before the publication is a command that .ci/run also runs.
+# Publishes the image and the downloads, with signed provenance, when a version tag has passed the release check.
 # Needs the variables REGISTRY and IMAGE_REPOSITORY, and the secrets REGISTRY_USERNAME and REGISTRY_PASSWORD.
 name: release
 on:
   push:
     tags: ['v*']
 permissions:
-  contents: write
+  contents: read
 jobs:
+  check:
+    uses: ./.github/workflows/ci.yaml
+    with: { parts: all }
   release:
+    needs: check
+    permissions: { contents: write, id-token: write, attestations: write }
     runs-on: ubuntu-24.04
     env:
       TAG: ${{ github.ref_name }}
@@ -21,10 +25,8 @@ jobs:
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - run: sudo hack/install-packages.sh
-      # Two tests need user namespaces, and a skip fails here.
-      - run: sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: make lint test-all
       - run: make check-release IMAGE="$REPOSITORY:${TAG#v}"
+      # The release check has used a stand-in for the base image.
       - run: sudo env "PATH=$PATH" make check-image PULL=1
       - uses: docker/setup-qemu-action@v4
       - uses: docker/setup-buildx-action@v4
@@ -33,7 +35,17 @@ jobs:
           registry: ${{ vars.REGISTRY }}
           username: ${{ secrets.REGISTRY_USERNAME }}
           password: ${{ secrets.REGISTRY_PASSWORD }}
-      - run: make publish-image IMAGE="$REPOSITORY:${TAG#v}"
+      - id: image
+        run: |
+          make publish-image IMAGE="$REPOSITORY:${TAG#v}"
+          echo "digest=$(jq -r '."containerimage.digest"' build/image.json)" >>"$GITHUB_OUTPUT"
+      - uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ env.REPOSITORY }}
+          subject-digest: ${{ steps.image.outputs.digest }}
+          push-to-registry: true
+      - uses: actions/attest-build-provenance@v3
+        with: { subject-path: build/release/* }
       - run: make publish-release
         env:
           GH_TOKEN: ${{ github.token }}

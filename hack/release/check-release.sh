@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Verifies build/release and lints the release workflow. Ends with "N passed, N failed".
+# Verifies build/release and lints the workflows. Ends with "N passed, N failed".
 set -uo pipefail
 cd "$(dirname "$0")/../.."
 passed=0 failed=0

@@ -1,0 +1,44 @@
+# Runs .ci/run: the first level for pull requests, and the release check every night and for the release workflow.
+name: ci
+on:
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_call:
+    inputs:
+      parts: { type: string, required: true }
+permissions:
+  contents: read
+concurrency:
+  group: ci-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    # The parts install Debian's packages, and create network and mount namespaces as root.
+    container:
+      image: node:24.24.0-bookworm
+      options: --privileged --init --shm-size=2g
+    env:
+      PARTS: ${{ inputs.parts || (github.event_name == 'schedule' && 'all' || '') }}
+    steps:
+      # The upgrade tests build earlier releases from the history.
+      - uses: actions/checkout@v7
+        with: { fetch-depth: 0, path: gateway, persist-credentials: false }
+      - if: env.PARTS == 'all'
+        uses: actions/checkout@v7
+        with: { repository: http-tests/cache-tests, path: cache-tests, persist-credentials: false }
+      - uses: actions/setup-go@v6
+        with: { go-version: stable, cache-dependency-path: gateway/hack/*/go.sum }
+      - uses: azure/setup-kubectl@v4
+      - uses: mamba-org/setup-micromamba@v2
+        with: { init-shell: none }
+      - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven python3-venv
+      # Two tests need user namespaces, and a skip fails here.
+      - run: sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: CACHE_TESTS=../cache-tests .ci/run
+        working-directory: gateway
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with: { name: logs, path: gateway/build/ci }
