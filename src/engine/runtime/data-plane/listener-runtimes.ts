@@ -21,6 +21,9 @@ interface CompiledServer extends TlsServer {
 /** Few enough to create within a few ms, as OpenSSL parses the certificates of each. */
 const FEW_SERVERS = 4;
 
+/** A client that offers none of these is refused, and `curl --http1.0` offers only the last. */
+const HTTP_ALPN = ['h2', 'http/1.1', 'http/1.0'];
+
 export interface ListenerRuntimeOptions {
   readonly contexts: SecureContexts;
   /**
@@ -93,7 +96,7 @@ export class ListenerRuntimes {
       if (keyPairs.length === 0) throw new Error('all of its certificates are missing');
       // A server that accepts every certificate must not verify any.
       const clients = validation?.mode === 'require' ? { clientCa: validation.caBundle } : {};
-      const alpn = application.type === 'http' ? ['h2', 'http/1.1'] : (tls.parameters?.alpn ?? []);
+      const alpn = application.type === 'http' ? HTTP_ALPN : (tls.parameters?.alpn ?? []);
       const clientCertificate = clientCertificateOf(validation?.mode);
       return new CertificateChoice(keyPairs, (suited) => {
         const context = contexts.server({ keyPairs: suited, ...clients, parameters: tls.parameters });
