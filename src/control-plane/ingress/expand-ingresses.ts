@@ -34,14 +34,14 @@ import { impliedPassthrough } from './implied-passthrough.js';
 import { impliedBodyLimit, impliedHeaders } from './implied-policies.js';
 import { hostUses } from './ingress-routes.js';
 import { withMissingCertificates } from './missing-certificates.js';
-import { NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
+import { type CertificateNames, NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
 import { withOtherNames } from './other-names.js';
 import { withOverrides } from './overridden-annotations.js';
 import { serviceGrants } from './service-grants.js';
 import type { IngressSettings } from './settings.js';
 import { HostSnippets } from './snippets/host-snippets.js';
 import { classForStreams, streamServices } from './stream-services.js';
-import { TrackedObjects, type Services } from './tracked-objects.js';
+import { TrackedObjects } from './tracked-objects.js';
 
 export interface ExpandedCluster {
   readonly cluster: ClusterSnapshot;
@@ -56,6 +56,7 @@ export interface ExpandedCluster {
 export interface ExpanderOptions extends SnippetSupport {
   readonly controllerName: string;
   readonly names?: KnownNames;
+  readonly certificateNames?: CertificateNames;
   /** Set when the result outlives the moment, as in `migrate`: missing endpoints and certificates then change nothing. */
   readonly ignoresState?: boolean;
 }
@@ -148,7 +149,7 @@ export class IngressExpander {
         .flatMap((one) => impliedPassthrough(one, settings.httpsPort, services))
         .flatMap(({ listenerSet, route }) => [listenerSet, route]),
     ];
-    const implied = this.#imply(ingresses, shared, { services, configMaps });
+    const implied = this.#imply(ingresses, shared, { services, secrets, configMaps });
     return {
       tracked: { services, secrets, configMaps },
       ingresses,
@@ -161,7 +162,7 @@ export class IngressExpander {
   #imply(
     claimed: readonly ClaimedIngress[],
     shared: readonly ImpliedObject[],
-    { services, configMaps }: Omit<Tracked, 'secrets'>,
+    { services, secrets, configMaps }: Tracked,
   ): List<ImpliedObject> {
     const namespaces: ExpandedNamespace[] = [];
     const others: (ImpliedObject | undefined)[] = [...shared];
@@ -180,7 +181,7 @@ export class IngressExpander {
       const { nginxBodyBytes } = this.#settings;
       if (first.supportsNginx && nginxBodyBytes !== undefined)
         others.push(impliedBodyLimit(gateway, nginxBodyBytes));
-      for (const expanded of this.#expandNamespaces(ofClass, first.className, services)) {
+      for (const expanded of this.#expandNamespaces(ofClass, first.className, { services, secrets })) {
         const { listenerSet } = expanded;
         namespaces.push(expanded);
         if (listenerSet) others.push(listenerSet, grantForDefault(listenerSet, first.defaultCertificate));
@@ -200,12 +201,13 @@ export class IngressExpander {
   #expandNamespaces(
     ofClass: readonly ClaimedIngress[],
     className: string,
-    services: Services,
+    tracked: Omit<Tracked, 'configMaps'>,
   ): readonly ExpandedNamespace[] {
-    const environment = { hosts: hostUses(ofClass), services };
+    const environment = { hosts: hostUses(ofClass), ...tracked };
     return [...groupBy(ofClass, ({ ingress }) => ingress.metadata.namespace)].map(([namespace, members]) => {
       const key = `${namespace}/${className}`;
-      const expander = this.#namespaces.find(key) ?? new NamespaceExpander(this.#settings);
+      const expander =
+        this.#namespaces.find(key) ?? new NamespaceExpander(this.#settings, this.#options.certificateNames);
       this.#namespaces.set(key, expander);
       return expander.expand(members, environment);
     });

@@ -144,6 +144,42 @@ export function hostsWithout(
   return new Set(hosts.filter((host) => !hasCertificate(host, certificates)));
 }
 
+/**
+ * As in ingress-nginx, a host that `spec.tls` omits gets the first certificate of its Ingress that is valid for it.
+ * @param namesOf returns the DNS names in the certificate of a Secret.
+ */
+export function unlistedCertificates(
+  listed: CertificatesByHost,
+  ingresses: readonly ServedIngress[],
+  namesOf: (secret: string) => readonly string[],
+): CertificatesByHost {
+  const found = new Map<string, readonly string[]>();
+  for (const served of ingresses) {
+    const secrets = (served.ingress.spec.tls ?? []).flatMap(({ secretName }) => secretName ?? []);
+    for (const host of secrets.length > 0 ? hostsWithout(listed, [served]) : []) {
+      if (host === '' || found.has(host)) continue;
+      const secret = secrets.find((one) => namesOf(one).some((name) => name !== '' && covers(name, host)));
+      if (secret !== undefined) found.set(host, [secret]);
+    }
+  }
+  return found;
+}
+
+/** The hostnames of the listeners that serve a host with client certificates. */
+export function ownHandshakesOf(
+  { spec }: ListenerSet,
+  ingresses: readonly ServedIngress[],
+): readonly string[] {
+  const hosts = ingresses.flatMap(({ certificateGuards, hosts: own }) =>
+    certificateGuards ? (own.length > 0 ? own.map(({ host }) => host) : ['']) : [],
+  );
+  if (hosts.length === 0) return [];
+  const hostnames = new Set(spec.listeners.map(({ hostname = '' }) => hostname));
+  return [
+    ...new Set(hosts.flatMap((host) => [host, parentOf(host), ''].find((one) => hostnames.has(one)) ?? [])),
+  ];
+}
+
 /** The listener without a hostname. */
 export const EVERY_HOST = 'every-host';
 

@@ -27,7 +27,7 @@ export interface RouteParts {
   readonly host: IngressHost;
   /** Whether the host has a certificate. */
   readonly isSecure: boolean;
-  /** Whether the host is served over TLS with the default certificate. Clients are not redirected there. */
+  /** Whether the host is served over TLS although `spec.tls` omits it. Clients are not redirected there. */
   readonly hasDefault: boolean;
   /** A trusted proxy may send requests that came by https as plain HTTP. */
   readonly isBehindProxy: boolean;

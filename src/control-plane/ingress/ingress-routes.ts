@@ -57,8 +57,8 @@ export function routesOf(
     /** As in ingress-nginx, a default backend beside rules serves only the hosts of those rules. */
     readonly isStrict: boolean;
     readonly certificates: CertificatesByHost;
-    /** Hosts that have only the default certificate. */
-    readonly unsecured: ReadonlySet<string>;
+    /** Hosts that `spec.tls` omits, but that are served over TLS too. */
+    readonly unsecured: CertificatesByHost;
     readonly uses: Pick<ReadonlyMap<string, HostUse>, 'get'>;
     readonly services: Services;
   },

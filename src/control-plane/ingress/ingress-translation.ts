@@ -1,8 +1,10 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { keyOf } from '../apis/meta.js';
+import type { Libraries } from '../graph/libraries.js';
+import { certificateNamesOf } from '../graph/references/certificate-secret.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { PlannedStatuses } from '../planning/plan-statuses.js';
-import type { RegexCheck, SnippetSupport } from '../snippets/vocabulary.js';
+import type { SnippetSupport } from '../snippets/vocabulary.js';
 import type { KnownNames } from './annotations/dialect.js';
 import { keyOfDefault, SecretsWithDefault, type DefaultCertificate } from './default-certificate.js';
 import { IngressExpander } from './expand-ingresses.js';
@@ -29,7 +31,7 @@ export class IngressTranslation {
 
   constructor(
     { ingress, controllerName, names, defaultCertificate, fallbackCertificate }: Settings,
-    regexProblem: RegexCheck,
+    libraries: Libraries,
   ) {
     const certificate = defaultCertificate ?? fallbackCertificate;
     const key = keyOfDefault(certificate);
@@ -41,7 +43,13 @@ export class IngressTranslation {
           : { fallbackCertificate: key };
     this.#expander = new IngressExpander(
       { ...ingress, ...certificates },
-      { controllerName, names, regexProblem, geoDatabases: names.geoDatabases },
+      {
+        controllerName,
+        names,
+        regexProblem: (pattern) => libraries.regexProblem(pattern),
+        geoDatabases: names.geoDatabases,
+        certificateNames: (name, secret) => certificateNamesOf(name, secret, libraries),
+      },
     );
     this.#secrets = new SecretsWithDefault(certificate);
   }

@@ -1,4 +1,5 @@
 import type { Service } from '../apis/core/index.js';
+import type { Secret } from '../apis/core/secret.js';
 import type { HttpRoute, ListenerSet } from '../apis/gateway/index.js';
 import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
 import { type Lookup, type Recorded, renew, viewOf, type Views } from '../graph/memory/lookup.js';
@@ -6,10 +7,13 @@ import { Memo } from '../graph/memory/memo.js';
 import type { ClaimedIngress } from './claimed-ingresses.js';
 import { certificatePolicies } from './implied-client-certificates.js';
 import {
+  type CertificatesByHost,
   certificatesOf,
   hostsWithout,
   impliedListenerSet,
+  ownHandshakesOf,
   tlsOptionsOf,
+  unlistedCertificates,
   withoutSharedWildcards,
 } from './implied-listeners.js';
 import type { ImpliedObject } from './implied-objects.js';
@@ -21,8 +25,12 @@ import type { IngressSettings } from './settings.js';
 /** The inputs besides the Ingresses themselves. */
 interface Environment {
   readonly services: Service;
+  readonly secrets: Secret;
   readonly hosts: HostUse;
 }
+
+/** Returns the DNS names in the certificate of a Secret, which may be missing. */
+export type CertificateNames = (key: string, secret: Secret | undefined) => readonly string[];
 
 export interface ExpandedNamespace {
   readonly policies: readonly ImpliedObject[];
@@ -33,11 +41,13 @@ export interface ExpandedNamespace {
 /** The objects for the Ingresses of one class in one namespace, which share their certificates. */
 export class NamespaceExpander {
   readonly #settings: IngressSettings;
+  readonly #certificateNames: CertificateNames | undefined;
   readonly #routes = new Memo<readonly HttpRoute[]>();
   readonly #policies = new Memo<readonly ImpliedObject[]>();
   #last: Recorded<Environment, ExpandedNamespace> | undefined;
 
-  constructor(settings: IngressSettings) {
+  constructor(settings: IngressSettings, certificateNames: CertificateNames | undefined) {
+    this.#certificateNames = certificateNames;
     this.#settings = settings;
   }
 
@@ -51,27 +61,12 @@ export class NamespaceExpander {
     const [oldest] = ordered;
     if (!oldest) return { policies: [], routes: [] };
     const { httpsPort, nginxStrict, isBehindProxy = false } = this.#settings;
-    const { defaultCertificate } = oldest;
+    const isStrict = nginxStrict === true && oldest.supportsNginx;
     const hosts = oldest.supportsNginx ? ordered.flatMap((member) => member.hosts) : undefined;
-    const listed = certificatesOf(
-      ordered.filter(({ features }) => !features.passesTls),
-      defaultCertificate,
-    );
-    const certificates = hosts
-      ? withoutSharedWildcards(
-          listed,
-          hosts,
-          (wildcard) => lookup.find('hosts', sharedWildcardKey(wildcard)) !== undefined,
-        )
-      : listed;
-    // ingress-nginx serves every host over TLS as well.
-    const unsecured =
-      defaultCertificate !== undefined && oldest.supportsNginx
-        ? hostsWithout(certificates, ordered)
-        : new Set<string>();
+    const { certificates, unsecured } = this.#certificatesOf(ordered, { oldest, isStrict }, lookup);
     const around = {
       isBehindProxy,
-      isStrict: nginxStrict === true && oldest.supportsNginx,
+      isStrict,
       certificates,
       unsecured,
       uses: viewOf(lookup, 'hosts'),
@@ -82,11 +77,10 @@ export class NamespaceExpander {
     this.#routes.endGeneration();
     this.#policies.endGeneration();
     if (certificates.size + unsecured.size === 0) return { policies, routes };
-    const usual = [...unsecured].map((host) => [host, [defaultCertificate ?? '']] as const);
     const parts = {
       namespace: oldest.ingress.metadata.namespace,
       className: oldest.className,
-      certificates: new Map([...certificates, ...usual]),
+      certificates: new Map([...certificates, ...unsecured]),
       options: tlsOptionsOf(ordered),
       httpsPort,
     };
@@ -94,11 +88,42 @@ export class NamespaceExpander {
     const wildcardKinds = hosts
       ? { ...wildcardKindsOf([...certificates.keys()].map((host) => ({ host }))), ...wildcardKindsOf(hosts) }
       : {};
+    const implied = impliedListenerSet(parts, oldest.ingress);
     const listenerSet = {
-      ...impliedListenerSet(parts, oldest.ingress),
+      ...implied,
+      ownHandshakes: ownHandshakesOf(implied, ordered),
       ...(Object.keys(wildcardKinds).length > 0 && { wildcardKinds }),
     };
     return { policies, routes, listenerSet };
+  }
+
+  /** The hosts of `unsecured` are served over TLS too, but their clients are not redirected there. */
+  #certificatesOf(
+    ordered: readonly ClaimedIngress[],
+    { oldest, isStrict }: { readonly oldest: ClaimedIngress; readonly isStrict: boolean },
+    lookup: Lookup<Environment>,
+  ): Readonly<Record<'certificates' | 'unsecured', CertificatesByHost>> {
+    const { defaultCertificate, supportsNginx, ingress } = oldest;
+    const terminating = ordered.filter(({ features }) => !features.passesTls);
+    const given = certificatesOf(terminating, defaultCertificate);
+    const listed = supportsNginx
+      ? withoutSharedWildcards(
+          given,
+          ordered.flatMap(({ hosts }) => hosts),
+          (wildcard) => lookup.find('hosts', sharedWildcardKey(wildcard)) !== undefined,
+        )
+      : given;
+    const unlisted = unlistedCertificates(listed, terminating, (name) => {
+      const key = `${ingress.metadata.namespace}/${name}`;
+      return this.#certificateNames?.(key, lookup.find('secrets', key)) ?? [];
+    });
+    const certificates = isStrict ? new Map([...listed, ...unlisted]) : listed;
+    const unsecured = new Map(isStrict ? [] : unlisted);
+    // ingress-nginx serves every host over TLS as well.
+    if (defaultCertificate !== undefined && supportsNginx)
+      for (const host of hostsWithout(certificates, ordered))
+        if (!unsecured.has(host)) unsecured.set(host, [defaultCertificate]);
+    return { certificates, unsecured };
   }
 
   #policiesOf(one: ClaimedIngress): readonly ImpliedObject[] {

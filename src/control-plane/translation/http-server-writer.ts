@@ -250,10 +250,12 @@ function writeServer(
   const virtualHosts = hosts.map(({ virtualHost }) => virtualHost);
   const ending = terminationOf(listeners);
   const tls = ending && toServerTls(ending);
+  const ingress = tls && ingressHandshakeOf(listeners);
   const server: Server = {
     hostname,
     listeners: listeners.map(({ key }) => key),
     ...(tls && { tls }),
+    ...(ingress && { ingress }),
     application: { type: 'http', virtualHosts: virtualHosts.map(({ key }) => key).sort() },
   };
   return {
@@ -263,6 +265,12 @@ function writeServer(
     events: hosts.flatMap(({ events }) => events),
     server: shareStructure(before?.server, server),
   };
+}
+
+/** The listener of a Gateway keeps its isolation if it shares a server with those of Ingresses. */
+function ingressHandshakeOf(listeners: readonly ListenerNode[]): Server['ingress'] {
+  if (listeners.every(({ ingress }) => ingress === 'any-handshake')) return 'any-handshake';
+  return listeners[0]?.ingress && 'own-handshake';
 }
 
 /** The server with some hosts changed, new or gone (undefined). */

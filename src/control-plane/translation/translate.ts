@@ -91,7 +91,7 @@ export type Translator = (input: TranslationInput) => Translation;
 
 export function createTranslator(settings: TranslationSettings, libraries: Libraries): Translator {
   const state = new TranslatorState(settings, libraries);
-  const ingresses = new IngressTranslation(settings, (pattern) => libraries.regexProblem(pattern));
+  const ingresses = new IngressTranslation(settings, libraries);
   const leaving = new LeavingObjects();
   const selected = new SelectedTargets(settings.controllerName);
   return (input) =>

@@ -80,8 +80,15 @@ export interface Server {
   readonly listeners: readonly string[];
   /** Present if TLS terminates here. Absent on `http`, `tcp` and `udp`, and for TLS passthrough. */
   readonly tls?: ServerTls;
+  /**
+   * Present on the HTTPS servers of Ingresses. With `any-handshake`, the server also takes requests on connections that
+   * were made for another name. `own-handshake` is for hosts that check client certificates.
+   */
+  readonly ingress?: IngressHandshake;
   readonly application: HttpApplication | StreamApplication;
 }
+
+export type IngressHandshake = 'any-handshake' | 'own-handshake';
 
 /** Serves HTTP with the virtual hosts named by key. */
 export interface HttpApplication {

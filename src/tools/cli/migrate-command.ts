@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { certificateNamesOf } from '../../control-plane/graph/references/certificate-secret.js';
 import { createLibraries } from '../../app/translation/libraries.js';
 import { configuredNames } from '../../options/configured-names.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
@@ -107,6 +108,7 @@ async function fromIngresses(
     hasFallbackCertificate: loaded.kubernetes.ingress.hasFallbackCertificate,
     controllerName: loaded.kubernetes.controllerName,
     regexProblem: (pattern) => libraries.regexProblem(pattern),
+    certificateNames: (key, secret) => certificateNamesOf(key, secret, libraries),
     geoDatabases: configuredNames(loaded).geoDatabases,
     gatewayClass: options.gatewayClass,
     gatewayNamespace: options.gatewayNamespace,

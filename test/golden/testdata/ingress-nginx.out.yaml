@@ -12,6 +12,7 @@ configuration:
           tls:
             certificates:
               - Secret/shop/shop-cert
+          ingress: any-handshake
           application:
             type: http
             virtualHosts:

@@ -335,6 +335,17 @@ describeWithHttp3('HTTP/3 through a data plane', function () {
     expect((await first.request('/', { ':authority': 'b.test' })).status).to.equal(200);
   });
 
+  it('keeps an open connection when its host moves, and drains it when certificates become required', async () => {
+    await serve({ '*.test': { certificates: ['a.test'] } });
+    const client = await connect();
+    await serve({ '*.test': { certificates: ['a.test'] }, 'a.test': {} });
+    expect((await client.request('/')).status).to.equal(200);
+    await serve({
+      'a.test': { clientValidation: { mode: 'require', caBundle: new TestAuthority().certificate } },
+    });
+    expect(await client.until(() => client.closeCode)).to.equal(0x100);
+  });
+
   it('serves only clients with a trusted certificate where one is required', async () => {
     const authority = new TestAuthority();
     await serve({ 'a.test': { clientValidation: { mode: 'require', caBundle: authority.certificate } } });

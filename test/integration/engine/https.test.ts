@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import * as http2 from 'node:http2';
 import { Agent, request } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { TLSSocket } from 'node:tls';
+import { connect, TLSSocket } from 'node:tls';
 import { expect } from 'chai';
 import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../src/shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
@@ -290,6 +290,114 @@ streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
     expect(await sendRequest({ port: strict, client: me }), 'the port still serves').to.include({
       status: 200,
     });
+  });
+
+  it('serves a client that offers only HTTP/1.0', async () => {
+    const port = await freePort();
+    await fixture().serve(configuration([{ port, servers: { '': plain('c') } }], { c: first }));
+    const socket = connect({
+      host: '127.0.0.1',
+      port,
+      ALPNProtocols: ['http/1.0'],
+      rejectUnauthorized: false,
+    });
+    let received = '';
+    socket.setEncoding('latin1').on('data', (text: string) => (received += text));
+    socket.write('GET / HTTP/1.0\r\nHost: a.example.test\r\n\r\n');
+    await once(socket, 'close');
+    expect(received).to.match(/^HTTP\/1\.1 200 /);
+  });
+
+  describe('open connections, after a change', () => {
+    const WILD = '*.example.test';
+    const HOST = 'a.example.test';
+    const validated = (mode: 'require' | 'insecure-fallback', ca = clients): ServerTls => ({
+      certificates: ['c'],
+      clientValidation: { mode, caBundle: ca.certificate },
+    });
+    let port: number;
+
+    const serve = (servers: Readonly<Record<string, ServerTls>>): Promise<void> =>
+      fixture().serve(configuration([{ port, servers }], { c: first }));
+
+    beforeEach(async () => {
+      port = await freePort();
+    });
+
+    function options(client?: IssuedCertificate) {
+      const identity = { cert: client?.certificate, key: client?.privateKey };
+      return { host: '127.0.0.1', port, servername: HOST, ca: authority.certificate, ...identity };
+    }
+
+    /** One connection of each version, which has had a response. */
+    async function open(client?: IssuedCertificate) {
+      const socket = connect(options(client)).setEncoding('latin1');
+      const session = http2.connect(`https://127.0.0.1:${port}`, options(client));
+      cleanUp(() => {
+        socket.destroy();
+        session.destroy();
+      });
+      let received = '';
+      socket.on('data', (text: string) => (received += text));
+      const overHttp1 = async (rest = `GET / HTTP/1.1\r\nHost: ${HOST}\r\n\r\n`): Promise<string> => {
+        received = '';
+        socket.write(rest);
+        await until(() => received.includes('\r\n\r\n'));
+        return received;
+      };
+      const statuses = async (): Promise<unknown[]> => {
+        const [headers] = await once(session.request({ ':authority': HOST }).resume(), 'response');
+        return [Number((await overHttp1()).slice(9, 12)), (headers as http2.IncomingHttpHeaders)[':status']];
+      };
+      expect(await statuses()).to.eql([200, 200]);
+      return { socket, session, overHttp1, statuses };
+    }
+
+    it('follow their host to another listener and back', async () => {
+      await serve({ [WILD]: plain('c') });
+      const { statuses } = await open();
+      await serve({ [WILD]: plain('c'), [HOST]: plain('c') });
+      expect(await statuses()).to.eql([200, 200]);
+      await serve({ [WILD]: plain('c') });
+      expect(await statuses()).to.eql([200, 200]);
+    });
+
+    const changes: readonly (readonly [string, ServerTls, Readonly<Record<string, ServerTls>>])[] = [
+      ['certificates become required', plain('c'), { [WILD]: validated('require') }],
+      ['certificates become optional', plain('c'), { [WILD]: validated('insecure-fallback') }],
+      ['the CA changes', validated('require'), { [WILD]: validated('require', authority) }],
+      [
+        'TLS options change',
+        plain('c'),
+        { [WILD]: { ...plain('c'), parameters: { minVersion: 'TLSv1.3' } } },
+      ],
+      ['their listener is removed', plain('c'), { 'other.test': plain('c') }],
+    ];
+    for (const [title, before, after] of changes) {
+      it(`are drained if ${title}`, async () => {
+        await serve({ [WILD]: before });
+        const { socket, session } = await open(me);
+        const ended = Promise.all([once(socket, 'end'), once(session, 'goaway')]);
+        await serve(after);
+        const [, [code]] = await ended;
+        expect(code).to.equal(http2.constants.NGHTTP2_NO_ERROR);
+      });
+    }
+
+    for (const [title, after, status] of [
+      ['is served if the new handshake would admit its client', validated('insecure-fallback'), 200],
+      ['gets 421 if certificates have become required', validated('require'), 421],
+    ] as const) {
+      it(`end after a request that has begun, which ${title}`, async () => {
+        await serve({ [WILD]: plain('c') });
+        const { overHttp1 } = await open();
+        // The gateway has read the start of the second request when it responds to the first.
+        await overHttp1(`HEAD / HTTP/1.1\r\nHost: ${HOST}\r\n\r\nGET / HTTP/1.1\r\n`);
+        await serve({ [WILD]: after });
+        const response = await overHttp1(`Host: ${HOST}\r\n\r\n`);
+        expect(response.toLowerCase()).to.include(`http/1.1 ${status} `).and.include('connection: close');
+      });
+    }
   });
 
   it('a server whose certificate is not there is not served, and others are', async () => {

@@ -48,6 +48,12 @@ export interface WithWildcardKinds {
   readonly wildcardKinds?: Readonly<Record<string, WildcardKind>>;
 }
 
+/** Only the ListenerSets of Ingresses have this field. */
+export interface WithOwnHandshakes {
+  /** The hostnames of the listeners whose hosts check client certificates. */
+  readonly ownHandshakes?: readonly string[];
+}
+
 export const CHALLENGE_PREFIX = '/.well-known/acme-challenge/';
 
 /** The annotation with which the owner of a host lets other namespaces respond to its ACME challenges. */

@@ -4,6 +4,7 @@ import type { Condition } from '../../apis/meta.js';
 import type { CertificateNode } from '../references/certificate-node.js';
 import type { ClientValidationNode } from './client-validation-node.js';
 import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
+import type { IngressHandshake } from '../../../shared/ir/listener.js';
 import type { FilterNode } from './http-rule.js';
 import type { RouteKind } from './route-kind.js';
 
@@ -19,6 +20,7 @@ export interface ListenerNode {
   /** Normalised; `''` where the protocol knows no hostnames. */
   readonly hostname: string;
   readonly wildcardKind?: WildcardKind;
+  readonly ingress?: IngressHandshake;
   /** Absent when the protocol is not served at all. */
   readonly protocol?: PortProtocol;
   /** The protocol family on its port, if the protocol is known but not served. */

@@ -1,13 +1,13 @@
 import type { Gateway } from '../../apis/gateway/gateway.js';
 import type { ListenerSet } from '../../apis/gateway/listener-set.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
-import type { WithWildcardKinds } from '../../apis/ingress/implied-names.js';
+import type { WithOwnHandshakes, WithWildcardKinds } from '../../apis/ingress/implied-names.js';
 import type { Scope } from '../context.js';
 import type { GatewayNode } from './gateway-node.js';
 import type { GatewayScope } from './gateway-scope.js';
 import { selects } from '../references/label-selector.js';
 import { toListenerNodes } from './listener.js';
-import type { ListenerOwner } from './listener-node.js';
+import type { ListenerNode, ListenerOwner } from './listener-node.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import { ignoredFieldsOf } from './unsupported-fields.js';
@@ -23,7 +23,7 @@ export function parentOf({ metadata, spec }: ListenerSet): string | undefined {
 }
 
 export function toListenerSetNode(
-  listenerSet: Checked<ListenerSet, readonly ListenerCheck[]> & WithWildcardKinds,
+  listenerSet: Checked<ListenerSet, readonly ListenerCheck[]> & WithWildcardKinds & WithOwnHandshakes,
   parent: { readonly node: GatewayNode; readonly gateway: Gateway },
   scope: Scope,
 ): ListenerSetNode {
@@ -43,13 +43,20 @@ export function toListenerSetNode(
     gateway: parent.node.id,
     allowed: isAllowed(metadata.namespace, parent, scope),
     listeners: toListenerNodes(listenerSet.check ?? checkListeners(listenerSet), owner, inner).map(
-      (listener) => {
-        const wildcardKind = listenerSet.wildcardKinds?.[listener.hostname];
-        return wildcardKind ? { ...listener, wildcardKind } : listener;
-      },
+      (listener) => asListenerOfIngresses(listener, listenerSet),
     ),
     ...ignoredFieldsOf(listenerSet),
   };
+}
+
+function asListenerOfIngresses(
+  listener: ListenerNode,
+  { wildcardKinds, ownHandshakes }: WithWildcardKinds & WithOwnHandshakes,
+): ListenerNode {
+  if (!ownHandshakes) return listener;
+  const wildcardKind = wildcardKinds?.[listener.hostname];
+  const ingress = ownHandshakes.includes(listener.hostname) ? 'own-handshake' : 'any-handshake';
+  return { ...listener, ingress, ...(wildcardKind && { wildcardKind }) };
 }
 
 function isAllowed(

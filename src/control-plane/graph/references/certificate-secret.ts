@@ -29,6 +29,15 @@ export function readCertificateSecret(
     : { key: id, pair, warning: `Secret ${key}: ${check.warning}` };
 }
 
+/** The DNS names in the certificate that a Secret puts into service. */
+export function certificateNamesOf(
+  key: string,
+  secret: Secret | undefined,
+  libraries: Libraries,
+): readonly string[] {
+  return readCertificateSecret(key, secret, libraries).pair?.names ?? [];
+}
+
 function broken(id: string, key: string, problem: string, libraries: Libraries): CertificateNode {
   const last = libraries.lastGoodCertificate?.(key);
   const check = last && libraries.checkCertificate(last.chain, last.privateKey);

@@ -15,7 +15,7 @@ import { selectedTargets } from '../../graph/policies/selected-targets.js';
 import type { PlannedEvent } from '../../planning/events.js';
 import type { SnippetSupport } from '../../snippets/vocabulary.js';
 import type { ClaimedIngress } from '../claimed-ingresses.js';
-import { IngressExpander } from '../expand-ingresses.js';
+import { type ExpanderOptions, IngressExpander } from '../expand-ingresses.js';
 import { certificatesOf, hostsWithout } from '../implied-listeners.js';
 import type { ImpliedObject } from '../implied-objects.js';
 import type { ServedIngress } from '../served-ingress.js';
@@ -101,7 +101,8 @@ export interface PlainObject extends KubernetesObject {
 
 type PrintedObject = Exclude<ImpliedObject, { kind: 'Secret' }>;
 
-export interface MigrationSettings extends Destination, SnippetSupport {
+export interface MigrationSettings
+  extends Destination, SnippetSupport, Pick<ExpanderOptions, 'certificateNames'> {
   readonly ingress: IngressSettings;
   readonly controllerName: string;
   readonly allowsExternalNames: boolean;

@@ -29,7 +29,7 @@ export type CertificatePart =
   | 'fingerprint'
   | 'certificate';
 
-/** If no CAs are given, the TLS handshake must have verified the certificate. */
+/** If no CAs are given, those of the Gateway apply. */
 export interface ClientCertificateOptions extends Trust {
   /** Rejects requests without a valid certificate. */
   readonly isRequired: boolean;
@@ -56,6 +56,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly #options: ClientCertificateOptions;
   readonly #verdicts = new WeakMap<DownstreamContext, Verdict>();
+  #gateway: { readonly bundle: string } & Pick<Trust, 'authorities'> = { bundle: '', authorities: [] };
 
   constructor(options: ClientCertificateOptions) {
     this.#options = options;
@@ -99,11 +100,20 @@ export class ClientCertificateAuthenticator implements Authenticator {
 
   #problemOf(
     { raw, issuers = [] }: PeerCertificate,
-    { isClientVerified }: DownstreamContext,
+    { isClientVerified, handshake }: DownstreamContext,
   ): string | undefined {
-    const { authorities, now } = this.#options;
-    if (authorities.length > 0) return chainProblem([raw, ...issuers], this.#options, now());
-    return isClientVerified ? undefined : 'the certificate was not verified';
+    const options = this.#options;
+    if (options.authorities.length === 0 && isClientVerified) return undefined;
+    // With `AllowInsecureFallback`, the handshake has accepted the certificate without a check.
+    const authorities =
+      options.authorities.length > 0 ? options.authorities : this.#gatewayAuthorities(handshake?.clientCa);
+    if (authorities.length === 0) return 'the certificate was not verified';
+    return chainProblem([raw, ...issuers], { ...options, authorities }, options.now());
+  }
+
+  #gatewayAuthorities(bundle = ''): readonly X509Certificate[] {
+    if (this.#gateway.bundle !== bundle) this.#gateway = { bundle, authorities: certificatesOf(bundle) };
+    return this.#gateway.authorities;
   }
 
   #refusal(status: number, detail: string): Denial {

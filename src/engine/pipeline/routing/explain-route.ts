@@ -1,4 +1,6 @@
 import type { RequestHead } from '../exchange/message/heads.js';
+import { handshakeOf } from '../exchange/contracts/handshake.js';
+import { isMisdirected } from './table-router.js';
 import { type RoutingTables, serverBySni, type ServerTable } from './routing-tables.js';
 
 /** The objects that a request passes through, by name. An absent field means that routing did not get that far. */
@@ -44,7 +46,9 @@ export function explainRoute<R>(
   if (table.listener.protocol === 'tls') {
     const sniServer = serverBySni(table, entryPoint.sni);
     if (!sniServer) return { outcome: 'no-server', ...reached };
-    if (sniServer !== server) return { outcome: 'misdirected', ...reached };
+    const { server: selected } = sniServer;
+    const connection = { sniServer: selected.hostname, handshake: handshakeOf('', selected) };
+    if (isMisdirected(table, connection, server?.server)) return { outcome: 'misdirected', ...reached };
   }
   return server ? { ...reached, ...explainServer(server, head) } : { outcome: 'no-server', ...reached };
 }

@@ -1,4 +1,5 @@
 import { isAmbiguous } from '../../../shared/formats/http/path-readings.js';
+import type { Server } from '../../../shared/ir/listener.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import { MISDIRECTED, NO_ROUTE } from '../exchange/contracts/route-status.js';
 import type { Router } from '../exchange/contracts/router.js';
@@ -26,7 +27,7 @@ export class TableRouter implements Router {
   route(context: DownstreamContext, head: RequestHead): RouteEntry | typeof NO_ROUTE | typeof MISDIRECTED {
     const table = this.#tables.listener(context.listener);
     if (!table) return NO_ROUTE;
-    const hosts = findHosts(table, context.sniServer, head);
+    const hosts = findHosts(table, context, head);
     if (typeof hosts === 'number') return hosts;
     const filters = hosts.mayFilter ? hosts.find(head.hostname)?.filters : undefined;
     return filters ? this.#afterFilters(filters, hosts) : this.#match(hosts, head);
@@ -61,14 +62,35 @@ export class TableRouter implements Router {
   }
 }
 
-/** `sniServer` is the hostname of the server that SNI chose, undefined without TLS. */
+/** The `sniServer` of a connection that may no longer serve any host. */
+export const NO_SERVER = '(none)';
+
+type ClientConnection = Pick<DownstreamContext, 'sniServer' | 'handshake'>;
+
 export function findHosts(
   table: ListenerTable<RuleEntry>,
-  sniServer: string | undefined,
+  connection: ClientConnection,
   head: RequestHead,
 ): VirtualHosts<RuleEntry> | typeof NO_ROUTE | typeof MISDIRECTED {
   const server = table.servers.find(head.hostname);
-  // RFC 9110 §15.5.20 and GatewayHTTPListenerIsolation: another server's routes are not for this connection.
-  if (sniServer !== undefined && server?.server.hostname !== sniServer) return MISDIRECTED;
+  if (isMisdirected(table, connection, server?.server)) return MISDIRECTED;
   return server?.hosts ?? NO_ROUTE;
+}
+
+/**
+ * RFC 9110 §15.5.20 and GatewayHTTPListenerIsolation: the routes of `server` are not for a connection that was made for
+ * another. As in nginx, Ingresses are exempt, because a load balancer that encrypts again sends one name or none.
+ */
+export function isMisdirected(
+  { servers }: ListenerTable<unknown>,
+  connection: ClientConnection,
+  server: Server | undefined,
+): boolean {
+  const { sniServer } = connection;
+  if (sniServer === undefined || server?.hostname === sniServer) return false;
+  // A certificate that one Gateway has verified must not count elsewhere.
+  if (sniServer === NO_SERVER || connection.handshake?.clientCa !== undefined) return true;
+  if (server && server.listeners.length > 0) return server.ingress !== 'any-handshake';
+  // No listener has the host, so another connection would not help.
+  return servers.get(sniServer)?.server.ingress === undefined;
 }

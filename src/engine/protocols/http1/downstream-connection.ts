@@ -41,6 +41,7 @@ const UNREAD_INPUT_MS = 4_000;
  */
 export class Http1DownstreamConnection extends Timer implements StreamConnection, TunnelCodec, Evictable {
   rosterIndex = -1;
+  isDraining = false;
   readonly context: DownstreamContext;
   readonly #worker: Http1Worker;
   readonly #transport: Connection;
@@ -80,6 +81,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   /** Closes now when no request is in progress, else after its response. */
   drain(): void {
+    this.isDraining = true;
     const { phase, buffer } = this.#requests;
     if (phase !== AWAITING_HEAD || buffer.ahead || this.#response.pending) return;
     if (this.#transport.hasInput?.() === true) this.#worker.wheel.arm(this, UNREAD_INPUT_MS);
@@ -307,7 +309,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   #awaitHead(): void {
     this.#requests.phase = AWAITING_HEAD;
-    if (this.#worker.draining) this.#finish();
+    if (this.isDraining) this.#finish();
     else this.#worker.wheel.arm(this, this.context.settings.keepAliveTimeoutMs);
   }
 

@@ -14,6 +14,8 @@ import type { ResponseWriter } from './response-writer.js';
 /** The connection's interface for the request in progress. */
 export interface StreamConnection {
   readonly context: DownstreamContext;
+  /** The connection closes after the response in progress. */
+  readonly isDraining: boolean;
   /** The exchange resumes or pauses the body. */
   onBodyWanted(): void;
   onBodyHeld(): void;
@@ -130,7 +132,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     const requests = this.#requests;
     const response = this.#response;
     if (requests.phase !== SERVING) return FAILED;
-    if (this.#worker.draining || this.#head?.close !== false) response.close = true;
+    if (this.#connection.isDraining || this.#head?.close !== false) response.close = true;
     // RFC 9110 section 10.1.1: a client that did not get 100 Continue may or may not send the body now.
     if (requests.continueDue || (chunk.last && requests.isRestLong)) response.close = true;
     const outcome = response.head(head, chunk);

@@ -33,6 +33,7 @@ export interface Http1ServerOptions {
 export class Http1Server {
   readonly #worker: Http1Worker;
   readonly #connections = new Roster<Http1DownstreamConnection>();
+  #isDraining = false;
 
   constructor(options: Http1ServerOptions) {
     const { onClosed, timeouts = DEFAULT_DOWNSTREAM_TIMEOUTS } = options;
@@ -60,22 +61,36 @@ export class Http1Server {
     return Math.min(connections.length, count);
   }
 
-  /** Serves a connection from now on; `received` are bytes that were read from it already. */
-  serve(transport: Connection, context: DownstreamContext, received: Buffer = EMPTY): void {
+  /**
+   * Serves a connection from now on; `received` are bytes that were read from it already. If it `isDraining`, it closes
+   * after its first response.
+   */
+  serve(
+    transport: Connection,
+    context: DownstreamContext,
+    received: Buffer = EMPTY,
+    isDraining = false,
+  ): void {
     const connection = new Http1DownstreamConnection(this.#worker, transport, context);
+    connection.isDraining = isDraining || this.#isDraining;
     this.#connections.add(connection);
     connection.start(received);
   }
 
   /** Closes idle connections now, and the others after their current response, which carries `Connection: close`. */
   drain(): void {
-    this.#worker.draining = true;
-    for (const connection of this.#connections.list()) connection.drain();
+    this.#isDraining = true;
+    this.drainWhere(() => true);
+  }
+
+  /** Like `drain`, for some connections only. */
+  drainWhere(isOutdated: (context: DownstreamContext) => boolean): void {
+    for (const connection of this.#connections.list()) if (isOutdated(connection.context)) connection.drain();
   }
 
   /** Ends every connection at once. */
   close(): void {
-    this.#worker.draining = true;
+    this.#isDraining = true;
     for (const connection of this.#connections.list()) connection.destroy();
   }
 }

@@ -56,8 +56,6 @@ export class Http1Worker {
   readonly http2: Http2Takeover | undefined;
   /** Called with a connection that is no longer served. */
   readonly closed: (connection: ServedConnection) => void;
-  /** Connections close after the response in progress. */
-  draining = false;
 
   constructor(options: {
     readonly runner: ExchangeRunner;

@@ -100,6 +100,7 @@ export class DataPlane {
       caches: this.#caches,
       observer: this.#observer,
       tracing: this.#tracing,
+      runtime: (listener) => this.#revisions.runtimeOf(listener),
       descriptors: (init.descriptorLimit ?? Infinity) / workersOf(init),
     });
     this.#streams = new StreamPlane({

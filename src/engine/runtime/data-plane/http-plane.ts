@@ -13,7 +13,7 @@ import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
 import { authorizationService } from '../../pipeline/filters/external-auth/external-auth.js';
 import { MirrorClient } from '../../pipeline/filters/mirror-client.js';
 import { SessionTokens } from '../../pipeline/filters/session-token.js';
-import type { ConnectionCounts } from '../listeners/connection-acceptor.js';
+import type { AcceptorServices, ConnectionCounts } from '../listeners/connection-acceptor.js';
 import type { GuardMerger } from '../../pipeline/routing/guard-readings.js';
 import { RoutingCompiler } from '../../pipeline/routing/routing-compiler.js';
 import { RoutingTables } from '../../pipeline/routing/routing-tables.js';
@@ -49,6 +49,7 @@ interface HttpPlaneServices {
   readonly observer: TrafficObserver;
   readonly tracing: RequestTracing;
   readonly counts: ConnectionCounts;
+  readonly runtime: AcceptorServices['runtime'];
   /** This worker's part of the descriptor limit. */
   readonly descriptors: number;
 }
@@ -73,7 +74,7 @@ export class HttpPlane {
   constructor(init: DataPlaneInit, services: HttpPlaneServices) {
     this.#services = services;
     const { transport, counters } = init;
-    const { wheel, buffers, contexts, endpoints, counts } = services;
+    const { wheel, buffers, contexts, endpoints } = services;
     this.#mirror = new MirrorClient({
       counters,
       wheel,
@@ -92,7 +93,7 @@ export class HttpPlane {
     const rules = new RuleCompiler(ruleServices);
     this.#router = new TableRouter(new RoutingTables(new Map()), guardMerger(this.#controls, ruleServices));
     this.#routing = new RoutingCompiler((rule, route) => rules.compile(rule, route));
-    this.protocols = new ProtocolServer({ runner: this.#createRunner(init), wheel, buffers }, counts);
+    this.protocols = new ProtocolServer({ runner: this.#createRunner(init), wheel, buffers }, services);
   }
 
   /** Compiles the rules of the tables. Their upstreams must already exist. */

@@ -1,6 +1,7 @@
 import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import { ConnectionContext } from '../../pipeline/exchange/contracts/connection-context.js';
+import { handshakeOf } from '../../pipeline/exchange/contracts/handshake.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import { Http3Connection } from '../../protocols/http3/http3-connection.js';
 import {
@@ -8,6 +9,7 @@ import {
   type ListenerRuntime,
   tlsServerFor,
 } from '../listeners/connection-acceptor.js';
+import { followListener } from '../listeners/follow-listener.js';
 import type { QuicTls } from '../../protocols/quic/handshakes.js';
 import type { OpenSslConnection } from '../../protocols/quic/openssl-connection.js';
 import type { QuicService } from '../../protocols/quic/quic-endpoint.js';
@@ -25,6 +27,8 @@ export interface Http3Server extends QuicTls {
   readonly name: string;
   readonly server: Server;
   readonly runtime: ListenerRuntime;
+  /** Set once the handshake has succeeded. */
+  client?: ConnectionContext;
 }
 
 /** Serves the QUIC connections of one listener with the servers of the current revision, and counts them with its TCP ones. */
@@ -53,16 +57,14 @@ export class Http3Listener implements QuicService<Http3Server> {
     return { ...found.tls.find(name), cipherSuites, name, server, runtime };
   }
 
-  serve(
-    connection: OpenSslConnection,
-    peer: DatagramPeer,
-    { server, runtime, clientCertificate }: Http3Server,
-  ): QuicHandler {
+  serve(connection: OpenSslConnection, peer: DatagramPeer, selected: Http3Server): QuicHandler {
+    const { name, server, runtime } = selected;
     const { listener, trusted } = runtime;
     const context = new ConnectionContext({
       listener: listener.key,
       settings: listener.settings,
       secure: true,
+      handshake: handshakeOf(name, server),
       sniServer: server.hostname,
       remoteAddress: peer.address,
       remotePort: peer.port,
@@ -71,9 +73,20 @@ export class Http3Listener implements QuicService<Http3Server> {
       trusted: trusted.has(peer.address),
       forwarded: 'x',
       connection,
-      isClientVerified: clientCertificate === 'require',
     });
-    return new Http3Connection(connection, context, this.#services.runner);
+    selected.client = context;
+    // The listener may have changed during the handshake.
+    const isOutdated = this.isOutdated(selected);
+    const served = new Http3Connection(connection, context, this.#services.runner);
+    if (isOutdated) served.drain();
+    return served;
+  }
+
+  /** Applies the current listener to a connection. Returns true if the connection must be drained. */
+  isOutdated({ name, client }: Http3Server): boolean {
+    const runtime = this.#services.runtime(this.#key);
+    if (client && !followListener(client, runtime)) return true;
+    return !runtime || !tlsServerFor(runtime, name)?.server.tls?.http3;
   }
 
   onOpened(): void {

@@ -60,8 +60,8 @@ export class Http3Plane {
       const isReplaced =
         !wanted.has(key) && [...wanted.values()].some((other) => overlap(open.listener, other));
       if (isReplaced || isTaken(open.listener)) open.endpoint.close();
+      open.endpoint.drain((selected) => open.service.isOutdated(selected));
       if (!wanted.has(key)) this.#retire(open);
-      else open.endpoint.drain(({ name }) => !open.service.select(name));
       if (open.endpoint.isClosed) this.#open.delete(key);
     }
     const outcomes = await sockets.update(all);

@@ -4,23 +4,35 @@ import {
   type Http2DownstreamOptions,
 } from '../../protocols/http2/downstream-connection.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import type { ConnectionCounts, ProtocolServers } from '../listeners/connection-acceptor.js';
+import type {
+  AcceptorServices,
+  ConnectionCounts,
+  ProtocolServers,
+} from '../listeners/connection-acceptor.js';
+import { followListener } from '../listeners/follow-listener.js';
 import type { Connection } from '../../transport/transport.js';
 import { backendConnections } from '../../pipeline/exchange/attempts/backend-connections.js';
 
 const WRITE_MS = 60_000;
 const QUIET_MS = 60_000;
+/** How long an outdated HTTP/2 connection still accepts streams, in ms. */
+const LAST_STREAM_MS = 2_000;
 
 /** Serves HTTP/1.1 and HTTP/2 clients side by side. */
 export class ProtocolServer implements ProtocolServers {
   readonly runner: Http1ServerOptions['runner'];
   readonly #http1: Http1Server;
-  readonly #http2 = new Set<Http2DownstreamConnection>();
+  readonly #http2 = new Map<Http2DownstreamConnection, DownstreamContext>();
   readonly #http2Options: Http2DownstreamOptions;
   readonly #counts: ConnectionCounts;
+  readonly #runtime: AcceptorServices['runtime'];
   #draining = false;
 
-  constructor(options: Http1ServerOptions, counts: ConnectionCounts) {
+  constructor(
+    options: Http1ServerOptions,
+    { counts, runtime }: Pick<AcceptorServices, 'counts' | 'runtime'>,
+  ) {
+    this.#runtime = runtime;
     this.runner = options.runner;
     this.#counts = counts;
     this.#http2Options = {
@@ -42,7 +54,7 @@ export class ProtocolServer implements ProtocolServers {
   }
 
   http1(connection: Connection, context: DownstreamContext, received: Buffer): void {
-    this.#http1.serve(connection, context, received);
+    this.#http1.serve(connection, context, received, this.#isOutdated(context));
   }
 
   http2(connection: Connection, context: DownstreamContext, received: Buffer): void {
@@ -50,10 +62,22 @@ export class ProtocolServer implements ProtocolServers {
       this.#http2.delete(served);
       this.#counts.closed(context.listener);
     });
-    this.#http2.add(served);
+    this.#http2.set(served, context);
+    // The listener may have changed during the handshake.
+    const isOutdated = this.#isOutdated(context);
     served.start(received);
-    if (this.#draining) served.drain();
+    if (isOutdated) retire(served);
+    else if (this.#draining) served.drain();
   }
+
+  /** Applies changed listeners to the open connections, and drains those to which they cannot be applied. */
+  followListeners(): void {
+    this.#http1.drainWhere(this.#isOutdated);
+    for (const [served, context] of this.#http2) if (this.#isOutdated(context)) retire(served);
+  }
+
+  readonly #isOutdated = (context: DownstreamContext): boolean =>
+    !followListener(context, this.#runtime(context.listener));
 
   /** The number of open connections. */
   get size(): number {
@@ -77,11 +101,19 @@ export class ProtocolServer implements ProtocolServers {
   drain(): void {
     this.#draining = true;
     this.#http1.drain();
-    for (const connection of this.#http2) connection.drain();
+    for (const connection of this.#http2.keys()) connection.drain();
   }
 
   close(): void {
     this.#http1.close();
-    for (const connection of [...this.#http2]) connection.destroy();
+    for (const connection of [...this.#http2.keys()]) connection.destroy();
   }
+}
+
+/** A client that withholds the acknowledgment of the first GOAWAY must not keep its former rights. */
+function retire(connection: Http2DownstreamConnection): void {
+  connection.drain();
+  setTimeout(() => {
+    if (!connection.closed) connection.finish();
+  }, LAST_STREAM_MS).unref();
 }

@@ -92,12 +92,13 @@ export class Revisions {
     const prepared = this.#prepared;
     if (prepared?.number !== number) throw new Error(`revision ${String(number)} was not prepared`);
     this.#prepared = undefined;
-    const { tables: before } = this.#serving;
+    const { tables: before, runtimes } = this.#serving;
     this.#serving = prepared;
     const { tables, routing } = prepared;
     if (tables.certificates !== before.certificates) this.#applyUpstreams(tables);
     else this.#updateUpstreams(upstreamChanges(before, tables), tables.certificates);
     this.#services.http.serve(tables, routing);
+    if (prepared.runtimes !== runtimes) this.#services.http.protocols.followListeners();
     return this.#services.listeners.update(tables.listeners.values());
   }
 

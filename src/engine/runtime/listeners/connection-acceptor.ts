@@ -3,6 +3,7 @@ import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
 import { ConnectionContext } from '../../pipeline/exchange/contracts/connection-context.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import { handshakeOf } from '../../pipeline/exchange/contracts/handshake.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ProxyHeader } from '../../protocols/proxy-protocol/parse-proxy-header.js';
 import { ProxyHeaderReader } from '../../protocols/proxy-protocol/proxy-header-reader.js';
@@ -160,7 +161,7 @@ function peerFrom({ source, destination }: ProxyHeader, connection: Connection):
   return {
     remoteAddress: (source && canonicalAddress(source.address)) ?? connection.remoteAddress,
     remotePort: source?.port ?? connection.remotePort,
-    localAddress: destination?.address ?? connection.localAddress,
+    localAddress: (destination && canonicalAddress(destination.address)) ?? connection.localAddress,
     localPort: destination?.port ?? connection.localPort,
   };
 }
@@ -176,12 +177,17 @@ function contextOf(
   { listener, trusted }: ListenerRuntime,
   connection: Connection,
   peer: Peer,
-  { server, offersHttp3 }: { readonly server?: Server | undefined } & Pick<DownstreamContext, 'offersHttp3'>,
+  {
+    server,
+    handshake,
+    offersHttp3,
+  }: { readonly server?: Server | undefined } & Pick<DownstreamContext, 'handshake' | 'offersHttp3'>,
 ): ConnectionContext {
   return new ConnectionContext({
     listener: listener.key,
     settings: listener.settings,
     secure: server !== undefined,
+    handshake,
     sniServer: server?.hostname,
     remoteAddress: peer.remoteAddress,
     remotePort: peer.remotePort,
@@ -191,7 +197,6 @@ function contextOf(
     trusted: trusted.has(connection.remoteAddress),
     forwarded: 'x',
     connection,
-    isClientVerified: server?.tls?.clientValidation?.mode === 'require',
     offersHttp3,
   });
 }
@@ -224,6 +229,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
   readonly #services: AcceptorServices;
   #received: Buffer = NOTHING;
   #chosen: TlsServer | undefined;
+  #serverName = '';
   #over = false;
 
   constructor(
@@ -259,6 +265,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
   }
 
   #choose(serverName: string, received: Buffer): void {
+    this.#serverName = serverName;
     const server = tlsServerFor(this.#runtime, serverName);
     if (server?.tls) this.#secure(server, server.tls.find(serverName), received);
     // A server that should terminate TLS but cannot must not pass it through.
@@ -276,7 +283,12 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
     const server = this.#chosen?.server;
     const offersHttp3 =
       server?.tls?.http3 && http3OfferOf(this.#services, this.#runtime.listener.key, server);
-    const context = contextOf(this.#runtime, this.#connection, this.#peer, { server, offersHttp3 });
+    const handshake = server && handshakeOf(this.#serverName, server);
+    const context = contextOf(this.#runtime, this.#connection, this.#peer, {
+      server,
+      handshake,
+      offersHttp3,
+    });
     if (this.#connection.alpn === 'h2') servers.http2(this.#connection, context, NOTHING);
     else servers.http1(this.#connection, context, NOTHING);
   }

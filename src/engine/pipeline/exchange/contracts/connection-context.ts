@@ -1,6 +1,7 @@
 import { isIPv6 } from 'node:net';
 import type { ListenerSettings } from '../../../../shared/ir/listener.js';
 import type { DownstreamContext } from './downstream.js';
+import type { Handshake } from './handshake.js';
 import { FieldBlock, type Fields } from '../message/fields.js';
 import type { Connection, PeerCertificate } from '../../../transport/transport.js';
 
@@ -14,6 +15,7 @@ export interface ConnectionContextInit {
   readonly listener: string;
   readonly settings: ListenerSettings;
   readonly secure: boolean;
+  readonly handshake?: Handshake | undefined;
   readonly sniServer: string | undefined;
   readonly remoteAddress: string;
   readonly remotePort: number;
@@ -23,7 +25,6 @@ export interface ConnectionContextInit {
   readonly forwarded: ForwardedForm;
   /** The source of the client certificate, which is read on demand. */
   readonly connection?: Pick<Connection, 'peerCertificate'>;
-  readonly isClientVerified?: boolean;
   readonly offersHttp3?: DownstreamContext['offersHttp3'];
 }
 
@@ -32,7 +33,8 @@ export class ConnectionContext implements DownstreamContext {
   readonly listener: string;
   readonly settings: ListenerSettings;
   readonly secure: boolean;
-  readonly sniServer: string | undefined;
+  readonly handshake: Handshake | undefined;
+  sniServer: string | undefined;
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly localAddress: string;
@@ -49,6 +51,7 @@ export class ConnectionContext implements DownstreamContext {
     this.listener = init.listener;
     this.settings = init.settings;
     this.secure = init.secure;
+    this.handshake = init.handshake;
     this.sniServer = init.sniServer;
     this.remoteAddress = withoutMapping(init.remoteAddress);
     this.remotePort = init.remotePort;
@@ -57,7 +60,7 @@ export class ConnectionContext implements DownstreamContext {
     this.trusted = init.trusted;
     this.#form = init.forwarded;
     this.#connection = init.connection;
-    this.isClientVerified = init.isClientVerified ?? false;
+    this.isClientVerified = init.handshake?.clientValidation === 'require';
     this.offersHttp3 = init.offersHttp3;
   }
 

@@ -4,6 +4,7 @@ import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from '../body/body-chunk.js';
 import type { TunnelEnd } from '../tunnel.js';
+import type { Handshake } from './handshake.js';
 
 /** The properties that all requests of one client connection share. */
 export interface DownstreamContext {
@@ -12,8 +13,12 @@ export interface DownstreamContext {
   readonly settings: ListenerSettings;
   /** TLS terminated here, so the scheme is `https`. */
   readonly secure: boolean;
-  /** Hostname of the `Server` that SNI chose (`''` is the one for any name); undefined without TLS. */
-  readonly sniServer: string | undefined;
+  readonly handshake?: Handshake | undefined;
+  /**
+   * Hostname of the `Server` that SNI selects (`''` is the one for any name); undefined without TLS. Only
+   * `followListener` changes it.
+   */
+  sniServer: string | undefined;
   /** The peer, or the source in its PROXY header. It may be a proxy: features read `Client.address` instead. */
   readonly remoteAddress: string;
   readonly remotePort: number;

@@ -5,6 +5,9 @@ import {
   type ClientCertificateOptions,
 } from '../../../../../src/controls/authentication/client-certificate/step.js';
 import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import { handshakeOf } from '../../../../../src/engine/pipeline/exchange/contracts/handshake.js';
+import type { Server } from '../../../../../src/shared/ir/listener.js';
+import { serverOf } from '../../../../support/engine/routing-fixture.js';
 import { compilePattern } from '../../../../../src/engine/pipeline/routing/pattern.js';
 import { TestAuthority } from '../../../../support/certificates.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
@@ -93,6 +96,19 @@ describe('certificates of clients', () => {
         identity: ['x-verify', verification],
       });
     }
+  });
+
+  it("are verified with the Gateway's CAs where the handshake has taken any, but not with those of other Ingresses", () => {
+    const tested = authenticator();
+    const isAllowed = ({ certificate: caBundle }: TestAuthority, more: Partial<Server> = {}): boolean => {
+      const tls = { certificates: [], clientValidation: { mode: 'insecure-fallback', caBundle } } as const;
+      const handshake = handshakeOf('', { ...serverOf('', []), tls, ...more });
+      const context = { ...shown(certificate), isClientVerified: false, handshake };
+      return tested.authenticate(new FakeExchange({}, { context })).allowed;
+    };
+    expect(isAllowed(authority)).to.equal(true);
+    expect(isAllowed(new TestAuthority('Clients'))).to.equal(false);
+    expect(isAllowed(authority, { ingress: 'own-handshake' })).to.equal(false);
   });
 
   it('are verified here where the handshake has taken any', () => {

@@ -3,6 +3,7 @@ import type { HttpRoute, VirtualHost } from '../../../../../src/shared/ir/http.j
 import type { Listener } from '../../../../../src/shared/ir/listener.js';
 import { explainRoute } from '../../../../../src/engine/pipeline/routing/explain-route.js';
 import type { RuleEntry } from '../../../../../src/engine/pipeline/exchange/exchange.js';
+import type { RequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { findHosts, TableRouter } from '../../../../../src/engine/pipeline/routing/table-router.js';
 import {
   RoutingCompiler,
@@ -40,8 +41,8 @@ function outcomeOf(result: ReturnType<TableRouter['route']>): string | number {
   return typeof result === 'number' ? result : result.rule.route.replace(/^HTTPRoute.ns.|@.*/g, '');
 }
 
-function matchRequest(...[table, sniServer, head]: Parameters<typeof findHosts>) {
-  const hosts = findHosts(table, sniServer, head);
+function matchRequest(table: ListenerTable<RuleEntry>, sniServer: string | undefined, head: RequestHead) {
+  const hosts = findHosts(table, { sniServer }, head);
   return typeof hosts === 'number' ? hosts : (hosts.match(head) ?? 404);
 }
 

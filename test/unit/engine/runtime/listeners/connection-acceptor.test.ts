@@ -97,6 +97,7 @@ class Fixture {
   active = 0;
   nowMs = 0;
   context: DownstreamContext | undefined;
+  ends: unknown;
   readonly wheel = new TimerWheel(5, () => this.nowMs);
   readonly acceptor: ConnectionAcceptor;
 
@@ -115,6 +116,7 @@ class Fixture {
       servers: { http1: serve('http1'), http2: serve('http2') },
       streams: {
         relay: (_connection, { key }, destination, { ends, received }) => {
+          this.ends = ends;
           this.received.push(
             `relay ${key} ${destination?.next(ends.source.address) ?? '-'} ${received.length}`,
           );
@@ -255,6 +257,15 @@ describe('accepted connections', () => {
         expect(fixture.context?.trusted).to.equal(true);
       });
     }
+
+    it('from a dual-stack socket has two IPv4 addresses', () => {
+      const fixture = new Fixture(runtimeOf({ protocol: 'tcp', settings, stream: destination }));
+      fixture.accept().gives(Buffer.from('PROXY TCP6 ::ffff:198.51.100.7 ::ffff:c633:6408 7 80\r\n'));
+      expect(fixture.ends).to.eql({
+        source: { address: '198.51.100.7', port: 7 },
+        destination: { address: '198.51.100.8', port: 80 },
+      });
+    });
 
     it('that is none: refused', () => {
       const fixture = new Fixture(runtimeOf({ settings }));

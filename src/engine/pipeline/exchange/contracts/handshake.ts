@@ -1,0 +1,22 @@
+import type { Server } from '../../../../shared/ir/listener.js';
+import type { ClientValidation, ServerTls } from '../../../../shared/ir/tls.js';
+
+/** The server name of a TLS connection, and the settings with which its handshake was made. */
+export interface Handshake {
+  /** `''` if the client sent none. */
+  readonly serverName: string;
+  readonly clientValidation: ClientValidation['mode'] | undefined;
+  /** The CAs of the Gateway for client certificates, in PEM. */
+  readonly clientCa: string | undefined;
+  readonly parameters: ServerTls['parameters'];
+}
+
+export function handshakeOf(serverName: string, { tls, ingress }: Server): Handshake {
+  return {
+    serverName,
+    clientValidation: tls?.clientValidation?.mode,
+    // The bundle of an Ingress class has the CAs of all its namespaces, so it vouches for nobody.
+    clientCa: ingress ? undefined : tls?.clientValidation?.caBundle,
+    parameters: tls?.parameters,
+  };
+}

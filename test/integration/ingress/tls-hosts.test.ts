@@ -1,0 +1,122 @@
+import { connect as connectHttp2 } from 'node:http2';
+import { request } from 'node:https';
+import type { TLSSocket } from 'node:tls';
+
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import { type IssuedCertificate, selfSigned, TestAuthority } from '../../support/certificates.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { once } from '../../support/until.js';
+
+function secret(name: string, stringData: object): string {
+  return stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData });
+}
+
+function tlsSecret(name: string, hosts: readonly string[]): string {
+  const { certificate, privateKey } = selfSigned(hosts);
+  return secret(name, { 'tls.crt': certificate, 'tls.key': privateKey });
+}
+
+/** The status, and the names in the gateway's certificate. An empty `servername` sends none. */
+function send(
+  port: number,
+  servername: string,
+  host: string,
+  client?: IssuedCertificate,
+): Promise<{ readonly status: number | undefined; readonly names: string | undefined }> {
+  const options = { host: '127.0.0.1', port, servername, headers: { host }, rejectUnauthorized: false };
+  return new Promise((resolve, reject) => {
+    request({ ...options, agent: false, cert: client?.certificate, key: client?.privateKey }, (response) => {
+      const names = (response.socket as TLSSocket).getPeerCertificate().subjectaltname;
+      resolve({ status: response.resume().statusCode, names });
+    })
+      .on('error', reject)
+      .end();
+  });
+}
+
+describe('the hosts of Ingresses over TLS', function () {
+  this.timeout(60_000);
+  const partners = new TestAuthority('Partners');
+  const fixture = new IngressFixture();
+  fixture.add(tlsSecret('wild', ['*.corp.test']));
+  fixture.add(tlsSecret('other', ['other.test']));
+  fixture.add(secret('ca', { 'ca.crt': partners.certificate }));
+  const ingress = (name: string, annotations = '{}', listed = `${name}.corp.test`) =>
+    fixture.ingress(name, annotations, {
+      host: `${name}.corp.test`,
+      spec: `tls: [{hosts: [other.test], secretName: other}, {hosts: [${listed}], secretName: wild}]`,
+    });
+  ingress('a');
+  ingress('b', 'ssl-prefer-server-ciphers: false');
+  ingress('partners', 'auth-tls-secret: shop/ca');
+  ingress('passed', 'ssl-passthrough: true');
+  const unlisted = ingress('unlisted', '{}', 'a.corp.test');
+  fixture.ingress('plain', '{}');
+  fixture.ingress('uncovered', '{}', { spec: 'tls: [{hosts: [a.corp.test], secretName: wild}]' });
+
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
+
+  for (const servername of ['', 'origin.test', 'a.corp.test']) {
+    it(`are served with ${servername || 'no server name'}, unless they need their own handshake`, async () => {
+      const expected = {
+        'a.corp.test': 200,
+        'b.corp.test': 200,
+        'plain.test': 200,
+        'unknown.test': 404,
+        'partners.corp.test': 421,
+        'passed.corp.test': 421,
+      };
+      for (const [host, status] of Object.entries(expected))
+        expect(await send(fixture.ports.https, servername, host, partners.client('alice')), host).to.include({
+          status,
+        });
+    });
+  }
+
+  it('check client certificates with their own server name', async () => {
+    const host = 'partners.corp.test';
+    expect(await send(fixture.ports.https, host, host, partners.client('alice'))).to.include({ status: 200 });
+    expect(await send(fixture.ports.https, host, host)).to.include({ status: 400 });
+  });
+
+  it('share an HTTP/2 connection', async () => {
+    const options = { servername: 'a.corp.test', rejectUnauthorized: false };
+    const session = connectHttp2(`https://127.0.0.1:${fixture.ports.https}`, options);
+    try {
+      for (const host of ['a.corp.test', 'b.corp.test']) {
+        const [headers] = await once(session.request({ ':authority': host }).resume(), 'response');
+        expect(headers, host).to.include({ ':status': 200 });
+      }
+    } finally {
+      session.destroy();
+    }
+  });
+
+  it('get a certificate of their Ingress that covers them, although tls.hosts omits them', async () => {
+    const [covered, uncovered] = ['unlisted.corp.test', 'uncovered.test'];
+    expect(await send(fixture.ports.https, covered, covered)).to.eql({
+      status: 200,
+      names: 'DNS:*.corp.test',
+    });
+    expect((await send(fixture.ports.https, uncovered, uncovered)).names).not.to.equal('DNS:*.corp.test');
+    expect((await unlisted.sendRequest('/')).status, 'plain HTTP is not redirected').to.equal(200);
+  });
+});
+
+describe('a host that tls.hosts omits, with nginx_strict [extended]', function () {
+  this.timeout(60_000);
+  const fixture = new IngressFixture();
+  fixture.add(tlsSecret('both', ['first.test', 'second.test']));
+  const second = fixture.ingress('second', '{}', { spec: 'tls: [{hosts: [first.test], secretName: both}]' });
+
+  before(() => fixture.start({ ingress: { nginx_strict: true } }));
+  after(() => fixture.stop());
+
+  it('is redirected to HTTPS and served there, also after a migration', async () => {
+    expect((await second.sendRequest('/')).status).to.equal(308);
+    expect((await second.sendRequest('/', { isSecure: true })).status).to.equal(200);
+  });
+});
