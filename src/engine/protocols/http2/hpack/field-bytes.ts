@@ -3,23 +3,31 @@
 export const NAME_BYTES = Uint8Array.from({ length: 256 }, (_, byte) =>
   /[!#$%&'*+\-.^_`|~0-9a-z]/.test(String.fromCharCode(byte)) ? 1 : 0,
 );
-/** RFC 9113 §8.2.1 forbids NUL, CR and LF; the other control characters are refused as in HTTP/1.1. */
+/** RFC 9113 §8.2.1 forbids NUL, CR and LF. */
 export const VALUE_BYTES = Uint8Array.from({ length: 256 }, (_, byte) =>
-  byte === 9 || (byte >= 32 && byte !== 127) ? 1 : 0,
+  byte === 0 || byte === 10 || byte === 13 ? 0 : 1,
 );
 const COLON = 58;
 
 export function isBad(bytes: Uint8Array, start: number, end: number, allowed: Uint8Array): boolean {
-  if (start === end) return false;
-  let at = start;
-  if (allowed === NAME_BYTES) {
-    // Only pseudo-header fields begin with a colon; whether one is known is checked with the whole list.
-    if (bytes[at] === COLON) at++;
-  } else if (isBlank(bytes[start]) || isBlank(bytes[end - 1])) return true;
+  // Only pseudo-header fields begin with a colon; whether one is known is checked with the whole list.
+  let at = allowed === NAME_BYTES && bytes[start] === COLON ? start + 1 : start;
   for (; at < end; at++) if (allowed[bytes[at] ?? 0] === 0) return true;
   return false;
 }
 
-function isBlank(byte: number | undefined): boolean {
-  return byte === 32 || byte === 9;
+/**
+ * Removes the spaces and tabs around a value, as HTTP/1.1 does. RFC 9113 §8.2.1 forbids them, but gRPC sends them in
+ * `grpc-message`. The value of a pseudo-header field is left as it is, to be validated by its own syntax.
+ */
+export function trimValue(name: string, value: string): string {
+  let start = 0;
+  let end = value.length;
+  while (start < end && isBlank(value.charCodeAt(start))) start++;
+  while (start < end && isBlank(value.charCodeAt(end - 1))) end--;
+  return end - start === value.length || name.charCodeAt(0) === COLON ? value : value.slice(start, end);
+}
+
+function isBlank(code: number): boolean {
+  return code === 32 || code === 9;
 }

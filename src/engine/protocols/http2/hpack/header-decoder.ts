@@ -2,12 +2,16 @@ import { fieldNameAt } from '../../../base/text/field-name.js';
 import { latin1Slice } from '../../../base/text/latin1.js';
 import { decodeHuffman } from './huffman.js';
 import { ENTRY_OVERHEAD, STATIC_FIELDS, STATIC_LENGTH } from './static-table.js';
-import { isBad, NAME_BYTES, VALUE_BYTES } from './field-bytes.js';
+import { isBad, NAME_BYTES, trimValue, VALUE_BYTES } from './field-bytes.js';
 
 /** Size in bytes of the table we let the peer use: the initial SETTINGS_HEADER_TABLE_SIZE, never changed. */
 const MAX_TABLE_SIZE = 4096;
 /** A power of two that holds every entry of a full table: 4096 / 32. */
 const RING = 128;
+
+/** What is wrong with a field. An entry that takes its name from another inherits only `BAD_NAME`. */
+const BAD_NAME = 1;
+const BAD_VALUE = 2;
 
 /** Strings decoded from Huffman code; grows to the longest one seen, which the bound on blocks limits. */
 let scratch = Buffer.allocUnsafeSlow(4096);
@@ -32,8 +36,9 @@ export class HeaderDecoder {
   // The dynamic table: a ring, newest entry at `#newest`.
   readonly #names: string[] = [];
   readonly #values: string[] = [];
-  /** The size of each entry, negated if the field is malformed. */
+  /** The size of each entry as the peer counts it, before its value is trimmed. */
   readonly #sizes: number[] = [];
+  readonly #faults: number[] = [];
   #newest = RING - 1;
   #count = 0;
   #size = 0;
@@ -74,7 +79,7 @@ export class HeaderDecoder {
           if (slot < 0) return undefined;
           name = this.#names[slot];
           value = this.#values[slot];
-          if ((this.#sizes[slot] ?? 0) < 0) this.malformed = true;
+          if (this.#faults[slot] !== 0) this.malformed = true;
         }
       } else if ((first & 0xe0) === 0x20) {
         // RFC 7541 §4.2: size updates come before the first field, and stay within what we allowed.
@@ -88,22 +93,24 @@ export class HeaderDecoder {
         const indexed = (first & 0x40) !== 0;
         const index = this.#integer(block, end, indexed ? 0x3f : 0x0f);
         if (index < 0) return undefined;
-        let bad = false;
+        let faults = 0;
         if (index === 0) {
           name = this.#string(block, end, NAME_BYTES);
-          bad = this.#stringBad || name === '';
+          if (this.#stringBad || name === '') faults = BAD_NAME;
         } else if (index <= STATIC_LENGTH) name = STATIC_FIELDS[index * 2];
         else {
           const slot = this.#slot(index);
           if (slot < 0) return undefined;
           name = this.#names[slot];
-          bad = (this.#sizes[slot] ?? 0) < 0;
+          faults = (this.#faults[slot] ?? 0) & BAD_NAME;
         }
         value = this.#string(block, end, VALUE_BYTES);
         if (name === undefined || value === undefined) return undefined;
-        bad ||= this.#stringBad;
-        if (bad) this.malformed = true;
-        if (indexed) this.#add(name, value, bad);
+        if (this.#stringBad) faults |= BAD_VALUE;
+        if (faults !== 0) this.malformed = true;
+        const size = name.length + value.length + ENTRY_OVERHEAD;
+        value = trimValue(name, value);
+        if (indexed) this.#add(name, value, size, faults);
         else if (first & 0x10) (this.neverIndexed ??= []).push(name);
       }
       if (name === undefined || value === undefined) return undefined;
@@ -121,8 +128,7 @@ export class HeaderDecoder {
     return age < this.#count ? (this.#newest - age + RING) % RING : -1;
   }
 
-  #add(name: string, value: string, bad: boolean): void {
-    const size = name.length + value.length + ENTRY_OVERHEAD;
+  #add(name: string, value: string, size: number, faults: number): void {
     this.generation++;
     this.#evict(size);
     // RFC 7541 §4.4: an entry larger than the table empties it and is no error.
@@ -130,7 +136,8 @@ export class HeaderDecoder {
     this.#newest = (this.#newest + 1) % RING;
     this.#names[this.#newest] = name;
     this.#values[this.#newest] = value;
-    this.#sizes[this.#newest] = bad ? -size : size;
+    this.#sizes[this.#newest] = size;
+    this.#faults[this.#newest] = faults;
     this.#count++;
     this.#size += size;
   }
@@ -138,7 +145,7 @@ export class HeaderDecoder {
   #evict(room: number): void {
     while (this.#count > 0 && this.#size + room > this.#capacity) {
       const slot = (this.#newest - this.#count + 1 + RING) % RING;
-      this.#size -= Math.abs(this.#sizes[slot] ?? 0);
+      this.#size -= this.#sizes[slot] ?? 0;
       this.#names[slot] = '';
       this.#values[slot] = '';
       this.#count--;

@@ -1,5 +1,5 @@
 import { HeaderBlock } from '../../http2/header-block.js';
-import { isBad, NAME_BYTES, VALUE_BYTES } from '../../http2/hpack/field-bytes.js';
+import { isBad, NAME_BYTES, trimValue, VALUE_BYTES } from '../../http2/hpack/field-bytes.js';
 import { decodeHuffman } from '../../http2/hpack/huffman.js';
 import { ENTRY_OVERHEAD } from '../../http2/hpack/static-table.js';
 import { latin1Slice } from '../../../base/text/latin1.js';
@@ -56,7 +56,7 @@ class SectionDecoder {
     if (name === '') this.#isMalformed = true;
     if (neverIndexedBit !== 0) (this.#neverIndexed ??= []).push(name);
     const value = this.#string(0x7f, VALUE_BYTES);
-    return value === undefined ? undefined : [name, value];
+    return value === undefined ? undefined : [name, trimValue(name, value)];
   }
 
   /** RFC 7541 section 5.1. Returns -1 if the integer is incomplete, or larger than anything that is accepted. */

@@ -39,7 +39,10 @@ describe('QPACK', () => {
     );
     const field = fc.oneof(
       fc.constantFrom(...STATIC_TABLE),
-      fc.tuple(name, fc.string({ maxLength: 400, size: 'max' })),
+      fc.tuple(
+        name,
+        fc.string({ maxLength: 400, size: 'max' }).map((text) => text.trim()),
+      ),
     );
     fc.assert(
       fc.property(fc.array(field), (fields) => {
@@ -65,7 +68,12 @@ describe('QPACK', () => {
     expect(decodeSection(encodeSection(0, list), 1000)?.neverIndexed).to.eql(['cookie', 'x-key']);
   });
 
-  it('never passes a control character from arbitrary bytes as well-formed', () => {
+  it('trims the spaces around a value', () => {
+    const section = decodeSection(encodeSection(0, new FieldList(['x-a', ' b c\t'])), 1000);
+    expect(section).to.deep.include({ fields: ['x-a', 'b c'], malformed: false });
+  });
+
+  it('never passes NUL, CR or LF from arbitrary bytes as well-formed', () => {
     const byte = fc.oneof(fc.nat(255), fc.constantFrom(0, 1, 2, 10, 13, 0x21, 0x29, 0x51, 0x61, 0x81));
     fc.assert(
       fc.property(fc.array(byte, { maxLength: 12 }), (bytes) => {

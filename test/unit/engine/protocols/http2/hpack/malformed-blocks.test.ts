@@ -39,8 +39,6 @@ describe('header blocks that end their stream', () => {
     ['an empty name', '00 00 01 61'],
     ['a colon alone inside a name', '00 03 61 3a 62 01 61'],
     ['a name in capitals', '00 01 41 01 61'],
-    ['a value that begins with a blank', '00 01 61 02 20 62'],
-    ['a value that ends with a tab', '00 01 61 02 62 09'],
     ['a line break in a value', '00 01 61 03 62 0a 62'],
   ] as const) {
     it(title, () => {
@@ -58,6 +56,24 @@ describe('header blocks that end their stream', () => {
     decode(decoder, '40 01 41 01 61');
     expect(decode(decoder, '7e 01 62')).to.deep.equal(['A', 'b']);
     expect(decoder.malformed).to.equal(true);
+  });
+
+  it('but not a valid value that takes its name from an entry with an invalid one', () => {
+    const decoder = new HeaderDecoder(65_536);
+    decode(decoder, '40 01 61 01 0a');
+    expect(decoder.malformed).to.equal(true);
+    expect(decode(decoder, '7e 01 62 be')).to.deep.equal(['a', 'b', 'a', 'b']);
+    expect(decoder.malformed).to.equal(false);
+  });
+
+  it('but not spaces around a value, which are trimmed and still count in the table', () => {
+    const decoder = new HeaderDecoder(65_536);
+    // The table has 70 bytes, and the entries take 37 and 34.
+    expect(decode(decoder, '3f 27 40 01 61 04 20 62 01 09 be')).to.deep.equal(['a', 'b\x01', 'a', 'b\x01']);
+    expect(decoder.malformed).to.equal(false);
+    expect(decode(decoder, '04 02 2f 20')).to.deep.equal([':path', '/ ']);
+    expect(decode(decoder, '40 01 61 01 63')).to.deep.equal(['a', 'c']);
+    expect(decode(decoder, 'bf')).to.equal(undefined);
   });
 
   it('an entry larger than the table empties it', () => {
