@@ -1,4 +1,36 @@
 import type { CauseTable } from './cause.js';
 
 /** Why an HTTP/2 stream or connection ends, towards clients and backends. */
-export const HTTP2_CAUSES = {} as const satisfies CauseTable;
+export const HTTP2_CAUSES = {
+  'http2-connection-error': {
+    text: 'the peer violated HTTP/2 in a way that ends the connection',
+    fix: 'The detail names the frame. If a backend does not speak HTTP/2, correct the `appProtocol` of its Service port.',
+  },
+  'http2-stream-error': {
+    text: 'the peer violated HTTP/2 on one stream',
+    fix: 'The detail names the fault. Correct the client or backend that sent it.',
+  },
+  'http2-too-many-streams': {
+    text: 'the client opened more streams than the connection allows',
+    fix: 'The client may repeat the request. If this is frequent, raise `max_concurrent_streams` of the listener.',
+  },
+  'http2-header-block-too-large': {
+    text: 'a header block exceeds 256 KiB, so the connection is closed',
+    fix: 'Make the client or backend send smaller headers or trailers. Messages may have 64 KiB of them.',
+  },
+  'http2-frame-flood': {
+    text: 'the peer sent too many frames that serve no request',
+    fix: 'Block the client if this persists.',
+    isAbuse: true,
+  },
+  'http2-rapid-reset': {
+    text: 'the client reset too many streams right after opening them',
+    fix: 'Block the client if this persists.',
+    isAbuse: true,
+  },
+  'http2-unread-frames': {
+    text: 'the peer provokes frames and does not read them',
+    fix: 'Block the client if this persists.',
+    isAbuse: true,
+  },
+} as const satisfies CauseTable;

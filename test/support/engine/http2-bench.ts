@@ -1,6 +1,8 @@
 import type { AddressInfo } from 'node:net';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import type { CauseId } from '../../../src/shared/causes/causes.js';
+import { watchCauses } from '../../../src/shared/causes/report-cause.js';
 import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
 import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../../src/engine/pipeline/exchange/exchange-runner.js';
@@ -36,6 +38,8 @@ export class Http2Bench {
   readonly connections = new Set<Http2DownstreamConnection>();
   /** Connections that have closed. */
   closed = 0;
+  readonly causes: CauseId[] = [];
+  readonly #stopWatching = watchCauses((cause) => this.causes.push(cause));
   readonly #acceptors: Acceptor[] = [];
   readonly #connectors: Http2Connector[] = [];
   readonly #sockets: Socket[] = [];
@@ -122,6 +126,7 @@ export class Http2Bench {
   }
 
   async close(): Promise<void> {
+    this.#stopWatching();
     for (const socket of this.#sockets) socket.destroy();
     for (const connector of this.#connectors) connector.close();
     for (const connection of this.connections) connection.destroy();

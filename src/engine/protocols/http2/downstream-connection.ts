@@ -6,6 +6,7 @@ import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Connection } from '../../transport/transport.js';
+import { ResetBudget } from './abuse-budgets.js';
 import { ConnectionWatch } from './connection-watch.js';
 import { Http2DownstreamStream } from './downstream-stream.js';
 import { readTrailers } from './field-rules.js';
@@ -22,6 +23,7 @@ import {
 import { MAX_HEADER_LENGTH } from './header-assembler.js';
 import type { HeaderBlock } from './header-block.js';
 import { Http2Connection } from './http2-connection.js';
+import type { Http2Stream } from './http2-stream.js';
 import { inboundGather } from './inbound-gather.js';
 import { CLIENT_PREFACE } from '../../base/http/preface.js';
 import { MALFORMED, readRequest, type RequestTemplate } from './request-head.js';
@@ -52,6 +54,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   readonly #watch: ConnectionWatch;
   /** The limit that was announced. It outlasts a change of the listener's settings. */
   readonly #maxStreams: number;
+  readonly #resets: ResetBudget;
   #prefaceLength = 0;
   /** `announced`: new streams may still be in transit. `final`: the client has been told the last stream ID. */
   #draining: 'no' | 'announced' | 'final' = 'no';
@@ -63,11 +66,12 @@ export class Http2DownstreamConnection extends Http2Connection<
     options: Http2DownstreamOptions,
     onClose: () => void,
   ) {
-    super(transport, true, true);
+    super(transport, context);
     this.#context = context;
     this.#options = options;
     this.#onClose = onClose;
     this.#maxStreams = context.settings.maxConcurrentStreams;
+    this.#resets = new ResetBudget(this.#maxStreams);
     this.#watch = new ConnectionWatch(this, options.wheel, {
       headMs: context.settings.readHeaderTimeoutMs,
       idleMs: context.settings.keepAliveTimeoutMs,
@@ -101,11 +105,6 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.#draining = 'announced';
     this.writer.goAway(MAX_WINDOW, NO_ERROR);
     this.writer.ping(PING_PAYLOAD, 0, false);
-  }
-
-  /** Closes immediately. Open requests are lost. */
-  close(): void {
-    this.fail(NO_ERROR, 'the connection is closed by the gateway');
   }
 
   /** Called when no stream is open and no more will be opened. */
@@ -156,8 +155,9 @@ export class Http2DownstreamConnection extends Http2Connection<
       this.refuse(id, REFUSED_STREAM);
       return;
     }
-    if (this.streams.size >= this.#maxStreams) {
-      this.failStream(id, REFUSED_STREAM, 'too many streams');
+    if (this.streams.size >= this.#maxStreams || this.writer.isCongested) {
+      const detail = this.writer.isCongested ? 'it has not read 1 MiB of response headers' : '';
+      this.failStream(id, REFUSED_STREAM, detail, 'http2-too-many-streams');
       return;
     }
     if (block.tooLarge) {
@@ -174,7 +174,7 @@ export class Http2DownstreamConnection extends Http2Connection<
 
   #refuseMalformed(id: number): void {
     this.#options.runner.reject(this.#context, 400, 'malformed request');
-    this.failStream(id, PROTOCOL_ERROR, 'malformed request');
+    this.refuse(id, PROTOCOL_ERROR);
   }
 
   #open(
@@ -206,9 +206,8 @@ export class Http2DownstreamConnection extends Http2Connection<
     });
     const stream = new Http2DownstreamStream(this, this.#context, head, this.#options.wheel);
     stream.id = id;
-    stream.sendWindow = this.peer.initialWindow;
     if (!isTunnel) stream.expectedLength = contentLength;
-    this.streams.add(stream);
+    this.addStream(stream);
     if (ends) stream.endRemote();
     // Tunnel data is not a body, so the request is complete without it.
     if (ends || isTunnel) {
@@ -238,9 +237,8 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.encoder.field('content-length', '0');
     this.encoder.field(PROXY_STATUS, refusalStatus(status));
     this.writer.headers(id, this.encoder.bytes, this.encoder.length, true);
-    // Also when the client has ended the stream: what else comes on it is then known to be stray.
-    if (!ends) this.refuse(id, NO_ERROR);
-    if (!this.control.spend(4)) this.fail(ENHANCE_YOUR_CALM, 'too many bad requests');
+    if (ends) this.onIdleFrame();
+    else this.refuse(id, NO_ERROR);
   }
 
   override takeGathered(stream: Http2DownstreamStream, last: boolean): void {
@@ -270,8 +268,15 @@ export class Http2DownstreamConnection extends Http2Connection<
     }
   }
 
-  protected override onFailed(): void {
-    // The watch destroys the connection if the client does not close it.
+  override forget(stream: Http2Stream): void {
+    this.#resets.onCompleted();
+    super.forget(stream);
+  }
+
+  /** A request whose response has begun has cost no more than one that completes. */
+  protected override onAbandoned({ id, hasResponse }: Http2DownstreamStream): void {
+    if (hasResponse || this.#resets.spend(id, this.lastStreamId, this.#options.wheel.now())) return;
+    this.fail(ENHANCE_YOUR_CALM, '', 'http2-rapid-reset');
   }
 
   protected override onClosed(): void {

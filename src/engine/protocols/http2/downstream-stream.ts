@@ -1,3 +1,4 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
 import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
 import type { InboundExchange } from '../../pipeline/exchange/exchange.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
@@ -14,6 +15,8 @@ import type { TimerWheel } from '../../base/time/timer-wheel.js';
 /** One request of an HTTP/2 client, and the response to it. */
 export class Http2DownstreamStream extends Http2Stream implements DownstreamStream {
   readonly context: DownstreamContext;
+  /** The final head has been sent. */
+  hasResponse = false;
   readonly #head: RequestHead;
   /** Undefined before the exchange begins and after it has released the stream. */
   #exchange: InboundExchange | undefined;
@@ -62,6 +65,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.gone || this.localClosed) return FAILED;
     const { status } = head;
+    this.hasResponse = true;
     this.#isUploadWithheld = this.#awaitsContinue && this.receivedLength === 0;
     this.#awaitsContinue = false;
     if (status === 101) {
@@ -172,10 +176,10 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     this.#exchange?.onRequestAbort(`the client reset the stream with code ${code}`);
   }
 
-  override onLost(detail: string, why: Loss): void {
+  override onLost(detail: string, why: Loss, cause?: CauseId): void {
     this.#refusedUpload?.cancel();
     if (why === 'ended' && this.#exchange?.outlivesClient?.() === true) return;
-    this.#exchange?.onRequestAbort(detail);
+    this.#exchange?.onRequestAbort(detail, cause);
   }
 
   #writeHead(status: number, fields: Fields | undefined, ends: boolean): void {

@@ -1,8 +1,10 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
 import { FrameReader, type FrameSink, type Payload } from './frame-reader.js';
 import {
   COMPRESSION_ERROR,
   CONTINUATION,
   DATA,
+  ENHANCE_YOUR_CALM,
   FLAG_ACK,
   FRAME_SIZE_ERROR,
   GOAWAY,
@@ -37,10 +39,10 @@ export interface FrameListener<T> {
   onPing(payload: Payload): void;
   onPingAck(): void;
   onGoAway(lastStreamId: number): void;
-  /** A frame that is ignored. */
+  /** A frame that costs work, and neither begins nor carries a message. */
   onIdleFrame(): void;
   onStreamError(id: number, code: number, detail: string): void;
-  onConnectionError(code: number, detail: string): void;
+  onConnectionError(code: number, detail: string, cause?: CauseId): void;
 }
 
 export interface HeaderForm {
@@ -48,6 +50,8 @@ export interface HeaderForm {
   /** The stream depends on itself: an error of the stream (RFC 7540 §5.3.1). */
   readonly selfDependent: boolean;
 }
+
+const SHORT_CONTINUATION = 512;
 
 /**
  * Dispatches the peer's frames to a connection. It handles everything that needs no stream state: the order
@@ -111,7 +115,9 @@ export class FrameDispatcher<T> implements FrameSink {
         this.#onHeaderFrame(id, this.#header.begin(flags, id, payload));
         return;
       case CONTINUATION:
-        this.#onHeaderFrame(id, this.#header.go(flags, payload));
+        // Full frames are bounded by the size of the block, and CVE-2024-27983 uses empty ones.
+        if (payload.end - payload.start < SHORT_CONTINUATION) this.#listener.onIdleFrame();
+        if (!this.stopped) this.#onHeaderFrame(id, this.#header.go(flags, payload));
         return;
       case RST_STREAM:
         this.#listener.onResetFrame(id, numberAt(payload));
@@ -123,11 +129,11 @@ export class FrameDispatcher<T> implements FrameSink {
         this.#onSettings(flags, payload);
         return;
       case PING:
-        if (flags & FLAG_ACK) this.#listener.onPingAck();
-        else this.#listener.onPing(payload);
+        this.#onPing(flags, payload);
         return;
       case GOAWAY:
         this.#listener.onGoAway(numberAt(payload) & MAX_WINDOW);
+        this.#listener.onIdleFrame();
         return;
       case PRIORITY:
         this.#onPriority(id, payload);
@@ -156,11 +162,10 @@ export class FrameDispatcher<T> implements FrameSink {
 
   #onHeaderFrame(id: number, error: number): void {
     const header = this.#header;
-    if (error !== NO_ERROR) {
-      this.#fail(error, 'header block that is too long or malformed');
-      return;
-    }
-    if (!header.complete) return;
+    if (error === ENHANCE_YOUR_CALM)
+      this.#listener.onConnectionError(error, '', 'http2-header-block-too-large');
+    else if (error !== NO_ERROR) this.#fail(error, 'malformed HEADERS or CONTINUATION frame');
+    if (error !== NO_ERROR || !header.complete) return;
     // Every block is decoded regardless of its stream, because the dynamic table belongs to the connection.
     const block = this.#blocks.decode(header.buffer, header.start, header.end);
     if (block === undefined) this.#fail(COMPRESSION_ERROR, 'header block that cannot be decoded');
@@ -171,7 +176,15 @@ export class FrameDispatcher<T> implements FrameSink {
     if ((flags & FLAG_ACK) === 0) {
       this.#listener.onSettingsFrame(payload);
       this.#settingsReceived ||= !this.stopped;
-    } else if (!this.#settingsReceived) this.#fail(PROTOCOL_ERROR, 'the first frame is not SETTINGS');
+    } else if (this.#settingsReceived) this.#listener.onIdleFrame();
+    else this.#fail(PROTOCOL_ERROR, 'the first frame is not SETTINGS');
+  }
+
+  #onPing(flags: number, payload: Payload): void {
+    if (flags & FLAG_ACK) {
+      this.#listener.onPingAck();
+      this.#listener.onIdleFrame();
+    } else this.#listener.onPing(payload);
   }
 
   /** The frame is validated and then ignored (RFC 9113 §5.3.2; RFC 7540 §5.3.1 for self-dependency). */

@@ -18,10 +18,12 @@ import {
 } from './frame.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
-/** A peer that triggers responses without reading them is disconnected at this many queued bytes. */
-const MAX_QUEUED = 1_048_576;
-/** Leaves room below `MAX_QUEUED` for the trailers and control frames of the open streams. */
-const MAX_BACKLOG = MAX_QUEUED / 8;
+/** Flow control covers only DATA. With this many bytes queued, requests to a backend wait. */
+const MAX_BACKLOG = 131_072;
+/** With this many, the new requests of a client are refused. */
+const MAX_CONGESTION = 1_048_576;
+/** With this many, the peer is disconnected. The room above the other limits is for the headers of the open streams. */
+const MAX_QUEUED = 8_388_608;
 const NONE: Buffer = Buffer.alloc(0);
 const POOLED_LENGTH = 65_536;
 
@@ -39,6 +41,8 @@ export const frameBuffers = new BufferPool({ bytes: POOLED_LENGTH, limit: 64 });
 export class FrameWriter implements TurnEndTask {
   /** The peer or the transport has failed, so nothing more is sent. */
   failed = false;
+  /** The failure is that the peer has left too much unread. */
+  hasOverflowed = false;
   /** Frames are buffered but not written yet, because the connection is still being established. */
   corked: boolean;
 
@@ -64,6 +68,11 @@ export class FrameWriter implements TurnEndTask {
   /** Whether so much waits for the transport that no new stream should begin before `onDrain`. */
   get isBacklogged(): boolean {
     return this.#length > MAX_BACKLOG && (this.corked || this.#pending !== NONE);
+  }
+
+  /** Whether so much waits for the transport that new streams should be refused. */
+  get isCongested(): boolean {
+    return this.#length > MAX_CONGESTION;
   }
 
   /** Bytes of payload that one DATA frame may have now; 0 means wait for `onDrain`. */
@@ -229,6 +238,7 @@ export class FrameWriter implements TurnEndTask {
     }
     if (this.#length + length > MAX_QUEUED) {
       this.failed = true;
+      this.hasOverflowed = true;
       return false;
     }
     const larger = Buffer.allocUnsafeSlow(Math.max(this.#buffer.length * 2, this.#length + length));

@@ -11,12 +11,10 @@ import {
 import type { Payload } from './frame-reader.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
-/** The maximum size of a header block in bytes, both encoded and decoded. */
+/** The maximum size of a decoded header block in bytes. A larger one fails its message. */
 export const MAX_HEADER_LENGTH = 65_536;
-/**
- * The maximum number of frames for one header block. Full frames need five, and much finer splitting indicates abuse.
- */
-const MAX_CONTINUATIONS = 16;
+/** A block that is too large must still be decoded to keep the dynamic table. Past this size, the connection ends instead. */
+const MAX_BLOCK_LENGTH = 4 * MAX_HEADER_LENGTH;
 const NONE: Buffer = Buffer.alloc(0);
 
 /**
@@ -37,7 +35,6 @@ export class HeaderAssembler {
 
   #held = NONE;
   #length = 0;
-  #frames = 0;
 
   /** @returns an error code for the connection. */
   begin(flags: number, id: number, payload: Payload): number {
@@ -59,14 +56,12 @@ export class HeaderAssembler {
     }
     this.stream = id;
     this.#length = 0;
-    this.#frames = 0;
     return this.#collect(buffer, start, end);
   }
 
   /** @returns an error code for the connection. */
   go(flags: number, { buffer, start, end }: Payload): number {
     if (this.stream === 0) return PROTOCOL_ERROR;
-    this.#frames++;
     const error = this.#collect(buffer, start, end);
     if (error !== NO_ERROR || (flags & FLAG_END_HEADERS) === 0) return error;
     this.complete = true;
@@ -78,10 +73,10 @@ export class HeaderAssembler {
     return NO_ERROR;
   }
 
-  /** CVE-2024-27983: an endless block must not consume unbounded memory or CPU. */
+  /** CVE-2024-27983: an endless block must not consume unbounded memory. */
   #collect(source: Buffer, start: number, end: number): number {
     const length = this.#length + end - start;
-    if (length > MAX_HEADER_LENGTH || this.#frames > MAX_CONTINUATIONS) return ENHANCE_YOUR_CALM;
+    if (length > MAX_BLOCK_LENGTH) return ENHANCE_YOUR_CALM;
     if (length > this.#held.length) {
       const larger = Buffer.allocUnsafe(Math.max(length, this.#held.length * 2));
       copyBytes(this.#held, larger, 0, 0, this.#length);

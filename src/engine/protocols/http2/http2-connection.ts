@@ -6,11 +6,16 @@
  * passes frames to the writer. It must not depend on requests or responses, which {@link
  * DownstreamConnection} and {@link UpstreamConnection} handle.
  *
- * Limits: a header block is at most 64 KiB, encoded or decoded. Unconsumed input is at most 8 MiB, the sum of
- * the receive windows. Output is one 64 KiB buffer, plus at most 1 MiB of responses to control frames.
+ * A stream's trouble ends only that stream. The connection ends for a connection error that the RFC prescribes, for a
+ * dead peer, and for abuse as `abuse-budgets.ts` measures it.
+ *
+ * Limits: a header block is at most 256 KiB encoded, and 64 KiB of it are kept. Unconsumed input is at most 8 MiB, the sum
+ * of the receive windows. Output is 64 KiB of DATA, plus at most 8 MiB of other frames.
  */
-import { TokenBucket } from '../../../shared/util/async/token-bucket.js';
+import type { CauseId } from '../../../shared/causes/causes.js';
+import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
 import type { Connection } from '../../transport/transport.js';
+import { FrameBudget } from './abuse-budgets.js';
 import { DataReceiver, type DataReceiverHost } from './data-receiver.js';
 import { FrameDispatcher, type FrameListener, type HeaderForm } from './frame-dispatcher.js';
 import type { Payload } from './frame-reader.js';
@@ -21,6 +26,7 @@ import {
   MAX_WINDOW,
   NO_ERROR,
   PROTOCOL_ERROR,
+  SETTINGS_HEADER_TABLE_SIZE,
   STREAM_CLOSED,
 } from './frame.js';
 import type { HeaderBlock } from './header-block.js';
@@ -45,18 +51,19 @@ export abstract class Http2Connection<S extends Http2Stream, T>
 
   readonly #dispatcher = new FrameDispatcher<T>(this);
   readonly #isServer: boolean;
-  #closedStreams: ClosedStreams | undefined;
+  readonly #budget = new FrameBudget();
+  /** The highest streams that each side has reset. Any lower stream that is closed may have been reset too. */
+  #lastResetSent = 0;
+  #lastResetReceived = 0;
   readonly #receiveFlow = new ReceiveFlow(this.writer);
   readonly #data = new DataReceiver<S>(this);
   readonly #turns = new SendTurns();
   readonly #mayGo = (): boolean => this.sendWindow > 0 && this.writer.dataRoom() > 0;
 
-  /** Streams reset before they ended, by the peer or by its fault (CVE-2023-44487, CVE-2025-8671). */
-  readonly #resets = new TokenBucket({ burst: 1000, perSecond: 100 });
-
-  constructor(transport: Connection, isServer: boolean, connected: boolean) {
-    super(transport, connected);
-    this.#isServer = isServer;
+  /** @param client undefined if the peer is a backend. */
+  constructor(transport: Connection, client: CausePeer | undefined) {
+    super(transport, client);
+    this.#isServer = client !== undefined;
   }
 
   /** Receives a header block for a stream: a request, a response or trailers. */
@@ -69,6 +76,8 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   protected abstract onSettings(): void;
   /** A stream left {@link streams}. */
   protected abstract onStreamClosed(): void;
+  /** The peer has reset an open stream, or provoked its reset. */
+  protected abstract onAbandoned(stream: S): void;
 
   get maxFrame(): number {
     return this.peer.maxFrame;
@@ -101,43 +110,55 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.#turns.run(this.#mayGo);
   }
 
-  protected override onEnded(detail: string): void {
+  protected override onEnded(detail: string, cause: CauseId | undefined): void {
     this.#data.end();
     for (const stream of this.streams.values()) {
       this.streams.delete(stream.id);
       stream.gone = true;
-      stream.onLost(detail, 'ended');
+      stream.onLost(detail, 'ended', cause);
     }
   }
 
+  protected addStream(stream: S): void {
+    stream.sendWindow = this.peer.initialWindow;
+    this.streams.add(stream);
+    this.#budget.onStreamOpened();
+  }
+
   /** RFC 9113 §5.4.2: sends RST_STREAM for an error that the peer caused. */
-  protected failStream(id: number, code: number, detail: string): void {
+  protected failStream(
+    id: number,
+    code: number,
+    detail: string,
+    cause: CauseId = 'http2-stream-error',
+  ): void {
     const stream = this.streams.get(id);
-    if (stream) {
-      this.reset(stream, code);
-      stream.onLost(detail, 'fault');
-    } else this.refuse(id, code);
-    // CVE-2025-8671: a peer can provoke resets from this side as well as send its own.
-    if (!this.#resets.spend()) this.fail(ENHANCE_YOUR_CALM, 'too many streams were reset');
+    // The failure of a request to a backend is reported by its exchange.
+    if (this.#isServer || !stream) reportCause(cause, this.causePeer, detail);
+    if (!stream) {
+      this.refuse(id, code);
+      return;
+    }
+    this.reset(stream, code);
+    stream.onLost(detail, 'fault', cause);
+    this.onAbandoned(stream);
   }
 
   /** Resets a stream that was never opened or is already closed. */
   protected refuse(id: number, code: number): void {
-    this.writer.resetStream(id, code);
-    this.#remember(id, RESET_BY_US);
+    this.#sendReset(id, code, DEFAULT_WINDOW);
+    this.onIdleFrame();
   }
 
   // ---- methods that streams call
 
   reset(stream: Http2Stream, code: number): void {
     stream.gone = true;
-    this.writer.resetStream(stream.id, code);
-    this.#remember(stream.id, RESET_BY_US);
+    this.#sendReset(stream.id, code, stream.receiveWindow);
     this.#remove(stream.id);
   }
 
   forget(stream: Http2Stream): void {
-    this.#resets.earn(1);
     this.#remove(stream.id);
     stream.onEvicted();
   }
@@ -148,8 +169,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
 
   onDataSent(length: number, completes: boolean): void {
     this.sentBytes += length + 1;
-    // A peer that opens its window by single bytes earns nothing (CVE-2019-9511).
-    if (completes || length >= 512) this.control.earn(3);
+    this.#budget.onDataSent(length, completes);
   }
 
   growth(stream: Http2Stream): number {
@@ -159,12 +179,21 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   #remove(id: number): void {
     const stream = this.streams.delete(id);
     if (!stream) return;
+    this.#turns.remove(stream);
     this.#receiveFlow.release(stream.receiveLimit);
     this.onStreamClosed();
   }
 
-  #remember(id: number, how: typeof RESET_BY_PEER | typeof RESET_BY_US): void {
-    (this.#closedStreams ??= new ClosedStreams()).add(id, how);
+  #sendReset(id: number, code: number, window: number): void {
+    this.writer.resetStream(id, code);
+    this.#budget.onResetSent(window);
+    this.#lastResetSent = Math.max(this.#lastResetSent, id);
+  }
+
+  /** Ends the connection unless the budget has covered the frame. */
+  #allows(isCovered: boolean): boolean {
+    if (!isCovered) this.fail(ENHANCE_YOUR_CALM, '', 'http2-frame-flood');
+    return isCovered;
   }
 
   // ---- DATA
@@ -177,7 +206,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     }
     const stream = this.streams.get(id);
     if (stream === undefined || stream.remoteClosed) {
-      this.#onStrayFrame(id, stream, 'DATA');
+      this.#onStrayFrame(id, stream, 'DATA', length);
       return false;
     }
     stream.receiveWindow -= length;
@@ -185,8 +214,8 @@ export abstract class Http2Connection<S extends Http2Stream, T>
       this.failStream(id, FLOW_CONTROL_ERROR, 'more DATA than the stream window allows');
       return false;
     }
-    if (length > overhead) this.control.earn(1);
-    else if (!this.spendControl()) return false;
+    if (length > overhead) this.#budget.onDataReceived();
+    else if (!this.#allows(this.#budget.spend())) return false;
     this.#data.begin(stream, overhead);
     return true;
   }
@@ -206,21 +235,20 @@ export abstract class Http2Connection<S extends Http2Stream, T>
 
   // ---- frames
 
-  onConnectionError(code: number, detail: string): void {
-    this.fail(code, detail);
+  onConnectionError(code: number, detail: string, cause?: CauseId): void {
+    this.fail(code, detail, cause);
   }
 
   onStreamError(id: number, code: number, detail: string): void {
     this.failStream(id, code, detail);
   }
 
-  /** Called for a frame that has no effect. */
   onIdleFrame(): void {
-    this.spendControl();
+    this.#allows(this.#budget.spend());
   }
 
   onPing({ buffer, start }: Payload): void {
-    if (this.spendControl()) this.writer.ping(buffer, start, true);
+    if (this.#allows(this.#budget.spend())) this.writer.ping(buffer, start, true);
   }
 
   onHeaderBlock(id: number, block: HeaderBlock<T>, form: HeaderForm): void {
@@ -231,7 +259,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     }
     const stream = this.streams.get(id);
     if (stream?.remoteClosed || (stream === undefined && !this.isIdle(id))) {
-      this.#onStrayFrame(id, stream, 'HEADERS');
+      this.#onStrayFrame(id, stream, 'HEADERS', 0);
       return;
     }
     if (stream !== undefined && this.#data.isGatheringFor(stream)) {
@@ -239,11 +267,10 @@ export abstract class Http2Connection<S extends Http2Stream, T>
       if (stream.gone) return;
     }
     this.onHeaders(id, block, form.endsStream);
-    this.control.earn(2);
   }
 
   /** RFC 9113 §5.1: DATA or HEADERS on a stream that is not open to the peer. */
-  #onStrayFrame(id: number, stream: S | undefined, what: string): void {
+  #onStrayFrame(id: number, stream: S | undefined, what: 'DATA' | 'HEADERS', length: number): void {
     if (stream) {
       this.failStream(id, STREAM_CLOSED, `${what} after END_STREAM`);
       return;
@@ -252,10 +279,11 @@ export abstract class Http2Connection<S extends Http2Stream, T>
       this.fail(PROTOCOL_ERROR, `${what} on an idle stream`);
       return;
     }
-    const how = this.#closedStreams?.find(id) ?? ENDED;
-    if (how === RESET_BY_US) this.spendControl();
-    else if (how === RESET_BY_PEER) this.failStream(id, STREAM_CLOSED, `${what} after RST_STREAM`);
-    else this.fail(STREAM_CLOSED, `${what} on a closed stream`);
+    // RFC 9113 §5.1.1: a client that opens a stream out of order causes a connection error.
+    const isOutOfOrder = this.#isServer && what === 'HEADERS' && id > this.#lastResetReceived;
+    if (id <= this.#lastResetSent) this.#allows(this.#budget.spendLateData(length));
+    else if (isOutOfOrder) this.fail(STREAM_CLOSED, 'HEADERS on a closed stream');
+    else this.failStream(id, STREAM_CLOSED, `${what} on a closed stream`);
   }
 
   onResetFrame(id: number, code: number): void {
@@ -265,7 +293,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     }
     const stream = this.streams.get(id);
     if (!stream) {
-      this.spendControl();
+      this.#allows(this.#budget.spendProvoked());
       return;
     }
     if (this.#data.isGatheringFor(stream)) {
@@ -274,14 +302,14 @@ export abstract class Http2Connection<S extends Http2Stream, T>
       else this.flushGathered();
     }
     stream.gone = true;
-    this.#remember(id, RESET_BY_PEER);
+    this.#lastResetReceived = Math.max(this.#lastResetReceived, id);
     this.#remove(id);
     stream.onPeerReset(code);
-    if (!this.#resets.spend()) this.fail(ENHANCE_YOUR_CALM, 'too many streams were reset');
+    this.onAbandoned(stream);
   }
 
   onWindowUpdate(id: number, increment: number): void {
-    if (!this.spendControl()) return;
+    if (!this.#allows(this.#budget.spendProvoked())) return;
     if (id === 0) {
       if (increment === 0) this.fail(PROTOCOL_ERROR, 'WINDOW_UPDATE of 0');
       else if (this.sendWindow + increment > MAX_WINDOW) this.fail(FLOW_CONTROL_ERROR, 'window too large');
@@ -303,16 +331,18 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   }
 
   onSettingsFrame({ buffer, start, end }: Payload): void {
-    if (!this.spendControl()) return;
+    if (!this.#allows(this.#budget.spend())) return;
     const windowBefore = this.peer.initialWindow;
     for (let at = start; at < end; at += 6) {
-      const error = this.peer.apply(buffer.readUInt16BE(at), buffer.readUInt32BE(at + 2), !this.#isServer);
+      const id = buffer.readUInt16BE(at);
+      const error = this.peer.apply(id, buffer.readUInt32BE(at + 2), !this.#isServer);
       if (error !== NO_ERROR) {
         this.fail(error, 'SETTINGS with a wrong value');
         return;
       }
+      // RFC 7541 §4.2: the peer has evicted down to the smallest size, even if a larger one follows.
+      if (id === SETTINGS_HEADER_TABLE_SIZE) this.encoder.limitTable(this.peer.headerTableSize);
     }
-    this.encoder.limitTable(this.peer.headerTableSize);
     this.writer.acknowledgeSettings();
     const delta = this.peer.initialWindow - windowBefore;
     if (delta !== 0) this.#moveWindows(delta);
@@ -328,36 +358,5 @@ export abstract class Http2Connection<S extends Http2Stream, T>
         return;
       }
     }
-  }
-}
-
-const REMEMBERED = 128;
-
-/** The peer reset the stream. */
-const RESET_BY_PEER = 1;
-/** This side reset the stream. Frames that were already in transit are ignored (RFC 9113 §5.4.2). */
-const RESET_BY_US = 2;
-/** Both sides ended the stream, or it closed too long ago to be remembered. */
-const ENDED = 0;
-
-/**
- * The most recently reset streams. RFC 9113 §5.1 handles a frame on a closed stream according to how it
- * closed.
- */
-class ClosedStreams {
-  readonly #ids = new Uint32Array(REMEMBERED);
-  readonly #how = new Uint8Array(REMEMBERED);
-  #next = 0;
-
-  add(id: number, how: typeof RESET_BY_PEER | typeof RESET_BY_US): void {
-    this.#ids[this.#next] = id;
-    this.#how[this.#next] = how;
-    this.#next = (this.#next + 1) % REMEMBERED;
-  }
-
-  /** @returns how the stream closed. */
-  find(id: number): number {
-    const at = this.#ids.lastIndexOf(id);
-    return at < 0 ? ENDED : (this.#how[at] ?? ENDED);
   }
 }

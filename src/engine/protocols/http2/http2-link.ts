@@ -1,7 +1,7 @@
-import { TokenBucket } from '../../../shared/util/async/token-bucket.js';
+import { CAUSES, type CauseId } from '../../../shared/causes/causes.js';
+import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
 import type { Connection, ConnectionHandler, TransportError } from '../../transport/transport.js';
 import { FrameWriter } from './frame-writer.js';
-import { ENHANCE_YOUR_CALM } from './frame.js';
 
 /** Bytes that are read and dropped after a fatal error, so that the GOAWAY is not lost to a reset. */
 const MAX_DROPPED = 1_048_576;
@@ -22,8 +22,8 @@ export abstract class Http2Link implements ConnectionHandler {
   protected readonly transport: Connection;
   /** The highest stream that the peer has begun. */
   protected lastStreamId = 0;
-  /** The allowance for frames that cost work without carrying data. Streams and DATA replenish it. */
-  protected readonly control = new TokenBucket({ burst: 1000, perSecond: 100 });
+  /** Undefined if the peer is a backend. */
+  protected readonly client: CausePeer | undefined;
 
   /** Counts streams. A change indicates activity. */
   get activity(): number {
@@ -36,19 +36,21 @@ export abstract class Http2Link implements ConnectionHandler {
   #dropped = 0;
   #ends = false;
   #awaitsPong = false;
+  /** Why this side has ended the connection. */
+  #cause: CauseId | undefined;
 
-  constructor(transport: Connection, connected: boolean) {
+  constructor(transport: Connection, client: CausePeer | undefined) {
     this.transport = transport;
-    this.writer = new FrameWriter(transport, !connected);
+    this.client = client;
+    // The connection to a backend is still being established.
+    this.writer = new FrameWriter(transport, client === undefined);
   }
 
   protected abstract onInput(buffer: Buffer, start: number, end: number): void;
   /** Called when the writer accepts DATA again. */
   protected abstract onWritable(): void;
   /** Called when nothing more will be received, so open streams are lost. */
-  protected abstract onEnded(detail: string): void;
-  /** {@link fail} has ended the connection on this side. The peer may not have noticed yet. */
-  protected abstract onFailed(detail: string): void;
+  protected abstract onEnded(detail: string, cause: CauseId | undefined): void;
   /** Called once, last. */
   protected abstract onClosed(error: TransportError | undefined): void;
 
@@ -77,7 +79,12 @@ export abstract class Http2Link implements ConnectionHandler {
       return;
     }
     this.onInput(buffer, start, end);
-    if (this.writer.failed && !this.closed) this.transport.destroy();
+    if (this.writer.failed && !this.closed) this.onWriterFailed();
+  }
+
+  onWriterFailed(): void {
+    if (this.writer.hasOverflowed) this.abort('http2-unread-frames');
+    else this.transport.destroy();
   }
 
   onEnd(): void {
@@ -95,18 +102,35 @@ export abstract class Http2Link implements ConnectionHandler {
     this.stopped = true;
     this.closed = true;
     this.writer.onClose();
-    this.onEnded(error?.message ?? 'the connection ended');
+    const cause = this.#cause;
+    this.onEnded(cause ? CAUSES[cause].text : (error?.message ?? 'the connection ended'), cause);
     this.onClosed(error);
   }
 
   /** RFC 9113 §5.4.1: GOAWAY, and the connection ends. */
-  protected fail(code: number, detail: string): void {
+  protected fail(code: number, detail: string, cause: CauseId = 'http2-connection-error'): void {
     if (this.stopped) return;
     this.stopped = true;
+    this.#report(cause, detail);
     this.writer.goAway(this.lastStreamId, code);
     this.endTransport();
-    this.onEnded(detail);
-    this.onFailed(detail);
+    this.onEnded(detail || CAUSES[cause].text, cause);
+  }
+
+  /** Closes the transport without a GOAWAY. */
+  abort(cause: CauseId): void {
+    this.#report(cause, '');
+    this.transport.destroy();
+  }
+
+  #report(cause: CauseId, detail: string): void {
+    if (this.#cause !== undefined) return;
+    this.#cause = cause;
+    reportCause(cause, this.causePeer, detail);
+  }
+
+  protected get causePeer(): CausePeer {
+    return this.client ?? { remoteAddress: this.transport.remoteAddress };
   }
 
   /** Sends FIN once everything is written. */
@@ -129,11 +153,5 @@ export abstract class Http2Link implements ConnectionHandler {
   /** The peer has acknowledged a PING. */
   onPingAck(): void {
     this.#awaitsPong = false;
-  }
-
-  protected spendControl(): boolean {
-    if (this.control.spend()) return true;
-    this.fail(ENHANCE_YOUR_CALM, 'too many control frames');
-    return false;
   }
 }

@@ -1,3 +1,4 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
 import type { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { type Fields } from '../../pipeline/exchange/message/fields.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
@@ -116,7 +117,8 @@ export abstract class Http2Stream {
   }
   /** The peer reset the stream. */
   abstract onPeerReset(code: number): void;
-  abstract onLost(detail: string, why: Loss): void;
+  /** `cause` is set if the gateway has ended the stream or its connection. */
+  abstract onLost(detail: string, why: Loss, cause?: CauseId): void;
 
   // ---- output
 

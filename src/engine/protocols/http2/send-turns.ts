@@ -5,8 +5,7 @@ const FRAMES_PER_TURN = 1;
 
 /** The round-robin queue of a connection's streams that have DATA to send and room in their own windows. */
 export class SendTurns {
-  #waiting: Http2Stream[] = [];
-  #turn: Http2Stream[] = [];
+  readonly #waiting: Http2Stream[] = [];
   #running = false;
 
   add(stream: Http2Stream): void {
@@ -15,22 +14,25 @@ export class SendTurns {
     this.#waiting.push(stream);
   }
 
+  /** Drops a stream that was reset, because the queue stands still for as long as the peer grants nothing. */
+  remove(stream: Http2Stream): void {
+    if (!stream.queued) return;
+    stream.queued = false;
+    this.#waiting.splice(this.#waiting.indexOf(stream), 1);
+  }
+
   /**
    * Lets streams send in order while `mayGo` reports that the connection accepts DATA. Streams requeue
    * themselves.
    */
   run(mayGo: () => boolean): void {
-    if (this.#running || this.#waiting.length === 0) return;
+    if (this.#running) return;
     this.#running = true;
     while (this.#waiting.length > 0 && mayGo()) {
-      const turn = this.#waiting;
-      this.#waiting = this.#turn;
-      this.#turn = turn;
-      for (const stream of turn) {
-        stream.queued = false;
-        stream.pumpQueued(FRAMES_PER_TURN);
-      }
-      turn.length = 0;
+      const stream = this.#waiting.shift();
+      if (stream === undefined) break;
+      stream.queued = false;
+      stream.pumpQueued(FRAMES_PER_TURN);
     }
     this.#running = false;
   }

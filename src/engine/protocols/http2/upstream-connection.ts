@@ -1,3 +1,4 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import {
   PlainRequestHead,
@@ -99,7 +100,7 @@ export class Http2UpstreamConnection
   readonly #silence: SilenceWatch;
 
   constructor(transport: Connection, owner: UpstreamConnectionOwner, options: UpstreamConnectionOptions) {
-    super(transport, false, false);
+    super(transport, undefined);
     this.#owner = owner;
     this.#secure = options.secure;
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
@@ -213,8 +214,7 @@ export class Http2UpstreamConnection
   #start(stream: Http2UpstreamStream, head: RequestHead): void {
     stream.id = this.#nextId;
     this.#nextId += 2;
-    stream.sendWindow = this.peer.initialWindow;
-    this.streams.add(stream);
+    this.addStream(stream);
     stream.start(head, this.#secure);
     this.#silence.onRequest();
     if (this.#nextId >= LAST_USABLE_ID) this.finish();
@@ -378,13 +378,13 @@ export class Http2UpstreamConnection
   }
 
   /** If the connection was never established, nothing was sent. */
-  protected override onEnded(detail: string): void {
+  protected override onEnded(detail: string, cause: CauseId | undefined): void {
     this.#retire();
     if (!this.#connected) {
       this.#loseWaiting(this.#unconnected ?? { kind: 'connect', detail });
       return;
     }
-    super.onEnded(detail);
+    super.onEnded(detail, cause);
     this.#loseWaiting({ kind: 'connect', detail });
   }
 
@@ -394,8 +394,8 @@ export class Http2UpstreamConnection
     super.onClose(error);
   }
 
-  protected override onFailed(): void {
-    // The watch destroys the connection if the backend does not close it.
+  protected override onAbandoned(): void {
+    // A backend can end only the streams that the gateway has opened, which is no abuse.
   }
 
   protected override onClosed(): void {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { CauseId } from '../../../shared/causes/causes.js';
 import type { FieldList, Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
@@ -224,10 +225,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     else this.#fail(this.#hasHead ? 'truncated' : 'early', `the backend reset the stream with code ${code}`);
   }
 
-  override onLost(detail: string, why: Loss): void {
+  override onLost(detail: string, why: Loss, cause?: CauseId): void {
     if (why === 'unprocessed' && this.#mayRestart()) this.#owner.restart(this, this.#head.value);
     else if (why === 'unprocessed' && !this.#hasHead) this.#fail('connect', detail);
-    else if (why === 'fault') this.#fail('protocol', detail);
+    else if (why === 'fault') this.#fail('protocol', detail, cause);
     else if (this.remoteClosed) this.keepInput();
     else this.#fail(this.#hasHead ? 'truncated' : 'early', detail);
   }
@@ -242,8 +243,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#failWith(failure);
   }
 
-  #fail(kind: UpstreamFailure['kind'], detail: string): void {
-    this.#failWith({ kind, detail, status: this.#response?.status });
+  #fail(kind: UpstreamFailure['kind'], detail: string, cause?: CauseId): void {
+    this.#failWith({ kind, detail, cause, status: this.#response?.status });
   }
 
   #failWith(failure: UpstreamFailure): void {

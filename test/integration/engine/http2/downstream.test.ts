@@ -181,6 +181,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
     const peer = server().greeted();
     for (let id = 1; id <= 101; id += 2) peer.send(peer.request(id, '/', [], false));
     expect(await peer.reset(101)).to.equal(frame.REFUSED_STREAM);
+    expect(server().bench.causes).to.deep.equal(['http2-too-many-streams']);
     peer.send(peer.data(1, 'x'));
     expect((await peer.body(1)).toString()).to.equal('hello');
   });

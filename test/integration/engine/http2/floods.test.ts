@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import * as frame from '../../../../src/engine/protocols/http2/frame.js';
+import type { CauseId } from '../../../../src/shared/causes/causes.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../../src/shared/ir/listener.js';
 import { frameOf, RawPeer, uint32 } from '../../../support/engine/raw-http2.js';
 import { describeHttp2 } from '../../../support/engine/http2-server.js';
@@ -15,7 +16,7 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
     expect((await peer.body(401)).toString()).to.equal('hello');
   });
 
-  const floods: readonly (readonly [string, (peer: RawPeer, i: number) => Buffer])[] = [
+  const floods: readonly (readonly [string, (peer: RawPeer, i: number) => Buffer, CauseId?])[] = [
     [
       'HEADERS and RST_STREAM (CVE-2023-44487)',
       (peer, i) =>
@@ -23,6 +24,7 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
           peer.request(2 * i + 1, '/', [], false),
           frameOf(frame.RST_STREAM, 0, 2 * i + 1, uint32(frame.CANCEL)),
         ]),
+      'http2-rapid-reset',
     ],
     [
       'provoked resets (CVE-2025-8671)',
@@ -31,6 +33,7 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
           peer.request(2 * i + 1, '/', [], false),
           frameOf(frame.WINDOW_UPDATE, 0, 2 * i + 1, uint32(0)),
         ]),
+      'http2-rapid-reset',
     ],
     ['malformed requests', (peer, i) => peer.headers(2 * i + 1, [':method', 'GET'])],
     [
@@ -44,8 +47,20 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
     ['PRIORITY', (_, i) => frameOf(frame.PRIORITY, 0, 2 * i + 3, Buffer.alloc(5))],
     ['unknown frames', () => frameOf(0x77, 0, 0)],
     ['empty DATA', (peer, i) => (i === 0 ? peer.request(1, '/', [], false) : peer.data(1, '', false))],
+    ['acknowledgements of PING', () => frameOf(frame.PING, frame.FLAG_ACK, 0, Buffer.alloc(8))],
+    ['acknowledgements of SETTINGS', () => frameOf(frame.SETTINGS, frame.FLAG_ACK, 0)],
+    [
+      'empty CONTINUATION (CVE-2024-27983)',
+      (_, i) => frameOf(i === 0 ? frame.HEADERS : frame.CONTINUATION, 0, 1),
+    ],
+    ['streams beyond the limit', (peer, i) => peer.request(2 * i + 1, '/', [], false)],
+    [
+      'more DATA after a reset than the window allowed',
+      (peer, i) =>
+        i === 0 ? peer.headers(1, [':method', 'GET'], false) : peer.data(1, Buffer.alloc(100), false),
+    ],
   ];
-  for (const [what, make] of floods) {
+  for (const [what, make, cause = 'http2-frame-flood'] of floods) {
     it(`ends a connection that floods with ${what}`, async () => {
       const peer = server().greeted();
       for (let i = 0; i < 10_000 && !peer.closed; i += 50) {
@@ -53,21 +68,26 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
       }
       expect(await peer.goneAway()).to.equal(frame.ENHANCE_YOUR_CALM);
       await until(() => server().bench.closed === 1);
+      expect(server().bench.causes.at(-1)).to.equal(cause);
+      // The budget refills by 100 a second, and the flood has 10,000 requests.
+      expect(server().runner.exchanges.length).to.be.below(2_500);
     });
   }
 
-  it('ends a connection whose header block does not end (CVE-2024-27983)', async () => {
-    const peer = server().greeted();
-    peer.send(frameOf(frame.HEADERS, 0, 1, peer.block([':method', 'GET'])));
-    for (let i = 0; i < 100; i++) peer.send(frameOf(frame.CONTINUATION, 0, 1, Buffer.alloc(1, 0x82)));
+  it('ends a connection that opens its window by single bytes (CVE-2019-9511)', async () => {
+    server().response = { status: 200, body: Buffer.alloc(60_000) };
+    const peer = server().greeted([frame.SETTINGS_INITIAL_WINDOW_SIZE, 0]);
+    peer.send(peer.request(1), ...Array<Buffer>(10_000).fill(frameOf(frame.WINDOW_UPDATE, 0, 1, uint32(1))));
     expect(await peer.goneAway()).to.equal(frame.ENHANCE_YOUR_CALM);
+    expect(peer.of(frame.DATA).length).to.be.below(2_500);
   });
 
   it('ends a connection whose header block is too long', async () => {
     const peer = server().greeted();
     peer.send(frameOf(frame.HEADERS, 0, 1, Buffer.alloc(16_000, 0x82)));
-    for (let i = 0; i < 5; i++) peer.send(frameOf(frame.CONTINUATION, 0, 1, Buffer.alloc(16_000, 0x82)));
+    for (let i = 0; i < 17; i++) peer.send(frameOf(frame.CONTINUATION, 0, 1, Buffer.alloc(16_000, 0x82)));
     expect(await peer.goneAway()).to.equal(frame.ENHANCE_YOUR_CALM);
+    expect(server().bench.causes).to.deep.equal(['http2-header-block-too-large']);
   });
 
   it('ends a connection that does not read the responses to what it floods with', async () => {

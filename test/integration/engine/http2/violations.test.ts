@@ -73,6 +73,7 @@ describe('HTTP/2 violations', () => {
       peer.greet();
       peer.send(make(peer));
       expect(await peer.goneAway()).to.equal(code);
+      expect(bench.causes).to.deep.equal(['http2-connection-error']);
     });
   }
 
@@ -83,6 +84,7 @@ describe('HTTP/2 violations', () => {
       expect(await peer.reset(1)).to.equal(code);
       peer.send(peer.request(3));
       await peer.head(3);
+      expect(bench.causes).to.deep.equal(['http2-stream-error']);
     });
   }
 

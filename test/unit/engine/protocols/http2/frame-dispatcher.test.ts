@@ -83,10 +83,14 @@ describe('FrameDispatcher', () => {
     ['RST_STREAM', frameOf(frame.RST_STREAM, 0, 1, uint32(8)), ['reset 1: 8']],
     ['WINDOW_UPDATE', frameOf(frame.WINDOW_UPDATE, 0, 0, uint32(0x8000_0005)), ['window of 0: 5']],
     ['SETTINGS', SETTINGS, ['settings 1']],
-    ['an acknowledgement', frameOf(frame.SETTINGS, frame.FLAG_ACK, 0), []],
+    ['an acknowledgement', frameOf(frame.SETTINGS, frame.FLAG_ACK, 0), ['idle']],
     ['PING', frameOf(frame.PING, 0, 0, Buffer.from('12345678')), ['ping 12345678']],
-    ['its acknowledgement', frameOf(frame.PING, frame.FLAG_ACK, 0, Buffer.from('12345678')), ['pong']],
-    ['GOAWAY', frameOf(frame.GOAWAY, 0, 0, Buffer.concat([uint32(7), uint32(0)])), ['goaway 7']],
+    [
+      'its acknowledgement',
+      frameOf(frame.PING, frame.FLAG_ACK, 0, Buffer.from('12345678')),
+      ['pong', 'idle'],
+    ],
+    ['GOAWAY', frameOf(frame.GOAWAY, 0, 0, Buffer.concat([uint32(7), uint32(0)])), ['goaway 7', 'idle']],
     ['PRIORITY', frameOf(frame.PRIORITY, 0, 1, Buffer.from('\0\0\0\x03\x10', 'latin1')), ['idle']],
     ['an unknown type', frameOf(0x42, 0, 1), ['idle']],
   ] as const) {
@@ -99,7 +103,7 @@ describe('FrameDispatcher', () => {
     expect(receive(SETTINGS, opening)).to.deep.equal({ received: ['settings 1'], awaitsHead: true });
     const rest = frameOf(frame.CONTINUATION, frame.FLAG_END_HEADERS, 1, block.subarray(2));
     expect(receive(SETTINGS, opening, rest)).to.deep.equal({
-      received: ['settings 1', 'headers of 1: x-a=b.'],
+      received: ['settings 1', 'idle', 'headers of 1: x-a=b.'],
       awaitsHead: false,
     });
   });
@@ -166,7 +170,7 @@ describe('FrameDispatcher', () => {
   ] as const) {
     it(`takes ${what} for an error of the connection, and receives nothing more`, () => {
       const { received } = receive(...frames, frameOf(frame.RST_STREAM, 0, 1, uint32(8)));
-      expect(received.filter((text) => !text.startsWith('settings'))).to.deep.equal([`error ${code}`]);
+      expect(received.filter((text) => !/^(settings|idle)/.test(text))).to.deep.equal([`error ${code}`]);
     });
   }
 });

@@ -108,9 +108,9 @@ describe('output of an HTTP/2 connection', () => {
     sent.outcome = PENDING;
     writer.acknowledgeSettings();
     await turn();
-    for (let bytes = 0; bytes < 2 * MEGABYTE && !writer.failed; bytes += 8192)
+    for (let bytes = 0; bytes < 9 * MEGABYTE && !writer.failed; bytes += 8192)
       writer.bytes(Buffer.alloc(8192));
-    expect(writer.failed).to.equal(true);
+    expect(writer).to.include({ failed: true, hasOverflowed: true });
     expect(sent.writes).to.have.length(1);
     writer.onClose();
     expect(writer.idle).to.equal(true);

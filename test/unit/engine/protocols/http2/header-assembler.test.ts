@@ -53,14 +53,10 @@ describe('header blocks of HTTP/2, put together', () => {
     expect(new HeaderAssembler().go(END_HEADERS, payload('a'))).to.equal(PROTOCOL);
   });
 
-  it('none too long, nor in too many parts', () => {
+  it('none too long', () => {
     const long = new HeaderAssembler();
-    long.begin(0, 5, payload('a'.repeat(65_536)));
+    long.begin(0, 5, payload('a'.repeat(262_144)));
     expect(long.go(0, payload(''))).to.equal(0);
     expect(long.go(0, payload('a'))).to.equal(CALM);
-    const many = new HeaderAssembler();
-    many.begin(0, 5, payload('a'));
-    for (let i = 0; i < 16; i++) expect(many.go(0, payload(''))).to.equal(0);
-    expect(many.go(END_HEADERS, payload(''))).to.equal(CALM);
   });
 });
