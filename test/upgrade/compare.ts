@@ -1,6 +1,6 @@
 /**
  * `make test-upgrade`: the previous release and this build serve the same manifests and get the same requests. Status,
- * backend request and cache outcome must agree, unless intended.yaml lists the difference.
+ * `Proxy-Status`, backend request and cache outcome must agree, unless intended.yaml lists the difference.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -111,6 +111,7 @@ async function send(probe: Probe): Promise<Outcome> {
     return {
       status: String(response.statusCode),
       location: response.headers.location,
+      'proxy-status': response.headers['proxy-status']?.toString(),
       cache: cacheOutcomeOf(response),
       ...(content.startsWith('{"backend"') && (JSON.parse(content) as Outcome)),
     };
