@@ -106,7 +106,7 @@ function withAllCredentials(authenticator: Authenticator): Authenticator {
 }
 
 function addressAuthenticator(guard: AddressGuard): Authenticator {
-  const refusal = denial(403, 'the client IP is not allowed');
+  const refusal = { ...denial(403, 'the client IP is not allowed'), cause: 'ip-denied' } as const;
   return {
     identityFields: new IdentityFields([]),
     authenticate: (exchange) => (guard.isAllowed(exchange) ? ANONYMOUS : refusal),

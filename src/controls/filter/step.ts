@@ -1,6 +1,7 @@
 /** Runs a TricksterFilter at the three points of an exchange. Every failure closes the request. */
 import { hash } from 'node:crypto';
 
+import { failureOf } from '../../engine/pipeline/exchange/contracts/failure.js';
 import type {
   CompiledControl,
   ControlServices,
@@ -106,9 +107,9 @@ class Filter implements CompiledControl {
     if (!fault && !call.response) return CONTINUE;
     if (isFinal?.() === false) return SUSPENDED;
     if (fault) {
-      const { status, message } = this.#fail(fault);
+      const { cause, status, detail } = this.#fail(fault).failure;
       this.#failed.add(exchange);
-      exchange.refuse(status, message);
+      exchange.refuse(cause, detail, { status });
     } else if (call.response) this.#send(exchange, call.response, call.body);
     return RESPONDED;
   }
@@ -148,7 +149,7 @@ class Filter implements CompiledControl {
   }
 
   #call(hook: FilterHook, call: FilterCall, exchange: FilterExchange): Fault | undefined {
-    if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(503, CPU_LIMIT_EXCEEDED);
+    if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(failureOf('cpu-limit', CPU_LIMIT_EXCEEDED));
     call.filter = this.#id;
     const failure = this.#sandbox.run(hook, call, exchange);
     call.finish();
@@ -197,19 +198,26 @@ class Filter implements CompiledControl {
     }
     // gRPC clients get the detail, so the filter's own message stays out of it.
     const detail = `TricksterFilter ${this.#id} failed (${failure.reason})`;
-    return new StepFailure(failure.reason === 'Exception' ? 500 : 503, detail);
+    return new StepFailure(
+      failureOf('filter-failed', detail, { status: failure.reason === 'Exception' ? 500 : 503 }),
+    );
   }
 
   #send(exchange: FilterExchange, { status, fields }: FilterResponse, text: string): void {
     if (status >= 400 && isGrpc(exchange.request)) {
-      exchange.refuse(status, 'a filter denies the request');
+      exchange.refuse('filter-denied', undefined, { status });
       return;
     }
     const body = Buffer.from(text, 'latin1');
     if (text !== '' && !fields.has('content-type')) fields.add('content-type', 'text/plain; charset=utf-8');
     // RFC 9110 section 8.6.
     if (status !== 204 && status !== 304) fields.add('content-length', String(body.length));
-    exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, status >= 400);
+    exchange.sendResponse(
+      new PlainResponseHead(status, fields, body.length),
+      body,
+      status >= 400,
+      status >= 400 ? 'filter-denied' : undefined,
+    );
   }
 
   readonly #log: FilterLog = (level, message) => {

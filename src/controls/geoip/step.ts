@@ -32,7 +32,7 @@ class GeoGuard implements CompiledControl {
       const found = locate(exchange.client, MAIN_FIELDS[rule.database]);
       const value = found ?? '';
       if (found === undefined && restricts(rule)) {
-        exchange.refuse(500, `${key} has no usable ${rule.database} database`);
+        exchange.refuse('invalid-configuration', `${key} has no usable ${rule.database} database`);
         return RESPONDED;
       }
       if (rule.header !== undefined) passOn(exchange, rule.header.toLowerCase(), value);
@@ -40,7 +40,7 @@ class GeoGuard implements CompiledControl {
       isDenied ||= this.#denied.has(value);
     }
     if (isAllowed && !isDenied) return CONTINUE;
-    exchange.refuse(status, `the client's location is denied by ${key}`);
+    exchange.refuse('location-denied', `the client's location is denied by ${key}`, { status });
     return RESPONDED;
   }
 }

@@ -23,7 +23,7 @@ export class HeaderGuard implements CompiledControl {
     for (const [name, patterns] of this.#denied) {
       const values = name === 'host' ? [request.hostname] : request.fields.getAll(name);
       if (values.every((value) => patterns.matching(value).length === 0)) continue;
-      exchange.refuse(403, `header ${name} is denied by ${this.#key}`);
+      exchange.refuse('header-denied', `header ${name} is denied by ${this.#key}`);
       return RESPONDED;
     }
     return CONTINUE;

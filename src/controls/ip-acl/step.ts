@@ -1,3 +1,4 @@
+import type { RefusalId } from '../../shared/causes/causes.js';
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import {
   CONTINUE,
@@ -11,11 +12,13 @@ import { addressFilterOf, invalidPolicyOf, type IpAcl } from './config.js';
 export class AddressGuard implements CompiledControl {
   readonly #acl: IpAcl;
   readonly #allows: (address: string) => boolean;
+  readonly #cause: RefusalId;
   readonly #detail: string;
 
   constructor(acl: IpAcl) {
     this.#acl = acl;
     this.#allows = addressFilterOf(acl);
+    this.#cause = invalidPolicyOf(acl) === undefined ? 'ip-denied' : 'invalid-configuration';
     this.#detail = invalidPolicyOf(acl) ?? `the client IP is denied by ${acl.key}`;
   }
 
@@ -27,8 +30,8 @@ export class AddressGuard implements CompiledControl {
   admit(exchange: StepExchange): StepOutcome {
     if (this.isAllowed(exchange)) return CONTINUE;
     const { action, status } = this.#acl;
-    if (action === 'drop') exchange.drop(this.#detail);
-    else exchange.refuse(status, this.#detail);
+    if (action === 'drop') exchange.drop(this.#cause, this.#detail);
+    else exchange.refuse(this.#cause, this.#detail, { status });
     return RESPONDED;
   }
 }

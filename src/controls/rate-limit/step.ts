@@ -142,7 +142,10 @@ export class RateGuard implements CompiledControl {
     exchange.rateLimit = '';
     if (this.#limit.headers && this.#limit.requests > 0)
       fields.push('ratelimit-policy', this.#policy, 'ratelimit', `${this.#name};r=0;t=${wait}`);
-    exchange.refuse(this.#limit.status, `rate limit ${this.#limit.key} exceeded`, fields);
+    exchange.refuse('rate-limited', `rate limit ${this.#limit.key} exceeded`, {
+      status: this.#limit.status,
+      fields,
+    });
     return RESPONDED;
   }
 }

@@ -1,3 +1,5 @@
+import { CAUSES, type RefusalId } from '../../shared/causes/causes.js';
+import { failureOf } from '../../engine/pipeline/exchange/contracts/failure.js';
 import type {
   CompiledControl,
   ControlServices,
@@ -55,7 +57,7 @@ const DETECTION_WAIT_MS = 1_000;
 
 const ALLOWED: CheckResult = {};
 const NO_BODY = Buffer.alloc(0);
-const CLIENT_LEFT: CheckResult = { refusal: { status: 503, detail: 'the client has left', fields: [] } };
+const CLIENT_LEFT: CheckResult = { refusal: failureOf('firewall-failed', 'the client has left') };
 
 /** A finding that has no ID yet, and the status with which the request is refused, if it is. */
 interface Outcome extends Pick<WafFinding, 'result' | 'problem'>, Partial<Omit<Verdict, 'status'>> {
@@ -308,7 +310,10 @@ class Firewall implements CompiledControl, BackendCheck {
     this.#services.wafReporter.report(finding, checked, target);
     if (status === undefined) return { finding };
     const fields = [ID_HEADER, id, ...(location === undefined ? [] : ['location', printable(location)])];
-    return { finding, refusal: { status, detail: `${reasonOf(finding)}, ID ${id}`, fields } };
+    return {
+      finding,
+      refusal: failureOf(causeOf(finding), `${reasonOf(finding)}, ID ${id}`, { status, fields }),
+    };
   }
 }
 
@@ -317,12 +322,14 @@ function outcomeOf({ status, location, matches }: Verdict): Outcome | undefined 
   return { result: 'blocked', status: status >= 300 && status <= 599 ? status : 403, location, matches };
 }
 
-/** The client learns neither the rule nor the cause of a failure. */
-function reasonOf({ result, problem = '' }: WafFinding): string {
-  if (result === 'oversized') return problem;
-  return result === 'blocked'
-    ? 'blocked by the web application firewall'
-    : 'the web application firewall could not inspect the request';
+function causeOf({ result }: WafFinding): RefusalId {
+  if (result === 'oversized') return 'body-too-large';
+  return result === 'blocked' ? 'firewall-blocked' : 'firewall-failed';
+}
+
+/** The client learns neither the rule nor why an inspection failed. */
+function reasonOf(finding: WafFinding): string {
+  return finding.result === 'oversized' ? (finding.problem ?? '') : CAUSES[causeOf(finding)].text;
 }
 
 /** The operator's rules may put parts of the request into a redirect. */

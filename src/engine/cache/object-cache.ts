@@ -159,7 +159,7 @@ export class ObjectCache implements ResponseCache {
     if ((!stored || stored.response.status === 404) && this.#retired.serve(request)) return TAKEN;
     if (request.terms.onlyIfCached) {
       // RFC 9111 §5.2.1.7.
-      exchange.refuse(504, 'the request has only-if-cached, and no usable response is cached');
+      exchange.refuse('only-if-cached');
       return TAKEN;
     }
     return this.#fetch(

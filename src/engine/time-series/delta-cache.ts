@@ -221,6 +221,6 @@ function refuse({ exchange, provider }: LimitedQuery, problem: string): CacheVer
   const description = provider.describeProblem?.(problem) ?? { error: problem };
   const body = Buffer.from(JSON.stringify(description));
   const fields = new FieldList(['content-type', 'application/json', 'content-length', String(body.length)]);
-  exchange.sendResponse(new PlainResponseHead(400, fields, body.length), body);
+  exchange.sendResponse(new PlainResponseHead(400, fields, body.length), body, false, 'query-limit');
   return TAKEN;
 }

@@ -51,8 +51,9 @@ export function statusOfCause(cause: RefusalId): number {
 /** The error type in `Proxy-Status`. `status` is the one that is sent, which some settings can change. */
 export function proxyErrorOf(cause: CauseId, status: number): ProxyError {
   if (status === 500) return 'proxy_configuration_error';
-  const { error } = CAUSES[cause];
+  const { error, status: usual } = CAUSES[cause];
   if (error !== undefined) return error;
+  if (usual === 502) return 'http_protocol_error';
   if (status === 401 || status === 403) return 'http_request_denied';
   return status >= 400 && status < 500 ? 'http_request_error' : 'proxy_internal_response';
 }

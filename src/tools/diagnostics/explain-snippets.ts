@@ -8,11 +8,7 @@ import type { RequestStep, RuleEntry, SnippetExchange } from '../../engine/pipel
 import { HttpExchange } from '../../engine/pipeline/exchange/http-exchange.js';
 import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import type { RoutingTables } from '../../engine/pipeline/routing/routing-tables.js';
-import {
-  ADDRESS_DENIED,
-  SharedServer,
-  SnippetControl,
-} from '../../engine/scripting/snippets/snippet-control.js';
+import { SharedServer, SnippetControl } from '../../engine/scripting/snippets/snippet-control.js';
 import { SnippetRun } from '../../engine/scripting/snippets/snippet-state.js';
 import { NO_ROUTE } from '../../engine/pipeline/exchange/contracts/route-status.js';
 import type { Router } from '../../engine/pipeline/exchange/contracts/router.js';
@@ -54,7 +50,7 @@ export function followSnippets(
   const notes =
     route === matched.route && rule === matched.rule ? [] : ['A snippet rewrites it to the rule shown.'];
   // The client's address is unknown, so the backend is that of an allowed client.
-  if (exchange.detail === ADDRESS_DENIED) notes.push('A snippet allows only some client addresses.');
+  if (exchange.cause === 'ip-denied') notes.push('A snippet allows only some client addresses.');
   else if (!isPassed && !rule.refusal) {
     const outcome = exchange.status === 0 ? 'closes the connection' : `responds with ${exchange.status}`;
     return {
@@ -79,7 +75,7 @@ function run(matched: Destination, controls: Controls, { tables, listener, head 
   const reached = { route: matched.route, rule: matched.rule, isPassed: false };
   const finish: RequestStep['run'] = (exchange) => {
     reached.isPassed = true;
-    exchange.drop('explained');
+    exchange.drop('snippet-denied', 'explained');
     return RESPONDED;
   };
   let entry: RuleEntry | undefined;

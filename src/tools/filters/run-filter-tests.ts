@@ -137,7 +137,10 @@ function subjectOf(request: NonNullable<TestCase['request']>, backends: readonly
 const NO_BACKEND = { weight: 1, refusal: undefined, policy: undefined, requestSteps: [], responseSteps: [] };
 
 function upstreamNamed(name: string): UpstreamTarget {
-  return { key: `Service/test/${name}/80`, choose: () => ({ status: 503, reason: 'a test has no backend' }) };
+  return {
+    key: `Service/test/${name}/80`,
+    choose: () => ({ cause: 'no-endpoint', status: 503, reason: 'a test has no backend' }),
+  };
 }
 
 function fieldsOf(headers: Readonly<Record<string, string>> = {}): FieldList {

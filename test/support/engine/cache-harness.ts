@@ -50,7 +50,10 @@ export function backendOf(policy: Partial<CachePolicy> = {}, upstream = 'Service
   );
   return {
     weight: 1,
-    upstream: { key: upstream, choose: () => ({ status: 503, reason: 'none' }) },
+    upstream: {
+      key: upstream,
+      choose: () => ({ cause: 'no-endpoint' as const, status: 503, reason: 'none' }),
+    },
     cacheOwner: () => ({ current }),
     refusal: undefined,
     requestSteps: [],
@@ -158,7 +161,7 @@ function deliver(fetch: PendingFetch, response: OriginResponse, nowMs: number): 
   if (response.breaks === 'before') {
     const isResponded = tap.onFailure(exchange, 502);
     tap.onAbort();
-    if (!isResponded && !exchange.closed) exchange.refuse(502, 'refused');
+    if (!isResponded && !exchange.closed) exchange.refuse('backend-invalid-response', 'refused');
     return;
   }
   const head = headOf(response, nowMs);
@@ -172,7 +175,7 @@ function deliver(fetch: PendingFetch, response: OriginResponse, nowMs: number): 
     return;
   }
   last?.onAbort();
-  if (isRelayed) exchange.respondAbort('truncated');
+  if (isRelayed) exchange.respondAbort('backend-incomplete-response', 'truncated');
 }
 
 const NO_SOURCE: ResponseSource = { resume: () => undefined, cancel: () => undefined };

@@ -1,3 +1,5 @@
+import { failureOf, type FailureOptions } from '../../../src/engine/pipeline/exchange/contracts/failure.js';
+import type { CauseId, RefusalId } from '../../../src/shared/causes/causes.js';
 import type { Caller } from '../../../src/engine/pipeline/exchange/client/caller.js';
 import type { Client } from '../../../src/engine/pipeline/exchange/client/client.js';
 import {
@@ -77,6 +79,7 @@ export class FakeExchange implements Exchange {
   ended = false;
   aborted = '';
   isFetchAbandoned = false;
+  cause: CauseId | undefined;
   refusedWith:
     { readonly status: number; readonly detail: string; readonly fields?: readonly string[] } | undefined;
   readonly atEnds: (() => void)[] = [];
@@ -138,7 +141,7 @@ export class FakeExchange implements Exchange {
 
   limitBody(maxBytes: number): boolean {
     if (this.request.contentLength <= maxBytes) return true;
-    this.refuse(413, 'the request body is too large');
+    this.refuse('body-too-large');
     return false;
   }
 
@@ -178,13 +181,16 @@ export class FakeExchange implements Exchange {
     this.atEnds.push(callback);
   }
 
-  refuse(status: number, detail: string, fields: readonly string[] = []): void {
+  refuse(cause: RefusalId, given?: string, options?: FailureOptions): void {
+    const { status, detail, fields = [] } = failureOf(cause, given, options);
+    this.cause = cause;
     this.refusedWith = { status, detail, ...(fields.length > 0 && { fields }) };
     this.#setHead(new PlainResponseHead(status, new FieldList([...fields])));
     this.#end();
   }
 
-  drop(detail: string): void {
+  drop(cause: CauseId, detail: string): void {
+    this.cause = cause;
     this.refusedWith = { status: 0, detail };
     this.#end();
   }
@@ -242,8 +248,9 @@ export class FakeExchange implements Exchange {
     return false;
   }
 
-  respondAbort(detail: string): void {
-    this.aborted = detail;
+  respondAbort(cause: RefusalId, detail?: string): void {
+    this.cause = cause;
+    this.aborted = failureOf(cause, detail).detail;
     this.onSettled();
   }
 

@@ -16,7 +16,7 @@ export class PlayedService implements UpstreamTarget {
   unavailable = false;
 
   choose(): ReturnType<UpstreamTarget['choose']> {
-    if (this.unavailable) return { status: 503, reason: 'no endpoint' };
+    if (this.unavailable) return { cause: 'no-endpoint' as const, status: 503, reason: 'no endpoint' };
     const endpoint = { address: '10.0.0.9', port: 80 };
     return {
       endpoint,

@@ -270,11 +270,15 @@ function stillGood<C extends Connector>(
 /** Enough for three attempts to connect. The list is no longer updated, and other pods may get its addresses. */
 const DRAIN_MS = 15_000;
 const NONE: readonly never[] = [];
-const NO_ENDPOINT: Unavailable = { status: 503, reason: 'the upstream has no endpoint' };
+const NO_ENDPOINT: Unavailable = {
+  cause: 'no-endpoint',
+  status: 503,
+  reason: 'the upstream has no endpoint',
+};
 
 function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavailable | undefined {
-  if (upstream.refusal) return upstream.refusal;
-  if (fault !== undefined) return { status: 500, reason: fault };
+  if (upstream.refusal) return { cause: 'invalid-configuration', ...upstream.refusal };
+  if (fault !== undefined) return { cause: 'invalid-configuration', status: 500, reason: fault };
   return upstream.endpoints.every(({ isLeaving }) => isLeaving) ? NO_ENDPOINT : undefined;
 }
 

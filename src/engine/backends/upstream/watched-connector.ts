@@ -3,6 +3,7 @@
  * request goes to the endpoint's report. Only upstreams with their own settings pay for it.
  */
 
+import { isGrpcServerError } from '../../../shared/formats/http/grpc-status.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type {
@@ -63,9 +64,6 @@ const ERROR_OF: Readonly<Record<UpstreamFailure['kind'], ErrorKind | undefined>>
   protocol: 'invalid response',
   truncated: 'invalid response',
 };
-
-/** UNKNOWN, INTERNAL, UNAVAILABLE and DATA_LOSS: what HTTP would call 5xx. */
-const GRPC_ERRORS: ReadonlySet<string> = new Set(['2', '13', '14', '15']);
 
 /** The longest time in ms that a request stays open for its verdict after the client has left. */
 const MAX_ORPHAN_MS = 10_000;
@@ -270,7 +268,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
 
   #evaluateCall(fields: Fields): void {
     const status = fields.get('grpc-status');
-    if (status !== undefined && GRPC_ERRORS.has(status)) this.#failed(GRPC_STATUS + Number(status));
+    if (status !== undefined && isGrpcServerError(Number(status))) this.#failed(GRPC_STATUS + Number(status));
     else this.#succeeded();
   }
 

@@ -67,7 +67,7 @@ export class PurgeResponder {
     const state = this.#states.get(access) ?? { networks: new TrustedProxies(access.allowFrom), running: 0 };
     this.#states.set(access, state);
     if (!state.networks.has(exchange.client.address) && !hasToken(exchange, access)) {
-      exchange.refuse(403, 'the client has neither an address nor a token of invalidation.purgeRequests');
+      exchange.refuse('purge-denied');
       return true;
     }
     const start = (hasBody: boolean): void => {
@@ -104,7 +104,7 @@ export class PurgeResponder {
       ? readPurge(message, policy.tagHeaders ?? [])
       : 'the URL is invalid';
     if (typeof request === 'string') respond(exchange, 400, { complete: false, problems: [request] });
-    else if (state.running >= MAX_RUNNING) exchange.refuse(429, 'too many purges are in progress');
+    else if (state.running >= MAX_RUNNING) exchange.refuse('purge-limit');
     else {
       state.running++;
       void this.#purge(exchange, { ...request, scope }, policy).finally(() => state.running--);

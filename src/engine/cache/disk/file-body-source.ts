@@ -242,7 +242,7 @@ export class FileBodySource implements ResponseSource {
     this.cancel();
     this.#continuation = continuation;
     if (continuation) continuation.resume();
-    else this.#exchange.respondAbort('the cached body ends early or cannot be read');
+    else this.#exchange.respondAbort('cached-body-lost');
     return false;
   }
 

@@ -229,7 +229,7 @@ export class FileFill {
     this.#stop(COMPLETE);
     if (isStored) this.#events.onShared();
     else this.#events.onRefused('not-kept');
-    if (this.#hasClientLeft) this.#exchange.respondAbort('the client disconnected');
+    if (this.#hasClientLeft) this.#exchange.respondAbort('shared-fetch-failed', 'the client disconnected');
   }
 
   #stop(state: BodyState): void {

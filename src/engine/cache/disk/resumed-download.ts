@@ -100,7 +100,10 @@ export class ResumedDownload implements ResponseSource, ResponseTap {
   onAbort(): void {
     if (this.#state === 'over') return;
     this.cancel();
-    this.#client.respondAbort('the cached body ends early, and the backend did not send the rest');
+    this.#client.respondAbort(
+      'cached-body-lost',
+      'the cached body ends early, and the backend did not send the rest',
+    );
   }
 
   onFailure(): boolean {
@@ -138,5 +141,5 @@ export class ResumedDownload implements ResponseSource, ResponseTap {
 }
 
 function abandon(backend: Exchange): void {
-  backend.respondAbort('the rest of the response is not needed');
+  backend.respondAbort('shared-fetch-failed', 'the rest of the response is not needed');
 }

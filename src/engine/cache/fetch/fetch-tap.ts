@@ -1,3 +1,4 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { RELAY, SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
@@ -123,12 +124,12 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     return this.services.fallback.canServeWithoutBackend(this.fetch.request, this.#held);
   }
 
-  onFailure(exchange: Exchange, status: number): boolean {
+  onFailure(exchange: Exchange, status: number, cause?: CauseId): boolean {
     const { isBackground } = this.fetch;
     if (this.#serveInstead(false)) return !isBackground;
     // RFC 9111 §5.2.2.2: a disconnected cache responds with 504 instead of a response that it must not use.
     if (isBackground || this.stale?.response.terms.mustRevalidate !== true || status === 504) return false;
-    exchange.refuse(504, 'the cached response must be revalidated, but the backend is unavailable');
+    exchange.refuse(cause === 'no-endpoint' ? 'revalidation-no-endpoint' : 'revalidation-failed');
     return true;
   }
 

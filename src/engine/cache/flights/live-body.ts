@@ -121,7 +121,7 @@ class LiveBodySource implements ResponseSource {
 
   abort(): void {
     this.#live.leave(this);
-    this.exchange.respondAbort('the backend aborted its response');
+    this.exchange.respondAbort('shared-fetch-failed', 'the backend aborted its response');
   }
 
   /** Sends the available bytes until the client applies backpressure. */

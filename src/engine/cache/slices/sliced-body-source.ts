@@ -128,7 +128,7 @@ export class SlicedBodySource implements ResponseSource, SpanReader {
     this.#stop();
     this.#continuation = isLastPart ? this.#origins.continueWith(range) : undefined;
     if (this.#continuation) this.#continuation.resume();
-    else this.#exchange.respondAbort('a slice of the response could not be fetched');
+    else this.#exchange.respondAbort('shared-fetch-failed', 'a slice of the response could not be fetched');
   }
 
   #loadFromTier(offset: number): boolean {

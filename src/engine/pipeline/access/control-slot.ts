@@ -41,7 +41,7 @@ export class ControlSlot implements RequestStep {
 
   run(exchange: PipelineExchange): StepOutcome {
     if (this.#control) return this.#control.admit(exchange);
-    exchange.refuse(500, `access control ${this.key} is invalid`);
+    exchange.refuse('invalid-configuration', `access control ${this.key} is invalid`);
     return RESPONDED;
   }
 }

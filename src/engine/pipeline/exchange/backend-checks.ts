@@ -4,6 +4,7 @@
  * A step adds a check. The exchange runs it only when something is about to be sent: the request itself, a mirrored
  * copy, or a fetch of the cache on its behalf. A cache hit therefore costs nothing.
  */
+import type { Failure } from './contracts/failure.js';
 import type { WafFinding } from '../../../shared/ir/waf-finding.js';
 import type { Client } from './client/client.js';
 import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
@@ -28,16 +29,9 @@ export interface CheckedRequest extends CheckSubject {
   readonly isWaiting: () => boolean;
 }
 
-export interface CheckRefusal {
-  readonly status: number;
-  /** Logged, and shown to the client. */
-  readonly detail: string;
-  /** Response headers: name, value, … */
-  readonly fields: readonly string[];
-}
-
 export interface CheckResult {
-  readonly refusal?: CheckRefusal | undefined;
+  /** Its detail is shown to the client. */
+  readonly refusal?: Failure | undefined;
   readonly finding?: WafFinding | undefined;
 }
 
@@ -54,7 +48,7 @@ export interface BackendCheck {
 export class BackendChecks {
   /** For the live tail. */
   finding: WafFinding | undefined = undefined;
-  refusal: CheckRefusal | undefined = undefined;
+  refusal: Failure | undefined = undefined;
   isPassed = false;
   /** Set from the moment that the checks start. The fetches of one request share it. */
   outcome: Promise<void> | undefined = undefined;

@@ -1,3 +1,6 @@
+import type { GrpcOutcome } from './responses/grpc-response.js';
+import type { Failure } from './contracts/failure.js';
+import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { BackendChecks } from './backend-checks.js';
 import type { Caller } from './client/caller.js';
@@ -54,6 +57,10 @@ export interface ExchangeRecord extends ReceivedRequest {
   /** Undefined unless a step has added a check. */
   readonly checks?: BackendChecks | undefined;
   readonly termination: Termination;
+  /** Set if the gateway has refused or ended the request. */
+  readonly cause?: CauseId | undefined;
+  /** Set once a gRPC call has its status. */
+  readonly grpc?: GrpcOutcome | undefined;
   /** One sentence for the log about what went wrong; `''` when nothing did. */
   readonly detail: string;
 }
@@ -75,10 +82,10 @@ export interface ExchangeObserver {
   onExchangeEnd(record: ExchangeRecord): void;
   /** An attempt at `record.endpoint` got no response. The exchange may go on with a retry or a stale response. */
   onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
-  /** The configuration makes a request fail. See `withFix` for `detail`. */
-  onMisconfigured?(rule: RuleInfo, status: number, detail: string): void;
+  /** The configuration makes a request fail. */
+  onMisconfigured?(rule: RuleInfo, failure: Failure): void;
   /** A request that a codec refused before there was an exchange: malformed, too large, too slow. */
-  onRequestRefused(context: DownstreamContext, status: number, problem: string): void;
+  onRequestRefused(context: DownstreamContext, status: number, problem: string, cause?: RefusalId): void;
 }
 
 /** Whether the gateway has authenticated the request, or passes the caller's identity to the backend. */

@@ -8,7 +8,8 @@
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
  * backend checks → attempts → tap → response steps (backend's, then rule's) → client.
  */
-import type { CauseId } from '../../../shared/causes/causes.js';
+import type { FailureOptions } from './contracts/failure.js';
+import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
 import type { RetryPolicy, Refusal } from '../../../shared/ir/upstream.js';
 import type { HeaderValue } from '../../../shared/ir/http-filter.js';
@@ -26,7 +27,7 @@ import type { PathCaptures } from './contracts/path-captures.js';
 import type { NO_ROUTE } from './contracts/route-status.js';
 import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
 import type { StepOutcome, TapVerdict } from './contracts/step-outcome.js';
-import type { BalancingSubject } from './contracts/upstream.js';
+import type { BalancingSubject, Unavailable } from './contracts/upstream.js';
 import type { ExchangeRecord, ReceivedRequest } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
@@ -61,15 +62,15 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   /** A snippet has selected a location with `proxy_pass`. The rule's path rewrites are for its own backends, and are skipped. */
   hasProxyPass?: boolean;
 
-  /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
-  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void;
   /**
-   * Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` is only logged.
-   * `fields` (name, value, …) are added to the response.
+   * Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable.
+   * A response that refuses the request has a `cause`.
    */
-  refuse(status: number, detail: string, fields?: readonly string[]): void;
+  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean, cause?: RefusalId): void;
+  /** Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` replaces the cause's text in logs. */
+  refuse(cause: RefusalId, detail?: string, options?: FailureOptions): void;
   /** Ends the request without a response, and with it the connection or stream. `detail` is logged only. */
-  drop(detail: string): void;
+  drop(cause: CauseId, detail: string): void;
 }
 
 /** For steps that limit or inspect requests. */
@@ -179,8 +180,8 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
   /** Starts the route's request timeout again, because the cache has spent the time in vain. The total is at most doubled. */
   restartTimeout(): void;
 
-  /** Set if the backend's queue turned the request away: the `fields` for every client that waited for its response. */
-  readonly shedFields?: readonly string[] | undefined;
+  /** Set if the backend's queue turned the request away: the refusal for every client that waited for its response. */
+  readonly shed?: Unavailable | undefined;
 
   /** Streams a response that another layer produces (the cache); response steps are applied to the head. */
   respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
@@ -206,7 +207,7 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
   forwardElsewhere(): boolean;
   respondTrailers(fields: Fields): void;
   /** The response cannot be completed: the client must notice. */
-  respondAbort(detail: string): void;
+  respondAbort(cause: RefusalId, detail?: string): void;
 }
 
 /** The producer of a streamed response. */
@@ -367,10 +368,10 @@ export interface ResponseTap {
   /** No (complete) response: connect failures, timeouts, truncation, refusals. */
   onAbort(): void;
   /**
-   * No attempt produced a response head, and the gateway is about to respond with `status`. Returns true if
+   * No attempt produced a response head, and the gateway is about to respond with `status` for `cause`. Returns true if
    * the tap has responded to the client itself (stale-if-error). `onAbort` is called afterwards.
    */
-  onFailure(exchange: Exchange, status: number): boolean;
+  onFailure(exchange: Exchange, status: number, cause?: CauseId): boolean;
   /** Whether `onFailure` would serve a stale response now. */
   readonly hasFallback?: boolean;
   /** Called when the client disconnects. Returns true to continue the fetch for the store. */

@@ -39,7 +39,7 @@ export class HttpExchangeRunner implements ExchangeRunner, BackgroundFetcher {
       return;
     }
     reportCause(cause, context, detail);
-    observer.onRequestRefused(context, statusOfCause(cause), detail || CAUSES[cause].text);
+    observer.onRequestRefused(context, statusOfCause(cause), detail || CAUSES[cause].text, cause);
   }
 
   fetch(like: Exchange, head: RequestHead, tap: ResponseTap, body: Buffer = NO_BODY): void {

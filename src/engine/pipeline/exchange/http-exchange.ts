@@ -1,3 +1,7 @@
+import type { GrpcOutcome } from './responses/grpc-response.js';
+import type { Unavailable } from './contracts/upstream.js';
+import { type Failure, failureOf, type FailureOptions } from './contracts/failure.js';
+import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { TUNNELS_ACTIVE } from '../../../shared/telemetry/engine-counters.js';
 import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
@@ -82,6 +86,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   checks: BackendChecks | undefined = undefined;
   cpuMs = 0;
   termination: Termination = 'complete';
+  cause: CauseId | undefined = undefined;
+  grpc: GrpcOutcome | undefined = undefined;
   detail = '';
   /** Nothing more can be delivered to the client. */
   closed = false;
@@ -226,8 +232,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     return this.#fetch?.isOnOtherVersion === true;
   }
 
-  get shedFields(): readonly string[] | undefined {
-    return this.#fetch?.shed?.shedFields;
+  get shed(): Unavailable | undefined {
+    return this.#fetch?.shed;
   }
 
   forward(): void {
@@ -357,19 +363,22 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     return this.response.isHeldUp;
   }
 
-  refuse(status: number, detail: string, fields?: readonly string[]): void {
-    const shed = this.#fetch?.shed;
+  refuse(cause: RefusalId, detail?: string, options?: FailureOptions): void {
+    this.fail(failureOf(cause, detail, options));
+  }
+
+  fail(failure: Failure): void {
+    const { shed } = this;
     // The cache would report a response that it must revalidate as 504, but the queue's 503 tells the client what to do.
-    if (shed) this.response.refuse(shed.status, shed.reason, shed.shedFields);
-    else this.response.refuse(status, detail, fields);
+    this.response.refuse(shed ? failureOf(shed.cause, shed.reason, { fields: shed.shedFields }) : failure);
   }
 
-  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void {
-    this.response.sendResponse(head, body, isError);
+  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean, cause?: RefusalId): void {
+    this.response.sendResponse(head, body, isError, cause);
   }
 
-  drop(detail: string): void {
-    this.response.drop(detail);
+  drop(cause: CauseId, detail: string): void {
+    this.response.drop(cause, detail);
   }
 
   limitPace(pace: ResponsePace): void {
@@ -400,8 +409,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.response.respondTrailers(trailers);
   }
 
-  respondAbort(detail: string): void {
-    this.response.respondAbort(detail);
+  respondAbort(cause: RefusalId, detail?: string): void {
+    this.response.respondAbort(failureOf(cause, detail));
   }
 
   respondWithoutBody(head: ResponseHead): void {
@@ -436,8 +445,9 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     });
   }
 
-  onRequestAbort(detail: string): void {
+  onRequestAbort(detail: string, cause?: CauseId): void {
     if (this.closed) return;
+    this.cause = cause;
     this.body.abort();
     if (this.#fetch?.stream && !this.tunnel && this.tap?.wantsRest()) {
       this.#owesResume = false;

@@ -28,7 +28,6 @@ import { Mirror, type MirrorSender } from './mirror.js';
 import { compileOrigins, type OriginTest } from './origin-pattern.js';
 import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifier.js';
 import { responseChangesOf } from './policy-response-headers.js';
-import { withFix } from '../exchange/responses/proxy-status.js';
 
 export interface CompiledFilters {
   readonly requestSteps: readonly RequestStep[];
@@ -101,11 +100,9 @@ function resolve(key: string | undefined, services: FilterServices): UpstreamTar
 const DENY: RequestStep = {
   run: (exchange) => {
     exchange.refuse(
-      500,
-      withFix(
-        'the external authorization service of the rule cannot be resolved',
-        'Correct the backendRef of ExternalAuth.',
-      ),
+      'invalid-configuration',
+      'the external authorization service of the rule cannot be resolved',
+      { fix: 'Correct the backendRef of ExternalAuth.' },
     );
     return RESPONDED;
   },

@@ -50,14 +50,14 @@ function withoutRewrites(rule: RuleEntry, { backends }: HttpRule): RuleEntry {
 }
 
 function reject(exchange: StepExchange): StepOutcome {
-  exchange.refuse(400, 'a path with an escaped dot segment cannot be rewritten');
+  exchange.refuse('ambiguous-path', 'a path with an escaped dot segment cannot be rewritten');
   return RESPONDED;
 }
 
 const REJECT_AMBIGUOUS: RequestStep = {
   run: (exchange) => {
     exchange.refuse(
-      400,
+      'ambiguous-path',
       'the decoded path belongs to a rule that changes requests before it authorizes them',
     );
     return RESPONDED;

@@ -1,3 +1,4 @@
+import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
 import type { FastCgi, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
@@ -195,7 +196,12 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     reachability?.endConnecting();
     if (!this.#handler) return;
     this.#count(counter.UPSTREAM_CONNECT_FAILURES, 1);
-    this.fail({ kind, detail, unsentBody: this.#request.collectedBody() });
+    this.fail({
+      kind,
+      cause: connectCauseOf(kind, error),
+      detail,
+      unsentBody: this.#request.collectedBody(),
+    });
   }
 
   #refuseWhenTooLong(): void {

@@ -1,3 +1,4 @@
+import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
@@ -333,7 +334,7 @@ export class Http1UpstreamConnection
       this.#worker.count(counter.UPSTREAM_CONNECT_FAILURES, 1);
       const kind = this.#owner.kindOf(error);
       if (isUnreachable(kind)) this.#owner.reachability?.failed();
-      this.#fail(kind, error?.message ?? code);
+      this.#failWith({ kind, cause: connectCauseOf(kind, error), detail: error?.message ?? code });
     } else if (this.#isIdle()) this.#drop();
     else if (!this.#response.begun) this.#fail('early', code);
     else this.#fail('truncated', code);

@@ -1,4 +1,5 @@
 import type { CauseId } from '../../../shared/causes/causes.js';
+import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import {
   PlainRequestHead,
@@ -412,5 +413,6 @@ const SYSTEM_ERRORS = /^(?:E(?!PROTO)[A-Z0-9]+|ERR_UNKNOWN)$/;
 /** Converts the error of a failed connection attempt. */
 function toFailure(error: TransportError): UpstreamFailure {
   if (isExhaustion(error)) return { kind: 'exhausted', detail: error.code };
-  return { kind: SYSTEM_ERRORS.test(error.code) ? 'connect' : 'tls', detail: error.code };
+  const kind = SYSTEM_ERRORS.test(error.code) ? 'connect' : 'tls';
+  return { kind, cause: connectCauseOf(kind, error), detail: error.code };
 }

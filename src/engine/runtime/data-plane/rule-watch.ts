@@ -1,6 +1,7 @@
+import type { Failure } from '../../pipeline/exchange/contracts/failure.js';
+import { CAUSES } from '../../../shared/causes/causes.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import type { RuleInfo } from '../../pipeline/exchange/contracts/rule-info.js';
-import { FIX_SEPARATOR } from '../../pipeline/exchange/responses/proxy-status.js';
 
 /** A request has failed because of the configuration. */
 export interface RuleFailure extends Pick<RuleInfo, 'route' | 'index'> {
@@ -13,8 +14,6 @@ export const RULE_FAILURES = new Topic<RuleFailure>('rule failures');
 
 const MAX_RULES_PER_SECOND = 50;
 const MAX_CAUSE_LENGTH = 1000;
-const DEFAULT_FIX =
-  'Correct the object that the message names. Its status and trickster-gateway validate have details.';
 
 /** Reports each failing rule to the main thread, at most once a second. */
 export class RuleWatch {
@@ -26,13 +25,12 @@ export class RuleWatch {
     this.#bus = bus;
   }
 
-  record({ route, index }: RuleInfo, status: number, detail: string): void {
+  record({ route, index }: RuleInfo, { cause, status, detail, fix = CAUSES[cause].fix }: Failure): void {
     const [second, key] = [Math.floor(Date.now() / 1000), `${route} ${index}`];
     if (second !== this.#second) this.#reported.clear();
     this.#second = second;
     if (this.#reported.has(key) || this.#reported.size >= MAX_RULES_PER_SECOND) return;
     this.#reported.add(key);
-    const [cause = '', fix = DEFAULT_FIX] = detail.split(FIX_SEPARATOR);
-    this.#bus.publish(RULE_FAILURES, { route, index, status, cause: cause.slice(0, MAX_CAUSE_LENGTH), fix });
+    this.#bus.publish(RULE_FAILURES, { route, index, status, cause: detail.slice(0, MAX_CAUSE_LENGTH), fix });
   }
 }

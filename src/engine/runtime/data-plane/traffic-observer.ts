@@ -1,3 +1,4 @@
+import type { Failure } from '../../pipeline/exchange/contracts/failure.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/contracts/upstream.js';
@@ -83,8 +84,8 @@ export class TrafficObserver implements ExchangeObserver {
     this.#backends.recordFailure(record, failure);
   }
 
-  onMisconfigured(rule: RuleInfo, status: number, detail: string): void {
-    this.#rules.record(rule, status, detail);
+  onMisconfigured(rule: RuleInfo, failure: Failure): void {
+    this.#rules.record(rule, failure);
   }
 
   onExchangeEnd(record: ExchangeRecord): void {

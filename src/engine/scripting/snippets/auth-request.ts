@@ -20,6 +20,7 @@ import {
   type Authenticator,
   CLIENT_LEFT,
   denial,
+  misconfigured,
   type Denial,
   type Verdict,
 } from '../../pipeline/exchange/authentication/authenticator.js';
@@ -34,7 +35,6 @@ import {
 import { expandIdentity, exportVariables } from './auth-snippet.js';
 import type { SnippetIdentity } from '../../../shared/ir/access-control.js';
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
-import { withFix } from '../../pipeline/exchange/responses/proxy-status.js';
 
 export class SnippetAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
@@ -79,12 +79,10 @@ export class SnippetAuthenticator implements Authenticator {
     if (outcome.fields.has('set-cookie')) exchange.sessionCookies ??= new Map();
     if (status === 401 || status === 403) return this.#denial(outcome, selection);
     if (status >= 300)
-      return denial(
-        500,
-        withFix(
-          `auth_request got the unexpected status ${status}`,
-          'Point auth_request at a URL that responds with 2xx, 401 or 403.',
-        ),
+      return misconfigured(
+        'snippet-failed',
+        `auth_request got the unexpected status ${status}`,
+        'Point auth_request at a URL that responds with 2xx, 401 or 403.',
       );
     const names = this.#identityHeadersOf(selection);
     const identity = expandIdentity(names, selection);

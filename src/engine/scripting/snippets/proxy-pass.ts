@@ -12,7 +12,6 @@ import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
 import { encodePath, hasDotSegment, toTargetText, decodeUri } from './uri-text.js';
 import { findLocation } from './find-location.js';
 import { reauthorizing } from '../../pipeline/access/interactions/reauthorization.js';
-import { MISCONFIGURED, withFix } from '../../pipeline/exchange/responses/proxy-status.js';
 
 export class ProxyPassControl {
   readonly #control: NginxCalls<string>;
@@ -30,14 +29,10 @@ export class ProxyPassControl {
     if (!pass || exchange.otherBackend) return CONTINUE;
     const upstream = upstreamOf(pass, this.#control, this.#services);
     if (!upstream) {
-      exchange.refuse(
-        503,
-        withFix(
-          `the backend ${pass.origin} of a snippet cannot be used`,
-          'Correct proxy_pass. The status of the policy or Ingress has details.',
-        ),
-        MISCONFIGURED,
-      );
+      exchange.refuse('snippet-failed', `the backend ${pass.origin} of a snippet cannot be used`, {
+        status: 503,
+        fix: 'Correct proxy_pass. The status of the policy or Ingress has details.',
+      });
       return RESPONDED;
     }
     exchange.otherBackend = {
@@ -64,7 +59,7 @@ function address(pass: ProxyPass, selection: Selection): StepOutcome {
   const target = followRequest(selection);
   const path = passedTarget(withRequestUri(pass, target, selection), target, state);
   if (path === undefined) {
-    exchange.refuse(400, 'the path leaves the directory of proxy_pass');
+    exchange.refuse('ambiguous-path', 'the path leaves the directory of proxy_pass');
     return RESPONDED;
   }
   const authority = passedAuthority(pass, selection);

@@ -29,12 +29,17 @@ const TYPES: ReadonlyMap<string, string> = new Map([
 export function sendReply({ status, text }: Reply, settings: BlockSettings, state: SnippetState): void {
   const { exchange } = state;
   if (text === undefined && status >= 400) {
-    if (status === NO_RESPONSE) exchange.drop('a snippet closes the connection');
-    else exchange.refuse(status, 'a snippet refuses the request');
+    if (status === NO_RESPONSE) exchange.drop('snippet-denied', 'a snippet closes the connection');
+    else exchange.refuse('snippet-denied', undefined, { status });
     return;
   }
   const { fields, body } = toResponse({ status, text }, settings, state);
-  exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body);
+  exchange.sendResponse(
+    new PlainResponseHead(status, fields, body.length),
+    body,
+    false,
+    status >= 400 ? 'snippet-denied' : undefined,
+  );
 }
 
 export function isRedirect(status: number): boolean {

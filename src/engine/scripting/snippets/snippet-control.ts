@@ -35,12 +35,10 @@ import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-tex
 import { CpuLimitExceeded } from '../../../shared/util/cpu-meter.js';
 import { directCache } from './snippet-caching.js';
 import type { NginxSnippets } from '../../../shared/ir/snippet-controls.js';
-import { MISCONFIGURED, withFix } from '../../pipeline/exchange/responses/proxy-status.js';
 
 /** As in nginx. */
 const MAX_REROUTES = 10;
 const ANY_NAMESPACE = '*';
-export const ADDRESS_DENIED = 'a snippet denies the client address';
 
 /** The server block that the programs of a host share. */
 export class SharedServer implements CompiledControl {
@@ -140,7 +138,7 @@ export class SnippetControl {
     for (;;) {
       const block = findLocation(server, state);
       if (server.complete(block.settings).isInternal === true && !isRewrittenFor(state))
-        return refuse(state, 404, 'the location is internal');
+        return refuse(state, 'snippet-denied', 'the location is internal', { status: 404 });
       const { reply, needsRouting, settings } = this.#run(block, server, state);
       if (reply) return RESPONDED;
       const outcome = needsRouting ? this.#reroute(state) : this.#checkAccess(block, settings, state);
@@ -182,18 +180,14 @@ export class SnippetControl {
     const { exchange } = state;
     if (this.#control.keepsPath) return CONTINUE;
     if (settings.isClosed === true)
-      return refuse(
-        state,
-        503,
-        withFix(
-          'a snippet has an unsupported access restriction',
-          'Replace the directive that trickster-gateway validate names.',
-        ),
-        MISCONFIGURED,
-      );
-    if (!isAllowed(settings, exchange)) return refuse(state, 403, ADDRESS_DENIED);
+      return refuse(state, 'snippet-failed', 'a snippet has an unsupported access restriction', {
+        status: 503,
+        fix: 'Replace the directive that trickster-gateway validate names.',
+      });
+    if (!isAllowed(settings, exchange))
+      return refuse(state, 'ip-denied', 'a snippet denies the client address');
     if (!isProxied && !settings.proxyPass)
-      return refuse(state, 404, 'the location of a snippet has no backend');
+      return refuse(state, 'snippet-denied', 'the location of a snippet has no backend', { status: 404 });
     if (settings.proxyPass) exchange.hasProxyPass = true;
     const { fields } = exchange.request;
     state.requestFields = fields;
@@ -284,13 +278,8 @@ function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client 
   return !rules || allowsAddress(rules, client.address);
 }
 
-function refuse(
-  { exchange }: SnippetState,
-  status: number,
-  detail: string,
-  fields?: readonly string[],
-): StepOutcome {
-  exchange.refuse(status, detail, fields);
+function refuse({ exchange }: SnippetState, ...refusal: Parameters<SnippetExchange['refuse']>): StepOutcome {
+  exchange.refuse(...refusal);
   return RESPONDED;
 }
 
@@ -299,10 +288,7 @@ export function failingClosed(exchange: SnippetExchange, run: () => StepOutcome)
     return run();
   } catch (error) {
     if (error instanceof CpuLimitExceeded) throw error;
-    exchange.refuse(
-      500,
-      withFix(`a snippet failed: ${messageOf(error)}`, 'Correct the snippet of the policy or Ingress.'),
-    );
+    exchange.refuse('snippet-failed', `a snippet failed: ${messageOf(error)}`);
     return RESPONDED;
   }
 }

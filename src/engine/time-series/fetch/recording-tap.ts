@@ -1,3 +1,4 @@
+import type { Unavailable } from '../../pipeline/exchange/contracts/upstream.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { ProgressHandler, ProgressWatch } from '../../cache/fetch/progress-watch.js';
@@ -139,8 +140,8 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
     });
   }
 
-  onFailure({ shedFields }: Exchange, status: number): boolean {
-    this.#failure = { type: 'failed', status, ...(shedFields && { fields: shedFields }) };
+  onFailure({ shed }: Exchange, status: number): boolean {
+    this.#failure = { type: 'failed', status, ...(shed && { shed }) };
     return false;
   }
 
@@ -212,14 +213,18 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
   }
 }
 
-/** The backend sent no response. `fields` belong in the error that the clients get. */
+/** The backend sent no response. `shed` is set if its queue turned the fetch away. */
 export interface FailedFetch {
   readonly type: 'failed';
   readonly status: number;
-  readonly fields?: readonly string[];
+  readonly shed?: Unavailable;
 }
 
-/** Other workers cannot be given the fields, so their requests try for themselves. */
-export function failureForWorkers({ fields }: FailedFetch): FlightOutcome {
-  return fields ? FAILED : NO_RESPONSE;
+export function refuseAfter(exchange: Exchange, { status, shed }: FailedFetch, detail: string): void {
+  exchange.refuse(shed?.cause ?? 'shared-fetch-failed', detail, { status, fields: shed?.shedFields });
+}
+
+/** Other workers cannot be given the queue's refusal, so their requests try for themselves. */
+export function failureForWorkers({ shed }: FailedFetch): FlightOutcome {
+  return shed ? FAILED : NO_RESPONSE;
 }

@@ -19,6 +19,7 @@ import { describeStored, storedFields } from '../describe-stored.js';
 import type { BackendResponse } from '../fetch/backend-response.js';
 import { CollapsedFetch, type Retry } from '../fetch/collapsed-fetch.js';
 import {
+  refuseAfter,
   failureForWorkers,
   isError,
   isFailure,
@@ -221,7 +222,7 @@ export class ObjectResponder {
     if (exchange.closed) return;
     if (outcome.type === 'response') relayResponse(requested, outcome.response, 'proxy-hit');
     else if (outcome.type === 'failed')
-      exchange.refuse(outcome.status, 'the backend did not respond to a collapsed request', outcome.fields);
+      refuseAfter(exchange, outcome, 'the backend did not respond to a collapsed request');
     else if (outcome.type === 'too-large' || outcome.type === 'refused')
       forwardUncached(requested, requested.passedFor ?? outcome.reason);
     else this.#resume(requested, true);

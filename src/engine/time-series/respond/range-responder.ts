@@ -1,3 +1,4 @@
+import { refuseAfter } from '../fetch/recording-tap.js';
 import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../shared/telemetry/engine-counters.js';
 import type { SeriesFindings } from '../../cache/admin/series-findings.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
@@ -337,11 +338,7 @@ function respondOtherwise(requested: RequestedRange, outcome: OtherOutcome): voi
   const { exchange, plan } = requested;
   if (outcome.type === 'failed') {
     plan.queries.recordPassed('no-response');
-    exchange.refuse(
-      outcome.status,
-      'the backend did not return the uncached part of the window',
-      outcome.fields,
-    );
+    refuseAfter(exchange, outcome, 'the backend did not return the uncached part of the window');
   } else if (outcome.type === 'words') {
     plan.queries.recordPassed(outcome.reason);
     relayResponse(requested, outcome.response);

@@ -226,7 +226,10 @@ describe('external authorization over gRPC', () => {
     wheel.advance();
     await until(() => late.ended);
     expect(late.refusedWith?.status).to.equal(504);
-    const none: UpstreamTarget = { key: 'u', choose: () => ({ status: 503, reason: 'no endpoint' }) };
+    const none: UpstreamTarget = {
+      key: 'u',
+      choose: () => ({ cause: 'no-endpoint' as const, status: 503, reason: 'no endpoint' }),
+    };
     const alone = new FakeExchange();
     compileExternalAuth(FILTER, none, bench.wheel).run(alone);
     await until(() => alone.ended);

@@ -12,15 +12,12 @@ import {
 } from '../../exchange/client/request-edits.js';
 import { CONTINUE, RESPONDED } from '../../exchange/contracts/step-outcome.js';
 import type { RequestStep, StepExchange } from '../../exchange/exchange.js';
-import { withFix } from '../../exchange/responses/proxy-status.js';
 import type { ControlSlot } from '../control-slot.js';
 import { checkpoint, continuing, revertHeaders } from './edits.js';
 import { historyOf } from '../../exchange/client/step-history.js';
 
-const KEPT_UNCHECKED = withFix(
-  'a TricksterFilter keeps a value that its precheck has hidden from other guards',
-  'Attach the filter and those guards at the same level.',
-);
+const KEPT_UNCHECKED = 'a TricksterFilter keeps a value that its precheck has hidden from other guards';
+const KEPT_UNCHECKED_FIX = 'Attach the filter and those guards at the same level.';
 
 /** Filters need the key again that their precheck has removed. */
 export const SHOW_PRECHECKED = continuing(({ request, history }) => {
@@ -36,7 +33,7 @@ export const REFUSE_UNCHECKED: RequestStep = {
     if (!history?.unchecked || !containsAny(request, history.unchecked)) return CONTINUE;
     // The Service of an error page gets this request.
     withhold(request, history.unchecked);
-    exchange.refuse(500, KEPT_UNCHECKED);
+    exchange.refuse('step-order-conflict', KEPT_UNCHECKED, { fix: KEPT_UNCHECKED_FIX });
     return RESPONDED;
   },
 };

@@ -8,7 +8,7 @@ import {
   ANONYMOUS,
   UNCHANGED,
   CLIENT_LEFT,
-  denial,
+  misconfigured,
   type Denial,
   type Verdict,
 } from '../../exchange/authentication/authenticator.js';
@@ -23,7 +23,6 @@ import type { AuthExchange, RequestStep } from '../../exchange/exchange.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
 import { CREDENTIAL_HEADERS } from '../../exchange/message/identity-fields.js';
-import { withFix } from '../../exchange/responses/proxy-status.js';
 import {
   type ExternalAuthorization,
   type Grant,
@@ -152,12 +151,10 @@ function renew(exchange: AuthExchange, grant: Grant, call: Call): Denial | undef
   );
   const misread = changed.find((name) => history?.reads?.differs(result, name));
   if (misread !== undefined)
-    return denial(
-      500,
-      withFix(
-        `a TricksterFilter has read ${misread}, but ExternalAuth returns another value after the edits of a policy`,
-        "Make those edits in the rule's filters: before ExternalAuth, or after it if they are for the backend alone.",
-      ),
+    return misconfigured(
+      'step-order-conflict',
+      `a TricksterFilter has read ${misread}, but ExternalAuth returns another value after the edits of a policy`,
+      "Make those edits in the rule's filters: before ExternalAuth, or after it if they are for the backend alone.",
     );
   const names = changed.filter((name) => hasSameValues(former, request.fields, name));
   const identity = new FieldList([...caller.identity]);

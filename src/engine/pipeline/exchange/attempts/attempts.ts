@@ -37,8 +37,12 @@ const RECENT_MS = 2_000;
 /** How often a waiting request looks for a usable endpoint. */
 export const RECHECK_MS = 100;
 
-const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };
-const ALL_TRIED: Unavailable = { status: 503, reason: 'no endpoint is usable' };
+const NO_UPSTREAM: Unavailable = {
+  cause: 'invalid-configuration',
+  status: 500,
+  reason: 'the backend has no upstream',
+};
+const ALL_TRIED: Unavailable = { cause: 'no-endpoint', status: 503, reason: 'no endpoint is usable' };
 
 /** The optional members are needed only with a retry policy or a queue. */
 export interface Sender<C> {

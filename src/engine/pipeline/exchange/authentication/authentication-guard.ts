@@ -40,7 +40,7 @@ export class AuthenticationGuard {
       .catch((fault: unknown) => {
         if (exchange.closed) return;
         exchange.refuse(
-          fault instanceof CpuLimitExceeded ? 503 : 500,
+          fault instanceof CpuLimitExceeded ? 'cpu-limit' : 'invalid-configuration',
           `authentication failed: ${messageOf(fault)}`,
         );
       });
@@ -95,20 +95,15 @@ function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
   for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
 }
 
-function refuse(
-  exchange: AuthExchange,
-  { status, detail, challenges, response: reply, suitsGrpc = false }: Denial,
-): void {
+function refuse(exchange: AuthExchange, denial: Denial): void {
+  const { cause, status, detail, fix, challenges, response: reply, suitsGrpc = false } = denial;
   // A gRPC client can neither sign in nor read a non-gRPC response.
   if (reply && (suitsGrpc || !isGrpc(exchange.request))) {
-    deny(exchange, status, reply.fields, reply.body);
+    deny(exchange, denial, reply.fields, reply.body);
     return;
   }
-  exchange.refuse(
-    status < 400 ? 401 : status,
-    detail,
-    challenges.flatMap((challenge) => ['www-authenticate', challenge]),
-  );
+  const fields = challenges.flatMap((challenge) => ['www-authenticate', challenge]);
+  exchange.refuse(cause, detail, { status: status < 400 ? 401 : status, fields, fix });
 }
 
 const denied = new WeakSet<StepExchange>();
@@ -119,11 +114,16 @@ export function isDenied(exchange: StepExchange): boolean {
 }
 
 /** Sends the service's response to a request that it denied. */
-function deny(exchange: AuthExchange, status: number, given: FieldList, body: Buffer): void {
+function deny(exchange: AuthExchange, { cause, status }: Denial, given: FieldList, body: Buffer): void {
   const fields = given.toList();
   denied.add(exchange);
   addSessionCookies(exchange, given, fields.getAll('set-cookie'));
   fields.remove('set-cookie');
   fields.set('content-length', String(body.length));
-  exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, true);
+  exchange.sendResponse(
+    new PlainResponseHead(status, fields, body.length),
+    body,
+    true,
+    status >= 400 ? cause : undefined,
+  );
 }

@@ -1,4 +1,5 @@
 /** The contract of every authenticator: the methods of a policy, ExternalAuth filters and `auth_request` of snippets. */
+import type { RefusalId } from '../../../../shared/causes/causes.js';
 import type { Caller } from '../client/caller.js';
 import type { CredentialSource } from '../client/credentials.js';
 import type { AuthExchange } from '../exchange.js';
@@ -38,6 +39,9 @@ export interface Admission extends Caller {
 
 export interface Denial {
   readonly allowed: false;
+  readonly cause: RefusalId;
+  /** See `FailureOptions.fix`. */
+  readonly fix?: string;
   readonly status: number;
   /** Used for the log and `grpc-message`. It must not help an attacker to guess credentials. */
   readonly detail: string;
@@ -58,7 +62,19 @@ export const ANONYMOUS: Admission = { allowed: true, user: '', identity: [] };
 export const UNCHANGED: Admission = { ...ANONYMOUS, editRequest: () => undefined };
 
 export function denial(status: number, detail: string, ...challenges: readonly string[]): Denial {
-  return { allowed: false, status, detail, challenges };
+  return { allowed: false, cause: causeOfDenial(status), status, detail, challenges };
+}
+
+/** A redirect leads to a login, which a gRPC client gets as 401. */
+function causeOfDenial(status: number): RefusalId {
+  if (status >= 500) return status === 500 ? 'invalid-configuration' : 'authentication-unavailable';
+  if (status === 413) return 'body-too-large';
+  return status === 401 || status < 400 ? 'unauthenticated' : 'unauthorized';
+}
+
+/** The configuration keeps the authenticator from deciding. */
+export function misconfigured(cause: RefusalId, detail: string, fix: string): Denial {
+  return { ...denial(500, detail), cause, fix };
 }
 
 /** The request of a closed exchange must not be read, because its head may belong to the next one. */

@@ -1,5 +1,6 @@
 import type { Transform } from 'node:stream';
 
+import { reportCause } from '../../../../shared/causes/report-cause.js';
 import type { ContentCoding } from '../../../../shared/ir/http.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { ENCODERS } from '../compression/encoders.js';
@@ -41,7 +42,8 @@ export class CompressedStream extends StreamWrapper {
       .on('error', ({ message }) => {
         if (this.#isReleased) return;
         stream.abort();
-        exchange.onRequestAbort(`the response cannot be compressed: ${message}`);
+        reportCause('compression-failed', stream.context, message);
+        exchange.onRequestAbort(`the response cannot be compressed: ${message}`, 'compression-failed');
       });
   }
 

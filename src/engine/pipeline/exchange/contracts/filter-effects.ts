@@ -1,13 +1,11 @@
+import type { RefusalFailure } from './failure.js';
 import type { Fields } from '../message/fields.js';
 import type { CacheDirectives } from './cache-directives.js';
 
-/** A step could not finish. The request fails closed with this status. */
+/** A step could not finish. The request fails closed. */
 export class StepFailure extends Error {
-  constructor(
-    readonly status: number,
-    detail: string,
-  ) {
-    super(detail);
+  constructor(readonly failure: RefusalFailure) {
+    super(failure.detail);
   }
 }
 

@@ -1,4 +1,4 @@
-import type { CauseId } from '../../../../shared/causes/causes.js';
+import type { CauseId, RefusalId } from '../../../../shared/causes/causes.js';
 import type { RetryPolicy, UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import type { WriteOutcome } from '../../../transport/transport.js';
 import type { Reachability } from '../attempts/reachability.js';
@@ -211,6 +211,7 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
 
 /** There is no endpoint (503), or no request may be sent (the status of the refusal). */
 export interface Unavailable {
+  readonly cause: RefusalId;
   readonly status: number;
   readonly reason: string;
   /** Set if the backend's queue has turned the request away: the headers of the response (name, value, …). */

@@ -1,3 +1,5 @@
+import { failureOfAttempt } from '../attempts/failure-causes.js';
+import { type Failure, failureOf } from '../contracts/failure.js';
 import type { RetryPolicy } from '../../../../shared/ir/upstream.js';
 import { UPSTREAM_RETRIES_TOTAL } from '../../../../shared/telemetry/engine-counters.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
@@ -28,7 +30,6 @@ import {
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import { Place } from '../queue/backend-queue.js';
-import { failureStatus, PROXY_STATUS } from '../responses/proxy-status.js';
 import { applyBackendHooks } from '../responses/response-steps.js';
 import type { ClientResponse } from './client-response.js';
 import type { ExchangeState } from './exchange-state.js';
@@ -223,7 +224,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (failure.unsentBody) exchange.body.restore(failure.unsentBody);
     if (!this.isCommitted) this.#attemptFailed(failure, reused);
     else if (this.isSeparate) exchange.abandonFetch();
-    else this.#response.breakOff(failure.detail);
+    else this.#response.breakOff(failureOfAttempt(failure, 502));
   }
 
   onUpstreamSilent(): void {
@@ -241,7 +242,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     const failure = { kind: 'timeout', detail: 'the request timed out' } as const;
     if (this.#response.responded) {
-      this.#response.breakOff(failure.detail, 'timeout');
+      this.#response.breakOff(failureOfAttempt(failure), 'timeout');
       return;
     }
     const isFair = isFairTimeout(exchange.rule?.requestMs ?? 0, performance.now() - exchange.startedAt);
@@ -250,18 +251,21 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
       if (isFair) this.#attempts.current?.reachability?.unanswered();
     }
     this.#abortStream(isFair);
-    this.#giveUp(504, failure.detail, failure);
+    this.#giveUp(failureOfAttempt(failure));
   }
 
   attemptTimedOut(detail: string): void {
     if (this.isCommitted) {
-      this.#response.breakOff(detail, 'timeout');
+      this.#response.breakOff(failureOf('backend-timeout', detail), 'timeout');
       return;
     }
     // Whichever timeout has passed, a request that has not left may go to another endpoint.
-    const kind = this.stream?.isConnecting === true ? 'connect' : 'timeout';
+    const failure: UpstreamFailure =
+      this.stream?.isConnecting === true
+        ? { kind: 'connect', cause: 'backend-connect-timeout', detail }
+        : { kind: 'timeout', detail };
     this.#abortStream(true);
-    this.#attemptFailed({ kind, detail }, false, 504);
+    this.#attemptFailed(failure, false, 504);
   }
 
   #attemptFailed(failure: UpstreamFailure, reused: boolean, status = statusOf(failure)): void {
@@ -276,7 +280,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (search && this.#attempts.decide(outcome) !== 'replace' && this.#tryVersion(search.afterFailure()))
       return;
     if (!body.isComplete || !this.#attempts.repeatAfter(outcome))
-      this.#giveUp(status, failure.detail, failure);
+      this.#giveUp(failureOfAttempt(failure, status));
   }
 
   /** Returns false if there is no such attempt. */
@@ -292,19 +296,18 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   onUnavailable(unavailable: Unavailable): void {
     if (unavailable.shedFields) this.shed = unavailable;
     this.#response.isUnavailable = true;
-    this.#giveUp(unavailable.status, unavailable.reason);
+    this.#giveUp(failureOf(unavailable.cause, unavailable.reason, { status: unavailable.status }));
   }
 
   /** No attempt has produced a response. The cache may send a stale one. */
-  #giveUp(status: number, detail: string, failure?: UpstreamFailure): void {
+  #giveUp(failure: Failure): void {
     const exchange = this.#exchange;
     const { tap } = exchange;
     this.release();
     exchange.tap = undefined;
-    const isResponded = tap?.onFailure(exchange, status) ?? false;
+    const isResponded = tap?.onFailure(exchange, failure.status, failure.cause) ?? false;
     tap?.onAbort();
-    if (!isResponded && !this.#response.responded)
-      exchange.refuse(status, detail, failure && [PROXY_STATUS, failureStatus(failure)]);
+    if (!isResponded && !this.#response.responded) exchange.fail(failure);
   }
 
   // — the response —
@@ -374,10 +377,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   /** Every response of a backend passes here, also one that the cache has requested. */
   #passesFilters(head: ResponseHead, isOver: boolean): boolean {
-    const failure = applyBackendHooks(this.#exchange, head);
-    if (!failure) return true;
+    const failed = applyBackendHooks(this.#exchange, head);
+    if (!failed) return true;
     this.#discardResponse(isOver);
-    this.#giveUp(failure.status, failure.message);
+    this.#giveUp(failed.failure);
     return false;
   }
 

@@ -1,3 +1,5 @@
+import type { Failure } from '../contracts/failure.js';
+import { CAUSES, type CauseId, proxyErrorOf, type RefusalId } from '../../../../shared/causes/causes.js';
 import type { Compression, ContentCoding } from '../../../../shared/ir/http.js';
 import { MemoryLease } from '../../../../shared/util/memory-budget.js';
 import { FAILED, PENDING, WRITTEN, type FileSpan, type WriteOutcome } from '../../../transport/transport.js';
@@ -11,13 +13,19 @@ import type { ResponseSource, StoredBody, BodyFilter } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import type { ErrorResponse, PageCause } from '../responses/error-pages.js';
 import { gatewayResponse } from '../responses/gateway-response.js';
-import { grpcResponse, grpcTrailers, isGrpc } from '../responses/grpc-response.js';
+import {
+  grpcOutcomeIn,
+  grpcOutcomeOf,
+  grpcResponse,
+  grpcTrailers,
+  isGrpc,
+} from '../responses/grpc-response.js';
 import { PlainResponseHead, type ResponseHead, type SharedResponseHead } from '../message/heads.js';
 import { addResponseFields, dateNow } from '../message/own-fields.js';
 import { PacedStream } from '../body/paced-stream.js';
 import { BodyChunk } from '../body/body-chunk.js';
 import { applyOwnResponseSteps, applyResponseSteps, changesResponses } from '../responses/response-steps.js';
-import { MISCONFIGURED, PROXY_STATUS, type RefusalCause, refusalStatus } from '../responses/proxy-status.js';
+import { PROXY_STATUS, withError } from '../responses/proxy-status.js';
 import type { Carrier } from '../../../base/time/idle-watch.js';
 import type { ExchangeState } from './exchange-state.js';
 import { CPU_LIMIT_EXCEEDED } from '../../../../shared/util/cpu-meter.js';
@@ -69,59 +77,50 @@ export class ClientResponse implements Carrier {
 
   // — a whole response —
 
-  sendResponse(head: ResponseHead, body = EMPTY, isError = false): void {
+  sendResponse(head: ResponseHead, body = EMPTY, isError = false, cause?: RefusalId): void {
     const exchange = this.#exchange;
     if (exchange.closed || this.responded) return;
     exchange.credentials?.seal();
-    const failure = applyOwnResponseSteps(exchange, head, isError);
-    if (failure) exchange.refuse(failure.status, failure.message);
-    else this.#respondWith(head, body, 'complete', '');
+    const failed = applyOwnResponseSteps(exchange, head, isError);
+    if (failed) exchange.fail(failed.failure);
+    else {
+      exchange.cause = cause;
+      exchange.grpc = grpcOutcomeIn(head.fields);
+      this.#respondWith(head, body, 'complete', '');
+    }
   }
 
-  refuse(status: number, detail: string, fields: readonly string[] = NO_FIELDS): void {
+  /** Every refusal passes here, so none that the configuration causes goes unreported. */
+  refuse(failure: Failure): void {
     const exchange = this.#exchange;
+    const { cause, status, detail, fields = NO_FIELDS, error = proxyErrorOf(cause, status) } = failure;
     // Error pages and response steps may belong to a lower trust level.
     exchange.credentials?.seal();
-    this.#report(status, detail, fields);
-    const cause = {
+    if (exchange.rule && error === 'proxy_configuration_error')
+      exchange.services.observer.onMisconfigured?.(exchange.rule, failure);
+    const isChecked = exchange.checks?.refusal === failure;
+    const pageCause = {
       status,
       isUnavailable: this.isUnavailable,
       isBlocked: exchange.checks?.refusal !== undefined,
     };
-    const page: ErrorResponse = isGrpc(exchange.request)
+    const isCall = isGrpc(exchange.request);
+    // A 413 names the setting to change, and a check writes its refusal for the client. Other details are only logged.
+    const page: ErrorResponse = isCall
       ? { head: grpcResponse(status, detail), body: EMPTY }
-      : (exchange.errorPages?.pageFor(cause) ?? gatewayResponse(status, this.#publicCause(status, detail)));
+      : (exchange.errorPages?.pageFor(pageCause) ??
+        gatewayResponse(status, status === 413 || isChecked ? detail : ''));
     const send = ({ head, body }: ErrorResponse): void => {
+      if (exchange.closed || this.responded) return;
       for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
-      if (status >= 400 && !fields.includes(PROXY_STATUS))
-        head.fields.add(PROXY_STATUS, refusalStatus(status, this.#refusalCause()));
+      if (status >= 400) head.fields.add(PROXY_STATUS, withError(error));
       applyOwnResponseSteps(exchange, head, true);
+      exchange.cause = cause;
+      if (isCall) exchange.grpc = grpcOutcomeOf(status);
       this.#respondWith(head, body, 'gateway', detail);
     };
-    if (page.service) this.#awaitPage(page, cause, send);
+    if (page.service) this.#awaitPage(page, pageCause, send);
     else send(page);
-  }
-
-  /** Every refusal passes here, so none that the configuration causes goes unreported. */
-  #report(status: number, detail: string, fields: readonly string[]): void {
-    const exchange = this.#exchange;
-    if (
-      exchange.rule &&
-      (status === 500 || fields === MISCONFIGURED || this.#refusalCause() === 'configuration')
-    )
-      exchange.services.observer.onMisconfigured?.(exchange.rule, status, detail);
-  }
-
-  /** A 413 names the setting to change, and a check writes its refusal for the client. Other causes are only logged. */
-  #publicCause(status: number, detail: string): string {
-    return status === 413 || this.#exchange.checks?.refusal?.detail === detail ? detail : '';
-  }
-
-  #refusalCause(): RefusalCause {
-    const exchange = this.#exchange;
-    if (!exchange.rule) return 'no-route';
-    if (exchange.rule.refusal ?? exchange.backend?.refusal) return 'configuration';
-    return this.isUnavailable ? 'no-endpoint' : 'request';
   }
 
   /**
@@ -143,12 +142,13 @@ export class ClientResponse implements Carrier {
     });
   }
 
-  drop(detail: string): void {
+  drop(cause: CauseId, detail: string): void {
     const exchange = this.#exchange;
     if (exchange.closed || this.responded) return;
     this.responded = true;
     exchange.abandon();
     exchange.stream.abort();
+    exchange.cause = cause;
     exchange.finish('gateway', detail);
   }
 
@@ -204,14 +204,15 @@ export class ClientResponse implements Carrier {
 
   respondTrailers(trailers: Fields): void {
     if (this.#exchange.closed) return;
+    this.#exchange.grpc = grpcOutcomeIn(trailers);
     this.#exchange.stream.sendTrailers(trailers);
     if (this.#compressed || this.#paced?.isHolding) this.isHeldUp = true;
     this.#complete(performance.now());
   }
 
-  respondAbort(detail: string): void {
+  respondAbort(failure: Failure): void {
     this.source = undefined;
-    if (!this.#exchange.closed) this.breakOff(detail);
+    if (!this.#exchange.closed) this.breakOff(failure);
   }
 
   // — to the client —
@@ -239,10 +240,10 @@ export class ClientResponse implements Carrier {
   }
 
   /** Fails closed: the response steps that were cut short may remove or add headers that protect the client. */
-  #refuseInstead({ status, message }: StepFailure, isOver: boolean): WriteOutcome {
+  #refuseInstead({ failure }: StepFailure, isOver: boolean): WriteOutcome {
     if (isOver) this.source = undefined;
     this.responded = false;
-    this.#exchange.refuse(status, message);
+    this.#exchange.fail(failure);
     return isOver ? WRITTEN : FAILED;
   }
 
@@ -250,6 +251,7 @@ export class ClientResponse implements Carrier {
     const exchange = this.#exchange;
     const isOver = chunk.last;
     exchange.responseBytes += chunk.length;
+    if (exchange.request.acceptsTrailers) exchange.grpc = grpcOutcomeIn(head.fields);
     // The filter wraps the other streams, so it sees the body before compression.
     if (this.#bodyFilter) exchange.stream = new MeteredStream(this.#bodyFilter(exchange.stream), exchange);
     const outcome = exchange.stream.sendHead(head, chunk);
@@ -367,7 +369,8 @@ export class ClientResponse implements Carrier {
   }
 
   onIdle(): void {
-    this.breakOff('the stream idle timeout expired', 'timeout');
+    const cause = 'stream-idle-timeout';
+    this.breakOff({ cause, status: 504, detail: CAUSES[cause].text }, 'timeout');
   }
 
   send(chunk: BodyChunk): WriteOutcome {
@@ -385,6 +388,7 @@ export class ClientResponse implements Carrier {
     const exchange = this.#exchange;
     if (exchange.stream instanceof MeteredStream && exchange.stream.isOverLimit) {
       exchange.abandon();
+      exchange.cause = 'cpu-limit';
       exchange.finish('gateway', CPU_LIMIT_EXCEEDED);
     } else exchange.onRequestAbort('the client disconnected');
   }
@@ -399,22 +403,21 @@ export class ClientResponse implements Carrier {
   // — ends —
 
   /** The response cannot be completed, and the client must see that. */
-  breakOff(
-    detail: string,
-    termination: Termination = 'upstream',
-    status = termination === 'timeout' ? 504 : 502,
-  ): void {
+  breakOff(failure: Failure, termination: Termination = 'upstream'): void {
     const exchange = this.#exchange;
     if (!this.responded) {
       exchange.abandon();
-      exchange.refuse(status, detail);
+      exchange.fail(failure);
       return;
     }
+    const { cause, status, detail } = failure;
+    const trailers =
+      exchange.status === 200 && !this.isSent ? grpcTrailers(exchange.request, status, detail) : undefined;
+    if (trailers) exchange.grpc = grpcOutcomeOf(status);
     // The stream copies the chunk that it still sends, so its producer must not have released it yet.
-    exchange.stream.abort(
-      exchange.status === 200 && !this.isSent ? grpcTrailers(exchange.request, status, detail) : undefined,
-    );
+    exchange.stream.abort(trailers);
     exchange.abandon();
+    exchange.cause = cause;
     exchange.finish(termination, detail);
   }
 }

@@ -1,3 +1,4 @@
+import type { Failure } from '../contracts/failure.js';
 import type { InboundBody } from '../body/inbound-body.js';
 import type { DownstreamStream } from '../contracts/downstream.js';
 import type { Termination } from '../exchange-record.js';
@@ -35,5 +36,7 @@ export interface ExchangeState
   count(cell: number, by: number): void;
   /** Cancels the producer of the response, because the rest is not needed. */
   abandon(): void;
+  /** Like `refuse`. */
+  fail(failure: Failure): void;
   finish(termination: Termination, detail: string, now?: number): void;
 }

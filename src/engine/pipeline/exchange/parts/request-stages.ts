@@ -1,9 +1,5 @@
-import {
-  type BackendCheck,
-  BackendChecks,
-  type CheckedRequest,
-  type CheckRefusal,
-} from '../backend-checks.js';
+import { type Failure, failureOf } from '../contracts/failure.js';
+import { type BackendCheck, BackendChecks, type CheckedRequest } from '../backend-checks.js';
 import { alignWithClient } from '../client/resolve-client.js';
 import { PASS, FETCH } from '../contracts/response-cache.js';
 import type { BackendEntry, RequestStep, RouteEntry, RuleEntry } from '../exchange.js';
@@ -15,17 +11,16 @@ import { challengeHead } from '../responses/challenge-head.js';
 import type { ClientResponse } from './client-response.js';
 import type { ExchangeState } from './exchange-state.js';
 import { CONTINUE, SUSPENDED, type StepOutcome } from '../contracts/step-outcome.js';
-import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from '../message/cdn-loop.js';
+import { isLooping, readCdnLoop, writeCdnLoop } from '../message/cdn-loop.js';
 import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js';
 import { type MirrorCopy, MirrorQueue, type QueuedMirror } from '../mirror-queue.js';
-import { withFix } from '../responses/proxy-status.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
 /** The cache was consulted, or does not apply. */
 const ADMITTED = 2;
 
-const RETRY_SOON = ['retry-after', '1'];
+const RETRY_SOON = { fields: ['retry-after', '1'] };
 
 interface RoutedExchange extends ExchangeState {
   readonly response: ClientResponse;
@@ -79,7 +74,7 @@ export class RequestStages {
       if (!(error instanceof CpuLimitExceeded)) throw error;
       // Fails closed: the work that was cut short may be what guards the request.
       this.#stepping = false;
-      exchange.refuse(503, error.message);
+      exchange.refuse('cpu-limit', error.message);
     } finally {
       cpuMeter.switchTo(outer);
     }
@@ -93,7 +88,8 @@ export class RequestStages {
       exchange.request.path === '/healthz'
     )
       exchange.sendResponse(new PlainResponseHead(200, new FieldList(['content-length', '0']), 0));
-    else exchange.refuse(status, status === 421 ? 'the host belongs to another listener' : 'no rule matches');
+    else if (status === 421) exchange.refuse('misdirected-request');
+    else exchange.refuse(exchange.rule ? 'no-route-after-rewrite' : 'no-route');
   }
 
   reroute(): boolean {
@@ -142,8 +138,9 @@ export class RequestStages {
   #refuseBody(): void {
     const exchange = this.#exchange;
     const detail = `the request body exceeds ${this.#bodySetting} (${this.#maxBodyBytes} bytes)`;
-    if (exchange.response.responded) exchange.response.breakOff(detail, 'gateway', 413);
-    else exchange.refuse(413, detail);
+    if (exchange.response.responded)
+      exchange.response.breakOff(failureOf('body-too-large', detail), 'gateway');
+    else exchange.refuse('body-too-large', detail);
   }
 
   /** The only way into a rule: after routing, after the filters of a listener, and after a rewrite. */
@@ -183,14 +180,14 @@ export class RequestStages {
   /** Returns false if the request was refused. */
   #isAdmitted({ rule, next }: RouteEntry): boolean {
     const exchange = this.#exchange;
-    if (rule.refusal) exchange.refuse(rule.refusal.status, rule.refusal.reason);
+    if (rule.refusal)
+      exchange.refuse('invalid-configuration', rule.refusal.reason, { status: rule.refusal.status });
     // The filters of a listener serve the routes of every namespace.
     else if (exchange.services.throttled?.has(rule.namespace) === true && !next)
-      exchange.refuse(503, 'the namespace uses more than its share of open files');
+      exchange.refuse('namespace-throttled');
     else if (!next && exchange.services.shedder?.refuses(rule.namespace) === true)
-      exchange.refuse(503, 'the gateway is overloaded', RETRY_SOON);
-    else if (exchange.cdnLoop !== '' && isLooping(exchange.cdnLoop))
-      exchange.refuse(LOOP_DETECTED, 'the route leads back to the gateway');
+      exchange.refuse('overloaded', undefined, RETRY_SOON);
+    else if (exchange.cdnLoop !== '' && isLooping(exchange.cdnLoop)) exchange.refuse('route-loop');
     else return this.checkBodySize();
     return false;
   }
@@ -278,13 +275,13 @@ export class RequestStages {
     return true;
   }
 
-  #refuseChecked({ status, detail, fields }: CheckRefusal): void {
+  #refuseChecked(failure: Failure): void {
     const exchange = this.#exchange;
     if (exchange.closed) return;
-    if (!exchange.response.responded) exchange.refuse(status, detail, fields);
+    if (!exchange.response.responded) exchange.fail(failure);
     // A stale response that is being sent is whole without the refused fetch, but one made of slices is not.
     else if (!exchange.response.source?.stored && !exchange.response.isSent)
-      exchange.response.breakOff(detail, 'gateway', status);
+      exchange.response.breakOff(failure, 'gateway');
   }
 
   #readForChecks(
@@ -384,14 +381,8 @@ export class RequestStages {
   #refuseWithoutBackend(refusal: BackendEntry['refusal']): void {
     this.#afterMirrors(() => {
       this.#exchange.response.isUnavailable = refusal !== undefined;
-      this.#exchange.refuse(
-        refusal?.status ?? 500,
-        refusal?.reason ??
-          withFix(
-            'the rule has no backend',
-            'Add a backendRef with a weight above 0, or block the path with the answer of a policy.',
-          ),
-      );
+      if (refusal) this.#exchange.refuse('invalid-configuration', refusal.reason, { status: refusal.status });
+      else this.#exchange.refuse('no-backend');
     });
   }
 

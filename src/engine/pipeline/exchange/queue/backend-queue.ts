@@ -1,3 +1,4 @@
+import { CAUSES } from '../../../../shared/causes/causes.js';
 import { ExpiringMap } from '../../../../shared/util/collections/bounded-map.js';
 import type { Concurrency } from '../../../../shared/ir/backend-queue.js';
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
@@ -11,7 +12,6 @@ import {
 } from '../contracts/upstream.js';
 import type { ResponseHead } from '../message/heads.js';
 import { isSameEndpoint } from '../attempts/endpoint-names.js';
-import { failureStatus, PROXY_STATUS } from '../responses/proxy-status.js';
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import { FOR_ENDPOINT, FOR_TURN, type Line, type QueueCounts, type QueueResult } from './queue-counts.js';
 
@@ -28,7 +28,6 @@ type Choice = EndpointConnector | Unavailable;
 
 /** A slot may be free at any moment, so clients are asked for no more than a pause. */
 const RETRY_AFTER = ['retry-after', '1'];
-const OVER_LIMIT = [...RETRY_AFTER, PROXY_STATUS, failureStatus({ kind: 'exhausted', detail: '' })];
 
 /**
  * The share of the slots, and of the queue, for an endpoint that completes no response while others respond. Sessions and hash
@@ -81,7 +80,7 @@ export class Place extends Timer implements Admission<EndpointConnector> {
 
   override expire(): void {
     this.queue.leave(this, 'timeout');
-    this.waiter.resume(refusalOf(this, "timed out in the backend's queue"));
+    this.waiter.resume(refusalOf(this, 'backend-queue-timeout'));
   }
 }
 
@@ -128,7 +127,7 @@ export class BackendQueue {
     const size = hadSlot && queueSize > 0 ? Infinity : room;
     if (!this.#enqueue(place, hadSlot ? FOR_ENDPOINT : outcome, size)) {
       this.#counts.record('full', 0);
-      return refusalOf(place, "the backend's queue is full");
+      return refusalOf(place, 'backend-queue-full');
     }
     place.sinceMs = this.#wheel.now();
     const timeoutMs = Math.max(queueTimeoutMs - place.spentMs, queueTimeoutMs / 4);
@@ -301,6 +300,7 @@ function respondingKeyOf(hash: number): number {
   return ~hash;
 }
 
-function refusalOf({ target }: Place, reason: string): Unavailable {
-  return { status: 503, reason, shedFields: target.endpointCount === 0 ? RETRY_AFTER : OVER_LIMIT };
+function refusalOf({ target }: Place, limit: 'backend-queue-full' | 'backend-queue-timeout'): Unavailable {
+  const cause = target.endpointCount === 0 ? 'endpoint-wait-failed' : limit;
+  return { cause, status: 503, reason: CAUSES[limit].text, shedFields: RETRY_AFTER };
 }

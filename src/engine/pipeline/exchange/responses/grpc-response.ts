@@ -1,4 +1,5 @@
-import { FieldList } from '../message/fields.js';
+import { GRPC_CODES, isGrpcServerError } from '../../../../shared/formats/http/grpc-status.js';
+import { FieldList, type Fields } from '../message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../message/heads.js';
 
 /** Maps the gateway's HTTP statuses to gRPC statuses: 12 unimplemented, 14 unavailable, 4 deadline exceeded, … */
@@ -14,6 +15,30 @@ const GRPC_STATUS: ReadonlyMap<number, number> = new Map([
   [503, 14],
   [504, 4],
 ]);
+
+/** How a call has ended. */
+export interface GrpcOutcome {
+  readonly code: number;
+  /** What a plain request would have got. Metrics count the call under this status, because nearly every call has 200. */
+  readonly httpStatus: number;
+}
+
+const UNKNOWN = 2;
+
+const OUTCOMES: ReadonlyMap<string, GrpcOutcome> = new Map(
+  GRPC_CODES.map((_, code) => [String(code), { code, httpStatus: isGrpcServerError(code) ? 500 : 200 }]),
+);
+
+/** Undefined unless these headers or trailers have a `grpc-status`. */
+export function grpcOutcomeIn(fields: Fields): GrpcOutcome | undefined {
+  const status = fields.get('grpc-status');
+  return status === undefined ? undefined : (OUTCOMES.get(status) ?? OUTCOMES.get(String(UNKNOWN)));
+}
+
+/** For an error of the gateway itself. */
+export function grpcOutcomeOf(httpStatus: number): GrpcOutcome {
+  return { code: GRPC_STATUS.get(httpStatus) ?? UNKNOWN, httpStatus };
+}
 
 export function isGrpc(head: RequestHead): boolean {
   return head.fields.get('content-type')?.startsWith('application/grpc') ?? false;
@@ -39,5 +64,5 @@ export function grpcTrailers(request: RequestHead, status: number, text: string)
 }
 
 function statusFields(status: number, text: string): string[] {
-  return ['grpc-status', String(GRPC_STATUS.get(status) ?? 2), 'grpc-message', text];
+  return ['grpc-status', String(grpcOutcomeOf(status).code), 'grpc-message', text];
 }

@@ -1,3 +1,4 @@
+import { failureOf } from '../contracts/failure.js';
 import type { AuthExchange, PipelineExchange, BackendEntry, ResponseStep, RuleEntry } from '../exchange.js';
 import type { ResponseHead } from '../message/heads.js';
 import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js';
@@ -86,7 +87,7 @@ function run(
     return undefined;
   } catch (error) {
     if (error instanceof StepFailure) return error;
-    if (error instanceof CpuLimitExceeded) return new StepFailure(503, error.message);
+    if (error instanceof CpuLimitExceeded) return new StepFailure(failureOf('cpu-limit', error.message));
     throw error;
   } finally {
     cpuMeter.switchTo(outer);

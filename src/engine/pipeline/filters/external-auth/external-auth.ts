@@ -6,7 +6,7 @@ import {
   type Admission,
   type Authenticator,
   CLIENT_LEFT,
-  denial,
+  misconfigured,
   type Verdict,
 } from '../../exchange/authentication/authenticator.js';
 import { changedHeaders } from '../../exchange/client/request-edits.js';
@@ -14,7 +14,6 @@ import type { StepOutcome } from '../../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import type { AuthExchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
-import { withFix } from '../../exchange/responses/proxy-status.js';
 import { GrpcAuthorization } from './grpc-authorization.js';
 import { HttpAuthorization } from './http-authorization.js';
 
@@ -110,12 +109,10 @@ export class ExternalAuthorization implements RequestStep {
     const misread = reads.missesUser ? 'the user' : headers.find((name) => reads.differs(verified, name));
     if (misread === undefined) return admission;
     // The step's verdict or cache key is that of another caller.
-    return denial(
-      500,
-      withFix(
-        `a TricksterFilter or rate limit reads ${misread} before ExternalAuth sets it`,
-        'List ExternalAuth first in the filters of the rule, and not on a backendRef.',
-      ),
+    return misconfigured(
+      'step-order-conflict',
+      `a TricksterFilter or rate limit reads ${misread} before ExternalAuth sets it`,
+      'List ExternalAuth first in the filters of the rule, and not on a backendRef.',
     );
   }
 }

@@ -7,7 +7,7 @@ import {
 } from '../../../../../src/engine/pipeline/exchange/backend-checks.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
-const REFUSAL = { status: 403, detail: 'blocked', fields: [] };
+const REFUSAL = { cause: 'firewall-blocked' as const, status: 403, detail: 'blocked', fields: [] };
 
 function blocking(path: string, changes: Partial<BackendCheck> = {}): BackendCheck {
   return {

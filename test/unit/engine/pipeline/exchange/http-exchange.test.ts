@@ -24,7 +24,7 @@ function part(text = '', last = false): BodyChunk {
 
 const response = (status: number): PlainResponseHead => new PlainResponseHead(status);
 const failure = (kind: UpstreamFailure['kind']): UpstreamFailure => ({ kind, detail: kind });
-const unavailable = (status: number): Unavailable => ({ status, reason: 'none' });
+const unavailable = (status: number): Unavailable => ({ cause: 'no-endpoint', status, reason: 'none' });
 const policy = (extra: Partial<RetryPolicy> = {}): RetryPolicy => ({
   attempts: 1,
   codes: [503],
@@ -60,7 +60,7 @@ describe('HttpExchange', () => {
     exchange.fetch.onUpstreamInformational(response(103));
     exchange.fetch.onUpstreamFailure(failure('truncated'));
     exchange.respondTrailers(new FieldList());
-    exchange.respondAbort('late');
+    exchange.respondAbort('shared-fetch-failed', 'late');
     exchange.onRequestAbort('late');
     exchange.sendResponse(response(200));
     exchange.forward();

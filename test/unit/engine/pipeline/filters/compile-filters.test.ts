@@ -21,7 +21,10 @@ import { orderFilters } from '../../../../../src/shared/ir/request-order.js';
 import { IdentityFields } from '../../../../../src/engine/pipeline/exchange/message/identity-fields.js';
 import { ANONYMOUS } from '../../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
 
-const upstream: UpstreamTarget = { key: 'u', choose: () => ({ status: 503, reason: 'none' }) };
+const upstream: UpstreamTarget = {
+  key: 'u',
+  choose: () => ({ cause: 'no-endpoint' as const, status: 503, reason: 'none' }),
+};
 
 function servicesOf(services: Partial<FilterServices> = {}): FilterServices {
   return {

@@ -39,7 +39,7 @@ describe('MirrorClient', () => {
     key: 'mirror',
     choose: () =>
       unavailable
-        ? { status: 503, reason: 'no endpoint' }
+        ? { cause: 'no-endpoint' as const, status: 503, reason: 'no endpoint' }
         : {
             endpoint,
             retire: () => undefined,

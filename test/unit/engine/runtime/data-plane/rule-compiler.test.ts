@@ -14,7 +14,10 @@ import { IdentityFields } from '../../../../../src/engine/pipeline/exchange/mess
 import { ANONYMOUS } from '../../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
 
 const upstreams = new Map(
-  ['one', 'two'].map((key) => [key, { key, choose: () => ({ status: 503, reason: 'none' }) }]),
+  ['one', 'two'].map((key) => [
+    key,
+    { key, choose: () => ({ cause: 'no-endpoint' as const, status: 503, reason: 'none' }) },
+  ]),
 );
 const caching = toCachePolicy({ cacheName: 'default' });
 const slow = toCachePolicy({ timeoutMs: 90_000 });

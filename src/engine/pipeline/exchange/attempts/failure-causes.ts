@@ -1,0 +1,39 @@
+/** Names the cause of a failed attempt. */
+import { CAUSES, type RefusalId } from '../../../../shared/causes/causes.js';
+import type { TransportError } from '../../../transport/transport.js';
+import type { Failure } from '../contracts/failure.js';
+import type { UpstreamFailure } from '../contracts/upstream.js';
+import { statusOf } from './retry-rules.js';
+
+const BY_KIND: Readonly<Record<UpstreamFailure['kind'], RefusalId>> = {
+  connect: 'backend-connect-failed',
+  exhausted: 'no-sockets',
+  tls: 'backend-tls',
+  early: 'backend-closed',
+  timeout: 'backend-timeout',
+  protocol: 'backend-invalid-response',
+  truncated: 'backend-incomplete-response',
+};
+
+/** By the system's error code. */
+const CONNECT_CAUSES: readonly (readonly [RegExp, RefusalId])[] = [
+  [/^ECONNREFUSED$/, 'backend-refused'],
+  [/^ETIMEDOUT$/, 'backend-connect-timeout'],
+  [/^(?:ENOTFOUND$|EAI_)/, 'backend-dns'],
+  [/UNREACH$/, 'backend-unroutable'],
+];
+
+/** For a connection that could not be opened. */
+export function connectCauseOf(kind: UpstreamFailure['kind'], error: TransportError | undefined): RefusalId {
+  if (!error || kind === 'exhausted') return BY_KIND[kind];
+  // OpenSSL has dozens of codes for certificates, and only their words in common.
+  if (kind === 'tls' && /cert|verify/i.test(error.code + error.message)) return 'backend-certificate';
+  return CONNECT_CAUSES.find(([pattern]) => pattern.test(error.code))?.[1] ?? BY_KIND[kind];
+}
+
+/** What the client gets if no further attempt follows. */
+export function failureOfAttempt(failure: UpstreamFailure, status = statusOf(failure)): Failure {
+  const general = BY_KIND[failure.kind];
+  const { cause = general, detail } = failure;
+  return { cause, status, detail, error: CAUSES[cause].error ?? CAUSES[general].error };
+}
