@@ -1,3 +1,4 @@
+import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type {
   CompiledControl,
   ControlServices,
@@ -54,7 +55,7 @@ function withRemainingParameters(received: string, sentQuery: string): string {
   const at = received.indexOf('?');
   if (at < 0 || received.slice(at) === sentQuery) return received;
   // A filter that changes one parameter may encode the others differently.
-  const normalize = (parameter: string): string => new URLSearchParams(parameter).toString();
+  const normalize = (parameter: string): string => new URLSearchParams(escapeHighBytes(parameter)).toString();
   const sent = new Set(sentQuery.slice(1).split('&').map(normalize));
   const parameters = received.slice(at + 1).split('&');
   const kept = parameters.filter((parameter) => sent.has(normalize(parameter)));

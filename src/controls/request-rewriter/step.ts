@@ -1,3 +1,4 @@
+import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import type { Captures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
@@ -123,8 +124,7 @@ function compile(instruction: RewriteInstruction): Edit {
       return queryEdit(how, words);
     case 'params':
       return (request) => {
-        const query = request.path.slice(request.queryStart + 1);
-        setQuery(request, changed(query, how, words));
+        setQuery(request, changed(queryOf(request), how, words));
       };
     case 'method':
       return (request) => {
@@ -185,7 +185,7 @@ function expandPath(text: string): Edit {
   const [paths, queries] = [new Template(path), new Template(query.join('?'))];
   return (request, exchange, captures) => {
     if (!captures && !exchange.route?.pattern) return;
-    const both = [queries.expand(exchange, captures) ?? '', request.path.slice(request.queryStart + 1)];
+    const both = [queries.expand(exchange, captures) ?? '', queryOf(request)];
     request.path = toPathLiteral(paths.expand(exchange, captures) ?? '') || '/';
     setQuery(request, both.filter((one) => one !== '').join('&'));
   };
@@ -223,13 +223,17 @@ function pathEdit(how: string, words: readonly string[]): Edit {
 
 function queryEdit(how: string, [name = '', first = '', second = '']: readonly string[]): Edit {
   return (request) => {
-    const query = new QueryEdit(request.path.slice(request.queryStart + 1));
+    const query = new QueryEdit(queryOf(request));
     if (how === 'set') query.set(name, first);
     else if (how === 'append') query.append(name, first);
     else if (how === 'delete') query.delete(name);
     else query.replace(name, first, second);
     setQuery(request, query.toString());
   };
+}
+
+function queryOf({ path, queryStart }: RequestHead): string {
+  return escapeHighBytes(path.slice(queryStart + 1));
 }
 
 function setQuery(request: RequestHead, query: string): void {

@@ -1,3 +1,5 @@
+import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
+
 /**
  * The value of a parameter of the query that begins at `from`: the first one of that name, decoded once (`%xx`, and `+` as a space), `''`
  * when it has none, `undefined` when the name does not occur. Only `&` separates parameters (WHATWG URL §5.1).
@@ -20,12 +22,12 @@ function isNamed(query: string, start: number, end: number, name: string): boole
   return end - start >= name.length && decodeComponent(query.slice(start, end)) === name;
 }
 
-const NEEDS_DECODING = /[%+]/;
+const NEEDS_DECODING = /[%+\x80-\xff]/;
 
-/** Escapes that are malformed or invalid UTF-8 are left unchanged. */
+/** A byte above 127 is read as its escape. Escapes that are malformed or invalid UTF-8 are left unchanged. */
 function decodeComponent(raw: string): string {
   if (!NEEDS_DECODING.test(raw)) return raw;
-  const spaced = raw.replaceAll('+', ' ');
+  const spaced = escapeHighBytes(raw).replaceAll('+', ' ');
   try {
     return decodeURIComponent(spaced);
   } catch {

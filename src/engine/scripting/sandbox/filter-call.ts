@@ -1,6 +1,7 @@
 /** What one call of a filter may read and change. Everything that a filter does to a message passes through here. */
 import { hash } from 'node:crypto';
 
+import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { FilterHook } from '../../../shared/ir/filter-program.js';
 import { backendNameOf } from '../../../shared/ir/upstream.js';
@@ -194,7 +195,9 @@ export class FilterCall implements MessageHost {
       case 'path':
         return request.path.slice(0, request.queryStart);
       case 'search':
-        return request.queryStart + 1 < request.path.length ? request.path.slice(request.queryStart) : '';
+        return request.queryStart + 1 < request.path.length
+          ? escapeHighBytes(request.path.slice(request.queryStart))
+          : '';
       case 'protocol':
         return `${client.scheme}:`;
       case 'host':

@@ -1,3 +1,4 @@
+import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
 import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -61,7 +62,7 @@ const VARIABLES: Readonly<Record<VariableName, Read>> = {
   content_length: ({ requestFields }) => requestFields.get('content-length'),
   content_type: ({ requestFields }) => requestFields.get('content-type'),
   document_uri: uri,
-  escaped_request_uri: ({ exchange }) => encodeURIComponent(exchange.originalPath),
+  escaped_request_uri: ({ exchange }) => encodeURIComponent(escapeHighBytes(exchange.originalPath)),
   host,
   hostname: () => hostname(),
   https: ({ exchange }) => (exchange.client.scheme === 'https' ? 'on' : ''),

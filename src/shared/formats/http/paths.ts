@@ -15,6 +15,14 @@ export function resolveDotSegments(path: string): string {
   return `/${kept.join('/')}`;
 }
 
+/**
+ * Percent-encodes the bytes above 127 of a received target, which has one character for each byte. A query keeps them, so
+ * whatever decodes a query or treats it as Unicode calls this first.
+ */
+export function escapeHighBytes(target: string): string {
+  return target.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`);
+}
+
 /** Merges repeated slashes in a path without its query. */
 export function mergeSlashes(path: string): string {
   return path.replace(/\/{2,}/g, '/');

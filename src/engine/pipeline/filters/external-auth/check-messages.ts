@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { escapeHighBytes } from '../../../../shared/formats/http/paths.js';
 import type { AuthExchange } from '../../exchange/exchange.js';
 import { lastOf, ProtoWriter, readMessage, type ProtoField } from './protobuf.js';
 import { shortVersion } from '../../exchange/message/short-version.js';
@@ -45,7 +46,7 @@ export function encodeCheckRequest(
   for (const [name, value] of headers) {
     http.message(3, new ProtoWriter().text(1, name).bytes(2, utf8Of(value)));
   }
-  http.text(4, request.path).text(5, request.authority).text(6, request.scheme);
+  http.text(4, escapeHighBytes(request.path)).text(5, request.authority).text(6, request.scheme);
   // -1 if unknown, as the protocol requires.
   http.number(9, request.contentLength).text(10, `HTTP/${shortVersion(request.protocol)}`);
   // A protobuf string must be UTF-8. Any other body goes in a separate field.
