@@ -25,7 +25,7 @@ const CLASS = /^(?:\[|\\[dDsSwWpPx0-7])/;
 const CODE_ABOVE_ASCII = /^\\(?:x(?:[89a-f]|\{0*(?:[89a-f]\w|[1-9a-f]\w{2,})\})|[2-7]\d\d)/i;
 /** They are stored as the client sent them, with or without percent-encoding. */
 const TWO_SPELLINGS = ["'", '[', ']'];
-const ENCODED = [' ', '"', '<', '>', '^', '`', '{', '}', ...TWO_SPELLINGS];
+const ENCODED = [' ', '"', '<', '>', '\\', '^', '`', '{', '}', ...TWO_SPELLINGS];
 const UNRESERVED = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~';
 
 /** Takes one character for each byte. */

@@ -138,9 +138,16 @@ function byUrl(message: PurgeMessage): Selection {
   );
   // A host header may be a pattern too. Purging on all hosts of the policy covers whatever it matches.
   const onlyHost = otherHost === undefined ? host : undefined;
-  if (method === 'BAN') return byPattern(given ?? target, fields.has('x-host') ? undefined : onlyHost);
-  if (kind === 'regex' || target.endsWith('.*')) return byPattern(target, onlyHost);
+  if (method === 'BAN')
+    return byPattern(given ?? patternOfTarget(target), fields.has('x-host') ? undefined : onlyHost);
+  if (kind === 'regex' || target.endsWith('.*')) return byPattern(patternOfTarget(target), onlyHost);
   return byUris(message, otherHost);
+}
+
+/** The codecs escape a backslash in a path, so `%5C` may be text or an escape of the expression. Both are purged. */
+function patternOfTarget(target: string): string {
+  const restored = target.replace(/^[^?]*/, (path) => path.replaceAll('%5C', '\\'));
+  return restored === target || patternProblem(restored) !== undefined ? target : `${target}|${restored}`;
 }
 
 function byUris({ uri, chosenUri = uri, target }: PurgeMessage, otherHost: string | undefined): Selection {

@@ -19,7 +19,7 @@ export function normalAuthority(authority: string): string {
 }
 
 /** Escapes, and the characters that browsers escape while other clients send them as they are. */
-const AMBIGUOUS = /%[\da-f]{2}|[ "'<>^`{}\x80-\xff]/gi;
+const AMBIGUOUS = /%[\da-f]{2}|[ "'<>\\^`{}\x80-\xff]/gi;
 const UNRESERVED = /^[\w.~-]$/;
 
 /** A path with its query, one character for each byte. Escapes are in upper case, and unreserved characters have none. */
