@@ -1,3 +1,4 @@
+import { CAUSES, statusOfCause } from '../../shared/causes/causes.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { normalisePath } from '../../engine/base/http/normalise-path.js';
@@ -37,7 +38,10 @@ export function explainRequest(
   const secure = url.protocol === 'https:';
   const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port);
   const path = normalisePath(`${url.pathname}${url.search}`);
-  if ('problem' in path) return { problem: `The gateway responds with 400: ${path.problem}` };
+  if ('problem' in path)
+    return {
+      problem: `The gateway responds with ${statusOfCause(path.problem)}: ${CAUSES[path.problem].text}`,
+    };
   const listeners = configuration.listeners.filter((listener) => isEntryPoint(listener, port, secure));
   if (listeners.length === 0) {
     return {

@@ -20,6 +20,7 @@ const BACKENDS: readonly ((path: string) => string)[] = [
 ];
 
 function isGuarded(path: string): boolean {
+  expect(path, 'no backend has to guess the encoding').to.match(/^[!-~]*$/);
   return BACKENDS.some((read) =>
     GUARDED.some((prefix) => `${read(path)}/`.startsWith(`${unescape(prefix)}/`)),
   );
@@ -68,7 +69,7 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  const slashes = fc.constantFrom('/', '/', '%2F', '%2f', '//', '%5C', '/%2F', '/./', ';a/', '%2F.%2F');
+  const slashes = fc.constantFrom('/', '/', '%2F', '%2f', '//', '%5C', '\\', '/%2F', '/./', ';a/', '%2F.%2F');
   const parents = fc.constantFrom('..', '%2e%2E', '.%2e', '..;');
   const detours = fc.oneof(
     fc.constant([]),
@@ -77,8 +78,21 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
     fc.tuple(fc.constant('public'), fc.constant('files'), parents, parents),
   );
   const targets = fc.oneof(
-    fc.tuple(fc.constantFrom('admin', '%61dmin', 'b%C3%BCro', 'b%c3%bcro', 'b%c3%BCr%6F')),
-    fc.tuple(fc.constantFrom('@team', '%40team'), fc.constantFrom('r%C3%A9sum%C3%A9', 'r%c3%a9sum%C3%a9')),
+    fc.tuple(
+      fc.constantFrom(
+        'admin',
+        '%61dmin',
+        'b%C3%BCro',
+        'b%c3%bcro',
+        'b%c3%BCr%6F',
+        'b\xc3\xbcro',
+        'b\xc3%BCro',
+      ),
+    ),
+    fc.tuple(
+      fc.constantFrom('@team', '%40team'),
+      fc.constantFrom('r%C3%A9sum%C3%A9', 'r%c3%a9sum%C3%a9', 'r\xc3\xa9sum\xc3\xa9'),
+    ),
   );
   const tails = fc.constantFrom([], ['users'], ['..', 'x']);
   const paths = fc

@@ -8,7 +8,7 @@ fixtureSuite('HTTP/1.1 against attackers', ({ responding, start, startFixture })
     const attacks: readonly (readonly [string, string, number])[] = [
       ['CL and TE', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\nGET /evil HTTP/1.1\r\nHost: a\r\n\r\n', 400],
       ['two CL', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nContent-Length: 44\r\n\r\nabcdGET /evil HTTP/1.1\r\nHost: a\r\n\r\n', 400],
-      ['bare LF', 'GET / HTTP/1.1\nHost: a\n\nGET /evil HTTP/1.1\r\nHost: a\r\n\r\n', 400],
+      ['bare CR', 'GET / HTTP/1.1\r\nHost: a\r\rGET /evil HTTP/1.1\r\nHost: a\r\n\r\n', 400],
       ['chunk size with a sign', 'POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n+4\r\nabcd\r\n0\r\n\r\n', 400],
       ['chunk size of 20 digits', 'POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n00000000000000000004\r\nabcd\r\n0\r\n\r\n', 400],
       ['LF in a chunk extension', 'POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n4;a\nb\r\nabcd\r\n0\r\n\r\n', 400],

@@ -8,6 +8,8 @@ export interface NaiveRequest {
   readonly authority: string;
   readonly contentLength: number;
   readonly close: boolean;
+  /** Whether line ends, the request line or the length were irregular. */
+  readonly irregular: boolean;
   readonly upgrade: string;
   readonly expectContinue: boolean;
   readonly acceptsTrailers: boolean;
@@ -37,31 +39,40 @@ interface Field {
 
 /** Undefined: it must be refused. `text` is latin-1 and holds a whole head of an untrusted client without TLS. */
 export function parseNaively(text: string): NaiveRequest | undefined {
-  const end = text.indexOf('\r\n\r\n');
-  if (end < 0) return undefined;
-  const [requestLine = '', ...lines] = text.slice(0, end).split('\r\n');
+  const [head] = /^[^]*?\n\r?\n/.exec(text) ?? [];
+  if (head === undefined) return undefined;
+  const [requestLine = '', ...lines] = head.split(/\r?\n/).slice(0, -2);
+  const irregular =
+    /(?<!\r)\n|\ncontent-length:[ \t]*\d{16}/i.test(head) || !/^[^ ]+ [^ ]+ HTTP\/1\.[01]$/.test(requestLine);
   const line = lineOf(requestLine);
   const fields = lines.flatMap((one) => fieldOf(one) ?? []);
   const isGood = line && fields.length <= 100 && fields.length === lines.length;
-  return isGood ? meaningOf(line, fields) : undefined;
+  return isGood ? meaningOf(line, fields, irregular) : undefined;
 }
 
-function meaningOf(line: RequestLine, fields: readonly Field[]): NaiveRequest | undefined {
+function meaningOf(
+  line: RequestLine,
+  fields: readonly Field[],
+  irregular: boolean,
+): NaiveRequest | undefined {
   const length = lengthOf(fields, line.minor);
   const options = optionsOf(fields);
   const location = locationOf(line, valuesOf(fields, 'host'));
-  const expect = expectationOf(fields);
-  if (length === undefined || !options || !location || expect === undefined) return undefined;
+  const expect = valuesOf(fields, 'expect').some((value) => value.toLowerCase() === '100-continue');
+  if (length === undefined || !location) return undefined;
   const isModern = line.minor === '1';
   return {
     method: line.method,
     ...location,
     contentLength: length,
     close: options.has('close') || !(isModern || options.has('keep-alive')),
-    upgrade: isModern && length === 0 ? upgradeOf(fields, options) : '',
+    irregular,
+    upgrade: isModern && length === 0 ? upgradeOf(line, fields, options) : '',
     expectContinue: expect && isModern && length !== 0,
     acceptsTrailers: valuesOf(fields, 'te').some((te) => te.split(/[,;\s]/).includes('trailers')),
-    fields: fields.filter(({ name }) => isPassed(name, options)).flatMap(({ name, value }) => [name, value]),
+    fields: fields
+      .filter(({ name }) => isPassed(name, options))
+      .flatMap(({ name, value }) => [name, name === 'content-length' && irregular ? String(length) : value]),
   };
 }
 
@@ -72,26 +83,17 @@ interface RequestLine {
 }
 
 function lineOf(text: string): RequestLine | undefined {
-  const parts = /^([^ ]{1,32}) ([!-~]+) HTTP\/1\.([01])$/.exec(text);
+  const parts = /^([^ ]{1,32}) +([!-~\x80-\xff]+) +HTTP\/1\.(\d) *$/.exec(text);
   const [, method = '', target = '', minor = ''] = parts ?? [];
-  const isGood = TOKEN.test(method) && !/[#\\]/.test(target) && method !== 'CONNECT';
-  return isGood ? { method, target, minor } : undefined;
-}
-
-/** Whether the client waits; undefined: it expects something else. */
-function expectationOf(fields: readonly Field[]): boolean | undefined {
-  const expects = valuesOf(fields, 'expect').at(-1)?.toLowerCase() ?? '';
-  if (expects === '') return false;
-  return expects === '100-continue' ? true : undefined;
+  const isGood = TOKEN.test(method) && !target.includes('#') && method !== 'CONNECT';
+  return isGood ? { method, target, minor: minor === '0' ? '0' : '1' } : undefined;
 }
 
 function fieldOf(line: string): Field | undefined {
   const colon = line.indexOf(':');
   const name = line.slice(0, Math.max(colon, 0));
   const value = line.slice(colon + 1).replace(/^[ \t]+|[ \t]+$/g, '');
-  return TOKEN.test(name) && /^[\t -~\x80-\xff]*$/.test(value)
-    ? { name: name.toLowerCase(), value }
-    : undefined;
+  return TOKEN.test(name) && !/[\0\r]/.test(value) ? { name: name.toLowerCase(), value } : undefined;
 }
 
 function valuesOf(fields: readonly Field[], name: string): readonly string[] {
@@ -107,15 +109,12 @@ function lengthOf(fields: readonly Field[], minor: string): number | undefined {
     return codings[0]?.toLowerCase() === 'chunked' && minor === '1' ? -1 : undefined;
   }
   const [length = '0'] = lengths;
-  return /^\d{1,15}$/.test(length) ? Number(length) : undefined;
+  return /^0*\d{1,15}$/.test(length) ? Number(length) : undefined;
 }
 
-function optionsOf(fields: readonly Field[]): ReadonlySet<string> | undefined {
-  const options = valuesOf(fields, 'connection')
-    .flatMap((value) => value.split(','))
-    .map((option) => option.trim().toLowerCase())
-    .filter((option) => option !== '');
-  return options.every((option) => TOKEN.test(option)) ? new Set(options) : undefined;
+function optionsOf(fields: readonly Field[]): ReadonlySet<string> {
+  const text = valuesOf(fields, 'connection').join(',').toLowerCase();
+  return new Set(text.match(/[a-z0-9!#$%&'*+.^_`|~-]+/g));
 }
 
 interface Location {
@@ -149,7 +148,11 @@ function isAuthority(text: string): boolean {
 function normalise(target: string): string | undefined {
   const [path = '', ...query] = target.split('?');
   if (/%(?![0-9a-fA-F]{2})/.test(path) || path.includes('%00')) return undefined;
-  const decoded = path.replace(/%([0-9a-fA-F]{2})/g, (escape, digits: string) => {
+  const escaped = path.replace(
+    /[\\\x80-\xff]/g,
+    (byte) => `%${Buffer.from(byte, 'latin1').toString('hex').toUpperCase()}`,
+  );
+  const decoded = escaped.replace(/%([0-9a-fA-F]{2})/g, (escape, digits: string) => {
     const character = String.fromCharCode(parseInt(digits, 16));
     return /[A-Za-z0-9\-._~]/.test(character) ? character : escape;
   });
@@ -164,9 +167,10 @@ function normalise(target: string): string | undefined {
   return ['/' + kept.join('/'), ...query].join('?');
 }
 
-function upgradeOf(fields: readonly Field[], options: ReadonlySet<string>): string {
+function upgradeOf({ method }: RequestLine, fields: readonly Field[], options: ReadonlySet<string>): string {
   const [protocol = '', ...more] = valuesOf(fields, 'upgrade').map((value) => value.toLowerCase());
-  if (more.length > 0 || protocol === 'h2c') return '';
+  if (more.length > 0 || protocol === 'h2c' || (protocol.startsWith('tls/') && method !== 'OPTIONS'))
+    return '';
   return options.has('upgrade') && /^[a-z0-9!#$%&'*+.^_`|~/-]+$/.test(protocol) ? protocol : '';
 }
 
@@ -177,6 +181,9 @@ function isPassed(name: string, options: ReadonlySet<string>): boolean {
   const plain = name.replaceAll('_', '-');
   return !(
     name.includes('_') &&
-    (FORWARDED.has(plain) || plain === 'x-trickster-result' || plain === 'cache-status')
+    (FORWARDED.has(plain) ||
+      plain.startsWith('x-forwarded-') ||
+      plain === 'x-trickster-result' ||
+      plain === 'cache-status')
   );
 }

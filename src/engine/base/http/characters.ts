@@ -2,13 +2,17 @@
 
 /** `token` (RFC 9110 section 5.6.2); `_` has the value 2, since some backends take it for `-`. */
 export const TOKEN = new Uint8Array(256);
-/** `field-value` with obs-text (RFC 9110 section 5.5): no control characters except HTAB. */
+/** A field value. RFC 9110 section 5.5 lets a recipient keep all control characters but NUL, CR and LF. */
 export const VALUE = new Uint8Array(256);
 /**
- * Request target: visible ASCII. 2 marks `%`, 4 marks `.`: normalisation may be needed. 8 marks what no target holds:
- * a raw fragment (RFC 9112 section 3.2) and the backslash, which some backends take for `/`.
+ * Request target: everything but control characters, the space and `#` (RFC 9112 section 3.2). The values are bits, which
+ * a parser collects to learn whether the path may need normalizing.
  */
 export const TARGET = new Uint8Array(256);
+/** The mark of `%` and `.`. */
+export const MAY_BE_DECODED = 2;
+/** The mark of the backslash and of bytes above 127, which clients send although RFC 3986 requires an escape. */
+export const NEEDS_ESCAPE = 4;
 /** `unreserved` (RFC 3986 section 2.3). */
 export const UNRESERVED = new Uint8Array(256);
 /** `reg-name` and port of an authority, without brackets. */
@@ -17,13 +21,13 @@ export const AUTHORITY = new Uint8Array(256);
 const ALPHANUMERIC = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 for (const c of ALPHANUMERIC + "!#$%&'*+-.^_`|~") TOKEN[c.charCodeAt(0)] = 1;
 TOKEN[0x5f] = 2;
-for (let i = 0x20; i < 256; i++) if (i !== 0x7f) VALUE[i] = 1;
-VALUE[0x09] = 1;
+for (let i = 1; i < 256; i++) if (i !== 0x0a && i !== 0x0d) VALUE[i] = 1;
 for (let i = 0x21; i < 0x7f; i++) TARGET[i] = 1;
-TARGET[0x25] = 2;
-TARGET[0x2e] = 4;
-TARGET[0x23] = 8;
-TARGET[0x5c] = 8;
+TARGET.fill(NEEDS_ESCAPE, 0x80);
+TARGET[0x5c] = NEEDS_ESCAPE;
+TARGET[0x25] = MAY_BE_DECODED;
+TARGET[0x2e] = MAY_BE_DECODED;
+TARGET[0x23] = 0;
 for (const c of ALPHANUMERIC + '-._~') UNRESERVED[c.charCodeAt(0)] = 1;
 for (const c of ALPHANUMERIC + "-._~!$&'()*+;=%") AUTHORITY[c.charCodeAt(0)] = 1;
 

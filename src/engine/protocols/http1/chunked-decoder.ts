@@ -1,15 +1,23 @@
+import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import type { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { HEX, VALUE } from '../../base/http/characters.js';
-import { FieldParser, INCOMPLETE } from './field-parser.js';
+import { FieldParser, INCOMPLETE, REFUSED } from './field-parser.js';
 import { RawFields } from './raw-fields.js';
+import { regularResponseTrailers } from './regular-form.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
 const CR = 13;
 const LF = 10;
+const SP = 32;
+const HTAB = 9;
 const SEMICOLON = 59;
 
 /** Allows 48 bits, which a double represents exactly and no body exceeds. */
 const MAX_SIZE_DIGITS = 12;
+/** Some senders pad a size to 64 bits with zeros. Parsers with a fixed buffer would cut a longer one. */
+const MAX_PADDED_DIGITS = 16;
+/** A size with the white space after it. */
+const MAX_SIZE_LINE_BYTES = 32;
 /** Chunk extensions are ignored, but a body made of them is an attack. */
 const MAX_EXTENSION_BYTES = 16 * 1024;
 const MAX_TRAILER_BYTES = 8 * 1024;
@@ -22,12 +30,16 @@ const DATA_CR = 4;
 const DATA_LF = 5;
 const TRAILERS = 6;
 const DONE = 7;
+const AFTER_SIZE = 8;
 
 const trailerParser = new FieldParser('trailers');
 
 /**
- * Strictly decodes the chunked transfer coding (RFC 9112 section 7.1): each size consists of digits, and each
- * line ends in CRLF. The payload of one call is compacted in place into one contiguous run.
+ * Decodes the chunked transfer coding (RFC 9112 section 7.1). The payload of one call is compacted in place into one
+ * contiguous run.
+ *
+ * White space may follow a size. Only a response may end a line with LF: in a request, a proxy in front could have taken
+ * the LF for part of an extension, and so have found another end of the body.
  */
 export class ChunkedDecoder {
   /** Payload of the last call: `buffer[from, to)`. */
@@ -35,9 +47,13 @@ export class ChunkedDecoder {
   to = 0;
   /** The last chunk and the trailer section have been read. */
   done = false;
-  problem = '';
+  /** The framing was irregular, so the connection must not be reused. */
+  irregular = false;
+  /** Valid after a refusal, and named as for a request. */
+  problem: RequestFault = 'chunk-invalid';
   /** Set when `done` is true and the body has trailers. */
   trailers: FieldList | undefined = undefined;
+  readonly #isResponse: boolean;
   #state = SIZE;
   /** Bytes of the chunk that are still to come. */
   #left = 0;
@@ -45,9 +61,13 @@ export class ChunkedDecoder {
   #extensionBytes = 0;
   #trailerBytes: Buffer | undefined = undefined;
 
+  constructor(message: 'request' | 'response') {
+    this.#isResponse = message === 'response';
+  }
+
   reset(): void {
     this.done = false;
-    this.problem = '';
+    this.irregular = false;
     this.trailers = undefined;
     this.#state = SIZE;
     this.#left = 0;
@@ -56,7 +76,7 @@ export class ChunkedDecoder {
     this.#trailerBytes = undefined;
   }
 
-  /** Reads `buffer[start, end)`. Returns the offset after the body's bytes, or -1 with `problem` set. */
+  /** Reads `buffer[start, end)`. Returns the offset after the body's bytes, or {@link REFUSED}. */
   decode(buffer: Buffer, start: number, end: number): number {
     let at = start;
     let from = start;
@@ -67,24 +87,25 @@ export class ChunkedDecoder {
         case SIZE: {
           const digit = HEX[byte] ?? -1;
           if (digit >= 0) {
-            if (++this.#digits > MAX_SIZE_DIGITS) return this.#refuse('a chunk size is too long');
             this.#left = this.#left * 16 + digit;
-          } else if (this.#digits === 0) return this.#refuse('a chunk size is missing');
+            if (++this.#digits > MAX_SIZE_DIGITS && !this.#acceptsPadding())
+              return this.#refuse('chunk-invalid');
+          } else if (this.#digits === 0) return this.#refuse('chunk-invalid');
           else if (byte === CR) this.#state = SIZE_LF;
-          else if (byte === SEMICOLON) this.#state = EXTENSION;
-          else return this.#refuse('a chunk size is malformed');
+          else {
+            this.#state = AFTER_SIZE;
+            break;
+          }
           at++;
           break;
         }
+        case AFTER_SIZE:
         case EXTENSION:
-          if (byte === CR) this.#state = SIZE_LF;
-          else if (VALUE[byte] !== 1) return this.#refuse('a chunk extension has a forbidden character');
-          else if (++this.#extensionBytes > MAX_EXTENSION_BYTES)
-            return this.#refuse('the chunk extensions are too long');
-          at++;
+          at = this.#readExtension(byte, at);
+          if (at === REFUSED) return REFUSED;
           break;
         case SIZE_LF:
-          if (byte !== LF) return this.#refuse('a chunk size does not end in CRLF');
+          if (byte !== LF) return this.#refuse('chunk-invalid');
           this.#digits = 0;
           this.#state = this.#left === 0 ? TRAILERS : DATA;
           at++;
@@ -102,12 +123,12 @@ export class ChunkedDecoder {
           break;
         }
         case DATA_CR:
-          if (byte !== CR) return this.#refuse('a chunk is longer than its size');
+          if (byte === CR) at++;
+          else if (!this.#acceptsLf(byte)) return this.#refuse('chunk-invalid');
           this.#state = DATA_LF;
-          at++;
           break;
         case DATA_LF:
-          if (byte !== LF) return this.#refuse('a chunk does not end in CRLF');
+          if (byte !== LF) return this.#refuse('chunk-invalid');
           this.#state = SIZE;
           at++;
           break;
@@ -123,12 +144,40 @@ export class ChunkedDecoder {
           break;
         }
         default:
-          return this.#refuse('bytes follow the last chunk');
+          return this.#refuse('chunk-invalid');
       }
     }
     this.from = from;
     this.to = to;
     return at;
+  }
+
+  /** Takes one byte between a size and the end of its line. Returns the offset of the next one, or {@link REFUSED}. */
+  #readExtension(byte: number, at: number): number {
+    if (byte === CR || this.#acceptsLf(byte)) {
+      this.#state = SIZE_LF;
+      return byte === CR ? at + 1 : at;
+    }
+    if (this.#state === EXTENSION) {
+      if (VALUE[byte] !== 1) return this.#refuse('chunk-invalid');
+      return ++this.#extensionBytes > MAX_EXTENSION_BYTES ? this.#refuse('chunk-metadata-too-large') : at + 1;
+    }
+    if (byte === SEMICOLON) this.#state = EXTENSION;
+    // Senders pad every size to one width, so white space counts towards its line, and not towards the body's extensions.
+    else if ((byte === SP || byte === HTAB) && ++this.#digits <= MAX_SIZE_LINE_BYTES) this.irregular = true;
+    else return this.#refuse('chunk-invalid');
+    return at + 1;
+  }
+
+  #acceptsLf(byte: number): boolean {
+    if (byte !== LF || !this.#isResponse) return false;
+    this.irregular = true;
+    return true;
+  }
+
+  #acceptsPadding(): boolean {
+    this.irregular = true;
+    return this.#digits <= MAX_PADDED_DIGITS && this.#left < 16 ** MAX_SIZE_DIGITS;
   }
 
   #readTrailers(buffer: Buffer, start: number, end: number): number {
@@ -139,11 +188,13 @@ export class ChunkedDecoder {
     const before = this.#trailerBytes?.length ?? 0;
     const bytes = Buffer.concat([this.#trailerBytes ?? EMPTY, buffer.subarray(start, end)]);
     const fields = new RawFields();
-    fields.reset(bytes);
-    const behind = trailerParser.parse(bytes, 0, bytes.length, fields);
-    if (behind < 0) return this.#refuse(trailerParser.problem);
+    const behind = this.#parseTrailers(bytes, fields);
+    if (behind === REFUSED) {
+      const { problem } = trailerParser;
+      return this.#refuse(problem === 'headers-too-large' ? 'chunk-metadata-too-large' : problem);
+    }
     if ((behind === INCOMPLETE ? bytes.length : behind) > MAX_TRAILER_BYTES) {
-      return this.#refuse('the trailers are too long');
+      return this.#refuse('chunk-metadata-too-large');
     }
     if (behind === INCOMPLETE) {
       this.#trailerBytes = bytes;
@@ -154,6 +205,16 @@ export class ChunkedDecoder {
     return this.#finish(start + behind - before);
   }
 
+  #parseTrailers(received: Buffer, fields: RawFields): number {
+    fields.reset(received);
+    const result = trailerParser.parse(received, 0, received.length, fields);
+    if (result !== REFUSED || !this.#isResponse) return result;
+    this.irregular = true;
+    const { bytes, behind = INCOMPLETE } = regularResponseTrailers(received);
+    fields.reset(bytes);
+    return trailerParser.parse(bytes, 0, bytes.length, fields) === REFUSED ? REFUSED : behind;
+  }
+
   #finish(behind: number): number {
     this.done = true;
     this.#state = DONE;
@@ -161,9 +222,9 @@ export class ChunkedDecoder {
     return behind;
   }
 
-  #refuse(problem: string): -1 {
+  #refuse(problem: RequestFault): typeof REFUSED {
     this.problem = problem;
-    return -1;
+    return REFUSED;
   }
 }
 

@@ -1,3 +1,5 @@
+import { reportCause } from '../../../shared/causes/report-cause.js';
+import { CAUSES, type RefusalId, statusOfCause } from '../../../shared/causes/causes.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 import { Timer } from '../../base/time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../../pipeline/exchange/tunnel.js';
@@ -241,7 +243,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   }
 
   #handle(event: ReadEvent): void {
-    const { head, status, problem } = this.#requests;
+    const { head, problem } = this.#requests;
     switch (event) {
       case REQUEST:
         if (head) this.#begin(head);
@@ -260,13 +262,13 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
         this.#worker.wheel.arm(this, this.context.settings.readHeaderTimeoutMs);
         return;
       case BROKEN_BODY:
-        this.#lose(problem, status);
+        this.#lose(CAUSES[problem].text, problem);
         return;
       case BAD_REQUEST:
-        this.#refuse(status, problem);
+        this.#refuse(problem);
         return;
       case NO_HTTP:
-        this.#worker.runner.reject(this.context, status, problem);
+        this.#worker.runner.reject(this.context, problem);
         this.#transport.destroy();
         return;
       case PREFACE:
@@ -338,22 +340,27 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   }
 
   /**
-   * Ends the exchange because the client disconnected, stalled or sent invalid framing. Sends `status` if still
+   * Ends the exchange because the client disconnected, stalled or sent invalid framing. Sends the response of `cause` if still
    * possible.
    */
-  #lose(detail: string, status = 0): void {
-    const isSilent = status === 0 || this.#response.begun || this.#response.pending;
+  #lose(detail: string, cause?: RefusalId | 408): void {
+    const isSilent = cause === undefined || this.#response.begun || this.#response.pending;
     this.#requests.phase = LINGERING;
     this.#stopBody();
     this.#stream.lose(detail);
     this.#requests.buffer.abandon();
-    if (isSilent) this.abort();
-    else this.#refuse(status, detail);
+    if (!isSilent) {
+      this.#refuse(cause, typeof cause === 'string' ? '' : detail);
+      return;
+    }
+    if (typeof cause === 'string') reportCause(cause, this.context);
+    this.abort();
   }
 
   /** Responds without an exchange, and closes the connection. */
-  #refuse(status: number, problem: string): void {
-    this.#worker.runner.reject(this.context, status, problem);
+  #refuse(cause: RefusalId | 408, detail?: string): void {
+    this.#worker.runner.reject(this.context, cause, detail);
+    const status = typeof cause === 'string' ? statusOfCause(cause) : cause;
     if (this.#response.refuse(status) === FAILED) this.#transport.destroy();
     else this.#finish();
   }

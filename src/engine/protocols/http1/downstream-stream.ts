@@ -72,6 +72,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     worker.heads.handOver(head, this.#requests, this);
     this.#head = head;
     this.#response.reset(head);
+    if (this.#requests.irregular) this.#response.close = true;
     this.#beginning = true;
     this.#released = false;
     const exchange = worker.runner.begin(this, head, worker.chunk);
@@ -86,6 +87,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     const { body, buffer } = this.#requests;
     const { chunk } = this.#worker;
     const exchange = this.#exchange;
+    if (body.irregular) this.#response.close = true;
     if (exchange && (chunk.length > 0 || chunk.last)) {
       if (exchange.onRequestData(chunk) === PENDING && this.#exchange) buffer.borrowed = true;
     }

@@ -1,3 +1,4 @@
+import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import { TOKEN } from '../../base/http/characters.js';
 import * as known from '../../base/http/known-fields.js';
 import { viewOf } from '../../base/text/view-of.js';
@@ -5,6 +6,14 @@ import type { RawFields } from './raw-fields.js';
 
 /** More bytes are needed. */
 export const INCOMPLETE = 0;
+/** The message is invalid. */
+export const REFUSED = -1;
+
+/** What can be wrong with a section, named as for a request. */
+export type FieldFault = Extract<
+  RequestFault,
+  `header${string}` | `content-length-${string}` | `transfer-${string}`
+>;
 
 export type Section = 'request' | 'response' | 'trailers';
 
@@ -13,8 +22,6 @@ const LF = 10;
 const SP = 32;
 const HTAB = 9;
 const COLON = 58;
-const COMMA = 44;
-const DEL = 127;
 
 /** 15 digits are exact in a double. */
 const MAX_LENGTH_DIGITS = 15;
@@ -40,11 +47,10 @@ export class FieldParser {
   /** The one protocol of `Upgrade`, in lower case; `''` when there is none or more than one. */
   upgrade = '';
   acceptsTrailers = false;
-  expect = '';
+  expectsContinue = false;
   keepAliveSeconds = 0;
-  /** The status to reject the message with after `parse` returned -1. */
-  status = 400;
-  problem = '';
+  /** Valid after `parse` has returned {@link REFUSED}. */
+  problem: FieldFault = 'header-name-invalid';
   readonly #section: Section;
   #nominated: string[] | undefined = undefined;
   #upgrades = 0;
@@ -55,7 +61,7 @@ export class FieldParser {
 
   /**
    * Parses the lines in `buffer[start, end)`, through the empty one, into `fields`, which the caller has
-   * reset. Returns the offset after them, {@link INCOMPLETE}, or -1 with `status` and `problem` set.
+   * reset. Returns the offset after them, {@link INCOMPLETE}, or {@link REFUSED}.
    */
   parse(buffer: Buffer, start: number, end: number, fields: RawFields): number {
     this.#reset();
@@ -65,7 +71,7 @@ export class FieldParser {
       if (at >= end) return INCOMPLETE;
       if (buffer[at] === CR) {
         if (at + 1 >= end) return INCOMPLETE;
-        if (buffer[at + 1] !== LF) return this.#refuse('the empty line does not end in CRLF');
+        if (buffer[at + 1] !== LF) return this.#refuse('header-value-invalid');
         fields.finish(at);
         if (this.#nominated) dropNominated(fields, this.#nominated);
         return at + 2;
@@ -79,31 +85,27 @@ export class FieldParser {
         at++;
       }
       if (at >= end) return INCOMPLETE;
-      // Also refuses folded lines and white space before the colon (RFC 9112 sections 5.1 and 5.2).
-      if (buffer[at] !== COLON || at === nameStart) return this.#refuse('a field name is malformed');
+      // Also refuses white space before the colon (RFC 9112 section 5.1).
+      if (buffer[at] !== COLON || at === nameStart) return this.#refuseName(buffer[nameStart]);
       const nameEnd = at++;
       while (at < end && (buffer[at] === SP || buffer[at] === HTAB)) at++;
       const valueStart = at;
       at = skipPlainValue(view, at, end);
       // Equivalent to the VALUE table, but avoids the lookup for most bytes.
       let byte = 0;
-      while (at < end && ((byte = buffer[at] ?? 0) > 0x1f ? byte !== DEL : byte === HTAB)) at++;
+      while (at < end && ((byte = buffer[at] ?? 0) > CR || (byte !== CR && byte !== LF && byte !== 0))) at++;
       if (at >= end) return INCOMPLETE;
-      if (buffer[at] !== CR) return this.#refuse('a field value has a forbidden character');
+      if (buffer[at] !== CR) return this.#refuse('header-value-invalid');
       if (at + 1 >= end) return INCOMPLETE;
-      if (buffer[at + 1] !== LF) return this.#refuse('a field line does not end in CRLF');
+      if (buffer[at + 1] !== LF) return this.#refuse('header-value-invalid');
       let valueEnd = at;
       while (valueEnd > valueStart && (buffer[valueEnd - 1] === SP || buffer[valueEnd - 1] === HTAB))
         valueEnd--;
       at += 2;
-      if (!fields.append(nameStart, nameEnd, valueStart, valueEnd)) {
-        this.#refuse('there are too many fields');
-        this.status = 431;
-        return -1;
-      }
+      if (!fields.append(nameStart, nameEnd, valueStart, valueEnd)) return this.#refuse('headers-too-large');
       const id = known.knownId(view, nameStart, nameEnd - nameStart);
       if (id !== 0) {
-        if (!this.#record(id, buffer, fields)) return -1;
+        if (!this.#record(id, buffer, fields)) return REFUSED;
       } else if (
         this.#section === 'request' &&
         ((marks & 2) !== 0 || known.mayBeProxyClaim(view, nameStart, nameEnd - nameStart))
@@ -124,16 +126,19 @@ export class FieldParser {
     this.upgradeOption = false;
     this.upgrade = '';
     this.acceptsTrailers = false;
-    this.expect = '';
+    this.expectsContinue = false;
     this.keepAliveSeconds = 0;
-    this.status = 400;
     this.#nominated = undefined;
     this.#upgrades = 0;
   }
 
-  #refuse(problem: string): -1 {
+  #refuse(problem: FieldFault): typeof REFUSED {
     this.problem = problem;
-    return -1;
+    return REFUSED;
+  }
+
+  #refuseName(first: number | undefined): typeof REFUSED {
+    return this.#refuse(first === SP || first === HTAB ? 'header-folded' : 'header-name-invalid');
   }
 
   /** Returns false if the message is rejected. */
@@ -142,30 +147,29 @@ export class FieldParser {
     const end = fields.lastValueEnd;
     switch (id) {
       case known.CONTENT_LENGTH:
+        if (this.#section === 'trailers') break;
+        if (this.chunked) return this.#framing('content-length-with-chunks');
         // A repeated Content-Length is rejected, even if the values are equal (RFC 9112 section 6.3).
-        if (this.contentLength >= 0 || this.chunked)
-          return this.#framing('Content-Length is repeated or conflicts with Transfer-Encoding');
-        this.contentLength = lengthAt(buffer, start, end);
-        if (this.contentLength < 0) return this.#framing('Content-Length is not a number');
-        if (this.#section === 'trailers') fields.dropLast();
-        else fields.identify(id);
+        this.contentLength = this.contentLength >= 0 ? -1 : lengthAt(buffer, start, end);
+        if (this.contentLength < 0) return this.#framing('content-length-invalid');
+        fields.identify(id);
         return true;
       case known.TRANSFER_ENCODING:
-        fields.dropLast();
-        if (this.contentLength >= 0 || this.chunked)
-          return this.#framing('Transfer-Encoding is repeated or conflicts with Content-Length');
-        if (buffer.toString('latin1', start, end).toLowerCase() !== 'chunked') {
-          return this.#framing('Transfer-Encoding is not chunked');
-        }
+        if (this.#section === 'trailers') break;
+        if (this.contentLength >= 0) return this.#framing('content-length-with-chunks');
+        if (this.chunked || buffer.toString('latin1', start, end).toLowerCase() !== 'chunked')
+          return this.#framing('transfer-encoding-unsupported');
         this.chunked = true;
-        return true;
+        break;
       case known.CONNECTION:
-        fields.dropLast();
-        return this.#recordConnection(buffer, start, end);
+        this.#recordConnection(buffer, start, end);
+        break;
       default:
         this.#recordOther(id, buffer, fields);
         return true;
     }
+    fields.dropLast();
+    return true;
   }
 
   #recordOther(id: number, buffer: Buffer, fields: RawFields): void {
@@ -190,7 +194,8 @@ export class FieldParser {
         return;
       case known.EXPECT:
         fields.dropLast();
-        this.expect = buffer.toString('latin1', start, end).toLowerCase();
+        // RFC 9110 section 10.1.1 defines no other expectation, and lets a server ignore one.
+        this.expectsContinue ||= buffer.toString('latin1', start, end).toLowerCase() === '100-continue';
         return;
       case known.KEEP_ALIVE:
         fields.dropLast();
@@ -210,17 +215,13 @@ export class FieldParser {
     }
   }
 
-  #recordConnection(buffer: Buffer, start: number, end: number): boolean {
-    let at = start;
-    while (at < end) {
-      while (at < end && (buffer[at] === COMMA || buffer[at] === SP || buffer[at] === HTAB)) at++;
+  /** Anything between tokens separates them, as in `close;` or `keep-alive close`. */
+  #recordConnection(buffer: Buffer, start: number, end: number): void {
+    for (let at = start; at < end; at++) {
       const from = at;
       while (at < end && TOKEN[buffer[at] ?? 0] !== 0) at++;
       if (at > from) this.#recordOption(buffer, from, at);
-      while (at < end && (buffer[at] === SP || buffer[at] === HTAB)) at++;
-      if (at < end && buffer[at] !== COMMA) return this.#framing('Connection is malformed');
     }
-    return true;
   }
 
   #recordOption(buffer: Buffer, start: number, end: number): void {
@@ -233,7 +234,7 @@ export class FieldParser {
     }
   }
 
-  #framing(problem: string): false {
+  #framing(problem: FieldFault): false {
     this.#refuse(problem);
     return false;
   }
@@ -277,11 +278,9 @@ function lengthAt(buffer: Buffer, start: number, end: number): number {
   return length;
 }
 
-/** `h2c` is never passed on: HTTP/2 through a tunnel would bypass every rule of the gateway. */
 function upgradeOf(value: string): string {
   const protocol = value.toLowerCase();
-  if (!/^[!#$%&'*+.^_`|~0-9a-z/-]+$/.test(protocol)) return '';
-  return protocol === 'h2c' ? '' : protocol;
+  return /^[!#$%&'*+.^_`|~0-9a-z/-]+$/.test(protocol) ? protocol : '';
 }
 
 /** Servers that wait for less than a second send `timeout=0`. */

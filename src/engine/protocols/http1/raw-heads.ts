@@ -1,3 +1,4 @@
+import type { RequestFault, ResponseFault } from '../../../shared/causes/message-causes.js';
 import { hostnameOf, type RequestHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { KNOWN_BYTES_SPARE } from '../../base/text/known-bytes.js';
 import { latin1Slice } from '../../base/text/latin1.js';
@@ -66,8 +67,10 @@ export class RawRequestHead implements RequestHead, Pooled {
   acceptsTrailers = false;
   /** Set before parsing: the peer is a trusted proxy. */
   trusted = false;
-  /** Why the parser refused, for the log. */
-  problem = '';
+  /** The head was rewritten into regular form, and `buffer` holds that form. */
+  irregular = false;
+  /** Valid after the parser has refused the head. */
+  problem: RequestFault = 'request-line-invalid';
   readonly fields = new RawFields(MAX_FIELDS);
   #path: string | undefined = undefined;
   #pathChanged = false;
@@ -97,7 +100,7 @@ export class RawRequestHead implements RequestHead, Pooled {
     this.upgrade = '';
     this.expectContinue = false;
     this.acceptsTrailers = false;
-    this.problem = '';
+    this.irregular = false;
     this.fields.reset(buffer);
     this.#path = undefined;
     this.#pathChanged = false;
@@ -235,7 +238,8 @@ export class RawResponseHead implements ResponseHead {
   upgrade = false;
   /** Seconds of `Keep-Alive: timeout=`, or 0. */
   keepAliveSeconds = 0;
-  problem = '';
+  /** Valid after the parser has refused the head. */
+  problem: ResponseFault = 'response-status-line-invalid';
   readonly shared = undefined;
   readonly fields = new RawFields(MAX_RESPONSE_FIELDS);
 
@@ -245,7 +249,6 @@ export class RawResponseHead implements ResponseHead {
     this.close = false;
     this.upgrade = false;
     this.keepAliveSeconds = 0;
-    this.problem = '';
     this.fields.reset(buffer);
   }
 

@@ -1,3 +1,4 @@
+import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import type { FieldList } from '../../pipeline/exchange/message/fields.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { ChunkedDecoder } from './chunked-decoder.js';
@@ -10,8 +11,10 @@ const TUNNEL = 3;
 
 /** Splits the bytes after a request head into body chunks. */
 export class RequestBody {
-  /** Describes the framing error, if any. */
-  problem = '';
+  /** Valid after the framing was refused. */
+  problem: RequestFault = 'chunk-invalid';
+  /** The framing of a body on this connection was irregular. */
+  irregular = false;
   trailers: FieldList | undefined = undefined;
   #form = NONE;
   #left = 0;
@@ -35,7 +38,7 @@ export class RequestBody {
     this.trailers = undefined;
     if (head.chunked) {
       this.#form = CHUNKED;
-      this.#decoder ??= new ChunkedDecoder();
+      this.#decoder ??= new ChunkedDecoder('request');
       this.#decoder.reset();
     } else {
       this.#form = head.contentLength > 0 ? LENGTH : NONE;
@@ -83,6 +86,7 @@ export class RequestBody {
       this.problem = decoder.problem;
       return -1;
     }
+    this.irregular ||= decoder.irregular;
     if (decoder.done) {
       this.#form = NONE;
       this.trailers = decoder.trailers;

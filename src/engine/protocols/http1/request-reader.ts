@@ -1,3 +1,4 @@
+import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 import { isForeignPreface } from '../../base/http/preface.js';
 import type { Connection } from '../../transport/transport.js';
@@ -26,13 +27,13 @@ export const HEAD_BEGUN = -1;
 export const REQUEST = 1;
 /** The worker's chunk is the next part of the request body. */
 export const BODY = 2;
-/** The framing of the body is invalid. `problem` has the details. */
+/** The framing of the body is invalid. `problem` gives the reason. */
 export const BROKEN_BODY = 3;
 /** The rest of a body was discarded, so the next head may follow. */
 export const DISCARDED = 4;
-/** The rest of a body is too long to be worth reading. */
+/** The rest of a body is too long to be worth reading, or its framing forbids another request. */
 export const ENDLESS = 5;
-/** The request is rejected. `status` and `problem` give the reason. */
+/** The request is rejected. `problem` gives the reason. */
 export const BAD_REQUEST = 6;
 /** The input is not HTTP. `problem` gives the reason, and the connection is closed without a response. */
 export const NO_HTTP = 7;
@@ -59,6 +60,8 @@ const MAX_DISCARDED_BYTES = 256 * 1024;
  * part triggers parsing.
  */
 const EAGER_LOOKS = 32;
+/** RFC 9112 section 2.2: old clients send empty lines before a request. */
+const MAX_EMPTY_LINES = 32;
 const CR = 13;
 const LF = 10;
 /** `PRI `, which begins only the HTTP/2 preface (RFC 9113 section 3.4). */
@@ -72,8 +75,7 @@ export class RequestReader {
   phase = AWAITING_HEAD;
   /** The last head that was read. The reader owns it until it is handed over to the stream. */
   head: RawRequestHead | undefined = undefined;
-  status = 0;
-  problem = '';
+  problem: RequestFault = 'request-line-invalid';
   /** The exchange has paused the body. */
   held = false;
   /** The client waits for 100 Continue before it sends the body. */
@@ -84,7 +86,10 @@ export class RequestReader {
   readonly #context: DownstreamContext;
   /** The number of times that the incomplete head has been parsed. */
   #looks = 0;
-  #skippedLine = false;
+  /** The bytes of the incomplete head that have been searched for the end of a line. */
+  #searched = 0;
+  #emptyLines = 0;
+  #hasIrregularHead = false;
   /** No request has arrived yet, so the HTTP/2 preface is still possible. */
   #first = true;
   #discarded = 0;
@@ -98,6 +103,11 @@ export class RequestReader {
   /** The next bytes of the body are wanted. */
   get flows(): boolean {
     return this.body.active && !this.held && !this.buffer.borrowed;
+  }
+
+  /** Line ends or framing were irregular. A proxy in front may have read them differently, so no request may follow. */
+  get irregular(): boolean {
+    return this.#hasIrregularHead || this.body.irregular;
   }
 
   /** Whether too much of the body is left to read it merely to keep the connection alive. */
@@ -185,20 +195,33 @@ export class RequestReader {
   #readHead(): ReadEvent {
     const { buffer } = this;
     const { bytes, to } = buffer;
-    if (bytes[buffer.from] === CR && !this.#skippedLine) {
-      // RFC 9112 section 2.2: old clients may send one empty line before a request.
-      if (buffer.from + 1 >= to) return NOTHING;
-      this.#skippedLine = bytes[buffer.from + 1] === LF;
-      if (this.#skippedLine) buffer.from += 2;
-      if (buffer.from === to) return NOTHING;
-    }
+    if ((bytes[buffer.from] ?? 0) <= CR && !this.#skipEmptyLines()) return NOTHING;
     const start = buffer.from;
     if (this.#first && this.#worker.http2 && start + 4 <= to && bytes.readUInt32BE(start) === PRI)
       return PREFACE;
-    // A slowly arriving head is parsed again only after a whole line or a sizeable part, which keeps the work linear.
-    const isWorthLooking = bytes[to - 1] === LF || (to - start) % 256 === 0;
-    if (this.#looks++ > EAGER_LOOKS && !isWorthLooking) return NOTHING;
-    return this.#parseHead();
+    return this.#looks++ <= EAGER_LOOKS || this.#isWorthLooking() ? this.#parseHead() : NOTHING;
+  }
+
+  /** Returns false if more input is needed. */
+  #skipEmptyLines(): boolean {
+    const { buffer } = this;
+    const { bytes, to } = buffer;
+    for (; this.#emptyLines < MAX_EMPTY_LINES; this.#emptyLines++) {
+      const at = bytes[buffer.from] === CR ? buffer.from + 1 : buffer.from;
+      if (at >= to) return false;
+      if (bytes[at] !== LF) return true;
+      if (at === buffer.from) this.#hasIrregularHead = true;
+      buffer.from = at + 1;
+    }
+    return buffer.from < to;
+  }
+
+  /** A slowly arriving head is parsed again only after a whole line or a sizeable part, which keeps the work linear. */
+  #isWorthLooking(): boolean {
+    const { bytes, from, to } = this.buffer;
+    const searched = this.#searched;
+    this.#searched = to - from;
+    return searched >> 8 !== this.#searched >> 8 || bytes.subarray(from + searched, to).includes(LF);
   }
 
   #parseHead(): ReadEvent {
@@ -212,19 +235,21 @@ export class RequestReader {
     this.#worker.heads.release(head, this);
     if (behind === 0) return this.#looks === 1 ? HEAD_BEGUN : NOTHING;
     const isForeign = this.#first && isForeignPreface(bytes, from, to);
-    return this.#refuse(isForeign ? NO_HTTP : BAD_REQUEST, -behind, problem);
+    return this.#refuse(isForeign ? NO_HTTP : BAD_REQUEST, problem);
   }
 
   #begin(head: RawRequestHead, behindHead: number): ReadEvent {
     const { body, buffer } = this;
     this.#looks = 0;
-    this.#skippedLine = false;
+    this.#searched = 0;
+    this.#emptyLines = 0;
+    if (head.irregular) this.#hasIrregularHead = true;
     this.#first = false;
     body.begin(head);
     const behind = body.read(buffer.bytes, behindHead, buffer.to, this.#worker.chunk);
     if (behind < 0) {
       this.#worker.heads.release(head, this);
-      return this.#refuse(BAD_REQUEST, 400, body.problem);
+      return this.#refuse(BAD_REQUEST, body.problem);
     }
     buffer.from = behind;
     this.phase = SERVING;
@@ -234,9 +259,8 @@ export class RequestReader {
     return REQUEST;
   }
 
-  #refuse(event: ReadEvent, status: number, problem: string): ReadEvent {
+  #refuse(event: ReadEvent, problem: RequestFault): ReadEvent {
     this.buffer.skip();
-    this.status = status;
     this.problem = problem;
     return event;
   }
@@ -245,7 +269,7 @@ export class RequestReader {
     const { body, buffer } = this;
     const { chunk } = this.#worker;
     const behind = body.read(buffer.bytes, buffer.from, buffer.to, chunk);
-    if (behind < 0) return this.#refuse(BROKEN_BODY, 400, body.problem);
+    if (behind < 0) return this.#refuse(BROKEN_BODY, body.problem);
     buffer.from = behind;
     if (behind === buffer.to) buffer.giveRoom(chunk);
     return BODY;
@@ -255,7 +279,7 @@ export class RequestReader {
     const { body, buffer } = this;
     const behind = body.read(buffer.bytes, buffer.from, buffer.to, this.#worker.chunk);
     this.#discarded += buffer.to - buffer.from;
-    if (behind < 0 || this.#discarded > MAX_DISCARDED_BYTES) {
+    if (behind < 0 || body.irregular || this.#discarded > MAX_DISCARDED_BYTES) {
       buffer.skip();
       return ENDLESS;
     }

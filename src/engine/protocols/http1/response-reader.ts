@@ -1,3 +1,4 @@
+import type { ResponseFault } from '../../../shared/causes/message-causes.js';
 import type { FieldList } from '../../pipeline/exchange/message/fields.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import type { UpstreamHandler } from '../../pipeline/exchange/contracts/upstream.js';
@@ -32,7 +33,6 @@ export type Progress = typeof NOTHING | typeof HEAD | typeof BODY | typeof MALFO
 const MAX_INTERIM = 32;
 /** A head must fit into the read buffer. */
 const MAX_HEAD_BYTES = WIDE_READ_BYTES;
-const HEAD_TOO_LARGE = 'the response headers are too large';
 
 const FINAL_STATUS = /^HTTP\/1\.[01] ([2-5]\d\d)/;
 const STATUS_END = 'HTTP/1.1 200'.length;
@@ -51,7 +51,7 @@ type InterimHandler = Pick<UpstreamHandler, 'onUpstreamInformational'>;
 export class ResponseReader {
   /** The part of the response that is expected next. */
   phase = COMPLETE;
-  problem = '';
+  problem: ResponseFault = 'response-status-line-invalid';
   /** The final status of a head that is incomplete or invalid, or whose first chunk is invalid. */
   brokenStatus: number | undefined = undefined;
   /** The connection can serve another request after this response. */
@@ -149,8 +149,9 @@ export class ResponseReader {
       if (behind < 0) return this.#malformed(head.problem);
       if (behind === 0) return this.#awaitMore(own, at, end);
       at = behind;
+      if (head.close) this.keeps = false;
       if (head.status >= 200 || head.status === 101) break;
-      if (++this.#interim > MAX_INTERIM) return this.#malformed('too many interim responses');
+      if (++this.#interim > MAX_INTERIM) return this.#malformed('response-interim-too-many');
       // 100 Continue is hop-by-hop here: the gateway decides when the client gets one (RFC 9110 section
       // 10.1.1).
       if (head.status !== 100) handler.onUpstreamInformational(head);
@@ -161,13 +162,13 @@ export class ResponseReader {
       this.#filled = 0;
       this.#transport?.readInto(own.wideReadBuffer);
     }
-    if (!this.#beginBody(head)) return this.#malformed('the backend sent an unrequested upgrade');
+    if (!this.#beginBody(head)) return this.#malformed('response-upgrade-unrequested');
     if (this.#cut(own, at, end)) return HEAD;
     this.brokenStatus = head.status;
     return MALFORMED;
   }
 
-  #malformed(problem: string): typeof MALFORMED {
+  #malformed(problem: ResponseFault): typeof MALFORMED {
     this.problem = problem;
     return MALFORMED;
   }
@@ -175,7 +176,7 @@ export class ResponseReader {
   /** Moves an incomplete head to the start of the buffer, so that the next read appends to it. */
   #awaitMore(own: PooledBuffer, at: number, end: number): Progress {
     const length = end - at;
-    if (length >= MAX_HEAD_BYTES) return this.#malformed(HEAD_TOO_LARGE);
+    if (length >= MAX_HEAD_BYTES) return this.#malformed('response-headers-too-large');
     if (at > HEADROOM) copyBytes(own.full, own.full, HEADROOM, at, end);
     if (length === 0 && this.#filled === 0) return NOTHING;
     this.#filled = length;
@@ -188,7 +189,6 @@ export class ResponseReader {
    */
   #beginBody(head: RawResponseHead): boolean {
     const { status } = head;
-    if (head.close) this.keeps = false;
     // Some servers send the timeout only on request, and it is requested only once.
     if (head.keepAliveSeconds > 0) this.keepAliveSeconds = head.keepAliveSeconds;
     if (status === 101) {
@@ -200,7 +200,7 @@ export class ResponseReader {
       this.#left = 0;
     } else if (head.chunked) {
       this.phase = BODY_CHUNKED;
-      this.#decoder ??= new ChunkedDecoder();
+      this.#decoder ??= new ChunkedDecoder('response');
       this.#decoder.reset();
     } else if (head.contentLength >= 0) {
       this.phase = BODY_LENGTH;
@@ -226,7 +226,9 @@ export class ResponseReader {
     } else if (this.phase === BODY_CHUNKED && this.#decoder) {
       behind = this.#decoder.decode(own.full, start, end);
       if (behind < 0) {
-        this.problem = this.#decoder.problem;
+        this.problem = this.#decoder.problem.startsWith('header')
+          ? 'response-header-invalid'
+          : 'response-chunk-invalid';
         return false;
       }
       from = this.#decoder.from;
@@ -234,6 +236,7 @@ export class ResponseReader {
       if (this.#decoder.done) {
         this.phase = COMPLETE;
         last = !this.#decoder.trailers;
+        if (this.#decoder.irregular) this.keeps = false;
       }
     }
     // Bytes after the response are useless, and such a backend cannot be trusted with another request.

@@ -1,4 +1,5 @@
 import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
+import { CAUSES } from '../../../shared/causes/causes.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
@@ -293,7 +294,7 @@ export class Http1UpstreamConnection
         this.#deliver(undefined, chunk);
         return;
       case MALFORMED:
-        this.#fail('protocol', this.#response.problem);
+        this.#refuseResponse();
         return;
       default:
       // More input is needed, or the handler has aborted.
@@ -409,6 +410,11 @@ export class Http1UpstreamConnection
 
   #fail(kind: UpstreamFailure['kind'], detail: string): void {
     this.#failWith({ kind, detail, status: this.#response.brokenStatus });
+  }
+
+  #refuseResponse(): void {
+    const { problem: cause, brokenStatus: status } = this.#response;
+    this.#failWith({ kind: 'protocol', cause, detail: CAUSES[cause].text, status });
   }
 
   #failWith(failure: UpstreamFailure): void {

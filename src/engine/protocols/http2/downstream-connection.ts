@@ -1,5 +1,7 @@
+import { statusOfCause } from '../../../shared/causes/causes.js';
+import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import { PROXY_STATUS, refusalStatus } from '../../pipeline/exchange/responses/proxy-status.js';
+import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/responses/proxy-status.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
@@ -39,14 +41,13 @@ export interface Http2DownstreamOptions {
 }
 
 /** RFC 9113 §10.5.1: an oversized head gets a response. */
-const FIELDS_TOO_LARGE = 431;
 const PING_PAYLOAD = Buffer.from('draining', 'latin1');
 const chunk = new BodyChunk();
 
 /** The connection of an HTTP/2 client: requests in, responses out. */
 export class Http2DownstreamConnection extends Http2Connection<
   Http2DownstreamStream,
-  RequestTemplate | number
+  RequestTemplate | RequestFault
 > {
   readonly #context: DownstreamContext;
   readonly #options: Http2DownstreamOptions;
@@ -138,7 +139,7 @@ export class Http2DownstreamConnection extends Http2Connection<
 
   protected override onHeaders(
     id: number,
-    block: HeaderBlock<RequestTemplate | number>,
+    block: HeaderBlock<RequestTemplate | RequestFault>,
     ends: boolean,
   ): void {
     const open = this.streams.get(id);
@@ -161,25 +162,25 @@ export class Http2DownstreamConnection extends Http2Connection<
       return;
     }
     if (block.tooLarge) {
-      this.#sendResponse(id, FIELDS_TOO_LARGE, ends);
+      this.#sendResponse(id, 'headers-too-large', ends);
       return;
     }
     const template = block.malformed
       ? MALFORMED
       : (block.template ??= readRequest(block.fields, this.#context.trusted));
-    if (typeof template !== 'number') this.#open(id, block, template, ends);
+    if (typeof template !== 'string') this.#open(id, block, template, ends);
     else if (template !== MALFORMED) this.#sendResponse(id, template, ends);
     else this.#refuseMalformed(id);
   }
 
   #refuseMalformed(id: number): void {
-    this.#options.runner.reject(this.#context, 400, 'malformed request');
+    this.#options.runner.reject(this.#context, MALFORMED);
     this.refuse(id, PROTOCOL_ERROR);
   }
 
   #open(
     id: number,
-    block: HeaderBlock<RequestTemplate | number>,
+    block: HeaderBlock<RequestTemplate | RequestFault>,
     template: RequestTemplate,
     ends: boolean,
   ): void {
@@ -218,7 +219,7 @@ export class Http2DownstreamConnection extends Http2Connection<
 
   #onTrailers(
     stream: Http2DownstreamStream,
-    block: HeaderBlock<RequestTemplate | number>,
+    block: HeaderBlock<RequestTemplate | RequestFault>,
     ends: boolean,
   ): void {
     const fields = block.malformed || block.tooLarge || !ends ? undefined : readTrailers(block.fields);
@@ -230,12 +231,12 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   /** Sends the codec's own response to a request that never becomes an exchange. */
-  #sendResponse(id: number, status: number, ends: boolean): void {
-    this.#options.runner.reject(this.#context, status, 'refused request head');
+  #sendResponse(id: number, cause: RequestFault, ends: boolean): void {
+    this.#options.runner.reject(this.#context, cause);
     this.encoder.begin();
-    this.encoder.status(status);
+    this.encoder.status(statusOfCause(cause));
     this.encoder.field('content-length', '0');
-    this.encoder.field(PROXY_STATUS, refusalStatus(status));
+    this.encoder.field(PROXY_STATUS, proxyStatusOf(cause));
     this.writer.headers(id, this.encoder.bytes, this.encoder.length, true);
     if (ends) this.onIdleFrame();
     else this.refuse(id, NO_ERROR);

@@ -1,15 +1,14 @@
+import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { isAuthority } from '../../base/http/authority.js';
 import { TARGET, TOKEN } from '../../base/http/characters.js';
 import { NEVER_FORWARDED_NAMES, RESULT_NAMES, isForged } from '../../base/http/known-fields.js';
-import { normalisePath } from '../../base/http/normalise-path.js';
+import { needsNormalising, normalisePath } from '../../base/http/normalise-path.js';
 import { isConnectionSpecific, parseContentLength } from './field-rules.js';
 
 /** The request is malformed (RFC 9113 §8.1.1): the stream is reset with PROTOCOL_ERROR. */
-export const MALFORMED = 0;
-const BAD_REQUEST = 400;
-const NOT_IMPLEMENTED = 501;
+export const MALFORMED = 'request-malformed';
 
 /** The parsed header block of a request, shared by all requests with an identical block. */
 export interface RequestTemplate {
@@ -47,9 +46,9 @@ interface Draft {
  * Validates and parses a decoded header block according to RFC 9113 §8 and RFC 8441.
  * @param fields alternating names and values as decoded. Names are known to be in lower case.
  * @param trusted the peer is trusted to report where the request came from.
- * @returns the template, {@link MALFORMED}, or the status to reject with.
+ * @returns the template, or the cause of the refusal. Any but {@link MALFORMED} gets a response.
  */
-export function readRequest(fields: readonly string[], trusted: boolean): RequestTemplate | number {
+export function readRequest(fields: readonly string[], trusted: boolean): RequestTemplate | RequestFault {
   const draft: Draft = {
     method: undefined,
     scheme: undefined,
@@ -151,7 +150,7 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
   return true;
 }
 
-function finish(draft: Draft, bytes: number): RequestTemplate | number {
+function finish(draft: Draft, bytes: number): RequestTemplate | RequestFault {
   const { method, scheme, path, protocol, host } = draft;
   if (method === undefined || !isToken(method)) return MALFORMED;
   if (draft.authority === '') return MALFORMED;
@@ -161,15 +160,15 @@ function finish(draft: Draft, bytes: number): RequestTemplate | number {
     // RFC 9113 §8.5: CONNECT has neither scheme nor path. A reverse proxy opens no tunnels to destinations
     // that a client chooses.
     return scheme === undefined && path === undefined && draft.authority !== undefined
-      ? NOT_IMPLEMENTED
+      ? 'tunnel-unsupported'
       : MALFORMED;
   }
   // RFC 8441 §4: `:protocol` is for CONNECT only.
   if (extended && method !== 'CONNECT') return MALFORMED;
   if (scheme === undefined || path === undefined || path === '') return MALFORMED;
-  if (scheme !== 'http' && scheme !== 'https') return BAD_REQUEST;
+  if (scheme !== 'http' && scheme !== 'https') return 'target-invalid';
   const target = readTarget(path, method);
-  if (typeof target === 'number') return target;
+  if (typeof target !== 'string') return target.problem;
   // RFC 9113 §8.3.1: Host may repeat the authority and must not contradict it.
   if (
     host !== undefined &&
@@ -178,8 +177,9 @@ function finish(draft: Draft, bytes: number): RequestTemplate | number {
   ) {
     return MALFORMED;
   }
-  if (authority === undefined || !isAuthority(authority)) return BAD_REQUEST;
-  if (extended && protocol !== 'websocket') return NOT_IMPLEMENTED;
+  if (authority === undefined) return 'host-missing';
+  if (!isAuthority(authority)) return 'host-invalid';
+  if (extended && protocol !== 'websocket') return 'tunnel-unsupported';
   return {
     method: extended ? 'GET' : method,
     authority,
@@ -195,17 +195,18 @@ function finish(draft: Draft, bytes: number): RequestTemplate | number {
 }
 
 /** RFC 9113 §8.3.1: origin form, or `*` with OPTIONS. @returns the normalized target that is matched and forwarded. */
-function readTarget(path: string, method: string): string | number {
-  if (path.charCodeAt(0) !== 0x2f) return path === '*' && method === 'OPTIONS' ? path : MALFORMED;
-  let needsWork = false;
+function readTarget(path: string, method: string): string | { readonly problem: RequestFault } {
+  if (path.charCodeAt(0) !== 0x2f)
+    return path === '*' && method === 'OPTIONS' ? path : { problem: MALFORMED };
+  let marks = 0;
   for (let i = 0; i < path.length; i++) {
-    const kind = TARGET[path.charCodeAt(i)] ?? 0;
-    if (kind === 0 || kind === 8) return BAD_REQUEST;
-    if (kind > 1) needsWork = true;
+    const mark = TARGET[path.charCodeAt(i)] ?? 0;
+    if (mark === 0) return { problem: 'target-invalid' };
+    marks |= mark;
   }
-  if (!needsWork) return path;
-  const normalised = normalisePath(path);
-  return 'path' in normalised ? normalised.path : BAD_REQUEST;
+  if (!needsNormalising(path, marks)) return path;
+  const normalised = normalisePath(path, marks);
+  return 'path' in normalised ? normalised.path : normalised;
 }
 
 function isToken(text: string): boolean {

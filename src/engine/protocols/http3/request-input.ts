@@ -1,3 +1,4 @@
+import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import type { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { MAX_HEADER_LENGTH } from '../http2/header-assembler.js';
 import { HeaderBlock } from '../http2/header-block.js';
@@ -7,7 +8,7 @@ import { DATA, ERROR, HEADERS, isDefinedFrame } from './frames.js';
 import { quicLease } from '../quic/quic-memory.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
-export type Section = HeaderBlock<RequestTemplate | number>;
+export type Section = HeaderBlock<RequestTemplate | RequestFault>;
 
 /** Smaller sections are covered by what a connection counts for. */
 const LEASED_FROM_BYTES = 1024;

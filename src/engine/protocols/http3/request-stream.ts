@@ -1,10 +1,12 @@
+import { statusOfCause } from '../../../shared/causes/causes.js';
+import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import type { InboundExchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
-import { PROXY_STATUS, refusalStatus } from '../../pipeline/exchange/responses/proxy-status.js';
+import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/responses/proxy-status.js';
 import { readTrailers } from '../http2/field-rules.js';
 import { MALFORMED, readRequest, type RequestTemplate } from '../http2/request-head.js';
 import { BROKEN, FINISHED, NOTHING_YET, type QuicStream } from '../quic/quic.js';
@@ -32,7 +34,6 @@ const READ_BUFFER_BYTES = 64 * 1024;
 const WRITE_TIMEOUT_MS = 60_000;
 /** How long an upload may pause while it is discarded. */
 const LINGER_TIMEOUT_MS = 10_000;
-const FIELDS_TOO_LARGE = 431;
 const chunk = new BodyChunk();
 /** Replaced when an exchange keeps it. */
 let readBuffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
@@ -316,13 +317,13 @@ export class Http3RequestStream implements DownstreamStream {
 
   #open(section: Section, body: BodyChunk): void {
     if (section.tooLarge) {
-      this.#refuse(FIELDS_TOO_LARGE);
+      this.#refuse('headers-too-large');
       return;
     }
     const request = section.malformed
       ? MALFORMED
       : (section.template ??= readRequest(section.fields, this.context.trusted));
-    if (typeof request === 'number') this.#refuse(request);
+    if (typeof request === 'string') this.#refuse(request);
     else if (!this.#hasPromisedLength(request)) this.#refuse(MALFORMED);
     else if (this.#isFinished || body.length > 0 || !isLikelyBodyless(request))
       this.#begin(section, request, body);
@@ -357,16 +358,15 @@ export class Http3RequestStream implements DownstreamStream {
   }
 
   /** The codec's own response to what never becomes an exchange. */
-  #refuse(status: number): void {
+  #refuse(cause: RequestFault): void {
     this.#isInvalid = true;
-    if (status === MALFORMED) {
-      this.#host.runner.reject(this.context, 400, 'malformed request');
+    this.#host.runner.reject(this.context, cause);
+    if (cause === MALFORMED) {
       this.#lose(ERROR.message, 'malformed request');
       return;
     }
-    this.#host.runner.reject(this.context, status, 'refused request head');
-    const fields = new FieldList(['content-length', '0', PROXY_STATUS, refusalStatus(status)]);
-    this.#send(encodeSection(status, fields), undefined, true);
+    const fields = new FieldList(['content-length', '0', PROXY_STATUS, proxyStatusOf(cause)]);
+    this.#send(encodeSection(statusOfCause(cause), fields), undefined, true);
   }
 
   // — ends —

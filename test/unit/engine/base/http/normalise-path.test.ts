@@ -23,17 +23,34 @@ describe('normalisePath', () => {
     ['/...', '/...'],
     ['/.a', '/.a'],
     ['/a%5cb', '/a%5cb'],
+    ['/a\\b?c\\d', '/a%5Cb?c\\d'],
+    ['/b\xc3\xbcro?\xc3\xbc', '/b%C3%BCro?\xc3\xbc'],
   ] as const) {
     it(`${path} → ${want}`, () => {
       expect(normalisePath(path)).to.deep.equal({ path: want });
     });
   }
 
-  for (const path of ['/a%00', '/%', '/%4', '/%zz', '/..%5ca', '/a%5c..', '/a%5C%2e%2e%5cb', '/x%5c.%2fy']) {
+  for (const path of [
+    '/a%00',
+    '/%',
+    '/%4',
+    '/%zz',
+    '/..%5ca',
+    '/a%5c..',
+    '/a%5C%2e%2e%5cb',
+    '/x%5c.%2fy',
+    '/x\\..\\y',
+    '/%\xfc',
+  ]) {
     it(`${path} is refused`, () => {
       expect(normalisePath(path)).to.have.property('problem');
     });
   }
+
+  it('limits the escaped path like one that was sent with escapes', () => {
+    expect(normalisePath(`/${'\xfc'.repeat(6_000)}`)).to.deep.equal({ problem: 'target-too-long' });
+  });
 
   it('is idempotent, keeps the first slash and leaves no dot segment', () => {
     const part = fc.constantFrom('/', '.', '..', '%2e', '%2E', '%2f', 'a', 'B~', '%41', '?', '%20');

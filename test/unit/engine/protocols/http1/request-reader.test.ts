@@ -115,8 +115,31 @@ describe('RequestReader', () => {
       expect(read(text.slice(0, at)), `cut at ${at}`).to.deep.equal([at > 2 ? HEAD_BEGUN : NOTHING]);
       expect(read(text.slice(at)), `cut at ${at}`).to.deep.equal([REQUEST, '', NOTHING]);
     }
-    const twice = setUp();
-    expect(twice.read(`\r\n\r\n${GET}`), 'one line only').to.deep.equal([BAD_REQUEST, NOTHING]);
+  });
+
+  it('skips a limited number of empty lines, and takes one without CR for irregular', () => {
+    for (const [lines, event, irregular] of [
+      ['\r\n'.repeat(32), REQUEST, false],
+      ['\r\n\n', REQUEST, true],
+      ['\r\n'.repeat(33), BAD_REQUEST, false],
+    ] as const) {
+      const { reader, read } = setUp();
+      expect([read(lines + GET)[0], reader.irregular]).to.deep.equal([event, irregular]);
+    }
+  });
+
+  it('finds the end of a slowly arriving head in a read that ends within the body', () => {
+    const { read } = setUp();
+    const head = post('content-length: 1');
+    for (const byte of head.slice(0, -1)) read(byte);
+    expect(read('\na')).to.deep.equal([REQUEST, 'a', NOTHING]);
+  });
+
+  it('reads no request after a discarded body with irregular chunks', () => {
+    const { reader, read } = setUp();
+    read(post('transfer-encoding: chunked'));
+    reader.discard();
+    expect(read(`0 \r\n\r\n${GET}`)).to.deep.equal([ENDLESS, NOTHING]);
   });
 
   it('tells once that a head has begun', () => {
@@ -167,15 +190,14 @@ describe('RequestReader', () => {
   });
 
   it('reports what it refuses', () => {
-    for (const [text, event, status] of [
-      [`${GET.slice(0, -2)}bad field\r\n\r\n`, BAD_REQUEST, 400],
-      [`${post('transfer-encoding: chunked')}zz\r\n`, BAD_REQUEST, 400],
-      ['INVALID CONNECTION PREFACE\r\n\r\n', NO_HTTP, 400],
+    for (const [text, event, problem] of [
+      [`${GET.slice(0, -2)}bad field\r\n\r\n`, BAD_REQUEST, 'header-name-invalid'],
+      [`${post('transfer-encoding: chunked')}zz\r\n`, BAD_REQUEST, 'chunk-invalid'],
+      ['INVALID CONNECTION PREFACE\r\n\r\n', NO_HTTP, 'request-line-invalid'],
     ] as const) {
       const { reader, read } = setUp();
       expect(read(text)[0], text).to.equal(event);
-      expect(reader.status).to.equal(status);
-      expect(reader.problem).not.to.equal('');
+      expect(reader.problem).to.equal(problem);
     }
     const later = setUp();
     later.read(`${post('transfer-encoding: chunked')}1\r\na\r\n`);

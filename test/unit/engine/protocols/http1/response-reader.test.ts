@@ -64,7 +64,7 @@ describe('ResponseReader', () => {
     expect(read(head(128 * 1024))[0]).to.equal(HEAD);
     reader.expect(new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' }));
     read(head(128 * 1024 + 1).slice(0, -1));
-    expect(reader.problem).to.equal('the response headers are too large');
+    expect(reader.problem).to.equal('response-headers-too-large');
   });
 
   it('reads one response after the other', () => {
@@ -146,18 +146,18 @@ describe('ResponseReader', () => {
     expect(requests.reader.phase).to.equal(TUNNEL);
     const unasked = setUp();
     expect(unasked.read(switching)[0]).to.equal(MALFORMED);
-    expect(unasked.reader.problem).to.equal('the backend sent an unrequested upgrade');
+    expect(unasked.reader.problem).to.equal('response-upgrade-unrequested');
   });
 
   it('reports what is malformed', () => {
     for (const [text, problem] of [
-      ['nonsense\r\n\r\n', /./],
-      [`${OK}transfer-encoding: chunked\r\n\r\nzz\r\n`, /chunk size is m/],
-      ['HTTP/1.1 103 Early Hints\r\n\r\n'.repeat(33), /^too many interim responses$/],
+      ['nonsense\r\n\r\n', 'response-status-line-invalid'],
+      [`${OK}transfer-encoding: chunked\r\n\r\nzz\r\n`, 'response-chunk-invalid'],
+      ['HTTP/1.1 103 Early Hints\r\n\r\n'.repeat(33), 'response-interim-too-many'],
     ] as const) {
       const { reader, read } = setUp();
       expect(read(text)[0]).to.equal(MALFORMED);
-      expect(reader.problem).to.match(problem);
+      expect(reader.problem).to.equal(problem);
     }
   });
 

@@ -142,7 +142,9 @@ describe('Http1UpstreamConnection', () => {
       const { socket, handler } = setUp();
       socket.receive('HTTP/1.1 103 Early Hints\r\n\r\n'.repeat(40));
       expect(handler.received.filter((line) => line === 'interim 103')).to.have.length(32);
-      expect(handler.received.at(-1)).to.equal('failure protocol: too many interim responses');
+      expect(handler.received.at(-1)).to.equal(
+        'failure protocol: the backend sent more than 32 interim responses',
+      );
     });
 
     it('may make the handler give up', () => {
@@ -160,7 +162,7 @@ describe('Http1UpstreamConnection', () => {
     for (const [what, texts, failure] of [
       ['a head that is none', ['nonsense\r\n\r\n'], /^failure protocol: ./],
       ['a head without end', Array.from({ length: 3 }, () => 'x'.repeat(30_000)), /^failure protocol: ./],
-      ['an upgrade unasked', ['HTTP/1.1 101 Switching Protocols\r\n\r\n'], /unrequested upgrade$/],
+      ['an upgrade unasked', ['HTTP/1.1 101 Switching Protocols\r\n\r\n'], /unrequested upgrade/],
       [
         'a chunk in the first read',
         [`${OK}transfer-encoding: chunked\r\n\r\nzz\r\n`],

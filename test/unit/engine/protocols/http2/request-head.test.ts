@@ -1,9 +1,5 @@
 import { expect } from 'chai';
-import {
-  MALFORMED,
-  readRequest,
-  type RequestTemplate,
-} from '../../../../../src/engine/protocols/http2/request-head.js';
+import { readRequest, type RequestTemplate } from '../../../../../src/engine/protocols/http2/request-head.js';
 
 const BASE = [':method', 'GET', ':scheme', 'https', ':path', '/a', ':authority', 'a.test'];
 
@@ -20,7 +16,7 @@ function head(pseudo: Readonly<Record<string, string | undefined>>, ...fields: s
 
 function read(fields: readonly string[], trusted = false): RequestTemplate {
   const request = readRequest(fields, trusted);
-  if (typeof request === 'number') throw new Error(`refused with ${request}`);
+  if (typeof request === 'string') throw new Error(`refused with ${request}`);
   return request;
 }
 
@@ -65,22 +61,22 @@ describe('request heads of HTTP/2', () => {
     ],
   ] as const) {
     it(`malformed: ${title}`, () => {
-      expect(readRequest(fields, false)).to.equal(MALFORMED);
+      expect(readRequest(fields, false)).to.equal('request-malformed');
     });
   }
 
-  for (const [title, fields, status] of [
-    ['another scheme', head({ ':scheme': 'ftp' }), 400],
-    ['a blank in the path', head({ ':path': '/a b' }), 400],
-    ['a path beyond latin-1', head({ ':path': '/\u0130' }), 400],
-    ['a broken escape in the path', head({ ':path': '/%zz' }), 400],
-    ['neither authority nor Host', head({ ':authority': undefined }), 400],
-    ['an authority with user information', head({ ':authority': 'u@a.test' }), 400],
-    ['CONNECT', [':method', 'CONNECT', ':authority', 'a.test:1'], 501],
-    ['another protocol', head({ ':method': 'CONNECT' }, ':protocol', 'connect-udp'), 501],
+  for (const [title, fields, cause] of [
+    ['another scheme', head({ ':scheme': 'ftp' }), 'target-invalid'],
+    ['a blank in the path', head({ ':path': '/a b' }), 'target-invalid'],
+    ['a path beyond latin-1', head({ ':path': '/\u0130' }), 'target-invalid'],
+    ['a broken escape in the path', head({ ':path': '/%zz' }), 'path-escape-invalid'],
+    ['neither authority nor Host', head({ ':authority': undefined }), 'host-missing'],
+    ['an authority with user information', head({ ':authority': 'u@a.test' }), 'host-invalid'],
+    ['CONNECT', [':method', 'CONNECT', ':authority', 'a.test:1'], 'tunnel-unsupported'],
+    ['another protocol', head({ ':method': 'CONNECT' }, ':protocol', 'connect-udp'), 'tunnel-unsupported'],
   ] as const) {
     it(`refused: ${title}`, () => {
-      expect(readRequest(fields, false)).to.equal(status);
+      expect(readRequest(fields, false)).to.equal(cause);
     });
   }
 
@@ -100,6 +96,7 @@ describe('request heads of HTTP/2', () => {
 
   it('the path has one form', () => {
     expect(read(head({ ':path': '/a/../b' })).path).to.equal('/b');
+    expect(read(head({ ':path': '/a\\\xfc?b\\\xfc' })).path).to.equal('/a%5C%FC?b\\\xfc');
   });
 
   it('crumbs become one cookie, and fields for this hop are taken', () => {

@@ -1,0 +1,93 @@
+/**
+ * Rewrites an irregular head that has only one reading into the regular form of RFC 9112.
+ *
+ * Only what the strict parser has refused comes here, and the result goes through the same parser. A regular message
+ * therefore pays nothing, the received bytes of an irregular one are never forwarded, and whatever is not rewritten here
+ * stays refused.
+ */
+
+export interface RegularForm {
+  /** The rewritten lines. Of an incomplete section, those that can be judged already. */
+  readonly bytes: Buffer;
+  /** The offset after the section in the received buffer, or undefined if its empty line has not arrived. */
+  readonly behind: number | undefined;
+}
+
+const EMPTY_LINE = /(?:^|\n)\r?\n/;
+/** Section 2.2: a recipient may take a single LF for the end of a line. */
+const LINE_END = /\r?\n/;
+/** RFC 9110 section 2.5: a higher minor version is read as the highest one that is known. */
+const LATER_MINOR = /(?<= HTTP\/1\.)[2-9]$/;
+const LATER_VERSION = /^HTTP\/(?:1\.[2-9]|[2-9](?:\.\d?)?)/;
+const LENGTH_LINE = /^content-length:/i;
+const PADDED_LENGTH = /^(content-length:)[ \t]*0+(?=\d)/i;
+const CHUNKED_LINE = /^transfer-encoding:[ \t]*chunked[ \t]*$/i;
+
+/** Accepts LF as the end of a line, several spaces in the request line, `HTTP/1.2`, and a length with leading zeros. */
+export function regularRequestHead(buffer: Buffer, start: number, end: number): RegularForm {
+  const { lines, behind } = linesOf(buffer, start, end);
+  const [first = '', ...fields] = lines;
+  const requestLine = first
+    .replaceAll(/ +/g, ' ')
+    .replace(/(?<= HTTP\/\d\.\d) $/, '')
+    .replace(LATER_MINOR, '1');
+  return formOf([requestLine, ...fields.map((line) => line.replace(PADDED_LENGTH, '$1 '))], behind);
+}
+
+/**
+ * Accepts more than for a request, because nothing else reads the backend's connection: also empty lines before the status
+ * line, folded headers, a repeated length, and a length beside chunks.
+ */
+export function regularResponseHead(buffer: Buffer, start: number, end: number): RegularForm {
+  let at = start;
+  while (at < end && (buffer[at] === 0x0d || buffer[at] === 0x0a)) at++;
+  const { lines, behind } = linesOf(buffer, at, end);
+  const [first = '', ...fields] = lines;
+  const statusLine = first.replaceAll(/[ \t]+/g, ' ').replace(LATER_VERSION, 'HTTP/1.1');
+  // A later line can change the meaning of an earlier one, so headers are judged only when all have arrived.
+  return formOf([statusLine, ...(behind === undefined ? [] : withOneLength(unfolded(fields)))], behind);
+}
+
+/** Accepts LF as the end of a line, and folded lines. */
+export function regularResponseTrailers(buffer: Buffer): RegularForm {
+  const { lines, behind } = linesOf(buffer, 0, buffer.length);
+  return formOf(behind === undefined ? [] : unfolded(lines.filter((line) => line !== '')), behind);
+}
+
+/** The lines before the empty one. If that has not arrived, the last line is incomplete. */
+function linesOf(
+  buffer: Buffer,
+  start: number,
+  end: number,
+): Pick<RegularForm, 'behind'> & { lines: string[] } {
+  const text = buffer.toString('latin1', start, end);
+  const empty = EMPTY_LINE.exec(text);
+  const lines = text.slice(0, empty?.index).replace(/\r$/, '').split(LINE_END);
+  return { lines, behind: empty ? start + empty.index + empty[0].length : undefined };
+}
+
+function formOf(lines: readonly string[], behind: number | undefined): RegularForm {
+  const all = behind === undefined ? lines : [...lines, '', ''];
+  return { bytes: Buffer.from(all.join('\r\n'), 'latin1'), behind };
+}
+
+/** Section 5.2: a proxy replaces each fold with a space. */
+function unfolded(lines: readonly string[]): readonly string[] {
+  const fields: string[] = [];
+  for (const line of lines) {
+    const before = /^[ \t]/.test(line) ? fields.pop() : undefined;
+    fields.push(before === undefined ? line : `${before} ${line.replace(/^[ \t]+/, '')}`);
+  }
+  return fields;
+}
+
+/** Section 6.3: chunks override a length, which a proxy must remove, and equal lengths count as one. */
+function withOneLength(fields: readonly string[]): readonly string[] {
+  const others = fields.filter((line) => !LENGTH_LINE.test(line));
+  if (others.some((line) => CHUNKED_LINE.test(line))) return others;
+  const lengths = fields
+    .filter((line) => LENGTH_LINE.test(line))
+    .flatMap((line) => line.replace(LENGTH_LINE, '').split(','))
+    .map((value) => /^[ \t]*(\d+)[ \t]*$/.exec(value)?.[1]?.replace(/^0+(?=\d)/, '') ?? value);
+  return [...others, ...Array.from(new Set(lengths), (length) => `content-length: ${length}`)];
+}
