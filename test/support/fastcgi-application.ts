@@ -25,13 +25,14 @@ export async function startApplication(
   response: (call: CgiCall) => Buffer,
 ): Promise<{ readonly port: number; stop(): void }> {
   const server = createServer((socket) => {
-    serve(socket, response);
+    serveCgi(socket, response);
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   return { port: (server.address() as AddressInfo).port, stop: () => server.close() };
 }
 
-function serve(socket: Socket, response: (call: CgiCall) => Buffer): void {
+/** Responds to the one request of a connection. */
+export function serveCgi(socket: Socket, response: (call: CgiCall) => Buffer): void {
   let rest = Buffer.alloc(0);
   const params: Buffer[] = [];
   const body: Buffer[] = [];

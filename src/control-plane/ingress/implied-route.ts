@@ -10,6 +10,7 @@ import {
   GATEWAY_NAMESPACE,
   impliedName,
   routeNameOf,
+  type WithRequestBuffering,
   type WithWildcardKinds,
 } from '../apis/ingress/implied-names.js';
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
@@ -151,8 +152,9 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
 function toRoute(
   { ingress: { metadata }, index, host, supportsNginx, features }: RouteParts,
   { parentRefs, rules, suffix = '' }: Served,
-): HttpRoute & WithWildcardKinds {
+): HttpRoute & WithWildcardKinds & WithRequestBuffering {
   return {
+    ...(features.buffersRequests === true && { buffersRequests: true }),
     ...(supportsNginx && host.host.startsWith('*.') && { wildcardKinds: wildcardKindsOf([host]) }),
     apiVersion: `${GATEWAY_GROUP}/v1`,
     kind: 'HTTPRoute',

@@ -61,7 +61,7 @@ function toHttpRule(
 ): ir.HttpRule {
   const base = describe(rule, toHttpMatches(rule.matches));
   if (rule.fault) return refuse(base, rule.fault, features);
-  const { timeouts, retry } = rule.options;
+  const { timeouts, retry, buffersRequests } = rule.options;
   const caching = features.cacheSettings?.find(({ index }) => index === rule.index);
   const settings = features.backendSettings?.get(rule.index);
   return {
@@ -77,6 +77,7 @@ function toHttpRule(
     ...toBalancingKey(rule, settings),
     timeouts: withSendTimeout(toTimeouts(timeouts ?? {}, features), settings),
     ...toRetries(retry, settings),
+    ...(buffersRequests === true && { buffersRequests }),
     ...toSessions(rule, { ...base, route }, settings),
   };
 }

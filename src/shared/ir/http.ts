@@ -65,6 +65,8 @@ export interface HttpRule {
   readonly compression?: Compression;
   /** It also takes the requests whose path matches once it is decoded, as in nginx. */
   readonly matchesDecodedPath?: boolean;
+  /** A request body is read before a backend gets the request, as far as the memory budget allows. */
+  readonly buffersRequests?: boolean;
   /** Its requests are omitted from the access log. */
   readonly isUnlogged?: boolean;
   readonly sessionPersistence?: SessionPersistence;

@@ -4,7 +4,7 @@
  * Each thread writes only its own row of a shared table, and the usage is the sum of the rows. A thread can therefore
  * die at any instruction: clearing its row returns exactly what it held.
  */
-import { isWithinFairShare } from './fair-share.js';
+import { fairRoom, isWithinFairShare } from './fair-share.js';
 import { fnv1a } from './hash.js';
 
 /** The purposes of a copy, which are the values of the `use` label in the metrics. */
@@ -19,6 +19,7 @@ export const MEMORY_USES = [
   'subrequest',
   'http3',
   'sendfile',
+  'response-body',
 ] as const;
 export type MemoryUse = (typeof MEMORY_USES)[number];
 
@@ -84,6 +85,12 @@ export class MemoryBudget {
 
   usedBytes(use?: MemoryUse): number {
     return this.#sum(use === undefined ? TOTAL : BY_USE + MEMORY_USES.indexOf(use)) * UNIT;
+  }
+
+  /** How much more a namespace may take now. It is negative beyond its share. */
+  roomOf(namespace: string | undefined): number {
+    const free = Atomics.load(this.#cells, LIMIT) - this.#sum(TOTAL);
+    return fairRoom(namespace === undefined ? 0 : this.#sum(BY_NAMESPACE + cellOf(namespace)), free) * UNIT;
   }
 
   refusals(use: MemoryUse): number {

@@ -54,6 +54,11 @@ export interface WithOwnHandshakes {
   readonly ownHandshakes?: readonly string[];
 }
 
+/** Only implied routes have this field, for `proxy-request-buffering`. The parser drops it from real ones. */
+export interface WithRequestBuffering {
+  readonly buffersRequests?: boolean;
+}
+
 export const CHALLENGE_PREFIX = '/.well-known/acme-challenge/';
 
 /** The annotation with which the owner of a host lets other namespaces respond to its ACME challenges. */

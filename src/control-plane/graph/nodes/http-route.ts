@@ -5,6 +5,7 @@ import type {
   HttpRouteRule,
   HttpRouteTimeouts,
 } from '../../apis/gateway/http-route.js';
+import type { WithRequestBuffering } from '../../apis/ingress/implied-names.js';
 import { trafficSettingsOf } from '../policies/backend-traffic-policy.js';
 import type { Scope } from '../context.js';
 import type { RuleNode, RulesVerdict } from './http-rule.js';
@@ -16,7 +17,7 @@ import { findPatternOverflow } from './pattern-faults.js';
 
 export type HttpRuleNode = RuleNode<HttpRouteMatch, HttpRuleOptions>;
 
-interface HttpRuleOptions {
+interface HttpRuleOptions extends WithRequestBuffering {
   readonly timeouts?: HttpRouteTimeouts;
   readonly retry?: HttpRouteRetry;
 }
@@ -36,7 +37,12 @@ export function resolveHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: S
   return { rules, ...evaluateRules(rules) };
 }
 
-function resolveRule(rule: HttpRouteRule, index: number, route: HttpRoute, scope: Scope): HttpRuleNode {
+function resolveRule(
+  rule: HttpRouteRule,
+  index: number,
+  route: HttpRoute & WithRequestBuffering,
+  scope: Scope,
+): HttpRuleNode {
   const field = `spec.rules[${index}]`;
   const owner = { kind: 'HTTPRoute', namespace: route.metadata.namespace, field } as const;
   const backends = resolveBackends(rule.backendRefs ?? [], owner, scope);
@@ -51,6 +57,7 @@ function resolveRule(rule: HttpRouteRule, index: number, route: HttpRoute, scope
     options: {
       ...(rule.timeouts && { timeouts: rule.timeouts }),
       ...(rule.retry && { retry: rule.retry }),
+      ...(route.buffersRequests === true && { buffersRequests: true }),
     },
     ...(sessionPersistence && { sessionPersistence }),
   };

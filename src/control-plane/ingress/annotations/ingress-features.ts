@@ -102,6 +102,8 @@ export interface IngressFeatures {
   /** The names of the TricksterTrafficPolicies without which no rule is served. */
   readonly requiredPolicies?: readonly string[];
   readonly rule?: Pick<HttpRouteRule, 'timeouts' | 'retry' | 'sessionPersistence'>;
+  /** Request bodies are read before a backend gets the request. No route or policy can express this. */
+  readonly buffersRequests?: boolean;
   /** Absent if backends are reached without TLS. */
   readonly backendTls?: BackendTlsFeatures;
   /** Listener options. They apply to the whole host. */

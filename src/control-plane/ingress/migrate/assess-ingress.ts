@@ -17,6 +17,13 @@ const RATES = [
   ['limit-rpm', 'minute', 60_000],
 ] as const;
 
+const UNBUFFERED: Finding = {
+  what: `${PREFIX}proxy-request-buffering`,
+  message: 'has no equivalent in a route, so request bodies are streamed to the backend',
+  effect: 'different',
+  isOfMigration: true,
+};
+
 /** The converted limit has other numbers than its annotation, which would look like a mistake without an explanation. */
 function explainRateLimits({ ingress, features }: ServedIngress): readonly Finding[] {
   return RATES.flatMap(([annotation, unit, unitMs]) => {
@@ -53,6 +60,7 @@ export function assessIngress(
     })),
     ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),
     ...assessCors(features),
+    ...(features.buffersRequests === true ? [UNBUFFERED] : []),
     ...assessServerSnippets(served),
     ...explainRateLimits(served),
     ...secretCopiesOf(served).map(({ name, original }): Finding => ({

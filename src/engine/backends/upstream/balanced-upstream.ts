@@ -86,6 +86,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return this.#watched?.usableCount ?? this.endpointCount;
   }
 
+  get isFastCgi(): boolean {
+    return this.#state.upstream.protocol === 'fastcgi';
+  }
+
   get isHttp2(): boolean {
     return this.#state.upstream.protocol === 'h2c';
   }

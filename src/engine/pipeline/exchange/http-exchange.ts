@@ -43,6 +43,7 @@ import { BackendFetch } from './parts/backend-fetch.js';
 import { ClientResponse, UNTIL_DRAINED } from './parts/client-response.js';
 import { ExchangeClock } from './parts/exchange-clock.js';
 import type { ExchangeState } from './parts/exchange-state.js';
+import { buffersRequest, fetchAfterBody } from './parts/request-buffering.js';
 import { RequestStages } from './parts/request-stages.js';
 import type { ErrorPages } from './responses/error-pages.js';
 import { Tunnel } from './tunnel.js';
@@ -238,7 +239,9 @@ export class HttpExchange implements ExchangeState, InboundExchange {
 
   forward(): void {
     if (this.closed || this.response.responded) return;
-    if (!this.checks || !this.#forwardAfterChecks(this)) this.fetch.begin();
+    if (this.checks && this.#forwardAfterChecks(this)) return;
+    if (this.request.contentLength !== 0 && buffersRequest(this)) fetchAfterBody(this, this.#stages);
+    else this.fetch.begin();
   }
 
   #forwardAfterChecks(client: HttpExchange): boolean {

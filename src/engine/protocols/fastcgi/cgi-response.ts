@@ -5,6 +5,8 @@ import { BadResponse, END_REQUEST, RecordReader, STDERR, STDOUT } from './record
 
 const MAX_HEAD_BYTES = 64 * 1024;
 const FIELD = /^([\w!#$%&'*+.^`|~-]+):([\t -~\x80-\xff]*)$/;
+/** A name without a colon, as PHP sends it for `header('Name')`. It says nothing, so it is dropped. */
+const BARE_NAME = /^[\w!#$%&'*+.^`|~-]*$/;
 const NOT_FOR_CLIENTS = [
   'status',
   'connection',
@@ -19,6 +21,7 @@ export interface ResponsePart {
   /** Set only on the first part. */
   readonly head: PlainResponseHead | undefined;
   readonly body: Buffer;
+  /** The response is complete, though the application may still run. */
   readonly isLast: boolean;
 }
 
@@ -26,6 +29,8 @@ export interface ResponsePart {
 export class CgiResponse {
   /** At least one byte has arrived. */
   isBegun = false;
+  /** The application has ended the request. */
+  isOver = false;
   readonly #records = new RecordReader();
   readonly #method: string;
   /** The part of the head received so far. Undefined once it is complete. */
@@ -44,9 +49,10 @@ export class CgiResponse {
   read(bytes: Buffer): ResponsePart | undefined {
     this.isBegun = true;
     const { output, isOver } = this.#outputOf(bytes);
+    this.isOver = isOver;
     if (!this.#head) return this.#partOf(undefined, output, isOver);
     const all = Buffer.concat([this.#head, output]);
-    const gap = /\r?\n\r?\n/.exec(all.toString('latin1', 0, MAX_HEAD_BYTES));
+    const gap = /(?:^|\r?\n)\r?\n/.exec(all.toString('latin1', 0, MAX_HEAD_BYTES));
     if (!gap) {
       if (isOver || all.length > MAX_HEAD_BYTES)
         throw new BadResponse('the response headers are incomplete or too large');
@@ -83,6 +89,7 @@ export class CgiResponse {
 function parseHead(text: string): PlainResponseHead {
   const fields = new FieldList();
   for (const line of text.split(/\r?\n/)) {
+    if (BARE_NAME.test(line)) continue;
     const [, name, value = ''] = FIELD.exec(line) ?? [];
     if (name === undefined) throw new BadResponse('malformed response header line');
     // Not `trim`, for which the byte 0xA0 is white space.
@@ -94,9 +101,14 @@ function parseHead(text: string): PlainResponseHead {
   return new PlainResponseHead(parseInt(status, 10), fields, lengthOf(fields));
 }
 
+/** Leaves at most one `Content-Length` in the fields. An empty one says nothing, and equal ones say the same. */
 function lengthOf(fields: FieldList): number {
-  const lengths = fields.getAll('content-length');
-  if (lengths.length === 0) return -1;
-  if (!/^\d{1,15}$/.test(lengths.join())) throw new BadResponse('bad Content-Length');
-  return Number(lengths[0]);
+  const [length, ...others] = new Set(fields.getAll('content-length').filter((value) => value !== ''));
+  if (length === undefined) {
+    fields.remove('content-length');
+    return -1;
+  }
+  if (others.length > 0 || !/^\d{1,15}$/.test(length)) throw new BadResponse('bad Content-Length');
+  fields.set('content-length', length);
+  return Number(length);
 }

@@ -1,20 +1,19 @@
-import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
+import { statusOfCause } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import type { FastCgi, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
-import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { connectFailureOf, connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
+import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
 import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
 import type {
   ConnectLimits,
   OutboundRequest,
-  RequestSender,
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
 } from '../../pipeline/exchange/contracts/upstream.js';
-import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { gatewayResponse } from '../../pipeline/exchange/responses/gateway-response.js';
 import {
   type ClientTlsOptions,
@@ -28,9 +27,10 @@ import {
   WRITTEN,
 } from '../../transport/transport.js';
 import type { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
+import { CgiRequest } from './cgi-request.js';
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
-import { cgiVariables } from './cgi-variables.js';
-import { BadResponse, encodeBeginning, encodeBody } from './records.js';
+import { BadResponse } from './records.js';
+import { ResponseBuffer } from './response-buffer.js';
 import {
   type BackendConnection,
   backendConnections,
@@ -51,7 +51,15 @@ export interface FastCgiOptions {
 /** The read buffer for all connections of a thread. Its contents are copied at once. */
 const READ_BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
 
-/** One request to a FastCGI application, on a connection of its own. */
+/** After its complete response, a script may be silent for this long, and print this much, before its connection is closed. */
+const AFTERWARDS = { silenceMs: 60_000, bytes: 16 * 1024 * 1024 };
+
+/**
+ * One request to a FastCGI application, on a connection of its own.
+ *
+ * The connection occupies a process of the application, so it does not wait for the client: the response is buffered. Nor
+ * does it end with the response, because PHP aborts a script that prints to a closed connection.
+ */
 export class FastCgiStream implements UpstreamStream, ConnectionHandler, BackendConnection {
   rosterIndex = -1;
   readonly namespace: string | undefined;
@@ -69,6 +77,15 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   #connection: Connection | undefined;
   readonly #limits: ConnectLimits;
   #isConnected = false;
+  readonly #buffer: ResponseBuffer;
+  /** The handler has not finished with the last chunk that it was given. */
+  #isHeldUp = false;
+  #isPaused = false;
+  /** All of the response has been read. */
+  #isComplete = false;
+  #discardedBytes = 0;
+  /** Runs while the script goes on after its response. */
+  #silence: NodeJS.Timeout | undefined;
 
   constructor(
     options: FastCgiOptions,
@@ -80,6 +97,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.endpoint = options.endpoint;
     this.#request = new CgiRequest(request, options.settings);
     this.#response = new CgiResponse(request.head.method);
+    this.#buffer = new ResponseBuffer(request.namespace);
     this.#handler = handler;
     this.namespace = request.namespace;
     this.#limits = { connectLimitMs: request.connectLimitMs, timeoutMs: request.timeoutMs };
@@ -93,7 +111,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {
-    if (!this.#handler || this.#request.refusal !== undefined) return WRITTEN;
+    if (!this.#handler || this.#isComplete || this.#request.refusal !== undefined) return WRITTEN;
     const bytes = this.#request.encode(chunk);
     if (bytes.length === 0) {
       if (this.#request.isCollected) this.#connection ??= this.#connect();
@@ -122,7 +140,9 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   }
 
   resume(): void {
-    this.#connection?.resume();
+    if (!this.#isHeldUp) return;
+    this.#isHeldUp = false;
+    this.#flush();
   }
 
   tunnelEnd(): undefined {
@@ -134,15 +154,24 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   }
 
   abort(): void {
-    backendConnections.delete(this);
     this.#handler = undefined;
+    this.#buffer.release();
+    // A script whose response is complete runs to its end, whatever its client does.
+    if (!this.#silence) this.#disconnect();
+  }
+
+  #disconnect(): void {
+    backendConnections.delete(this);
+    clearTimeout(this.#silence);
+    this.#silence = undefined;
     this.#connection?.destroy();
     this.#request.release();
-    this.#onOver();
+    if (!this.#handler) this.#onOver();
   }
 
   fail(failure: UpstreamFailure): void {
     const handler = this.#handler;
+    this.#disconnect();
     this.abort();
     handler?.onUpstreamFailure(failure);
   }
@@ -154,8 +183,12 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
     this.#connection?.readInto(READ_BUFFER);
-    this.resume();
-    if (this.#handler && this.#request.isCollected && this.#write(this.#request.encodeHeld(true)) === WRITTEN)
+    this.#connection?.resume();
+    if (
+      this.#handler &&
+      this.#request.isCollected &&
+      this.#write(this.#request.encodeCollected()) === WRITTEN
+    )
       this.onDrain();
   }
 
@@ -166,10 +199,12 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   onRead(buffer: Buffer, length: number): void {
     try {
       const part = this.#response.read(buffer.subarray(0, length));
-      if (part) this.#deliver(part);
+      if (this.#isComplete) this.#discard(length);
+      else if (part) this.#onPart(part);
     } catch (error) {
       if (!(error instanceof BadResponse)) throw error;
-      this.fail({ kind: 'protocol', detail: error.message });
+      if (this.#isComplete) this.#disconnect();
+      else this.fail({ kind: 'protocol', cause: 'fastcgi-invalid-response', detail: error.message });
     }
   }
 
@@ -187,7 +222,8 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     const detail = error?.code ?? 'the backend closed the connection';
     if (this.#isConnected) {
       this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
-      this.fail({ kind: this.#response.isBegun ? 'truncated' : 'early', detail });
+      if (this.#isComplete) this.#disconnect();
+      else this.fail({ kind: this.#response.isBegun ? 'truncated' : 'early', detail });
       return;
     }
     const { reachability, tls } = this.#options;
@@ -209,92 +245,73 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     if (refusal === undefined) return;
     // The handler is never called back from within its own call.
     queueMicrotask(() => {
-      this.#deliver({ ...gatewayResponse(refusal), isLast: true });
+      if (!this.#handler) return;
+      reportCause(refusal, this.#request.sender?.context);
+      this.#onPart({ ...gatewayResponse(statusOfCause(refusal)), isLast: true });
     });
   }
 
-  #deliver({ head, body, isLast }: ResponsePart): void {
+  #onPart({ head, body, isLast }: ResponsePart): void {
+    if (isLast) this.#onComplete();
+    if (this.#isHeldUp) this.#buffer.push(body);
+    else if (head || isLast || body.length > 0) this.#deliver(head, body);
+    this.#pace();
+  }
+
+  #flush(): void {
+    while (this.#handler && !this.#isHeldUp && (!this.#buffer.isEmpty || this.#isComplete))
+      this.#deliver(undefined, this.#buffer.shift());
+    this.#pace();
+  }
+
+  #deliver(head: ResponseHead | undefined, body: Buffer): void {
     const handler = this.#handler;
-    if (!handler || (!head && !isLast && body.length === 0)) return;
+    if (!handler) return;
+    const isLast = this.#isComplete && this.#buffer.isEmpty;
     if (isLast) this.abort();
     const chunk = new BodyChunk().set(body, 0, body.length, isLast);
     const outcome = head ? handler.onUpstreamHead(head, chunk) : handler.onUpstreamData(chunk);
-    if (outcome === PENDING) this.#connection?.pause();
-    else if (outcome === FAILED) this.abort();
+    this.#isHeldUp = outcome === PENDING;
+    if (outcome === FAILED) this.abort();
+  }
+
+  /** Without room in the buffer, the application waits for the client. */
+  #pace(): void {
+    if (!this.#handler || this.#isComplete) return;
+    const isFull = this.#isHeldUp && !this.#buffer.hasRoom;
+    if (isFull === this.#isPaused) return;
+    this.#isPaused = isFull;
+    if (isFull) this.#connection?.pause();
+    else this.#connection?.resume();
+  }
+
+  #onComplete(): void {
+    this.#isComplete = true;
+    if (this.#response.isOver || !this.#isConnected) {
+      this.#disconnect();
+      return;
+    }
+    // The application would wait for the rest of the upload.
+    if (!this.#request.isEnded) this.#connection?.end();
+    this.#silence = setTimeout(() => {
+      this.#abandonScript('it was silent');
+    }, AFTERWARDS.silenceMs).unref();
+  }
+
+  #discard(length: number): void {
+    this.#discardedBytes += length;
+    if (this.#response.isOver) this.#disconnect();
+    else if (this.#discardedBytes > AFTERWARDS.bytes) this.#abandonScript('it kept printing');
+    else this.#silence?.refresh();
+  }
+
+  #abandonScript(detail: string): void {
+    reportCause('fastcgi-script-abandoned', undefined, detail);
+    this.#disconnect();
   }
 
   #count(cell: number, by: number): void {
     const { counters } = this.#options;
     counters[cell] = (counters[cell] ?? 0) + by;
-  }
-}
-
-const MAX_HELD_BYTES = 16 * 1024 * 1024;
-
-/**
- * Encodes a request as records. CGI needs the body length up front, so a body of unknown length is buffered until it
- * ends and a connection is open.
- */
-class CgiRequest {
-  readonly #head: PlainRequestHead;
-  readonly #sender: RequestSender | undefined;
-  readonly #settings: FastCgi;
-  /** Undefined once the head is written. */
-  #held: BodyStore | undefined;
-  /** Counts a held body from when it is encoded until the connection has sent it. */
-  readonly #unsent: MemoryLease;
-  #isOverBudget = false;
-  /** A body of unknown length has ended. */
-  isCollected = false;
-
-  constructor({ head, sender }: OutboundRequest, settings: FastCgi) {
-    this.#head = PlainRequestHead.of(head);
-    this.#sender = sender;
-    this.#settings = settings;
-    this.#held = new BodyStore('request-body', sender?.rule?.namespace);
-    this.#unsent = new MemoryLease('request-body', sender?.rule?.namespace);
-  }
-
-  /** The status for a body of unknown length that cannot be buffered. Undefined while it can be. */
-  get refusal(): number | undefined {
-    if ((this.#held?.bytes ?? 0) > MAX_HELD_BYTES) return 411;
-    return this.#isOverBudget ? 503 : undefined;
-  }
-
-  /** Returns the memory to the budget. */
-  release(): void {
-    this.#held?.release();
-    this.#unsent.release();
-  }
-
-  /** Returns the records that can be sent with this chunk, in a new buffer. */
-  encode(chunk: BodyChunk): Buffer {
-    const [head, held] = [this.#head, this.#held];
-    if (!held) return encodeBody(chunk.view(), chunk.last);
-    const isGranted = held.add(chunk);
-    if (head.contentLength >= 0) return this.encodeHeld(chunk.last);
-    this.#isOverBudget = !isGranted && !chunk.last;
-    this.isCollected = chunk.last;
-    return Buffer.alloc(0);
-  }
-
-  /** A collected body that has not been encoded. */
-  collectedBody(): Buffer | undefined {
-    return this.isCollected ? this.#held?.join() : undefined;
-  }
-
-  /** Returns the records of the head and of the body so far. */
-  encodeHeld(isLast: boolean): Buffer {
-    const [head, held] = [this.#head, this.#held];
-    if (!held) throw new Error('the FastCGI request has already begun');
-    if (this.isCollected) {
-      this.#unsent.force(held.bytes);
-      head.contentLength = held.bytes;
-    }
-    this.#held = undefined;
-    const variables = cgiVariables(head, this.#sender, this.#settings);
-    const body = held.join();
-    held.release();
-    return Buffer.concat([encodeBeginning(variables), encodeBody(body, isLast)]);
   }
 }

@@ -26,9 +26,9 @@ export function encodeBeginning(variables: ReadonlyMap<string, string>): Buffer 
   return Buffer.concat([...recordsOf(BEGIN_REQUEST, RESPONDER), ...pairs, headerOf(PARAMS, 0)]);
 }
 
-/** A copy of a part of the body, with its framing. */
-export function encodeBody(bytes: Buffer, isLast: boolean): Buffer {
-  return Buffer.concat([...recordsOf(STDIN, bytes), ...(isLast ? [headerOf(STDIN, 0)] : [])]);
+/** A copy of a part of the body, with its framing, after the bytes of `before`. */
+export function encodeBody(bytes: Buffer, isLast: boolean, ...before: readonly Buffer[]): Buffer {
+  return Buffer.concat([...before, ...recordsOf(STDIN, bytes), ...(isLast ? [headerOf(STDIN, 0)] : [])]);
 }
 
 /** Returns no records for empty input, because an empty record would end its stream. */

@@ -70,6 +70,7 @@ export class RuleCompiler {
       backendRequestMs: timeouts.backendRequestMs ?? 0,
       awaitHeadMs: awaitHeadMsOf(timeouts, policy),
       sendTimeoutMs: timeouts.sendMs,
+      buffersRequests: rule.buffersRequests,
       route: route.key,
       namespace: route.namespace,
       index: rule.index,

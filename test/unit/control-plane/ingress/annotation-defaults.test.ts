@@ -56,7 +56,6 @@ const DEFAULTS: readonly (readonly [context: Annotations, defaults: Annotations]
       'proxy-read-timeout': '60',
       'proxy-redirect-from': 'off',
       'proxy-redirect-to': 'off',
-      'proxy-request-buffering': 'on',
       'proxy-send-timeout': '60',
       'relative-redirects': 'false',
       'service-upstream': 'false',
@@ -133,6 +132,7 @@ const DEFAULTS: readonly (readonly [context: Annotations, defaults: Annotations]
 
 /** The manual lists these differences. */
 const DIFFERENT = [
+  'proxy-request-buffering',
   'proxy-body-size',
   'preserve-trailing-slash',
   'auth-tls-verify-depth',
@@ -211,6 +211,13 @@ describe('an omitted ingress-nginx annotation', () => {
       });
     }
   }
+
+  it('streams request bodies unless proxy-request-buffering is on', () => {
+    const buffers = (annotations: Record<string, string>): boolean =>
+      JSON.stringify(servedWith(annotations)).includes('"buffersRequests":true');
+    const values = ['on', 'off'].map((value) => buffers({ 'proxy-request-buffering': value }));
+    expect([...values, buffers({})]).to.deep.equal([true, false, false]);
+  });
 
   it("yields to the retries of the Service's policy", () => {
     const spec = { targetRefs: [{ kind: 'Service', name: 'app' }], backends: { retry: { attempts: 5 } } };

@@ -22,7 +22,6 @@ const NAMES = [
   'proxy-buffers-number',
   'proxy-busy-buffers-size',
   'proxy-max-temp-file-size',
-  'proxy-request-buffering',
   'use-port-in-redirects',
 ];
 

@@ -13,7 +13,7 @@ import { readBlockedHeaders, readCors, readHeaders } from './headers.js';
 import { readDefaultBackend, readHosts, readTlsPassthrough } from './hosts.js';
 import { readLimits } from './limits.js';
 import { readMirror } from './mirror.js';
-import { readKeepAlive, readNextUpstream, readTimeouts } from './proxying.js';
+import { readKeepAlive, readNextUpstream, readRequestBuffering, readTimeouts } from './proxying.js';
 import { readHttpsRedirect, readRedirects } from './redirects.js';
 import { readLocationRewrites, readRewrite } from './rewrite.js';
 import { readSnippets } from './snippets.js';
@@ -47,7 +47,7 @@ export const NGINX_DIALECT: Dialect = {
     readMirror,
     readNextUpstream,
     readLocationRewrites,
-
+    readRequestBuffering,
     readTelemetry,
     readTimeouts,
     readTlsPassthrough,

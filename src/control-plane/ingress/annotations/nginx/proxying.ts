@@ -72,3 +72,8 @@ export function readKeepAlive(annotations: AnnotationReader): IngressFeatures {
   const closes = connection === undefined ? isOld : connection === 'close';
   return closes ? { traffic: { backends: { keepAlive: false } } } : {};
 }
+
+/** `proxy-request-buffering`. Unlike in ingress-nginx, it is off by default. */
+export function readRequestBuffering(annotations: AnnotationReader): IngressFeatures {
+  return annotations.text('proxy-request-buffering')?.toLowerCase() === 'on' ? { buffersRequests: true } : {};
+}

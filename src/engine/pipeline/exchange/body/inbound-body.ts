@@ -2,9 +2,11 @@ import { BodyStore } from './body-store.js';
 import type { RequestBodyTap } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import { BodyChunk } from './body-chunk.js';
+import { mayBuffer } from './buffering.js';
 
 interface Collection {
-  readonly limit: number;
+  /** Undefined: as much as may be buffered. */
+  readonly limit: number | undefined;
   readonly done: (body: Buffer | undefined, start?: Buffer) => void;
 }
 
@@ -115,7 +117,7 @@ export class InboundBody {
   }
 
   /** Returns true if more of the body must be read. */
-  collect(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): boolean {
+  collect(limit: Collection['limit'], done: Collection['done']): boolean {
     this.detach();
     this.#collection = { limit, done };
     this.#checkCollection();
@@ -145,7 +147,10 @@ export class InboundBody {
   #checkCollection(isOverBudget = false): void {
     const collection = this.#collection;
     if (!collection) return;
-    const isTooLarge = this.bytes > collection.limit || isOverBudget;
+    const { limit } = collection;
+    const fits =
+      limit === undefined ? mayBuffer(this.bytes, this.#owner.rule?.namespace) : this.bytes <= limit;
+    const isTooLarge = !fits || isOverBudget;
     if (!isTooLarge && !this.done) return;
     this.#collection = undefined;
     const received = this.#store?.join() ?? EMPTY;

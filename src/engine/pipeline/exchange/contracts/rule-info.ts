@@ -11,6 +11,8 @@ export interface RuleInfo {
   readonly index: number;
   readonly name: string | undefined;
   readonly isUnlogged?: boolean | undefined;
+  /** See `HttpRule.buffersRequests`. */
+  readonly buffersRequests?: boolean | undefined;
   /** See `HttpTimeouts.sendMs`. */
   readonly sendTimeoutMs?: number | undefined;
 }

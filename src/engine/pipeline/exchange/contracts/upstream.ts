@@ -199,6 +199,8 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly callRetry?: RetryPolicy | undefined;
   /** Whether its endpoints speak HTTP/2, as gRPC requires. */
   readonly isHttp2?: boolean;
+  /** Whether its endpoints speak FastCGI, where each connection occupies a process. */
+  readonly isFastCgi?: boolean;
   /** Whether requests need a slot of the backend's concurrency limit. */
   readonly hasQueue?: boolean;
   /** `endpointCount` without the endpoints that health checks or ejection have removed. */

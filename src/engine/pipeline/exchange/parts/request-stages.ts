@@ -129,6 +129,8 @@ export class RequestStages {
   checkBodySize(): boolean {
     const maxBytes = this.#maxBodyBytes;
     if (maxBytes < 0) return true;
+    // Whoever has collected the body may have ended the exchange, which releases its request.
+    if (this.#exchange.closed) return false;
     if (this.#exchange.request.contentLength <= maxBytes && this.#exchange.body.bytes <= maxBytes)
       return true;
     this.#refuseBody();

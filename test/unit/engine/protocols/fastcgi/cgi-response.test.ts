@@ -39,7 +39,25 @@ describe('the response of a FastCGI application', () => {
     expect(read('Status: 304\n\nabc')?.body).to.have.length(0);
   });
 
+  for (const [what, head] of Object.entries({
+    'no headers': '',
+    'a name without a colon': 'Oops\r\n',
+    'an empty Content-Length': 'Content-Length:\r\n',
+  }))
+    it(`is served with ${what}`, () => {
+      const part = read(`${head}\r\nab\n\ncd`)!;
+      const { status, fields, contentLength } = part.head!;
+      expect([status, contentLength, part.body.toString()]).to.deep.equal([200, -1, 'ab\n\ncd']);
+      expect([fields.has('oops'), fields.has('content-length')]).to.deep.equal([false, false]);
+    });
+
+  it('has one Content-Length of several equal ones', () => {
+    const { fields } = read('Content-Length: 2\nContent-Length: 2\n\nab')!.head!;
+    expect(fields.getAll('content-length')).to.deep.equal(['2']);
+  });
+
   for (const [what, bytes] of Object.entries({
+    'a status line': output('HTTP/1.1 404 Not Found\n\n'),
     HTTP: Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n'),
     'an unknown record': record(11, ''),
     'a head without an end': output('X-A: 1\n'),

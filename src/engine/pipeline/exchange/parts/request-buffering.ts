@@ -1,0 +1,37 @@
+/** Reads a request body before the backend gets the request, so that a slow client occupies no process of the backend. */
+import { mayBuffer } from '../body/buffering.js';
+import { PlainRequestHead } from '../message/heads.js';
+import { isGrpc } from '../responses/grpc-response.js';
+import type { ExchangeState } from './exchange-state.js';
+import type { RequestStages } from './request-stages.js';
+
+interface BufferedExchange extends ExchangeState {
+  readonly response: { readonly responded: boolean };
+  readonly fetch: { begin(): void };
+}
+
+export function buffersRequest({ rule, backend, request, attempts }: ExchangeState): boolean {
+  if (rule?.buffersRequests !== true && backend?.upstream?.isFastCgi !== true) return false;
+  if (attempts > 0 || request.upgrade !== '' || isGrpc(request)) return false;
+  return mayBuffer(request.contentLength, rule?.namespace);
+}
+
+/** The fetch begins when the body is complete, or when there is no room for more of it. */
+export function fetchAfterBody(exchange: BufferedExchange, stages: RequestStages): void {
+  const { body } = exchange;
+  const isWaiting = body.collect(undefined, (whole, start) => {
+    const hasClientLeft = !whole && !start;
+    if (hasClientLeft || exchange.closed || exchange.response.responded || !stages.checkBodySize()) return;
+    if (whole && exchange.request.contentLength < 0 && !body.trailers) announceLength(exchange, whole.length);
+    exchange.fetch.begin();
+  });
+  if (isWaiting) exchange.resumeBody();
+}
+
+/** As behind nginx, a backend that cannot read a chunked body gets one with a length. */
+function announceLength(exchange: ExchangeState, length: number): void {
+  const head = PlainRequestHead.of(exchange.request);
+  head.contentLength = length;
+  head.fields.set('content-length', String(length));
+  exchange.request = head;
+}

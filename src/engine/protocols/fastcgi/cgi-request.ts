@@ -1,0 +1,84 @@
+import type { FastCgi } from '../../../shared/ir/upstream.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
+import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
+import type { OutboundRequest, RequestSender } from '../../pipeline/exchange/contracts/upstream.js';
+import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
+import { cgiVariables } from './cgi-variables.js';
+import { encodeBeginning, encodeBody } from './records.js';
+
+const MAX_HELD_BYTES = 16 * 1024 * 1024;
+
+/**
+ * Encodes a request as records. CGI needs the body length up front, so a body of unknown length is buffered until it
+ * ends and a connection is open.
+ */
+export class CgiRequest {
+  readonly sender: RequestSender | undefined;
+  /** The whole body has been given. */
+  isEnded = false;
+  /** A body of unknown length has ended. */
+  isCollected = false;
+  readonly #head: PlainRequestHead;
+  readonly #settings: FastCgi;
+  /** Undefined once the head is written. */
+  #held: BodyStore | undefined;
+  /** Counts the first records from when they are encoded until the connection has sent them. */
+  readonly #unsent: MemoryLease;
+  #isOverBudget = false;
+
+  constructor({ head, sender }: OutboundRequest, settings: FastCgi) {
+    this.sender = sender;
+    this.#head = PlainRequestHead.of(head);
+    this.#settings = settings;
+    this.#held = new BodyStore('request-body', sender?.rule?.namespace);
+    this.#unsent = new MemoryLease('request-body', sender?.rule?.namespace);
+  }
+
+  /** Why a body of unknown length cannot be buffered. Undefined while it can be. */
+  get refusal(): 'fastcgi-length-required' | 'fastcgi-memory-budget' | undefined {
+    if ((this.#held?.bytes ?? 0) > MAX_HELD_BYTES) return 'fastcgi-length-required';
+    return this.#isOverBudget ? 'fastcgi-memory-budget' : undefined;
+  }
+
+  /** Returns the memory to the budget. */
+  release(): void {
+    this.#held?.release();
+    this.#unsent.release();
+  }
+
+  /** Returns the records that can be sent with this chunk, in a new buffer. */
+  encode(chunk: BodyChunk): Buffer {
+    const held = this.#held;
+    this.isEnded = chunk.last;
+    if (!held) return encodeBody(chunk.view(), chunk.last);
+    if (this.#head.contentLength >= 0) return this.#encodeFirst(chunk.view());
+    this.#isOverBudget = !held.add(chunk) && !chunk.last;
+    this.isCollected = chunk.last;
+    return Buffer.alloc(0);
+  }
+
+  /** A collected body that has not been encoded. */
+  collectedBody(): Buffer | undefined {
+    return this.isCollected ? this.#held?.join() : undefined;
+  }
+
+  /** Returns the records of the head and of the collected body. */
+  encodeCollected(): Buffer {
+    const body = this.collectedBody();
+    if (!body) throw new Error('the FastCGI request has no collected body');
+    this.#head.contentLength = body.length;
+    return this.#encodeFirst(body);
+  }
+
+  #encodeFirst(body: Buffer): Buffer {
+    this.#held?.release();
+    this.#held = undefined;
+    this.#unsent.force(body.length);
+    return encodeBody(
+      body,
+      this.isEnded,
+      encodeBeginning(cgiVariables(this.#head, this.sender, this.#settings)),
+    );
+  }
+}
