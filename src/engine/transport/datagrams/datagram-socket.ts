@@ -4,6 +4,11 @@ import type { TransportError } from '../transport-error.js';
 export interface DatagramPeer {
   readonly address: string;
   readonly port: number;
+  /**
+   * The address that the peer sent to, which is also the source of replies. Only the epoll transport knows it, and only a
+   * socket that is bound to all addresses needs it.
+   */
+  readonly localAddress?: string | undefined;
 }
 
 export interface DatagramHandler {

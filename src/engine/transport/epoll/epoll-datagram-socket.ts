@@ -7,15 +7,21 @@ import {
 } from '../datagrams/datagram-socket.js';
 import { ListenError, toSystemError } from '../transport-faults.js';
 import type { TransportError } from '../transport.js';
+import { isUnspecified } from '../unspecified-address.js';
+import { decodePacketInfo, encodePacketInfo } from './packet-info.js';
 import { EPOLLIN, type Reactor, type Watcher } from './reactor.js';
 import { ReadAllowance } from './read-allowance.js';
 import { ADDRESS_BYTES, decodeAddress, encodeAddress } from './socket-addresses.js';
 import { boundSocket, connectedSocket } from './sockets.js';
-import { SOCK_DGRAM, WOULD_BLOCK } from './system-calls.js';
+import { CONTROL_BYTES, SOCK_DGRAM, WOULD_BLOCK } from './system-calls.js';
 
 const readBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 const sender = Buffer.alloc(ADDRESS_BYTES);
-const encoded = new WeakMap<DatagramPeer, Buffer | undefined>();
+const packetInfo = Buffer.alloc(CONTROL_BYTES);
+const encoded = new WeakMap<
+  DatagramPeer,
+  { readonly to: Buffer | undefined; readonly from: Buffer | undefined }
+>();
 
 /** A UDP socket of the epoll transport. The only queue is the kernel's. */
 export class EpollDatagramSocket implements DatagramSocket, Watcher {
@@ -25,6 +31,7 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
   readonly #allowance = new ReadAllowance();
   #fd = -1;
   #canSegment = true;
+  #learnsLocalAddress = false;
   #segmentSize = 0;
   #peer: DatagramPeer | undefined = undefined;
 
@@ -35,7 +42,12 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
 
   bind(local: DatagramPeer, reusePort: boolean): Promise<void> {
     const fault = this.#attach(boundSocket(this.#reactor, SOCK_DGRAM, local, reusePort));
-    if (fault === undefined) return Promise.resolve();
+    if (fault === undefined) {
+      const option = local.address.includes(':') ? 'IPV6_RECVPKTINFO' : 'IP_PKTINFO';
+      this.#learnsLocalAddress =
+        isUnspecified(local.address) && this.#reactor.system.setOption(this.#fd, option, 1) === 0;
+      return Promise.resolve();
+    }
     return Promise.reject(
       new ListenError(fault.code, `bind ${local.address} port ${local.port}: ${fault.message}`),
     );
@@ -77,9 +89,18 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
 
   #sendTo(bytes: Buffer, peer: DatagramPeer): number {
     const { system } = this.#reactor;
-    let address = encoded.get(peer);
-    if (address === undefined) encoded.set(peer, (address = encodeAddress(system, peer)));
-    return address === undefined ? 0 : system.sendTo(this.#fd, bytes, address);
+    let route = encoded.get(peer);
+    if (!route) {
+      const from = peer.localAddress === undefined ? undefined : encodePacketInfo(system, peer.localAddress);
+      encoded.set(peer, (route = { to: encodeAddress(system, peer), from }));
+    }
+    if (!route.to) return 0;
+    if (route.from) {
+      const status = system.sendMessage(this.#fd, bytes, route.to, route.from);
+      if (status >= 0 || status === WOULD_BLOCK) return status;
+      // A broadcast or multicast address cannot be a source.
+    }
+    return system.sendTo(this.#fd, bytes, route.to);
   }
 
   close(): Promise<void> {
@@ -93,16 +114,28 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
     const peer = this.#peer;
     const allowed = this.#allowance.take(this.#reactor.round);
     for (let reads = 0; reads < allowed && this.#fd >= 0; reads++) {
-      const length = peer
-        ? system.receive(this.#fd, readBuffer)
-        : system.receiveFrom(this.#fd, readBuffer, sender);
+      const length = peer ? system.receive(this.#fd, readBuffer) : this.#receiveFrom();
       if (length < 0) {
         if (length === WOULD_BLOCK) this.#allowance.emptied(reads);
         else this.#handler.onFault(toSystemError(length));
         return;
       }
-      this.#handler.onDatagram(readBuffer.subarray(0, length), peer ?? decodeAddress(system, sender));
+      this.#handler.onDatagram(readBuffer.subarray(0, length), peer ?? this.#sender());
     }
+  }
+
+  #receiveFrom(): number {
+    const { system } = this.#reactor;
+    return this.#learnsLocalAddress
+      ? system.receiveMessage(this.#fd, readBuffer, sender, packetInfo)
+      : system.receiveFrom(this.#fd, readBuffer, sender);
+  }
+
+  #sender(): DatagramPeer {
+    const { system } = this.#reactor;
+    const peer = decodeAddress(system, sender);
+    if (!this.#learnsLocalAddress) return peer;
+    return { address: peer.address, port: peer.port, localAddress: decodePacketInfo(system, packetInfo) };
   }
 
   #attach(fd: number): TransportError | undefined {

@@ -34,6 +34,8 @@ const OPTIONS = {
   TCP_DEFER_ACCEPT: [6, 9],
   TCP_INFO: [6, 11],
   TCP_NOTSENT_LOWAT: [6, 25],
+  IP_PKTINFO: [0, 8],
+  IPV6_RECVPKTINFO: [41, 49],
   UDP_SEGMENT: [17, 103],
   IPV6_V6ONLY: [41, 26],
 } as const;
@@ -51,6 +53,22 @@ const NI_NUMERICHOST = 1;
 const IPV6_BYTES = 16;
 /** An IPv6 address as text, with the name of an interface. */
 const HOST_BYTES = 80;
+
+/** Room for the one control message of a datagram. */
+export const CONTROL_BYTES = 40;
+/** The offsets of a `msghdr`, followed by its one `iovec`, its address and its control message. */
+const MESSAGE = {
+  name: 0,
+  nameLength: 8,
+  vectors: 16,
+  vectorCount: 24,
+  control: 32,
+  controlLength: 40,
+  data: 56,
+  dataLength: 64,
+  nameBytes: 72,
+  controlBytes: 104,
+} as const;
 
 /** The maximum number of buffers in one `sendAll`. */
 export const MAX_VECTORS = 64;
@@ -79,6 +97,8 @@ const PROTOTYPES = {
   // Linux moves less than 2 GiB in a call, so the counts fit.
   recv: 'int recv(int, void *, size_t, int)',
   recvfrom: 'int recvfrom(int, void *, size_t, int, void *, void *)',
+  recvmsg: 'int recvmsg(int, uintptr_t, int)',
+  sendmsg: 'int sendmsg(int, uintptr_t, int)',
   send: 'int send(int, void *, size_t, int)',
   sendAt: 'int send(int, uintptr_t, size_t, int)',
   sendto: 'int sendto(int, void *, size_t, int, void *, uint32_t)',
@@ -127,6 +147,11 @@ export function hasEpoll(): boolean {
   return process.platform === 'linux' && (process.arch === 'x64' || process.arch === 'arm64');
 }
 
+/** Writes a pointer or a size. Its two highest bytes stay 0. */
+function writeWord(target: Buffer, at: number, value: number): void {
+  target.writeUIntLE(value, at, 6);
+}
+
 export class SystemCalls {
   readonly #koffi: typeof Koffi;
   readonly #c: Library;
@@ -136,6 +161,7 @@ export class SystemCalls {
   readonly #event: Pinned<Int32Array>;
   /** A 64-bit file offset, low word first. */
   readonly #offset: Pinned<Uint32Array>;
+  readonly #message: Pinned<Buffer>;
   readonly #vectors = new BigUint64Array(2 * MAX_VECTORS);
   /** The buffer whose address was read last, usually that of a batch. */
   #addressed: Pinned<Buffer> | undefined = undefined;
@@ -148,6 +174,7 @@ export class SystemCalls {
     this.#length = this.pin(new Uint32Array(1));
     this.#option = this.pin(new Int32Array(2));
     this.#offset = this.pin(new Uint32Array(2));
+    this.#message = this.pin(Buffer.alloc(MESSAGE.controlBytes + CONTROL_BYTES));
     this.#event = this.pin(new Int32Array(EVENT_WORDS));
   }
 
@@ -211,6 +238,20 @@ export class SystemCalls {
 
   receiveFrom(fd: number, buffer: Buffer, peer: Buffer): number {
     return this.#result(this.#c.recvfrom(fd, buffer, buffer.length, 0, peer, this.#lengthOf(peer)));
+  }
+
+  /** Like `receiveFrom`. `control` is filled with the datagram's control message, or with zeros. */
+  receiveMessage(fd: number, buffer: Buffer, peer: Buffer, control: Buffer): number {
+    const { view } = this.#message;
+    control.fill(0);
+    const length = this.#result(this.#c.recvmsg(fd, this.#messageOf(buffer, peer, control), 0));
+    view.copy(peer, 0, MESSAGE.nameBytes);
+    view.copy(control, 0, MESSAGE.controlBytes);
+    return length;
+  }
+
+  sendMessage(fd: number, bytes: Buffer, peer: Buffer, control: Buffer): number {
+    return this.#result(this.#c.sendmsg(fd, this.#messageOf(bytes, peer, control), MSG_NOSIGNAL));
   }
 
   send(fd: number, bytes: Buffer): number {
@@ -332,6 +373,22 @@ export class SystemCalls {
     view[0] = events;
     view[EVENT_WORDS - 2] = fd;
     view[EVENT_WORDS - 1] = serial;
+    return address;
+  }
+
+  #messageOf(data: Buffer, peer: Buffer, control: Buffer): number {
+    const { view, address } = this.#message;
+    // These throw if they do not fit.
+    view.set(peer, MESSAGE.nameBytes);
+    view.set(control, MESSAGE.controlBytes);
+    writeWord(view, MESSAGE.name, address + MESSAGE.nameBytes);
+    writeWord(view, MESSAGE.nameLength, peer.length);
+    writeWord(view, MESSAGE.vectors, address + MESSAGE.data);
+    writeWord(view, MESSAGE.vectorCount, 1);
+    writeWord(view, MESSAGE.control, address + MESSAGE.controlBytes);
+    writeWord(view, MESSAGE.controlLength, control.length);
+    writeWord(view, MESSAGE.data, this.addressOf(data, 0, data.length));
+    writeWord(view, MESSAGE.dataLength, data.length);
     return address;
   }
 

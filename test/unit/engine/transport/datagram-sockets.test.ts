@@ -65,6 +65,29 @@ for (const name of TRANSPORT_NAMES) {
       });
     }
 
+    if (name === 'epoll')
+      for (const everywhere of ['0.0.0.0', '::'])
+        it(`replies from the address that was asked, when bound to ${everywhere}`, async () => {
+          const port = await freePort();
+          const bound: DatagramSocket = socketOf(
+            Object.assign(server, {
+              onDatagram: (bytes: Buffer, from: DatagramPeer) => {
+                bound.sendTo(bytes, from);
+              },
+            }),
+          );
+          await bound.bind({ address: everywhere, port }, false);
+          const asking = socketOf(client);
+          await asking.bind({ address: '127.0.0.1', port: 0 }, false);
+          const addresses = ['127.0.0.5', '127.0.0.6', '127.0.0.1'];
+          for (const [size, address] of addresses.entries())
+            asking.sendTo(Buffer.alloc(size), { address, port });
+          await until(() => client.datagrams.length === addresses.length);
+          expect(client.datagrams.map(({ bytes, from }) => [bytes.length, from.address])).to.deep.equal([
+            ...addresses.entries(),
+          ]);
+        });
+
     it('reports that nobody listens, and nothing once it is closed', async () => {
       const port = await freePort();
       const connected = socketOf(client);
