@@ -2,6 +2,41 @@ import type { CauseTable } from './cause.js';
 
 /** Why a UDP session or a FastCGI request ends. */
 export const UDP_FASTCGI_CAUSES = {
+  'udp-idle-timeout': {
+    text: 'the UDP session was idle',
+    fix: 'If replies come later than this, raise `udp_idle_timeout`.',
+    isRoutine: true,
+  },
+  'udp-route-changed': {
+    text: 'the listener, backend or endpoint of the UDP session was removed',
+    fix: "Nothing is needed. The client's next datagram starts a new session.",
+    isRoutine: true,
+  },
+  'udp-session-recycled': {
+    text: 'a UDP session that already had its reply made room for a new one',
+    fix: 'If a query can get several replies, raise `udp_sessions_limit`.',
+    isRoutine: true,
+  },
+  'udp-session-evicted': {
+    text: 'a quiet UDP session that may still get replies made room for a new one',
+    fix: 'Raise `udp_sessions_limit`, unless the protocol has no replies.',
+  },
+  'udp-sessions-limit': {
+    text: 'all UDP sessions are busy, so the datagram of a new client was dropped',
+    fix: 'Raise `udp_sessions_limit`.',
+  },
+  'udp-no-endpoint': {
+    text: 'the UDP listener has no route or no ready endpoint, so the datagram was dropped',
+    fix: 'Check the status of the UDPRoute and the endpoints of its Service.',
+  },
+  'udp-endpoint-unreachable': {
+    text: 'the UDP port of the endpoint is closed or unreachable',
+    fix: "Check the Service's `targetPort`, and that the pod listens on it.",
+  },
+  'udp-no-socket': {
+    text: 'the gateway has no socket left for a UDP session',
+    fix: 'Raise the limit of open files, or lower `udp_sessions_limit`.',
+  },
   'fastcgi-invalid-response': {
     status: 502,
     error: 'http_protocol_error',

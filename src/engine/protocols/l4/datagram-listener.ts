@@ -2,12 +2,13 @@
  * The UDP relay.
  *
  * It forwards the datagrams that arrive at a listener's socket to an endpoint, and returns the replies from
- * the address and port that the client sent to. A client's address and port define a session, which stays
- * with its endpoint.
+ * the address and port that the client sent to. A client's address and port, with the address that it sent to,
+ * define a session, which stays with its endpoint.
  *
  * Each worker has its own socket (`reusePort`). The kernel selects the socket by a hash of both addresses and
  * ports, so the datagrams of a client reach the same worker while the set of workers is unchanged.
  */
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import { isUnavailable } from '../../pipeline/exchange/contracts/upstream.js';
 import type { Listener, ListenerSettings } from '../../../shared/ir/listener.js';
 import type {
@@ -17,15 +18,10 @@ import type {
 } from '../../transport/datagrams/datagram-socket.js';
 import { RECEIVED, SENT } from '../../transport/forwarder.js';
 import type { TransportError } from '../../transport/transport.js';
+import { EvictionOrder } from './datagram-eviction.js';
 import { DatagramSession } from './datagram-session.js';
 import type { RelayServices } from './relay-services.js';
 import type { StreamDestination } from './stream-destination.js';
-
-/**
- * The maximum number of busy sessions skipped in the search for an idle one, so that its cost does not grow with their
- * number.
- */
-const SECOND_CHANCES = 64;
 
 /** The current configuration of a listener. */
 export interface DatagramRuntime {
@@ -48,10 +44,8 @@ export class DatagramListener implements DatagramHandler {
   readonly #services: DatagramServices;
   readonly #socket: DatagramSocket;
   readonly #bytes: Float64Array;
-  /** Ordered by the time of their last check, oldest first. */
   readonly #sessions = new Map<string, DatagramSession>();
-  /** The number of datagrams from all clients. */
-  #datagrams = 0;
+  readonly #order = new EvictionOrder<DatagramSession>();
 
   private constructor(listener: string, services: DatagramServices) {
     this.#listener = listener;
@@ -69,19 +63,19 @@ export class DatagramListener implements DatagramHandler {
 
   /** Also ends the sessions, because their replies cannot be delivered without the socket. */
   close(): Promise<void> {
-    for (const session of [...this.#sessions.values()]) session.end();
+    for (const session of [...this.#sessions.values()]) session.end('udp-route-changed');
     return this.#socket.close();
   }
 
   onDatagram(datagram: Buffer, client: DatagramPeer): void {
     const runtime = this.#services.runtime(this.#listener);
     if (!runtime) return;
-    const name = `${client.address}|${client.port}`;
+    const name = `${client.address}|${client.port}|${client.localAddress ?? ''}`;
     const session = this.#known(name, runtime.stream) ?? this.#begin(name, client, runtime);
     if (!session) return;
-    session.lastDatagram = ++this.#datagrams;
     this.#bytes[RECEIVED] = (this.#bytes[RECEIVED] ?? 0) + datagram.length;
     session.send(datagram);
+    if (!session.over) this.#order.touch(session, this.#services.wheel.now());
   }
 
   onFault(error: TransportError): void {
@@ -94,7 +88,7 @@ export class DatagramListener implements DatagramHandler {
     if (!session) return undefined;
     if (session.destination !== now) {
       if (!now?.includes(session.upstream)) {
-        session.end();
+        session.end('udp-route-changed');
         return undefined;
       }
       session.destination = now;
@@ -111,10 +105,17 @@ export class DatagramListener implements DatagramHandler {
     const upstream = destination?.next(client.address);
     const endpoint =
       upstream === undefined ? undefined : upstreams.get(upstream)?.choose(undefined, undefined, client);
-    if (!destination || upstream === undefined || !endpoint || isUnavailable(endpoint)) return undefined;
-    while (this.#sessions.size >= settings.udpSessionsLimit) this.#quietOne()?.end();
+    const peer = { listener: this.#listener, remoteAddress: client.address };
+    if (!destination || upstream === undefined || !endpoint || isUnavailable(endpoint)) {
+      reportCause('udp-no-endpoint', peer);
+      return undefined;
+    }
+    if (!this.#makeRoom(settings.udpSessionsLimit)) {
+      reportCause('udp-sessions-limit', peer);
+      return undefined;
+    }
     counts.opened(this.#listener);
-    const session = new DatagramSession({
+    const session: DatagramSession = new DatagramSession({
       upstream,
       endpoint,
       destination,
@@ -122,32 +123,29 @@ export class DatagramListener implements DatagramHandler {
       transport,
       wheel,
       onReply: (datagram) => {
+        this.#order.touch(session, wheel.now());
         this.#reply(datagram, client);
       },
-      onOver: () => {
+      onOver: (ended, cause) => {
+        reportCause(cause, peer);
+        this.#order.delete(ended);
         this.#sessions.delete(name);
         counts.closed(this.#listener);
       },
     });
     if (session.over) return undefined;
-    // A client that sends only one datagram counts as idle.
-    session.seenDatagram = this.#datagrams + 1;
     this.#sessions.set(name, session);
     return session;
   }
 
-  /**
-   * Picks a session that has sent nothing since it was last checked. If none is nearby, picks the next one.
-   */
-  #quietOne(): DatagramSession | undefined {
-    let chances = SECOND_CHANCES;
-    for (const [name, session] of this.#sessions) {
-      if (session.lastDatagram === session.seenDatagram || chances-- === 0) return session;
-      session.seenDatagram = session.lastDatagram;
-      this.#sessions.delete(name);
-      this.#sessions.set(name, session);
+  /** Returns false if all sessions are busy. */
+  #makeRoom(limit: number): boolean {
+    while (this.#sessions.size >= limit) {
+      const evicted = this.#order.next(this.#services.wheel.now());
+      if (!evicted) return false;
+      evicted.end(evicted.traffic === 'answered' ? 'udp-session-recycled' : 'udp-session-evicted');
     }
-    return undefined;
+    return true;
   }
 
   #reply(datagram: Buffer, client: DatagramPeer): void {

@@ -1,7 +1,9 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { DatagramHandler, DatagramSocket } from '../../transport/datagrams/datagram-socket.js';
 import { isExhaustion } from '../../transport/transport-faults.js';
 import type { Transport, TransportError } from '../../transport/transport.js';
+import type { SessionActivity } from './datagram-eviction.js';
 import type { StreamDestination } from './stream-destination.js';
 import type { EndpointUser, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 
@@ -15,22 +17,22 @@ export interface DatagramSessionInit {
   readonly transport: Transport;
   readonly wheel: TimerWheel;
   readonly onReply: (datagram: Buffer) => void;
-  readonly onOver: () => void;
+  readonly onOver: (session: DatagramSession, cause: CauseId) => void;
 }
 
 /** One client address and port with the endpoint that all its datagrams go to. */
-export class DatagramSession extends Timer implements EndpointUser, DatagramHandler {
+export class DatagramSession extends Timer implements EndpointUser, DatagramHandler, SessionActivity {
   readonly upstream: string;
   /** The destination that selected the endpoint. It is replaced if a new configuration still allows this endpoint. */
   destination: StreamDestination;
-  /** The sequence number of the client's last datagram among all datagrams of the listener. */
-  lastDatagram = 0;
-  /** The value of `lastDatagram` at the last search for an idle session. */
-  seenDatagram = 0;
+  /** The number of datagrams from the client, and from the endpoint. */
+  sent = 0;
+  received = 0;
+  traffic: SessionActivity['traffic'] = 'unanswered';
+  activeAt = -Infinity;
   readonly #init: DatagramSessionInit;
   readonly #socket: DatagramSocket;
   readonly #startedAt = performance.now();
-  #hasResponse = false;
   /** Nothing more is sent. This is true from the start if no socket was available. */
   over = false;
 
@@ -47,6 +49,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
 
   send(datagram: Buffer): void {
     if (this.over) return;
+    this.sent++;
     this.#init.wheel.arm(this, this.#init.idleMs);
     if (!this.#socket.send(datagram)) this.#fail();
   }
@@ -54,40 +57,39 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   onDatagram(datagram: Buffer): void {
     const { wheel, idleMs, endpoint, onReply } = this.#init;
     wheel.arm(this, idleMs);
-    if (!this.#hasResponse) {
+    if (this.received++ === 0) {
       endpoint.reachability.succeeded();
       endpoint.report?.succeeded(performance.now() - this.#startedAt);
     }
-    this.#hasResponse = true;
     onReply(datagram);
   }
 
   /** The port is closed, or the endpoint is unreachable. */
   onFault(fault: TransportError): void {
     if (this.over) return;
-    if (isExhaustion(fault)) this.end();
+    if (isExhaustion(fault)) this.end('udp-no-socket');
     else this.#fail();
   }
 
   #fail(): void {
     this.#init.endpoint.reachability.failed();
     this.#init.endpoint.report?.failed(performance.now() - this.#startedAt, 'connection failed');
-    this.end();
+    this.end('udp-endpoint-unreachable');
   }
 
-  end(): void {
+  end(cause: CauseId): void {
     if (this.over) return;
     this.over = true;
     const { wheel, endpoint, onOver } = this.#init;
     wheel.remove(this);
     endpoint.remove(this);
     void this.#socket.close();
-    onOver();
+    onOver(this, cause);
   }
 
   /** Datagrams to a removed endpoint are lost, so the next one starts a session with another endpoint. */
   onEndpointGone(): void {
-    this.end();
+    this.end('udp-route-changed');
   }
 
   onEndpointBack(): void {
@@ -95,6 +97,6 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   }
 
   override expire(): void {
-    this.end();
+    this.end('udp-idle-timeout');
   }
 }

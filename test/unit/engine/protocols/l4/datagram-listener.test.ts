@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { DatagramListener } from '../../../../../src/engine/protocols/l4/datagram-listener.js';
 import { StreamDestination } from '../../../../../src/engine/protocols/l4/stream-destination.js';
+import { watchCauses } from '../../../../../src/shared/causes/report-cause.js';
 import { freePort } from '../../../../support/free-port.js';
 import { streamListener, streamUpstream } from '../../../../support/engine/stream-fixture.js';
 import { StreamServices } from '../../../../support/engine/stream-services.js';
@@ -16,9 +17,13 @@ describe('DatagramListener', () => {
   let origin: UdpPeer;
   let port: number;
   let settings: { udpSessionsLimit: number; udpIdleTimeoutMs: number };
+  let causes: string[];
+  let stopWatching: () => void;
   const peers: UdpPeer[] = [];
 
   beforeEach(async () => {
+    causes = [];
+    stopWatching = watchCauses((cause) => causes.push(cause));
     services = new StreamServices();
     settings = { udpSessionsLimit: 3, udpIdleTimeoutMs: 60_000 };
     port = await freePort();
@@ -40,6 +45,7 @@ describe('DatagramListener', () => {
   });
 
   afterEach(async () => {
+    stopWatching();
     await listener.close();
     for (const peer of peers.splice(0)) await peer.close();
     await origin.close();
@@ -70,7 +76,7 @@ describe('DatagramListener', () => {
     services.pass(40_000);
     expect(services.closed).to.equal(0);
     services.pass(21_000);
-    expect(services.closed).to.equal(1);
+    expect(causes).to.deep.equal(['udp-idle-timeout']);
     await sendRequest(one);
     expect(services.opened).to.equal(2);
   });
@@ -79,19 +85,41 @@ describe('DatagramListener', () => {
     const [a, b, c, d] = [await client(), await client(), await client(), await client()];
     for (const peer of [a, b, c, a, d]) await sendRequest(peer);
     expect([services.opened, services.closed]).to.deep.equal([4, 1]);
+    expect(causes).to.deep.equal(['udp-session-recycled']);
     await sendRequest(a);
     expect(sessions()).to.equal(4);
     await sendRequest(b);
     expect([services.opened, services.closed]).to.deep.equal([5, 2]);
   });
 
-  it('ends a session when there are too many and none is quiet', async () => {
-    settings = { ...settings, udpSessionsLimit: 80 };
-    const busy = await Promise.all(Array.from({ length: 80 }, client));
-    for (const peer of [...busy, ...busy]) await sendRequest(peer);
-    expect([services.opened, services.closed]).to.deep.equal([80, 0]);
-    await sendRequest(await client());
-    expect([services.opened, services.closed]).to.deep.equal([81, 1]);
+  it('drops a new client while all sessions are busy, and admits it once one is quiet', async () => {
+    const busy = [await client(), await client(), await client()];
+    for (const peer of [...busy, ...busy, ...busy]) await sendRequest(peer);
+    const late = await client();
+    late.send('?', port);
+    await until(() => causes.length > 0);
+    expect([services.opened, causes]).to.deep.equal([3, ['udp-sessions-limit']]);
+    services.pass(6_000);
+    await sendRequest(late);
+    expect(causes).to.deep.equal(['udp-sessions-limit', 'udp-session-evicted']);
+  });
+
+  it('drops a datagram while the backend has no endpoint', async () => {
+    services.upstreams.apply([streamUpstream(KEY, [])], new Map());
+    (await client()).send('?', port);
+    await until(() => causes.length > 0);
+    expect([services.opened, causes]).to.deep.equal([0, ['udp-no-endpoint']]);
+  });
+
+  it('ends a session for which the system has no socket', async () => {
+    const { transport } = services;
+    const create = transport.createDatagramSocket.bind(transport);
+    transport.createDatagramSocket = (handler) =>
+      Object.assign(create(handler), { connect: () => ({ code: 'EMFILE', message: 'too many open files' }) });
+    (await client()).send('?', port);
+    await until(() => causes.length > 0);
+    transport.createDatagramSocket = create;
+    expect(causes).to.deep.equal(['udp-no-socket']);
   });
 
   it('goes by settings that have changed: more sessions, and shorter ones', async () => {
@@ -111,7 +139,7 @@ describe('DatagramListener', () => {
     services.upstreams.apply([streamUpstream(KEY, [nowhere])], new Map());
     const one = await client();
     one.send('?', port);
-    await until(() => services.closed === 1);
+    await until(() => causes.includes('udp-endpoint-unreachable'));
     services.upstreams.apply([streamUpstream(KEY, [origin.port])], new Map());
     await sendRequest(one);
   });
@@ -136,7 +164,7 @@ describe('DatagramListener', () => {
     const other = await UdpPeer.responding(() => Buffer.from('other'));
     peers.push(other);
     services.upstreams.apply([streamUpstream(KEY, [other.port])], new Map());
-    expect(services.closed).to.equal(1);
+    expect(causes).to.deep.equal(['udp-route-changed']);
     await sendRequest(one);
     expect(one.datagrams.at(-1)!.bytes.toString()).to.equal('other');
   });
