@@ -7,6 +7,7 @@ import {
   type FaultReport,
   type PeerCertificate,
   PENDING,
+  type SocketProgress,
   type TlsSession,
   type TransportError,
   type WriteOutcome,
@@ -196,6 +197,10 @@ export class DialedConnection extends HandledConnection implements Connection {
 
   probePeer(): boolean {
     return this.#winner?.probePeer?.() ?? true;
+  }
+
+  progress(): SocketProgress | undefined {
+    return this.#winner?.progress?.();
   }
 
   get localAddress(): string {

@@ -35,11 +35,25 @@ export const PENDING = 1;
 export const FAILED = 2;
 export type WriteOutcome = typeof WRITTEN | typeof PENDING | typeof FAILED;
 
-/**
- * The idle time in ms before the kernel sends TCP keep-alive probes. A peer that vanished silently is
- * detected some ten seconds later, and NAT tables on the path keep the connection.
- */
-export const PROBE_AFTER_MS = 60_000;
+/** TCP keepalive finds a peer that has vanished from a quiet connection, and keeps the entries of NAT tables on the path. */
+export interface KeepAlive {
+  readonly idleSeconds: number;
+  readonly intervalSeconds: number;
+  readonly probes: number;
+}
+
+/** A client may be unreachable for four minutes, as in a tunnel or between networks. It is given up after six. */
+export const CLIENT_KEEP_ALIVE: KeepAlive = { idleSeconds: 60, intervalSeconds: 30, probes: 10 };
+/** A backend may be unreachable for 45 s. It is given up after 70 s. */
+export const BACKEND_KEEP_ALIVE: KeepAlive = { idleSeconds: 20, intervalSeconds: 5, probes: 10 };
+
+/** What the kernel knows about the traffic of a connection, in ms. */
+export interface SocketProgress {
+  /** How long the bytes that the kernel holds for the peer have not moved. `Infinity` if it holds none. */
+  readonly stalledMs: number;
+  /** How long no data has moved in either direction. */
+  readonly quietMs: number;
+}
 
 /** A part of an open file. Sending it advances `offset` and reduces `length` by the bytes that were sent. */
 export interface FileSpan {
@@ -193,6 +207,8 @@ export interface Connection {
   expectNothing?(): void;
   /** For a connection that has been silent for some seconds. Returns false if the peer has stopped acknowledging data. */
   probePeer?(): boolean;
+  /** Costs a system call. Undefined if the system does not tell. */
+  progress?(): SocketProgress | undefined;
   /** Whether bytes have arrived that the transport has not read yet. */
   hasInput?(): boolean;
   /** `more` is sent after `bytes`. Together they cost one system call, and one TLS record if they fit. */

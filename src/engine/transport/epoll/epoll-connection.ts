@@ -1,5 +1,5 @@
 import { ServerSession } from '../openssl/server-session.js';
-import { probePeer } from '../peer-probe.js';
+import { probePeer, progressOf } from '../tcp-info.js';
 import { CONNECT_TIMEOUT, toSystemError } from '../transport-faults.js';
 import type {
   Connection,
@@ -7,6 +7,7 @@ import type {
   FileSpan,
   PeerCertificate,
   ServerTlsOptions,
+  SocketProgress,
   TlsSession,
   TransportError,
   WriteOutcome,
@@ -73,6 +74,10 @@ export class EpollConnection extends EpollStream implements Connection {
 
   probePeer(): boolean {
     return probePeer(this.fd);
+  }
+
+  progress(): SocketProgress | undefined {
+    return progressOf((this.#secured?.socket ?? this).fd);
   }
 
   hasInput(): boolean {

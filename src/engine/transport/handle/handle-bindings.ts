@@ -83,7 +83,7 @@ export interface TcpHandle extends StreamHandle {
   getsockname(name: SocketName): number;
   getpeername(name: SocketName): number;
   setNoDelay(on: boolean): number;
-  setKeepAlive(on: boolean, afterSeconds: number): number;
+  setKeepAlive(on: boolean, idleSeconds: number, intervalSeconds: number, probes: number): number;
   reset(closed: (this: TcpHandle) => void): number;
   close(closed: (this: TcpHandle) => void): void;
 }

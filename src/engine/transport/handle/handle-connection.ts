@@ -13,17 +13,18 @@ import { HandleInput } from './handle-input.js';
 import { HandleOutput, type OutputContext } from './handle-output.js';
 import { TlsLayer } from './handle-tls.js';
 import type { ClientSessions } from '../tls/client-sessions.js';
-import { probePeer } from '../peer-probe.js';
+import { probePeer, progressOf } from '../tcp-info.js';
 import { CONNECT_TIMEOUT, NO_HANDLER, toSystemError } from '../transport-faults.js';
 import {
   FAILED,
-  PROBE_AFTER_MS,
+  BACKEND_KEEP_ALIVE,
   type Connection,
   type ConnectionHandler,
   type ConnectOptions,
   type FaultReport,
   type PeerCertificate,
   type ServerTlsOptions,
+  type SocketProgress,
   type TlsSession,
   type TransportError,
   type WriteOutcome,
@@ -111,8 +112,13 @@ export class HandleConnection extends HandledConnection implements Connection, H
     const status = isIPv6(address)
       ? this.#raw.connect6(request, address, port)
       : this.#raw.connect(request, address, port);
+    const { idleSeconds, intervalSeconds, probes } = BACKEND_KEEP_ALIVE;
     if (status !== 0) this.fail(status);
-    else this.#raw.setKeepAlive(true, PROBE_AFTER_MS / 1000);
+    else this.#raw.setKeepAlive(true, idleSeconds, intervalSeconds, probes);
+  }
+
+  progress(): SocketProgress | undefined {
+    return this.closed ? undefined : progressOf(this.#raw.fd ?? -1);
   }
 
   probePeer(): boolean {

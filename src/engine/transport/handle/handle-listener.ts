@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import type { HandleBindings, SocketName, TcpHandle } from './handle-bindings.js';
 import { isUnspecified } from '../unspecified-address.js';
 import { ListenError, toSystemError } from '../transport-faults.js';
-import { PROBE_AFTER_MS, type Acceptor, type ListenOptions } from '../transport.js';
+import { CLIENT_KEEP_ALIVE, type Acceptor, type ListenOptions } from '../transport.js';
 
 /**
  * The number of sockets that listen on one port. libuv accepts one connection per socket in each event-loop
@@ -37,6 +37,7 @@ export class HandleListener implements Acceptor {
   ): Promise<HandleListener> {
     const handles: TcpHandle[] = [];
     const name: SocketName = {};
+    const { idleSeconds, intervalSeconds, probes } = CLIENT_KEEP_ALIVE;
     let status = options.reusePort ? 0 : claim(bindings, options, name);
     for (let index = 0; status === 0 && index < SOCKETS; index++) {
       const handle = new bindings.TCP(bindings.serverType);
@@ -47,7 +48,7 @@ export class HandleListener implements Acceptor {
       status =
         bind(handle, where, bindings.reusePortFlag) ||
         handle.setNoDelay(true) ||
-        handle.setKeepAlive(true, PROBE_AFTER_MS / 1000) ||
+        handle.setKeepAlive(true, idleSeconds, intervalSeconds, probes) ||
         handle.listen(options.backlog) ||
         handle.getsockname(name);
     }

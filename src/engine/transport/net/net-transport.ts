@@ -1,4 +1,4 @@
-import { createServer, connect, type Server } from 'node:net';
+import { createServer, connect, type Server, type Socket } from 'node:net';
 import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
 import { NetDatagramSocket } from '../datagrams/net-datagram-socket.js';
 import { acceptWith } from '../begin-connection.js';
@@ -9,17 +9,21 @@ import type { ServerContext, ServerContextOptions } from '../tls/server-context.
 import { NetConnection } from './net-connection.js';
 import { codeOf, ListenError } from '../transport-faults.js';
 import {
-  PROBE_AFTER_MS,
+  BACKEND_KEEP_ALIVE,
+  CLIENT_KEEP_ALIVE,
   type Acceptor,
   type Connection,
   type ConnectionHandler,
   type ConnectOptions,
   type FaultReport,
+  type KeepAlive,
   type ListenOptions,
   type Transport,
 } from '../transport.js';
 
-const SOCKET = { noDelay: true, keepAlive: true, keepAliveInitialDelay: PROBE_AFTER_MS };
+function keepAlive(socket: Socket, { idleSeconds, intervalSeconds, probes }: KeepAlive): void {
+  socket.setKeepAlive(true, idleSeconds * 1000, intervalSeconds * 1000, probes);
+}
 
 /** The transport that uses only Node's documented API. It is slower than `handle`, but relies on no internals. */
 export class NetTransport implements Transport {
@@ -38,8 +42,9 @@ export class NetTransport implements Transport {
 
   listen(options: ListenOptions): Promise<Acceptor> {
     const { address, port, backlog, reusePort } = options;
-    const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, ...SOCKET });
+    const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true });
     server.on('connection', (socket) => {
+      keepAlive(socket, CLIENT_KEEP_ALIVE);
       acceptWith(options, NetConnection.accepted(socket, this.#report), this.#report);
     });
     return new Promise((resolve, reject) => {
@@ -66,8 +71,10 @@ export class NetTransport implements Transport {
           host: options.address,
           port: options.port,
           allowHalfOpen: true,
-          ...SOCKET,
+          noDelay: true,
           onread,
+        }).once('connect', function (this: Socket) {
+          keepAlive(this, BACKEND_KEEP_ALIVE);
         }),
       options,
       { handler, report: this.#report, sessions: this.#sessions },
