@@ -1,4 +1,63 @@
 import type { CauseTable } from './cause.js';
 
-/** Why an HTTP/1.1, TCP or TLS connection ends. */
-export const CONNECTION_CAUSES = {} as const satisfies CauseTable;
+/** Why an HTTP/1.1, TCP or TLS connection ends. The timeouts and the limits of open files apply to HTTP/2 as well. */
+export const CONNECTION_CAUSES = {
+  'connections-limit': {
+    text: 'the listener has reached its limit of connections',
+    fix: 'Raise `connections_limit` of the listener, or add replicas.',
+  },
+  'proxy-header-invalid': {
+    text: 'the connection does not begin with a valid PROXY header',
+    fix: 'Enable the PROXY protocol at the load balancer, or disable `proxy_protocol` of the listener.',
+  },
+  'proxy-header-timeout': {
+    text: 'timed out waiting for the PROXY header',
+    fix: 'Enable the PROXY protocol at the load balancer, or raise `read_header_timeout` of the listener.',
+  },
+  'tls-invalid-hello': {
+    text: 'the connection does not begin with a TLS ClientHello of at most 16 KiB',
+    fix: 'Use `https://` on this port. If the load balancer sends a PROXY header, enable `proxy_protocol` of the listener.',
+  },
+  'tls-no-listener': {
+    text: 'no listener with a usable certificate or route matches the server name',
+    fix: 'Compare the name with the hostnames of the listeners, and check their conditions with `status`.',
+  },
+  'tls-handshake-failed': {
+    text: 'the TLS handshake with the client failed',
+    fix: "The detail has OpenSSL's reason. Check the TLS versions, the ciphers and the certificates of both sides.",
+  },
+  'tls-handshake-timeout': {
+    text: 'the client did not finish the TLS handshake in time',
+    fix: 'If clients need longer, raise `read_header_timeout` of the listener.',
+  },
+  'tcp-no-backend': {
+    text: 'the TCP or TLS route has no valid backend with an endpoint',
+    fix: 'Check the conditions of the route, and that its Service has ready pods.',
+  },
+  'tcp-connect-failed': {
+    text: 'no endpoint of the TCP or TLS route accepted the connection',
+    fix: 'Check that the pods listen on the target port, and that no NetworkPolicy blocks the gateway.',
+  },
+  'tcp-endpoint-removed': {
+    text: 'the endpoint of the connection was removed 60 s ago',
+    fix: 'Let the client reconnect, or have the pod close its sessions when it terminates.',
+  },
+  'tcp-idle-timeout': {
+    text: 'no byte was relayed within the stream idle timeout',
+    fix: 'Raise `stream_idle_timeout` of the listener, or have the application send heartbeats.',
+    isRoutine: true,
+  },
+  'peer-unreachable': {
+    text: 'the peer stopped acknowledging data and TCP keepalive probes',
+    fix: 'The host or the network of the peer has failed. Clients that change networks cause this regularly.',
+    isRoutine: true,
+  },
+  'open-files-share': {
+    text: 'the namespace uses more than its share of open files',
+    fix: 'Raise the limit of open files, or find the backend of this namespace that does not respond.',
+  },
+  'shutdown-timeout': {
+    text: 'the connection was still in use when the time for draining ended',
+    fix: 'Raise `shutdown_drain_timeout` and the termination grace period of the pod, or let the client reconnect.',
+  },
+} as const satisfies CauseTable;

@@ -1,3 +1,5 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import { IdleWatch, type Carrier } from '../../base/time/idle-watch.js';
 import { Timer } from '../../base/time/timer-wheel.js';
@@ -6,6 +8,7 @@ import { Attempts, type Sender } from '../../pipeline/exchange/attempts/attempts
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../../backends/upstream/balanced-upstream.js';
 import { RECEIVED, SENT, type ForwardedBytes } from '../../transport/forwarder.js';
+import { stalledMsOf } from '../../transport/tcp-info.js';
 import { isExhaustion } from '../../transport/transport-faults.js';
 import { PENDING, type Connection, type TransportError } from '../../transport/transport.js';
 import type { RelayServices } from './relay-services.js';
@@ -32,6 +35,8 @@ export interface RelayInit {
   readonly idleMs: number;
   /** If undefined, the client is rejected. */
   readonly upstream: BalancedUpstream<StreamEndpoint> | undefined;
+  /** The namespace of the backend holds too many open files. */
+  readonly isThrottled?: boolean;
   readonly onOver: (relay: Relay) => void;
 }
 
@@ -76,12 +81,14 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
 
   start(): void {
     this.#client.connection.pause();
-    const { upstream } = this.#init;
-    if (!upstream || this.#attempts.begin(upstream)) this.#reject();
+    const { upstream, isThrottled } = this.#init;
+    if (isThrottled) this.close('open-files-share');
+    else if (!upstream || this.#attempts.begin(upstream)) this.close('tcp-no-backend');
   }
 
-  /** Ends both connections at once. */
-  close(): void {
+  /** Resets both connections, because an orderly close might be mistaken for the end of the data. */
+  close(cause: CauseId, detail?: string): void {
+    this.#report(cause, detail);
     this.#client.connection.reset();
     if (this.#established) this.#upstream?.connection.reset();
     else this.#upstream?.connection.destroy();
@@ -107,6 +114,10 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     if (client.ended) upstream.connection.end();
     else if (isTaken) client.connection.resume();
     upstream.connection.resume();
+    this.#watchIdleness();
+  }
+
+  #watchIdleness(): void {
     const { idleMs } = this.#init;
     if (idleMs > 0) this.#idleWatch = new IdleWatch(this, this.#services.wheel, idleMs);
   }
@@ -122,7 +133,9 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
   }
 
   onIdle(): void {
-    this.close();
+    const stalledMs = Math.min(stalledMsOf(this.#client.connection), stalledMsOf(this.#upstream?.connection));
+    if (stalledMs < this.#init.idleMs) this.#watchIdleness();
+    else this.close('tcp-idle-timeout');
   }
 
   /** Half-close: the end of one direction is passed on, and the other goes on until it ends. */
@@ -132,6 +145,8 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
 
   sideClosed(side: RelaySide, error: TransportError | undefined): void {
     const other = this.#otherOf(side);
+    if (this.#established && error?.code === 'ETIMEDOUT')
+      this.#report('peer-unreachable', side === this.#client ? '' : 'the backend');
     if (side !== this.#client && !this.#established) this.#connectFailed(error);
     else if (!other || other.closed) this.#finish();
     else if (!this.#established) other.connection.destroy();
@@ -148,12 +163,11 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
   }
 
   override expire(): void {
-    this.close();
+    this.close('tcp-endpoint-removed');
   }
 
-  /** Resets the connection, because an orderly close might be mistaken for an empty response. */
-  #reject(): void {
-    this.#client.connection.reset();
+  #report(cause: CauseId, detail?: string): void {
+    reportCause(cause, { listener: this.#init.listener, remoteAddress: this.#ends.source.address }, detail);
   }
 
   sendTo(choice: StreamEndpoint): void {
@@ -181,7 +195,7 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     this.#leaveEndpoint();
     this.#upstream = undefined;
     if (this.#client.closed) this.#finish();
-    else if (!this.#attempts.repeatAfter(NOT_CONNECTED)) this.#reject();
+    else if (!this.#attempts.repeatAfter(NOT_CONNECTED)) this.close('tcp-connect-failed', error?.code);
   }
 
   #recordConnection(problem: string | undefined): void {

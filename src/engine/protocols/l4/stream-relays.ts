@@ -44,19 +44,24 @@ export class StreamRelays {
   ): void {
     const key = destination?.next(arrival.ends.source.address);
     const namespace = key?.split('/', 2)[1];
-    const isAdmitted = key !== undefined && !this.throttled.has(namespace ?? '');
-    const upstream = isAdmitted ? this.#services.upstreams.get(key) : undefined;
+    const isThrottled = this.throttled.has(namespace ?? '');
+    const upstream = key === undefined ? undefined : this.#services.upstreams.get(key);
     const onOver = (over: Relay): void => {
       this.#relays.delete(over);
     };
     const idleMs = settings.streamIdleTimeoutMs;
-    const relay = new Relay(this.#services, { listener, idleMs, upstream, onOver }, connection, arrival);
+    const relay = new Relay(
+      this.#services,
+      { listener, idleMs, upstream, isThrottled, onOver },
+      connection,
+      arrival,
+    );
     this.#relays.set(relay, namespace);
     relay.start();
   }
 
   /** Ends every relay at once. */
   close(): void {
-    for (const relay of [...this.#relays.keys()]) relay.close();
+    for (const relay of [...this.#relays.keys()]) relay.close('shutdown-timeout');
   }
 }

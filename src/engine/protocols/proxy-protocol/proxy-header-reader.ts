@@ -1,3 +1,4 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Connection, ConnectionHandler } from '../../transport/transport.js';
 import { parseProxyHeader, type ProxyHeader } from './parse-proxy-header.js';
@@ -12,8 +13,8 @@ export interface ProxyHeaderOptions {
   readonly timeoutMs: number;
   /** Called with the connection paused. `rest` holds the bytes after the header. */
   readonly done: (header: ProxyHeader, rest: Buffer) => void;
-  /** The connection is closed already. */
-  readonly refused: (problem: string) => void;
+  /** The connection is closed already. `cause` is absent if it was the peer that closed, or it was evicted. */
+  readonly refused: (problem: string, cause?: CauseId) => void;
 }
 
 /**
@@ -58,7 +59,7 @@ export class ProxyHeaderReader extends Timer implements ConnectionHandler, Evict
       this.#finish();
       this.#connection.pause();
       this.#options.done(header, this.#received.subarray(header.length));
-    } else if (header.state === 'refused') this.#refuse(header.problem);
+    } else if (header.state === 'refused') this.#refuse(header.problem, 'proxy-header-invalid');
   }
 
   onEnd(): void {
@@ -74,18 +75,18 @@ export class ProxyHeaderReader extends Timer implements ConnectionHandler, Evict
   }
 
   evict(): void {
-    this.expire();
+    this.#refuse('the connection was evicted');
   }
 
   override expire(): void {
-    this.#refuse('timed out waiting for the PROXY header');
+    this.#refuse('timed out waiting for the PROXY header', 'proxy-header-timeout');
   }
 
-  #refuse(problem: string): void {
+  #refuse(problem: string, cause?: CauseId): void {
     if (this.#over) return;
     this.#finish();
     this.#connection.destroy();
-    this.#options.refused(problem);
+    this.#options.refused(problem, cause);
   }
 
   #finish(): void {

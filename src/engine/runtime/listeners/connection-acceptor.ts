@@ -1,3 +1,5 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import { canonicalAddress } from '../../../shared/formats/network/canonical-address.js';
 import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
@@ -13,7 +15,12 @@ import type { HostTable } from '../../pipeline/routing/host-table.js';
 import { CLIENT_HELLO_LIMIT, readClientHello } from '../../transport/tls/client-hello.js';
 import type { CertificateChoice } from '../../transport/tls/certificate-choice.js';
 import type { HandshakeGate } from '../../transport/tls/handshake-gate.js';
-import type { Connection, ConnectionHandler, ServerTlsOptions } from '../../transport/transport.js';
+import type {
+  Connection,
+  ConnectionHandler,
+  ServerTlsOptions,
+  TransportError,
+} from '../../transport/transport.js';
 import { type Evictable, OPENING_GRACE_MS } from '../../base/time/idle-connections.js';
 
 /** A server of a TLS socket with its handshake settings. `tls` is undefined if its certificates are unusable. */
@@ -79,7 +86,10 @@ export interface AcceptorServices {
   readonly offersHttp3?: (listener: string) => boolean;
 }
 
-const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** The least time for a handshake after its ClientHello. `read_header_timeout` lengthens it. */
+const HANDSHAKE_MS = 10_000;
+/** A user may have to choose a certificate or enter a PIN. */
+const CLIENT_CERTIFICATE_HANDSHAKE_MS = 60_000;
 const NOTHING = Buffer.alloc(0);
 const PLAIN = {};
 
@@ -100,7 +110,7 @@ export class ConnectionAcceptor {
 
   accept(listener: string, connection: Connection): void {
     const runtime = this.#services.runtime(listener);
-    if (!runtime || !this.#admit(runtime)) {
+    if (!runtime || !this.#admit(runtime, connection)) {
       connection.destroy();
       return;
     }
@@ -114,7 +124,13 @@ export class ConnectionAcceptor {
       done: (header, rest) => {
         this.#greet(connection, runtime, header.source ? peerFrom(header, connection) : connection, rest);
       },
-      refused: () => {
+      refused: (problem, cause) => {
+        if (cause)
+          reportCause(
+            cause,
+            { listener, remoteAddress: connection.remoteAddress },
+            cause === 'proxy-header-invalid' ? problem : '',
+          );
         this.#services.counts.closed(runtime.listener.key);
         this.#services.counts.refused(runtime.listener.key);
       },
@@ -125,12 +141,13 @@ export class ConnectionAcceptor {
    * A connection is counted from its first moment, before the limit is checked. Connections that two workers
    * accept at once, or that are still in their handshake, therefore never exceed the limit together.
    */
-  #admit({ listener: { key, settings } }: ListenerRuntime): boolean {
+  #admit({ listener: { key, settings } }: ListenerRuntime, { remoteAddress }: Peer): boolean {
     const { counts } = this.#services;
     counts.opened(key);
     if (settings.connectionsLimit === 0 || counts.active(key) <= settings.connectionsLimit) return true;
     counts.closed(key);
     counts.refused(key);
+    reportCause('connections-limit', { listener: key, remoteAddress });
     return false;
   }
 
@@ -261,7 +278,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
       return;
     }
     if (hello.state === 'complete') this.#choose(hello.serverName, bytes);
-    else this.#fail();
+    else this.#fail('tls-invalid-hello');
   }
 
   #choose(serverName: string, received: Buffer): void {
@@ -270,7 +287,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
     if (server?.tls) this.#secure(server, server.tls.find(serverName), received);
     // A server that should terminate TLS but cannot must not pass it through.
     else if (server?.stream && !server.server.tls) this.#passThrough(server.stream, Buffer.from(received));
-    else this.#fail();
+    else this.#fail('tls-no-listener', serverName);
   }
 
   onSecure(): void {
@@ -293,15 +310,17 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
     else servers.http1(this.#connection, context, NOTHING);
   }
 
-  onClose(): void {
+  onClose(error: TransportError | undefined): void {
     if (this.#over) return;
+    // System errors have no underscore, and mean that the client has left.
+    if (error?.code.includes('_')) this.#report('tls-handshake-failed', error.code);
     this.#end();
     this.#services.counts.closed(this.#runtime.listener.key);
     this.#services.counts.handshakeFailed(this.#runtime.listener.key);
   }
 
   onEnd(): void {
-    this.#fail();
+    this.#connection.destroy();
   }
 
   onDrain(): void {
@@ -313,11 +332,11 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
   }
 
   evict(): void {
-    this.#fail();
+    this.#connection.destroy();
   }
 
   override expire(): void {
-    this.#fail();
+    this.#fail('tls-handshake-timeout');
   }
 
   #passThrough(destination: StreamDestination, received: Buffer): void {
@@ -333,13 +352,23 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
   #secure(server: TlsServer, tls: ServerTlsOptions, received: Buffer): void {
     this.#chosen = server;
     this.#received = NOTHING;
-    this.#services.wheel.arm(this, HANDSHAKE_TIMEOUT_MS);
+    const leastMs = tls.clientCertificate === 'none' ? HANDSHAKE_MS : CLIENT_CERTIFICATE_HANDSHAKE_MS;
+    this.#services.wheel.arm(this, Math.max(leastMs, this.#runtime.listener.settings.readHeaderTimeoutMs));
     // The gate pauses a connection whose handshake has to wait, and resumes it later.
     this.#services.handshakes.secure(this.#connection, tls, received);
   }
 
-  #fail(): void {
+  #fail(cause: CauseId, detail?: string): void {
+    this.#report(cause, detail);
     this.#connection.destroy();
+  }
+
+  #report(cause: CauseId, detail?: string): void {
+    reportCause(
+      cause,
+      { listener: this.#runtime.listener.key, remoteAddress: this.#peer.remoteAddress },
+      detail,
+    );
   }
 
   #end(): void {

@@ -3,10 +3,11 @@ import { expect } from 'chai';
 import { StreamDestination } from '../../../../../src/engine/protocols/l4/stream-destination.js';
 import { StreamRelays } from '../../../../../src/engine/protocols/l4/stream-relays.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../../../src/shared/ir/listener.js';
-import type { Acceptor } from '../../../../../src/engine/transport/transport.js';
+import type { Acceptor, Connection } from '../../../../../src/engine/transport/transport.js';
 import { streamUpstream } from '../../../../support/engine/stream-fixture.js';
 import { echo, StreamOrigin, StreamPeer } from '../../../../support/engine/stream-peer.js';
 import { StreamServices } from '../../../../support/engine/stream-services.js';
+import { reportedCauses } from '../../../../support/reported-causes.js';
 import { until } from '../../../../support/until.js';
 
 const KEY = 'Service/ns/a/80/relay';
@@ -18,6 +19,9 @@ describe('StreamRelays', () => {
   let acceptor: Acceptor;
   let origin: StreamOrigin;
   let client: StreamPeer;
+  /** The latest connection of a client. */
+  let accepted: Connection;
+  const causes = reportedCauses();
 
   beforeEach(async () => {
     settings = DEFAULT_LISTENER_SETTINGS;
@@ -35,6 +39,7 @@ describe('StreamRelays', () => {
       backlog: 16,
       reusePort: false,
       accept: (connection) => {
+        accepted = connection;
         relays.relay(connection, { key: 'tcp/x:1', settings }, destination, {
           ends: {
             source: { address: '127.0.0.1', port: 1 },
@@ -73,6 +78,46 @@ describe('StreamRelays', () => {
     services.pass(260_000);
     await until(() => limited.closed);
     expect(relays.size).to.equal(1);
+    expect(causes).to.deep.equal(['tcp-idle-timeout']);
+  });
+
+  it('does not call a relay idle while a slow client reads what the kernel holds', async () => {
+    settings = { ...DEFAULT_LISTENER_SETTINGS, streamIdleTimeoutMs: 60_000 };
+    const slow = StreamPeer.connect(acceptor.port);
+    await slow.receives('hi');
+    accepted.progress = () => ({ stalledMs: 5_000, quietMs: 5_000 });
+    services.pass(300_000);
+    await responses(slow);
+    slow.socket.destroy();
+  });
+
+  for (const [cause, arrange] of [
+    [
+      'tcp-no-backend',
+      () => {
+        services.upstreams.apply([streamUpstream(KEY, [])], new Map());
+      },
+    ],
+    [
+      'tcp-connect-failed',
+      () => {
+        services.upstreams.apply([streamUpstream(KEY, [1])], new Map());
+      },
+    ],
+    ['open-files-share', () => (relays.throttled = new Set(['ns']))],
+  ] as const) {
+    it(`resets a new connection with the cause ${cause}`, async () => {
+      arrange();
+      const refused = StreamPeer.connect(acceptor.port);
+      await until(() => refused.closed);
+      expect(causes).to.deep.equal([cause]);
+    });
+  }
+
+  it('reports a peer that TCP has given up', async () => {
+    accepted.fail?.({ code: 'ETIMEDOUT', message: '' });
+    await until(() => relays.size === 0);
+    expect(causes).to.deep.equal(['peer-unreachable']);
   });
 
   it('ends a relay a minute after its endpoint was removed', async () => {
@@ -84,6 +129,7 @@ describe('StreamRelays', () => {
     expect(client.error?.code).to.equal('ECONNRESET');
     await until(() => relays.size === 0);
     expect(services.closed).to.equal(1);
+    expect(causes).to.deep.equal(['tcp-endpoint-removed']);
   });
 
   it('an endpoint that comes back keeps its relays', async () => {
@@ -155,5 +201,6 @@ describe('StreamRelays', () => {
     expect(relays.size).to.equal(1);
     relays.close();
     await until(() => client.closed && relays.size === 0);
+    expect(causes).to.deep.equal(['shutdown-timeout']);
   });
 });

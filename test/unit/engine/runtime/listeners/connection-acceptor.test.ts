@@ -22,6 +22,7 @@ import {
   type ListenerSettings,
   type Server,
 } from '../../../../../src/shared/ir/listener.js';
+import { reportedCauses } from '../../../../support/reported-causes.js';
 
 const KEY = 'tcp/[::]:443';
 
@@ -201,6 +202,8 @@ function clientHello(name: string): Buffer {
 const hello = clientHello('a.test');
 
 describe('accepted connections', () => {
+  const causes = reportedCauses();
+
   it('of a listener that is gone are closed', () => {
     const fixture = new Fixture(undefined);
     expect(fixture.accept().destroyed).to.equal(true);
@@ -213,6 +216,7 @@ describe('accepted connections', () => {
     expect(fixture.accept().destroyed).to.equal(false);
     expect(fixture.accept().destroyed).to.equal(true);
     expect(fixture.received).to.deep.equal(['http1', 'refused']);
+    expect(causes).to.deep.equal(['connections-limit']);
     expect(fixture.active, 'those that go on').to.equal(2);
   });
 
@@ -274,6 +278,16 @@ describe('accepted connections', () => {
       expect(connection.destroyed).to.equal(true);
       expect(fixture.received).to.deep.equal(['refused']);
       expect(fixture.active).to.equal(0);
+      expect(causes).to.deep.equal(['proxy-header-invalid']);
+    });
+
+    it('that does not come: refused', () => {
+      const fixture = new Fixture(runtimeOf({ settings }));
+      const connection = fixture.accept();
+      fixture.nowMs = 10_100;
+      fixture.wheel.advance();
+      expect(connection.destroyed).to.equal(true);
+      expect(causes).to.deep.equal(['proxy-header-timeout']);
     });
 
     it('before a ClientHello', () => {
@@ -313,18 +327,32 @@ describe('accepted connections', () => {
       });
     }
 
-    it('are closed when the handshake takes too long', () => {
-      const fixture = new Fixture(runtimeOf({ protocol: 'tls', tls: both }));
-      const connection = fixture.accept();
-      connection.gives(hello);
-      fixture.nowMs = 9_900;
-      fixture.wheel.advance();
-      expect(connection.destroyed).to.equal(false);
-      fixture.nowMs = 10_100;
-      fixture.wheel.advance();
-      expect(connection.destroyed).to.equal(true);
-      expect(fixture.received).to.deep.equal(['handshake failed']);
-    });
+    for (const [clientCertificate, readHeaderTimeoutMs, limitMs] of [
+      ['none', 1_000, 10_000],
+      ['none', 30_000, 30_000],
+      ['require', 10_000, 60_000],
+      ['request', 90_000, 90_000],
+    ] as const) {
+      it(`have ${limitMs} ms for the handshake, with certificates "${clientCertificate}" and ${readHeaderTimeoutMs} ms for headers`, () => {
+        const server = tlsServer('a.test', {
+          ends: true,
+          tls: { find: () => ({ ...options, clientCertificate }) },
+        });
+        const fixture = new Fixture(
+          runtimeOf({ protocol: 'tls', tls: [server], settings: { readHeaderTimeoutMs } }),
+        );
+        const connection = fixture.accept();
+        connection.gives(hello);
+        fixture.nowMs = limitMs - 100;
+        fixture.wheel.advance();
+        expect(connection.destroyed).to.equal(false);
+        fixture.nowMs = limitMs + 100;
+        fixture.wheel.advance();
+        expect(connection.destroyed).to.equal(true);
+        expect(fixture.received).to.deep.equal(['handshake failed']);
+        expect(causes).to.deep.equal(['tls-handshake-timeout']);
+      });
+    }
 
     it('have time after the handshake', () => {
       const fixture = new Fixture(runtimeOf({ protocol: 'tls', tls: both }));
@@ -355,30 +383,43 @@ describe('accepted connections', () => {
       expect(fixture.received).to.have.length(1);
     });
 
-    for (const [title, act] of [
+    for (const [title, act, cause] of [
       [
         'for no server',
         (one: FakeConnection) => {
           one.gives(clientHello('other.test'));
         },
+        'tls-no-listener',
       ],
       [
         'for a server whose certificates cannot be used',
         (one: FakeConnection) => {
           one.gives(clientHello('broken.test'));
         },
+        'tls-no-listener',
       ],
       [
         'that speak no TLS',
         (one: FakeConnection) => {
           one.gives(Buffer.from('GET / HTTP/1.1\r\n\r\n'));
         },
+        'tls-invalid-hello',
       ],
       [
         'whose ClientHello has no end',
         (one: FakeConnection) => {
           one.gives(endless());
         },
+        'tls-invalid-hello',
+      ],
+      [
+        'whose handshake fails',
+        (one: FakeConnection) => {
+          one.gives(hello);
+          one.handler.onClose({ code: 'ERR_SSL_NO_SHARED_CIPHER', message: '' });
+          one.destroy();
+        },
+        'tls-handshake-failed',
       ],
       [
         'that end while greeting',
@@ -400,6 +441,7 @@ describe('accepted connections', () => {
         expect(connection.destroyed).to.equal(true);
         expect(fixture.received).to.deep.equal(['handshake failed']);
         expect(fixture.active).to.equal(0);
+        expect(causes).to.deep.equal(cause ? [cause] : []);
       });
     }
 
