@@ -43,7 +43,7 @@ export class Gateway {
   readonly #run: TestRun;
   readonly #folder: string;
   readonly #authority = new TestAuthority();
-  readonly #certificate = this.#authority.server(CERTIFICATE_NAMES);
+  readonly certificate = this.#authority.server(CERTIFICATE_NAMES);
   #server: Server | undefined;
 
   private constructor(run: TestRun, ports: Ports) {
@@ -117,7 +117,7 @@ export class Gateway {
   async launchChromium(protocol: 'h2' | 'h3' = 'h2'): Promise<Browser> {
     const executablePath = process.env['CHROMIUM'];
     if (executablePath === undefined) installDebian('chromium');
-    const { publicKey } = new X509Certificate(this.#certificate.certificate);
+    const { publicKey } = new X509Certificate(this.certificate.certificate);
     const keyHash = hash('sha256', publicKey.export({ type: 'spki', format: 'der' }), 'base64');
     const browser = await chromium.launch({
       executablePath: executablePath ?? '/usr/bin/chromium',
@@ -136,7 +136,7 @@ export class Gateway {
   }
 
   #writeObjects({ backendPort, objects = [] }: GatewaySetup): void {
-    const { certificate, privateKey } = this.#certificate;
+    const { certificate, privateKey } = this.certificate;
     const all: Manifest[] = [
       ...sampleManifests().filter(({ kind }) => kind !== 'TricksterCachePolicy' && kind !== 'Service'),
       ...fromManual('guides/http3.md', 'Turn it on', {

@@ -1,0 +1,59 @@
+/** Installs and compiles the peers into build/, and returns the commands that start them. */
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+
+import { cachedDirectory, installDebian, installPython, ROOT } from '../apps/support/packages.js';
+
+/** Takes the directory with the pattern and the certificates, and then `client` or `serve PORT PROTOCOL tls|plain`. */
+export interface Peer {
+  readonly program: string;
+  readonly args: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+export type Peers = Readonly<Record<'go' | 'java' | 'python' | 'node', Peer>>;
+
+const SOURCES = path.join(import.meta.dirname, 'peers');
+
+const PYTHON_PACKAGES = [
+  ...['grpcio==1.86.1', 'typing_extensions==4.16.0'],
+  ...[
+    'requests==2.34.2',
+    'urllib3==2.8.1',
+    'certifi==2026.10.19.post1',
+    'charset-normalizer==3.5.3',
+    'idna==3.22',
+  ],
+  ...['uvicorn==0.58.0', 'h11==0.16.0', 'click==8.5.1'],
+];
+
+export function installPeers(): Peers {
+  installDebian('nginx', 'haproxy', 'curl');
+  const go = compiled('go', (directory) => [
+    ['go', 'build', '-buildvcs=false', '-o', `${directory}/peer`, '.'],
+  ]);
+  const copyLibraries = 'org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies';
+  const java = compiled('java', (directory) => [
+    ['mvn', '-q', '-B', copyLibraries, `-DoutputDirectory=${directory}`],
+    ['javac', '-cp', `${directory}/*`, '-d', directory, 'Peer.java', 'Client.java', 'Backend.java'],
+  ]);
+  const env = { PYTHONPATH: installPython(...PYTHON_PACKAGES) };
+  const typescript = ['--import', path.join(ROOT, 'hack/register-typescript.mjs')];
+  return {
+    go: { program: path.join(go, 'peer'), args: [] },
+    java: { program: 'java', args: ['-XX:+UseSerialGC', '-cp', `${java}:${java}/*`, 'Peer'] },
+    python: { program: 'python3', args: ['-B', '-u', path.join(SOURCES, 'python/peer.py')], env },
+    node: { program: process.execPath, args: [...typescript, path.join(SOURCES, 'node-backend.ts')] },
+  };
+}
+
+/** Runs the commands in a folder of peers/, unless they have run for the same sources. Returns their output directory. */
+function compiled(folder: string, commands: (directory: string) => readonly (readonly string[])[]): string {
+  const cwd = path.join(SOURCES, folder);
+  const sources = readdirSync(cwd).map((file) => readFileSync(path.join(cwd, file), 'utf8'));
+  return cachedDirectory(`interop_${folder} ${sources.join('')}`, (directory) => {
+    for (const [program = '', ...args] of commands(directory))
+      execFileSync(program, args, { cwd, stdio: ['ignore', 2, 2] });
+  });
+}

@@ -1,0 +1,167 @@
+/** The generator: one ordinary behavior, between a client and a backend that the dice choose. */
+import { crc32 } from 'node:zlib';
+
+import { Dice } from '../../test/support/seeded-random.js';
+import { type Call, LARGEST_CHUNK } from './call.js';
+import {
+  type BackendName,
+  BACKENDS,
+  type ClientName,
+  CLIENTS,
+  isGrpc,
+  stackOf,
+  transportOf,
+} from './stacks.js';
+
+export interface Scenario {
+  /** Selects the scenario in `ONLY`. */
+  readonly id: string;
+  readonly behavior: string;
+  readonly client: ClientName;
+  readonly backend: BackendName;
+  readonly call: Partial<Call>;
+  /** The client makes the call this many times at once, and repeats that in `rounds`. */
+  readonly parallel?: number;
+  readonly rounds?: number;
+  readonly roundGapMs?: number;
+  /** The proxy compresses the response. */
+  readonly compress?: boolean;
+  /** Limits the client's bandwidth in each direction. Over QUIC, the link loses 1 % of the datagrams instead. */
+  readonly bytesPerSecond?: number;
+  /** The backend is stopped with SIGSTOP during the calls, or for `ms`. */
+  readonly freeze?: { readonly ms?: number };
+  /** When the response has started, a new process takes over the backend's port and the old one drains. */
+  readonly restart?: boolean;
+  /** The call exceeds a documented timeout, so only the bystanders are judged. */
+  readonly mayTimeOut?: boolean;
+  /** The bystanders are silent for this long. */
+  readonly quietMs?: number;
+}
+
+type Behavior = Omit<Scenario, 'id' | 'behavior' | 'client' | 'backend'>;
+
+interface Choice {
+  readonly dice: Dice;
+  readonly client: ClientName;
+  readonly backend: BackendName;
+}
+
+const MB = 1_000_000;
+
+/** Each power of ten is equally likely. */
+function between(dice: Dice, least: number, most: number): number {
+  return Math.round(least * (most / least) ** (dice.roll(1001) / 1000));
+}
+
+/** A body's chunks, of which there are at most 3,000, because each costs the peers a system call. */
+const chunkFor = (dice: Dice, size: number): number =>
+  between(dice, Math.max(100, Math.ceil(size / 3000)), LARGEST_CHUNK);
+
+const bodySize = (dice: Dice): number => (dice.chance(4) ? 100 * MB : between(dice, 100_000, 30 * MB));
+
+/** Calls at once. curl needs a process for each, HTTP/1.1 a connection, and Java fails beyond the stream limit. */
+function concurrency({ client, backend }: Choice): number {
+  if (stackOf(client) === 'curl') return 4;
+  const isMultiplexed = transportOf(client).protocol !== 'h1' && transportOf(backend).protocol !== 'h1';
+  return isMultiplexed ? 80 : 12;
+}
+
+function compression({ dice, backend }: Choice): { compress: boolean; gzip: number } {
+  const place = isGrpc(backend) ? 'none' : dice.pick('none', 'proxy', 'backend');
+  return { compress: place === 'proxy', gzip: Number(place === 'backend') };
+}
+
+function refusal({ dice, backend }: Choice): number {
+  return isGrpc(backend) ? dice.pick(3, 5, 7, 9) : dice.pick(400, 403, 404, 413, 500);
+}
+
+const BEHAVIORS: Readonly<Record<string, (choice: Choice) => Behavior>> = {
+  download(choice) {
+    const size = bodySize(choice.dice);
+    const { compress, gzip } = compression(choice);
+    return { compress, call: { size, gzip, chunk: chunkFor(choice.dice, size) } };
+  },
+  'steady download'(choice) {
+    const { compress, gzip } = compression(choice);
+    return { compress, call: { size: between(choice.dice, 5 * MB, 20 * MB), gapMs: 5, gzip } };
+  },
+  upload({ dice }) {
+    const upload = bodySize(dice);
+    return { call: { upload, uploadChunk: chunkFor(dice, upload) } };
+  },
+  'parallel transfers'(choice) {
+    const [upload, size] = [between(choice.dice, 1000, 2 * MB), between(choice.dice, 1000, 2 * MB)];
+    return { parallel: Math.min(8, concurrency(choice)), call: { upload, size } };
+  },
+  'tiny messages'({ dice }) {
+    const [count, bytes] = [between(dice, 500, 5000), between(dice, 1, 50)];
+    const total = count * bytes;
+    return { call: dice.chance(50) ? { size: total, chunk: bytes } : { upload: total, uploadChunk: bytes } };
+  },
+  burst(choice) {
+    const { dice } = choice;
+    const call = {
+      tokenBytes: between(dice, 100, 4000),
+      upload: dice.pick(0, 500),
+      delayMs: dice.pick(0, 100),
+    };
+    return { parallel: concurrency(choice), rounds: 3, call };
+  },
+  'slow reader': ({ dice }) => ({
+    call: { size: between(dice, 300_000, MB), buffer: 16_384, readGapMs: 20 },
+  }),
+  'paused reader': ({ dice }) => ({ call: { size: between(dice, 5 * MB, 30 * MB), readPauseMs: 1500 } }),
+  'blocked upload': ({ dice }) => ({ call: { upload: between(dice, MB, 20 * MB), stallMs: 1500 } }),
+  'limited bandwidth'({ dice }) {
+    const size = between(dice, 50_000, MB);
+    return { bytesPerSecond: 2 * size, parallel: 3, call: dice.chance(50) ? { size } : { upload: size } };
+  },
+  'cancelled downloads'({ dice }) {
+    const chunk = dice.pick(20, 20, 1000, 65_536);
+    return { rounds: between(dice, 3, 12), call: { size: chunk * 20_000, chunk, cancelAfter: chunk * 10 } };
+  },
+  deadlines(choice) {
+    const call = { deadlineMs: 300, stallMs: 3000, upload: choice.dice.pick(0, 100, 100_000) };
+    return { parallel: concurrency(choice), rounds: 2, call };
+  },
+  'early response'(choice) {
+    const { dice } = choice;
+    const uploadChunk = dice.pick(20, 16_384, 65_536);
+    const upload = uploadChunk * (uploadChunk === 20 ? 10_000 : between(dice, 20, 150));
+    const uploadGapMs = uploadChunk === 20 ? 0 : dice.pick(0, 5);
+    const earlyAfter = dice.pick(1, upload / 10);
+    return { rounds: 2, call: { upload, uploadChunk, uploadGapMs, earlyAfter, status: refusal(choice) } };
+  },
+  errors(choice) {
+    const spaced = ['no such user: ', ' is required', '100% of "naïve" rows\tfailed\n'];
+    const note = choice.dice.pick('failed', 'x'.repeat(3000), ...(isGrpc(choice.backend) ? spaced : []));
+    return { rounds: 3, call: { status: refusal(choice), note, size: choice.dice.pick(0, 100) } };
+  },
+  'backend pause'(choice) {
+    const parallel = concurrency(choice);
+    if (choice.dice.chance(30)) return { freeze: { ms: 1500 }, parallel, call: { upload: 500 } };
+    return { freeze: {}, parallel, rounds: 3, call: { deadlineMs: 300, upload: choice.dice.pick(0, 20) } };
+  },
+  'graceful restart': () => ({ restart: true, parallel: 3, call: { size: 2 * MB, gapMs: 50 } }),
+};
+
+function pickFrom<T>(dice: Dice, choices: readonly T[]): T {
+  const choice = choices[dice.roll(choices.length)];
+  if (choice === undefined) throw new Error('nothing to choose from');
+  return choice;
+}
+
+/** Depends only on its arguments, so that one scenario can be replayed alone. The behaviors take turns. */
+export function generateScenario(seed: number, number: number): Scenario {
+  const dice = new Dice(crc32(`${seed}/${number}`));
+  const behaviors = Object.entries(BEHAVIORS);
+  const [behavior, generate] = behaviors[number % behaviors.length] ?? pickFrom(dice, behaviors);
+  const client = pickFrom(dice, CLIENTS);
+  const backend = pickFrom(
+    dice,
+    BACKENDS.filter((name) => isGrpc(name) === isGrpc(client)),
+  );
+  const { call, ...rest } = generate({ dice, client, backend });
+  const habits = { sized: dice.roll(2), buffer: dice.pick(4096, 32_768) };
+  return { id: String(number), behavior, client, backend, call: { ...habits, ...call }, ...rest };
+}

@@ -1,0 +1,14 @@
+# Other people's clients and backends, with their defaults, through the built gateway.
+# Needs Go, a JDK, Maven and pip. Installs the Debian packages nginx, haproxy, curl and chromium if they are missing.
+
+##@ Other programs
+
+INTEROP := $(RUN_TYPESCRIPT) hack/interop/main.ts
+
+.PHONY: interop
+interop: $(if $(CHECKOUT),install,build) ## generated traffic of real clients and backends; SEED=n DURATION=seconds ONLY=id CHECKOUT=dir
+	@$(INTEROP)
+
+.PHONY: interop-long
+interop-long: $(if $(CHECKOUT),install,build) ## the cases of interop that outlast real timeouts, side by side; ONLY=id CHECKOUT=dir
+	@$(INTEROP) long
