@@ -12,6 +12,7 @@ import {
 } from '../../src/engine/observability/access-log/access-log-tokens.js';
 import { JSON_FIELDS } from '../../src/engine/observability/access-log/access-log-format.js';
 import { TERMINATIONS } from '../../src/engine/pipeline/exchange/exchange-record.js';
+import { KNOWN_COOKIES } from '../../src/engine/cache/sharing/known-cookies.js';
 import { HEADER_ROLES, KNOWN_HEADERS } from '../../src/engine/cache/sharing/known-headers.js';
 import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickster-cache-policy.js';
@@ -67,12 +68,17 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     'policy fields': () => fields(TricksterTrafficPolicySchema.properties.spec.properties),
   },
   'docs/reference/time-series-providers.md': {
+    'analytics cookies': () =>
+      table(
+        ['Script', 'Cookies'],
+        Object.entries(KNOWN_COOKIES).map(([script, names]) => [script, codeList(names)]),
+      ),
     'irrelevant headers': () =>
       table(
         ['Sender', 'Irrelevant', 'May select content', 'Selects a part or version of a page'],
         Object.entries(KNOWN_HEADERS).map(([sender, row]) => [
           sender,
-          ...HEADER_ROLES.map((role) => row[role]?.replace(/\S+/g, '`$&`').replace(/\s+/g, ', ') ?? ''),
+          ...HEADER_ROLES.map((role) => codeList(row[role] ?? '')),
         ]),
       ),
   },
@@ -86,6 +92,10 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     events: () => pairs(['Reason', 'Meaning'], EVENT_REASONS),
   },
 };
+
+function codeList(words: string): string {
+  return words.replace(/\S+/g, '`$&`').replace(/\s+/g, ', ');
+}
 
 /** Returns the page with up-to-date tables. Throws if a marker is missing. */
 export function withTables(page: string, tables: Readonly<Record<string, () => string>>): string {

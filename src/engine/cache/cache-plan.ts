@@ -12,7 +12,7 @@ import { DEFAULT_TAG_FIELDS } from './semantics/response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
 import type { StoringRules } from './sharing/gate.js';
 import { type StoringUpdate, StoringRecord } from './admin/storing-record.js';
-import { RequesterRules } from './sharing/requester.js';
+import { RequesterRules } from './sharing/requester-rules.js';
 import type { CacheOwner } from '../pipeline/exchange/contracts/cache-directives.js';
 
 /** The caches of the configuration file by name, and the settings that apply to all of them. */

@@ -104,7 +104,13 @@ export class DigestAuthenticator implements Authenticator {
     if (!this.#allowed.has(exchange) && !nonces.use(given('nonce'), given('nc')))
       return this.#challenge(', stale=true');
     this.#allowed.add(exchange);
-    return { allowed: true, user, identity: [], principal: `password ${user}` };
+    return {
+      allowed: true,
+      user,
+      identity: [],
+      principal: `password ${user}`,
+      credentialHeader: 'authorization',
+    };
   }
 
   #challenge(more: string): Denial {

@@ -1,10 +1,13 @@
 import { hash } from 'node:crypto';
 
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
-import { removeCookies } from '../../../engine/pipeline/exchange/message/cookies.js';
+import {
+  isLoginCookie,
+  LOGIN_COOKIE_PREFIX as PREFIX,
+  removeCookies,
+} from '../../../engine/pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 
-const PREFIX = 'trickster-oidc-';
 /** Browsers accept such a cookie only from its own host over https, so a sibling domain cannot plant one. */
 const HOST_PREFIX = '__Host-';
 const POLICY_COOKIE = new RegExp(`${PREFIX}([\\da-f]{8})-`, 'g');
@@ -161,7 +164,7 @@ export function policyIdsOf({ fields }: RequestHead): ReadonlySet<string> {
 /** Removes the cookies of every OpenID Connect policy from a request. */
 export function stripSessionCookies({ fields }: RequestHead): void {
   if (!fields.getAll('cookie').some((line) => line.includes(PREFIX))) return;
-  removeCookies(fields, (name) => name.startsWith(PREFIX) || name.startsWith(HOST_PREFIX + PREFIX));
+  removeCookies(fields, isLoginCookie);
 }
 
 /** RFC 6265 section 5.1.3. */

@@ -1,11 +1,23 @@
 /** What steps have removed from a request. Bypass rules and keys hold for the request as received and as sent. */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
-import { cookieNameOf, cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
+import { cookieNameOf, cookiePairsOf, isLoginCookie } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 
 export function hasOrHad(request: Fields, name: string): boolean {
   return request.has(name) || request.removedValues(name).length > 0;
+}
+
+/**
+ * The names of the cookies that the request has or had. The gateway's own login cookies are left out once they are removed:
+ * no backend can read them, and the caller stands for them.
+ */
+export function cookieNamesOf(request: Fields): readonly string[] {
+  const removed = cookiePairsOf(request.removedValues('cookie')).map(cookieNameOf);
+  return [
+    ...cookiePairsOf(request.getAll('cookie')).map(cookieNameOf),
+    ...removed.filter((name) => !isLoginCookie(name)),
+  ];
 }
 
 /** The values that the header had, and that the backend does not receive. */

@@ -6,7 +6,7 @@ import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.
 import { cookieNameOf, cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
-import { hasOrHad, strippedCookieTest } from '../keys/hidden-fields.js';
+import { cookieNamesOf, hasOrHad, strippedCookieTest } from '../keys/hidden-fields.js';
 import { withoutParameters } from '../keys/key-query.js';
 
 /** Matches the requests that bypass the cache under a policy. */
@@ -34,8 +34,7 @@ export class Bypass {
   concerns(request: Fields): boolean {
     if (this.#headers.some((name) => hasOrHad(request, name))) return true;
     if (!this.#isBypassCookie || !hasOrHad(request, 'cookie')) return false;
-    const lines = [...request.getAll('cookie'), ...request.removedValues('cookie')];
-    return cookiePairsOf(lines).map(cookieNameOf).some(this.#isBypassCookie);
+    return cookieNamesOf(request).some(this.#isBypassCookie);
   }
 }
 

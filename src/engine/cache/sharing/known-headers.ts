@@ -8,20 +8,36 @@
 export const HEADER_ROLES = ['irrelevant', 'selecting', 'fragment'] as const;
 type HeaderRole = (typeof HEADER_ROLES)[number];
 
-/** By sender. A trailing `*` matches any suffix, unless the whole name is listed too. */
+/**
+ * By sender. A trailing `*` matches any suffix. Only prefixes that browsers reserve have one, because a vendor can add a header
+ * with an identity to its own prefix, as CloudFront did for client certificates.
+ */
 export const KNOWN_HEADERS: Readonly<Record<string, Partial<Record<HeaderRole, string>>>> = {
   HTTP: {
     irrelevant: `accept-encoding cache-control connection content-length content-type expect if-modified-since
       if-none-match if-range keep-alive pragma priority range te`,
-    selecting: 'accept accept-charset early-data from',
+    selecting: 'accept accept-charset early-data',
   },
   Browsers: {
     irrelevant: `accept-language dnt referer sec-ch-* sec-fetch-* sec-gpc upgrade-insecure-requests user-agent
       x-requested-with`,
-    selecting: `access-control-request-* available-dictionary device-memory downlink dpr ect origin purpose rtt save-data
-      sec-purpose sec-speculation-tags service-worker viewport-width width x-client-data x-moz x-purpose`,
+    selecting: `access-control-request-headers access-control-request-method
+      access-control-request-private-network available-dictionary device-memory downlink dpr ect origin purpose rtt
+      save-data sec-purpose sec-speculation-tags service-worker viewport-width width x-client-data x-moz x-purpose`,
   },
-  'Next.js': { selecting: 'next-router-* next-url rsc x-middleware-prefetch x-nextjs-data' },
+  'Media players': {
+    selecting: `cmcd-object cmcd-request cmcd-session cmcd-status getcontentfeatures.dlna.org icy-metadata
+      transfermode.dlna.org x-playback-session-id`,
+  },
+  'Package managers': {
+    selecting: `cache-store cargo-protocol expires git-protocol npm-auth-type npm-command npm-in-ci npm-scope npm-session
+      pacote-integrity pacote-pkg-id pacote-req-type pacote-version x-nuget-client-version x-nuget-protocol-version
+      x-nuget-session-id`,
+  },
+  'Next.js': {
+    selecting: `next-router-prefetch next-router-segment-prefetch next-router-state-tree next-url rsc
+      x-middleware-prefetch x-nextjs-data`,
+  },
   htmx: {
     selecting: 'hx-preloaded',
     fragment:
@@ -30,8 +46,9 @@ export const KNOWN_HEADERS: Readonly<Record<string, Partial<Record<HeaderRole, s
   Turbo: { irrelevant: 'x-turbo-request-id', selecting: 'x-sec-purpose', fragment: 'turbo-frame' },
   Tracing: {
     irrelevant: `b3 baggage grpc-trace-bin newrelic request-id sentry-trace traceparent tracestate uber-trace-id
-      x-amzn-trace-id x-b3-* x-cloud-trace-context x-correlation-id x-datadog-* x-newrelic-id x-newrelic-transaction
-      x-ot-span-context x-request-id x-request-start`,
+      x-amzn-trace-id x-b3-flags x-b3-parentspanid x-b3-sampled x-b3-spanid x-b3-traceid x-cloud-trace-context
+      x-correlation-id x-datadog-origin x-datadog-parent-id x-datadog-sampled x-datadog-sampling-priority x-datadog-tags
+      x-datadog-trace-id x-newrelic-id x-newrelic-transaction x-ot-span-context x-request-id x-request-start`,
   },
   Proxies: {
     irrelevant: `cdn-loop forwarded true-client-ip via x-forwarded-for x-forwarded-port x-forwarded-proto
@@ -43,7 +60,8 @@ export const KNOWN_HEADERS: Readonly<Record<string, Partial<Record<HeaderRole, s
       x-envoy-external-address x-envoy-force-trace x-envoy-internal x-envoy-is-timeout-retry x-envoy-peer-metadata
       x-envoy-peer-metadata-id x-envoy-upstream-stream-duration-ms`,
     selecting: 'x-envoy-original-path',
-    fragment: 'x-envoy-downstream-service-* x-envoy-ip-tags x-envoy-original-host',
+    fragment: `x-envoy-downstream-service-cluster x-envoy-downstream-service-node x-envoy-ip-tags
+      x-envoy-original-host`,
   },
   Cloudflare: {
     irrelevant: `cf-connecting-ip cf-connecting-ipv6 cf-ew-via cf-ipcountry cf-pseudo-ipv4 cf-ray cf-visitor
@@ -53,7 +71,13 @@ export const KNOWN_HEADERS: Readonly<Record<string, Partial<Record<HeaderRole, s
   },
   CloudFront: {
     irrelevant: 'cloudfront-forwarded-proto cloudfront-viewer-address cloudfront-viewer-tls x-amz-cf-id',
-    selecting: 'cloudfront-is-* cloudfront-viewer-*',
+    selecting: `cloudfront-is-android-viewer cloudfront-is-desktop-viewer cloudfront-is-ios-viewer
+      cloudfront-is-mobile-viewer cloudfront-is-smarttv-viewer cloudfront-is-tablet-viewer cloudfront-viewer-asn
+      cloudfront-viewer-city cloudfront-viewer-country cloudfront-viewer-country-name cloudfront-viewer-country-region
+      cloudfront-viewer-country-region-name cloudfront-viewer-header-count cloudfront-viewer-header-order
+      cloudfront-viewer-http-version cloudfront-viewer-ja3-fingerprint cloudfront-viewer-ja4-fingerprint
+      cloudfront-viewer-latitude cloudfront-viewer-longitude cloudfront-viewer-metro-code cloudfront-viewer-postal-code
+      cloudfront-viewer-time-zone`,
   },
   'Fastly and Varnish': {
     irrelevant: `fastly-client fastly-client-ip fastly-ff fastly-orig-accept-encoding fastly-ssl fastly-temp-xff x-timer
@@ -64,8 +88,8 @@ export const KNOWN_HEADERS: Readonly<Record<string, Partial<Record<HeaderRole, s
     selecting: 'x-akamai-edgescape',
   },
   Azure: {
-    irrelevant: `x-appgw-trace-id x-azure-clientip x-azure-ja4-fingerprint x-azure-ref x-azure-requestchain*
-      x-azure-socketip`,
+    irrelevant: `x-appgw-trace-id x-azure-clientip x-azure-ja4-fingerprint x-azure-ref x-azure-requestchain
+      x-azure-requestchainv2 x-azure-socketip`,
     selecting: 'x-azure-fdid x-original-host x-original-url',
   },
   Grafana: {

@@ -5,6 +5,7 @@ import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
 import { roleOf } from './known-headers.js';
+import { identifies, type RequesterPolicy, RequesterRules, sharesKey } from './requester-rules.js';
 
 type Header = readonly [name: string, value: string];
 
@@ -47,14 +48,11 @@ export function tenantOf(exchange: Exchange, policy: CachePolicy, hidden: string
   return tenants.of(exchange, hidden);
 }
 
-export type TenantPolicy = Pick<
-  CachePolicy,
-  'keyHeaders' | 'keyCookies' | 'keyAuthenticated' | 'keyIgnoredHeaders' | 'seriesIgnoredHeaders'
-> &
-  Partial<Pick<CachePolicy, 'requestHeaders'>>;
+export type TenantPolicy = RequesterPolicy & Pick<CachePolicy, 'seriesIgnoredHeaders'>;
 
 /** Computes the tenants of the requests under one policy. */
 export class Tenants {
+  readonly #policy: TenantPolicy;
   readonly #headers: readonly string[];
   /** Replaces the headers if all authenticated callers share the data. */
   readonly #sharedHeaders: readonly string[] | undefined;
@@ -67,6 +65,7 @@ export class Tenants {
   constructor(policy: TenantPolicy) {
     const { keyHeaders, keyCookies = [], keyAuthenticated, requestHeaders = [] } = policy;
     const ignored = [...(policy.seriesIgnoredHeaders ?? []), ...(policy.keyIgnoredHeaders ?? [])];
+    this.#policy = policy;
     this.#headers = [...CREDENTIALS, ...SCOPES, ...keyHeaders];
     if (keyAuthenticated === 'shared')
       this.#sharedHeaders = [...(keyCookies.length > 0 ? ['cookie'] : []), ...SCOPES, ...keyHeaders];
@@ -79,7 +78,7 @@ export class Tenants {
 
   of(exchange: Exchange, hidden: string): Tenant | undefined {
     const { request, caller = ANONYMOUS } = exchange;
-    const shared = caller.principal === undefined ? undefined : this.#sharedHeaders;
+    const shared = this.#isShared(exchange) ? this.#sharedHeaders : undefined;
     const callerKey = shared
       ? JSON.stringify([valuesOf(request.fields, shared)])
       : this.#callerKey(caller, request.fields);
@@ -92,6 +91,15 @@ export class Tenants {
     if (tenant) return tenant.key;
     const callerKey = JSON.stringify([valuesOf(exchange.request.fields, this.#headers), []]);
     return this.#tenantOf(exchange, { callerKey, hidden: '', shared: undefined }).key;
+  }
+
+  /** With an `Authorization` that only the backend checks, a caller keeps its own data. */
+  #isShared(exchange: Exchange): boolean {
+    const { caller, backend } = exchange;
+    return (
+      sharesKey(caller, this.#policy) &&
+      !new RequesterRules(this.#policy, backend?.constantHeaders).hasBackendAuthorization(exchange, caller)
+    );
   }
 
   #tenantOf(exchange: Exchange, { callerKey, hidden, shared }: KeyParts): Tenant {
@@ -148,15 +156,6 @@ function withoutQuery(url: string, { originalPath }: Exchange): string {
 
 function valuesOf(fields: Fields, names: readonly string[]): readonly (readonly string[])[] {
   return names.map((name) => fields.getAll(name));
-}
-
-/** Whether a header carries the caller's credentials or identity. */
-export function identifies(name: string, { credentialHeader, identity }: Caller): boolean {
-  return (
-    CREDENTIALS.includes(name) ||
-    name === credentialHeader ||
-    identity.some((text, index) => index % 2 === 0 && text.toLowerCase() === name)
-  );
 }
 
 /** Whether a header only repeats another part of the key, or means the same as its absence. */

@@ -29,10 +29,11 @@ export type RequestFacts = Pick<
 >;
 
 const CREDENTIAL =
-  /auth|token|key|secret|session|passw|jwt|signature|orgid|tenant|user(?!-agent)|^cf-access-/;
+  /auth|token|key|secret|session|passw|jwt|signature|orgid|tenant|user(?!-agent)|^cf-access-|-cert-/;
 /** Headers of browsers, proxies and tracing. Any other header may be how a backend identifies a client. */
 const STANDARD = new RegExp(
-  `^(${String.raw`accept(-\w+)? access-control-request-\w+ b3 baggage cache-control cdn-loop cf-(?!access-).+ cloudfront-.+
+  `^(${String.raw`accept(-\w+)? access-control-request-\w+ b3 baggage cache-control cdn-loop cf-(?!access-).+
+    cloudfront-(?!viewer-cert-).+
     connection content-(length|type) cookie dnt early-data forwarded fromalert if-.+ keep-alive origin pragma priority purpose
     range referer save-data sec-.+ sentry-trace te traceparent tracestate true-client-ip uber-trace-id upgrade-insecure-requests
     user-agent via x-amz-cf-id x-amzn-trace-id x-b3-\w+ x-cloud-trace-context x-correlation-id x-(dashboard|panel|plugin)-.+

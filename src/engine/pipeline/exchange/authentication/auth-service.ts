@@ -42,9 +42,12 @@ export function callAuthService({ cdnLoop, rule }: StepExchange, call: AuthCall)
 }
 
 /** The user of a request that a service has allowed. Without a name, the caller still counts as authenticated. */
-export function serviceUserOf(response: Fields, userHeader?: string): Pick<Caller, 'user' | 'principal'> {
+export function serviceUserOf(
+  response: Fields,
+  userHeader?: string,
+): Pick<Caller, 'user' | 'principal' | 'authorizationCheck'> {
   const user = userHeader === undefined ? '' : (response.get(userHeader.toLowerCase()) ?? '');
-  return { user, principal: user === '' ? '' : `service ${user}` };
+  return { user, principal: user === '' ? '' : `service ${user}`, authorizationCheck: 'delegated' };
 }
 
 /** The headers with these names, as alternating names and values. */

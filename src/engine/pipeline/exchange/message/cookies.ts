@@ -1,5 +1,12 @@
 import type { Fields } from './fields.js';
 
+/** The names of the cookies that the gateway sets for its OpenID Connect sessions begin with this. */
+export const LOGIN_COOKIE_PREFIX = 'trickster-oidc-';
+
+export function isLoginCookie(name: string): boolean {
+  return name.startsWith(LOGIN_COOKIE_PREFIX, name.startsWith('__Host-') ? '__Host-'.length : 0);
+}
+
 /** The `name=value` pairs of the `Cookie` headers (RFC 6265 section 4.2.1), in order. */
 export function cookiePairsOf(lines: readonly string[]): readonly string[] {
   return lines

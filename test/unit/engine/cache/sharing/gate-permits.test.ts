@@ -17,7 +17,8 @@ import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/f
 import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
-import { Requester, RequesterRules } from '../../../../../src/engine/cache/sharing/requester.js';
+import { Requester } from '../../../../../src/engine/cache/sharing/requester.js';
+import { RequesterRules } from '../../../../../src/engine/cache/sharing/requester-rules.js';
 
 const [URI_KEY, VARIANT_KEY] = [cacheKeyOf('page'), cacheKeyOf('variant')];
 const RULES = { negativeTtls: new Map<number, number>() };

@@ -73,7 +73,7 @@ describe('stale-while-revalidate', () => {
       ]);
     });
 
-  for (const headers of [{ cookie: '_ga=1' }, { authorization: 'Bearer a' }])
+  for (const headers of [{ cookie: 'sid=1' }, { authorization: 'Bearer a' }])
     it(`does not apply to a request with ${Object.keys(headers).join()}, whose refresh could not be stored`, () => {
       const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
       harness.sendRequest({}, page('max-age=1, stale-while-revalidate=600', 'old'));
@@ -274,7 +274,7 @@ describe('an error that concerns one request', () => {
     harness.sendRequest({}, page(RESERVE, 'old'));
     harness.pass(2_000);
     harness.sendRequest(ANN, { status: 500 });
-    expect(harness.send({ headers: { cookie: '_ga=1' } }).body).to.equal('old');
+    expect(harness.send({ headers: { cookie: 'sid=bob' } }).body).to.equal('old');
     expect(harness.sendRequest({}, page(RESERVE, 'new')).body).to.equal('new');
   });
 });

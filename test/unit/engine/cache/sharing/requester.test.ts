@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 
-import {
-  privateKeyOf,
-  Requester,
-  RequesterRules,
-} from '../../../../../src/engine/cache/sharing/requester.js';
+import { privateKeyOf, Requester } from '../../../../../src/engine/cache/sharing/requester.js';
+import { RequesterRules } from '../../../../../src/engine/cache/sharing/requester-rules.js';
 import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
-import type { Caller } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
+import { stripSessionCookies } from '../../../../../src/controls/authentication/oidc/session-cookies.js';
+import { Bypass } from '../../../../../src/engine/cache/semantics/request-rules.js';
+import { Tenants } from '../../../../../src/engine/cache/sharing/tenants.js';
+import { type Caller, joinCallers } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
 import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
 import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
 import { CacheHarness, CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
@@ -88,6 +88,16 @@ describe('a requester', () => {
     [{ keyIgnoredHeaders: ['x-a*'] }, undefined, { 'x-ab': '1', 'x-b': '1' }, 'x-b'],
     [{ seriesIgnoredHeaders: ['x-user'] }, undefined, { 'x-user': 'ann' }, 'x-user'],
     [{ keyIgnoredHeaders: ['*'] }, undefined, { cookie: 'a=1' }, 'cookie'],
+    [{}, undefined, { cookie: '_ga=1; _ga_X1=2; _pk_id.1.1fff=3' }],
+    [{ cookiesRequirePublic: true }, undefined, { cookie: '_ga=1; _fbp=2' }],
+    [{}, undefined, { cookie: '_ga=1', 'x-b': '1' }, 'x-b'],
+    ...['sid', '_gallery_session', '_gaexp', '__utmx', 'CookieConsent', '_sp_idx', 'x_ga'].map(
+      (name): (typeof cases)[number] => [{}, undefined, { cookie: `_ga=1; ${name}=1` }, 'cookie'],
+    ),
+    [{}, undefined, { 'icy-metadata': '1', 'npm-command': 'ci', 'cloudfront-viewer-country': 'DE' }],
+    ...['cloudfront-viewer-cert-subject', 'npm-otp', 'x-nuget-apikey', 'x-datadog-user', 'from'].map(
+      (name): (typeof cases)[number] => [{}, undefined, { [name]: 'ann' }, name],
+    ),
   ];
   for (const [index, [policy, caller, headers, header, consent]] of cases.entries())
     it(`is ${header ? `personal by ${header}` : 'anonymous'} (case ${index})`, () => {
@@ -97,6 +107,51 @@ describe('a requester', () => {
       );
       expect([requester.header, requester.consent]).to.deep.equal([header, consent]);
     });
+
+  describe('with a login under `Shared` and an Authorization', () => {
+    const KEY = { user: '', identity: [], principal: 'app', credentialHeader: 'x-api-key' };
+    const TOKEN = { ...KEY, credentialHeader: 'authorization' };
+    const SERVICE = { user: '', identity: [], principal: '', authorizationCheck: 'delegated' } as const;
+    const logins: readonly [string, Caller, isShared: boolean, Record<string, string>?][] = [
+      ['an API key', KEY, false],
+      ['a token', TOKEN, true, { cookie: 'sid=1' }],
+      ['an API key and a token', joinCallers(KEY, TOKEN), true],
+      ['a service', SERVICE, true, { cookie: '_ga=1' }],
+      ['two services', joinCallers(SERVICE, SERVICE), true],
+      ['a service that may have checked a cookie', SERVICE, false, { cookie: 'sid=1' }],
+      ['a service that may have checked another header', SERVICE, false, { 'x-app': '1' }],
+      [
+        'a service that sets the header',
+        { ...SERVICE, identity: ['authorization', 'a'] },
+        true,
+        { cookie: 'a=1' },
+      ],
+      ['an API key and a service', joinCallers(KEY, SERVICE), false],
+    ];
+    for (const [name, caller, isShared, headers] of logins)
+      it(`${isShared ? 'shares' : 'does not share'} objects and series after ${name}`, () => {
+        const [ann, bob] = ['ann', 'bob'].map((authorization) => {
+          const exchange = requestBy(caller, { ...headers, authorization });
+          const { consent } = new Requester(exchange, new RequesterRules(SHARED));
+          expect(consent).to.equal(isShared ? undefined : 'authorization');
+          return new Tenants(SHARED).keyOf(exchange);
+        });
+        expect(ann === bob).to.equal(isShared);
+      });
+  });
+
+  it('has no cookie if the gateway has removed its own, which would be personal at the backend', () => {
+    const policy = { ...PER_USER, bypassCookies: ['*'] };
+    const [removed, forwarded] = [true, false].map((isRemoved) => {
+      const exchange = requestBy(ANN, { cookie: '__Host-trickster-oidc-1234abcd-0=a' });
+      if (isRemoved) stripSessionCookies(exchange.request);
+      return [
+        new Requester(exchange, new RequesterRules(policy)).isPersonal,
+        Bypass.of(policy)?.concerns(exchange.request.fields),
+      ];
+    });
+    expect({ removed, forwarded }).to.deep.equal({ removed: [false, false], forwarded: [true, true] });
+  });
 
   it("is not made anonymous by a constant that replaces its Authorization, or by another header's constant", () => {
     const rules = new RequesterRules(CACHING_POLICY, [{ name: 'Authorization', value: 'gateway' }]);

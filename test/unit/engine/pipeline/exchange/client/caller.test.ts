@@ -22,7 +22,7 @@ describe('joinCallers', () => {
   it('keeps the only caller with credentials', () => {
     const ann = callerOf('ann');
     for (const joined of [joinCallers(undefined, ann), joinCallers(NOBODY, ann), joinCallers(ann, NOBODY)])
-      expect(joined).to.deep.equal(ann);
+      expect(joined).to.deep.include(ann);
     expect(joinCallers(NOBODY, NOBODY).principal).to.equal(undefined);
   });
 

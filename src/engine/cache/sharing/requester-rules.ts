@@ -1,0 +1,120 @@
+/** Which cookies and headers of a request are credentials under one policy. Both caches use these rules. */
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { HeaderValue } from '../../../shared/ir/http-filter.js';
+import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
+import {
+  type Caller,
+  hasVerifiedAuthorization,
+  isVerifiedHeader,
+} from '../../pipeline/exchange/client/caller.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { cookieNamesOf, hasOrHad, hiddenValuesOf } from '../keys/hidden-fields.js';
+import { isAnalyticsCookie } from './known-cookies.js';
+import { roleOf } from './known-headers.js';
+
+export type RequesterPolicy = Pick<
+  CachePolicy,
+  'keyHeaders' | 'keyCookies' | 'keyAuthenticated' | 'keyIgnoredHeaders' | 'bypassExceptCookies'
+> &
+  Partial<Pick<CachePolicy, 'requestHeaders' | 'cookiesRequirePublic'>>;
+
+/** These count even if a step has removed them, because it may have passed them on in another form. */
+const CREDENTIAL_HEADERS =
+  `api-key apikey cloudfront-viewer-cert-sha256 cloudfront-viewer-cert-subject proxy-authorization ssl-client-cert
+  ssl-client-subject-dn x-access-token x-api-key x-auth-token x-forwarded-client-cert`.split(/\s+/);
+
+/**
+ * By default, an authenticated caller stores and gets only responses that are marked as shared. `key.authenticated` moves the
+ * caller to a key of its own, or to one for all authenticated callers, where no such mark is needed.
+ */
+export function hasOwnKey(caller: Caller | undefined, { keyAuthenticated }: RequesterPolicy): boolean {
+  const principal = caller?.principal;
+  if (principal === undefined) return false;
+  return keyAuthenticated === 'shared' || (keyAuthenticated === 'per-user' && principal !== '');
+}
+
+/** Whether all authenticated callers have one key, and this is one of them. */
+export function sharesKey(caller: Caller | undefined, policy: RequesterPolicy): caller is Caller {
+  return policy.keyAuthenticated === 'shared' && caller?.principal !== undefined;
+}
+
+/** Whether a header carries the caller's credentials or identity. */
+export function identifies(name: string, { credentialHeader, identity }: Caller): boolean {
+  return (
+    name === 'authorization' ||
+    name === 'cookie' ||
+    name === credentialHeader ||
+    identity.some((text, index) => index % 2 === 0 && text.toLowerCase() === name)
+  );
+}
+
+export class RequesterRules {
+  readonly policy: RequesterPolicy;
+  readonly #constants: readonly HeaderValue[];
+  readonly #isIgnored: NameTest;
+  readonly #isHarmlessCookie: NameTest;
+
+  /** @param constants the headers that filters give every request. */
+  constructor(policy: RequesterPolicy, constants: readonly HeaderValue[] = []) {
+    const { requestHeaders = [], keyIgnoredHeaders = [], keyCookies = [], bypassExceptCookies = [] } = policy;
+    this.policy = policy;
+    this.#constants = [...constants, ...requestHeaders].map(({ name, value = '' }) => ({
+      name: name.toLowerCase(),
+      value,
+    }));
+    this.#isIgnored = anyNameTest(keyIgnoredHeaders);
+    const isExcepted = anyNameTest(bypassExceptCookies);
+    this.#isHarmlessCookie = (name) =>
+      isAnalyticsCookie(name) || keyCookies.includes(name) || isExcepted(name);
+  }
+
+  hasUnkeyed(fields: Fields, name: string): boolean {
+    return hasOrHad(fields, name) && !this.policy.keyHeaders.includes(name);
+  }
+
+  /** Whether the request has or had a cookie that is neither for analytics, stripped, excepted nor in the key. */
+  hasCookies(fields: Fields): boolean {
+    return this.hasUnkeyed(fields, 'cookie') && !cookieNamesOf(fields).every(this.#isHarmlessCookie);
+  }
+
+  /** The first header for credentials that a step has removed. */
+  removedCredentialOf(exchange: Exchange): string | undefined {
+    const { fields } = exchange.request;
+    return CREDENTIAL_HEADERS.find(
+      (name) => fields.removedValues(name).length > 0 && !this.isHarmless(exchange, name),
+    );
+  }
+
+  /** Whether a header is ignored, or has the same value for all requests with this key. */
+  isHarmless({ caller, request }: Exchange, name: string): boolean {
+    if (name === 'cookie' || this.policy.keyHeaders.includes(name) || this.#isIgnored(name)) return true;
+    if (caller && hasOwnKey(caller, this.policy) && identifies(name, caller)) return true;
+    return this.#isConstant(request.fields, name);
+  }
+
+  /**
+   * Whether an authenticated caller also has an `Authorization` that only the backend checks. An authentication service
+   * does not say what it has checked, so the header counts as its login only if the request has no other credentials.
+   */
+  hasBackendAuthorization(exchange: Exchange, caller: Caller): boolean {
+    const { fields } = exchange.request;
+    if (!this.hasUnkeyed(fields, 'authorization') || this.hasOnlyConstant(fields, 'authorization'))
+      return false;
+    if (hasVerifiedAuthorization(caller) || isVerifiedHeader(caller, 'authorization')) return false;
+    if (caller.authorizationCheck !== 'delegated' || this.hasCookies(fields)) return true;
+    let hasOthers = this.removedCredentialOf(exchange) !== undefined;
+    fields.forEach((name) => {
+      hasOthers ||= roleOf(name) === undefined && !this.isHarmless(exchange, name);
+    });
+    return hasOthers;
+  }
+
+  hasOnlyConstant(fields: Fields, name: string): boolean {
+    return this.#isConstant(fields, name) && hiddenValuesOf(fields, name).length === 0;
+  }
+
+  #isConstant(fields: Fields, name: string): boolean {
+    return this.#constants.some((one) => one.name === name && fields.isExactly(name, one.value));
+  }
+}
