@@ -53,13 +53,22 @@ export function currentAge({ ageAtArrivalMs, arrivedAtMs }: StoredResponse, nowM
   return ageAtArrivalMs + Math.max(0, nowMs - arrivedAtMs);
 }
 
-/** Returns the remaining freshness in ms. A negative value is how long the response has been stale. */
+/** What shortens the lifetime with which a response was stored. */
+export interface LifetimeLimits extends Pick<CachePolicy, 'maxTtlMs'> {
+  /** The lifetime that the response would get now, if that is shorter. */
+  readonly lifetimeMs?: number;
+}
+
+/**
+ * Returns the remaining freshness in ms. A negative value is how long the response has been stale. A lifetime includes the
+ * time in other caches, but `maxTTL` counts from the arrival.
+ */
 export function remainingMs(
   stored: StoredResponse,
-  { maxTtlMs = Infinity }: Pick<CachePolicy, 'maxTtlMs'>,
+  { maxTtlMs = Infinity, lifetimeMs = stored.terms.lifetimeMs }: LifetimeLimits,
   nowMs: number,
 ): number {
-  const remaining = Math.min(stored.terms.lifetimeMs, maxTtlMs) - currentAge(stored, nowMs);
+  const remaining = Math.min(lifetimeMs, stored.ageAtArrivalMs + maxTtlMs) - currentAge(stored, nowMs);
   return stored.terms.isPurged ? Math.min(0, remaining) : remaining;
 }
 

@@ -3,7 +3,7 @@ import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
-import { isAboutRequest, mayRefresh, mayValidate } from '../sharing/gate.js';
+import { isAboutRequest, isForOneUser, mayRefresh, mayValidate } from '../sharing/gate.js';
 import { isSliced, slicedDescription, wholeOf } from '../slices/sliced-response.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
@@ -64,6 +64,7 @@ export function headTap(
       receivedAtMs: now(),
     };
     const { response, refusal } = renewResponse(request, before, arrival);
+    if (refusal !== undefined && isForOneUser(request, refusal)) return;
     const isCurrent = describes(head, before);
     if (refusal !== undefined && isAboutRequest(refusal)) {
       if (!isCurrent && mayRefresh(request, before)) store.remove(stored);

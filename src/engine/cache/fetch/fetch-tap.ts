@@ -11,7 +11,7 @@ import { ALONE, ENDLESS, STALE, STORED } from '../flights/flight-table.js';
 import type { Lease } from '../hits/stored-body-source.js';
 import { isNotModified, toNotModified } from '../semantics/conditional.js';
 import { markMiss, receiveFields } from '../semantics/received-fields.js';
-import { isAboutRequest, permitConfirmed, permitOnError } from '../sharing/gate.js';
+import { isAboutRequest, isForOneUser, permitConfirmed, permitOnError } from '../sharing/gate.js';
 import { responseVersionOf } from '../sharing/response-versions.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
@@ -214,13 +214,14 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     if (status >= 500 || TRANSIENT.includes(status)) return false;
     // Its client has got the stale response, and so would the next one if every refresh were refused.
     if (isBackground) return refusal !== 'ignored-query';
-    return status >= 400 ? GONE.includes(status) && !request.requester.credential : !isAboutRequest(refusal);
+    if (status >= 400) return GONE.includes(status) && !request.requester.credential;
+    return !isAboutRequest(refusal) && !isForOneUser(request, refusal);
   }
 
   #recordRefusal(refusal: CacheReason): void {
     const { request } = this.fetch;
     request.plan.record.recordRefusal(refusal);
-    this.services.flights.recordUncacheable(request);
+    this.services.flights.recordRefused(request);
   }
 
   /**

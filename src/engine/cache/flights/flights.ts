@@ -1,11 +1,11 @@
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
-import type { CachePlan } from '../cache-plan.js';
 import type { CacheRequest } from '../cache-request.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import { ALONE, ENDLESS, type FlightTable, STORED } from './flight-table.js';
 import { Flight } from './flight.js';
 import { OpenFlights } from './open-flights.js';
+import { SharingForecast } from './sharing-forecast.js';
 
 /** How long requests are not collapsed for a key whose response could not be stored. */
 const UNCACHEABLE_MS = 5_000;
@@ -30,8 +30,7 @@ export class Flights {
   readonly #uncacheable = new RecentKeys(UNCACHEABLE_MS);
   /** The same for personal requests alone: anonymous clients may still get a shared response. */
   readonly #personal = new RecentKeys(PERSONAL_MS);
-  /** The plans under which a response to an authorized request was stored, as those of a registry are. */
-  readonly #sharingPlans = new WeakSet<CachePlan>();
+  readonly #forecast = new SharingForecast();
   readonly #fills = new Set<string>();
 
   constructor(services: FlightServices) {
@@ -56,15 +55,21 @@ export class Flights {
     keys.add(key.text, this.#services.now(), plan.policy.hitForMissMs);
   }
 
-  recordStored({ key, requester, plan }: CacheRequest): void {
-    this.#uncacheable.delete(key.text);
-    if (requester.isPersonal) this.#personal.delete(key.text);
-    if (isAuthorized(requester)) this.#sharingPlans.add(plan);
+  /** A successful response could not be stored. Unlike an error, that says something about similar URLs. */
+  recordRefused(request: CacheRequest): void {
+    this.recordUncacheable(request);
+    this.#forecast.recordRefused(request, this.#services.now());
   }
 
-  /** Whether the first response for a key is likely to be shared with this request. If not, waiting would be in vain. */
-  expectsSharing({ requester, plan }: CacheRequest): boolean {
-    return isAuthorized(requester) ? this.#sharingPlans.has(plan) : requester.consent === undefined;
+  recordStored(request: CacheRequest): void {
+    const { key, requester } = request;
+    this.#uncacheable.delete(key.text);
+    if (requester.isPersonal) this.#personal.delete(key.text);
+    this.#forecast.recordShared(request, this.#services.now());
+  }
+
+  expectsSharing(request: CacheRequest): boolean {
+    return this.#forecast.expectsSharing(request);
   }
 
   begin(request: CacheRequest, key: CacheKey): Flight {
@@ -105,8 +110,4 @@ export class Flights {
       claim.end(STORED);
     };
   }
-}
-
-function isAuthorized({ consent, hasGatewayCredential }: CacheRequest['requester']): boolean {
-  return hasGatewayCredential || (consent !== undefined && consent !== 'cookie');
 }

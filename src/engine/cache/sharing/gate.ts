@@ -91,6 +91,13 @@ export function isAboutRequest(reason: CacheReason): boolean {
   return REQUEST_REASONS.has(reason);
 }
 
+const PRIVATE_REASONS: ReadonlySet<CacheReason> = new Set(['set-cookie', 'private', 'no-store', 'no-cache']);
+
+/** A user's own version of a page says nothing about the version that others get. */
+export function isForOneUser({ requester }: Pick<Sender, 'requester'>, reason: CacheReason): boolean {
+  return requester.credential !== undefined && PRIVATE_REASONS.has(reason);
+}
+
 /** Returns the terms on which a response is stored, or why it is not. */
 export function permitStoring(
   request: StoringRequest,
@@ -422,7 +429,7 @@ function excludesCookies(policy: CachePolicy): boolean {
   );
 }
 
-/** The policy, with `maxTtlMs` lowered to the lifetime that the response would get if this request fetched it now. */
+/** The policy, with the lifetime that the response would get if this request fetched it now, if that is shorter. */
 function limitsOf(
   { exchange, plan: { policy, rules } }: ServingRequest,
   response: Description,
@@ -432,14 +439,12 @@ function limitsOf(
   if (terms.isDeclared && (rules.overrideTtlMs ?? statusTtlOf(rules, wholeStatusOf(response))) === undefined)
     return policy;
   const head = parsed(response);
-  const maxTtlMs = Math.min(
+  const lifetimeMs = Math.min(
     // An edit of a snippet changes the key.
     exchange.cacheDirectives?.snippet?.setsLifetime ? Infinity : (lifetimeUnder(rules, head, head) ?? 0),
     consent ? (givenLifetime(head, head) ?? 0) : Infinity,
   );
-  return maxTtlMs < Math.min(terms.lifetimeMs, policy.maxTtlMs ?? Infinity)
-    ? { ...policy, maxTtlMs }
-    : policy;
+  return lifetimeMs < terms.lifetimeMs ? { ...policy, lifetimeMs } : policy;
 }
 
 /** The description of a sliced response has the status 206. */

@@ -1,7 +1,7 @@
 /** The rules of RFC 9111 §4.2 and RFC 5861. Only the gate applies them. */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { RequestTerms } from '../semantics/request-terms.js';
-import { currentAge, remainingMs, type StoredResponse } from '../stored-response.js';
+import { currentAge, type LifetimeLimits, remainingMs, type StoredResponse } from '../stored-response.js';
 import type { ResponseTerms } from './verdicts.js';
 
 /**
@@ -18,7 +18,7 @@ export interface FreshnessContext {
 }
 
 /** The policy settings for stored responses. A change takes effect immediately. */
-export type StalePolicy = Pick<CachePolicy, 'maxTtlMs' | 'staleWhileRevalidateMs' | 'staleIfErrorMs'>;
+export type StalePolicy = LifetimeLimits & Pick<CachePolicy, 'staleWhileRevalidateMs' | 'staleIfErrorMs'>;
 
 /**
  * The backend gave the response no lifetime. Frameworks send personal responses like this, with an `ETag` and without
@@ -26,9 +26,9 @@ export type StalePolicy = Pick<CachePolicy, 'maxTtlMs' | 'staleWhileRevalidateMs
  */
 export function isNeverFresh(
   terms: Pick<ResponseTerms, 'lifetimeMs' | 'alwaysValidate'>,
-  { maxTtlMs }: StalePolicy,
+  { maxTtlMs, lifetimeMs = terms.lifetimeMs }: StalePolicy,
 ): boolean {
-  return terms.lifetimeMs <= 0 || terms.alwaysValidate || maxTtlMs === 0;
+  return lifetimeMs <= 0 || terms.alwaysValidate || maxTtlMs === 0;
 }
 
 /** How long a stale response may be served by its own directive, or else by the policy. */
@@ -46,8 +46,7 @@ function acceptedStaleMs(
   { terms, ageAtArrivalMs }: StoredResponse,
   { request, policy }: FreshnessContext,
 ): number {
-  const wasFresh =
-    !terms.alwaysValidate && ageAtArrivalMs < Math.min(terms.lifetimeMs, policy.maxTtlMs ?? Infinity);
+  const wasFresh = !isNeverFresh(terms, policy) && ageAtArrivalMs < (policy.lifetimeMs ?? terms.lifetimeMs);
   return wasFresh && !terms.mustRevalidate ? request.maxStaleMs : 0;
 }
 

@@ -1,5 +1,10 @@
 import { expect } from 'chai';
-import { backendOf, CacheHarness, START } from '../../../../support/engine/cache-harness.js';
+import {
+  backendOf,
+  CacheHarness,
+  type OriginResponse,
+  START,
+} from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 import { Tenants } from '../../../../../src/engine/cache/sharing/tenants.js';
 
@@ -367,4 +372,55 @@ describe('the key of series behind a proxy', () => {
     };
     expect(keyOf('/a', '1')).to.equal(keyOf('/a', '2')).and.not.equal(keyOf('/b', '1'));
   });
+});
+
+describe('requests with cookies under RequirePublic', () => {
+  const PUBLIC = { headers: { 'cache-control': 'public, max-age=60' } };
+  const PERSONAL = { headers: { 'cache-control': 'private' } };
+  const cases: readonly [string, Record<string, OriginResponse>, target: string, waits: boolean][] = [
+    ['before any response', {}, '/live/2.ts', false],
+    ['on a route whose responses are public', { '/live/1.ts': PUBLIC }, '/other', true],
+    ['after an error', { '/live/1.ts': PUBLIC, '/live/3.ts': { status: 404 } }, '/live/2.ts', true],
+    ['for public files beside personal pages', { '/cart': PERSONAL, '/a/1.ts': PUBLIC }, '/a/b/2.ts?c', true],
+    ['for personal pages beside public files', { '/cart': PERSONAL, '/1.ts': PUBLIC }, '/orders', false],
+    ['for unknown URLs beside both', { '/cart': PERSONAL, '/1.ts': PUBLIC }, '/api/me', false],
+    ['where similar URLs are of both kinds', { '/cart': PERSONAL, '/about': PUBLIC }, '/orders', false],
+  ];
+  for (const [name, before, target, waits] of cases)
+    it(`${waits ? 'share a fetch' : 'do not wait for each other'} ${name}`, () => {
+      const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
+      for (const [path, response] of Object.entries(before))
+        harness.sendRequest({ ...ANN, target: path }, response);
+      for (const user of [ANN, BOB]) harness.send({ ...user, target });
+      expect(harness.pending.length).to.equal(waits ? 1 : 2);
+    });
+});
+
+describe('a stale page for outages', () => {
+  for (const headers of [{ 'set-cookie': 'sid=new' }, { 'cache-control': 'private' }])
+    it(`is removed by ${JSON.stringify(headers)} only for a request without credentials`, () => {
+      const statuses = [ANN, {}].map((request) => {
+        const harness = new CacheHarness();
+        harness.sendRequest({}, { headers: { 'cache-control': 'max-age=1, stale-if-error=600' } });
+        harness.pass(2_000);
+        harness.sendRequest(request, { headers });
+        return harness.sendRequest({}, { status: 503 }).status;
+      });
+      expect(statuses).to.deep.equal([200, 503]);
+    });
+});
+
+describe('maxTTL', () => {
+  for (const [maxAge, freshMs] of [
+    [31_536_000, 300_000],
+    [3_610, 10_000],
+  ] as const)
+    it(`counts from the arrival, within a max-age of ${maxAge} that counts from the origin`, () => {
+      const harness = new CacheHarness({ policy: { maxTtlMs: 300_000 } });
+      harness.sendRequest({}, { headers: { 'cache-control': `max-age=${maxAge}`, age: '3600' } });
+      harness.pass(freshMs - 1);
+      expect(harness.send().ended).to.equal(true);
+      harness.pass(1);
+      expect(harness.send().ended).to.equal(false);
+    });
 });
