@@ -112,6 +112,35 @@ describe('operations on a cluster', () => {
     }),
   );
 
+  for (const [when, outageMs, changes] of [
+    ['while it is behind the watches', 1, 0],
+    ['although it has passed the watches during the outage', 20_000, 100],
+  ] as const)
+    it(
+      `follows an etcd that was restored from a snapshot, ${when}`,
+      scenario(false, async ({ api, simulation, replica, gateway }) => {
+        const { teams, slots } = simulation;
+        const write = async (count: number): Promise<void> => {
+          for (let index = 0; index < count; index++)
+            await teams.apply('ConfigMap', SHOP, `filler-${String(index)}`, {});
+        };
+        const restore = api.snapshot();
+        await write(50);
+        const lost = await teams.addRoute(SHOP, gateway, 'open');
+        await simulation.pass(15_000);
+        expect(accessOf(replica.served, lost)).to.equal('open');
+        simulation.inject(slots, { effect: { status: 0 }, on: 'all' }, outageMs);
+        restore();
+        const added = await teams.addRoute(SHOP, gateway, 'guarded');
+        await write(changes);
+        await simulation.pass(outageMs + 30_000);
+        expect([lost, added].map((route) => accessOf(replica.served, route))).to.deep.equal([
+          'closed',
+          'guarded',
+        ]);
+      }),
+    );
+
   it(
     'reports a CRD that is older than the gateway',
     scenario(false, async ({ api, simulation, replica }) => {

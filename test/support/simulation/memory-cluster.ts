@@ -129,6 +129,16 @@ export class MemoryCluster implements KubeClient {
     return object;
   }
 
+  /** Like a snapshot of etcd. The result restores it, with its resourceVersion. Open watches are not notified. */
+  snapshot(): () => void {
+    const [entries, version] = [[...this.#entries], this.#changes.length];
+    return () => {
+      this.#entries.clear();
+      for (const [key, entry] of entries) this.#entries.set(key, entry);
+      this.#changes.length = version;
+    };
+  }
+
   close(): Promise<void> {
     return Promise.resolve();
   }

@@ -38,7 +38,7 @@ export class KubeApiError extends OperatorError {
 export class WatchBrokenError extends OperatorError {
   constructor(
     /** Label of the error metric. */
-    readonly reason: 'malformed' | 'error-event' | 'no-version',
+    readonly reason: 'malformed' | 'error-event' | 'no-version' | 'restored',
     message: string,
   ) {
     super('ERR_WATCH_BROKEN', message);

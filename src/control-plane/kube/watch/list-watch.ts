@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { Observable } from 'rxjs';
 
 import { chunksOf } from '../../../shared/util/collections/collections.js';
-import { isStatus } from '../client/kube-api-error.js';
+import { isStatus, WatchBrokenError } from '../client/kube-api-error.js';
 import type { KubeClient, ListPage, Selection } from '../client/kube-client.js';
 
 /** All objects, and the resourceVersion from which a watch continues. */
@@ -38,6 +38,8 @@ export class KubeListWatch implements ListWatch {
   readonly #client: KubeClient;
   readonly #target: ListTarget;
   readonly #random: () => number;
+  /** Whether the next watch continues an earlier watch, rather than a list. */
+  #isResuming = false;
 
   constructor(client: KubeClient, target: ListTarget, random = Math.random) {
     this.#client = client;
@@ -50,6 +52,7 @@ export class KubeListWatch implements ListWatch {
       const abort = new AbortController();
       listAll(this.#client, this.#target, abort.signal).then(
         (list) => {
+          this.#isResuming = false;
           subscriber.next(list);
           subscriber.complete();
         },
@@ -68,13 +71,12 @@ export class KubeListWatch implements ListWatch {
       const abort = new AbortController();
       const { path, ...selection } = this.#target;
       const timeoutSeconds = Math.round(WATCH_SECONDS * (1 + this.#random()));
-      const lines = this.#client.watch(
-        path,
-        { ...selection, resourceVersion, timeoutSeconds },
-        abort.signal,
-        onOpen,
-      );
+      const isResuming = this.#isResuming;
+      this.#isResuming = true;
       const read = async (): Promise<void> => {
+        if (isResuming) await checkVersion(this.#client, this.#target, resourceVersion, abort.signal);
+        const query = { ...selection, resourceVersion, timeoutSeconds };
+        const lines = this.#client.watch(path, query, abort.signal, onOpen);
         let unbroken = 0;
         for await (const batch of lines) {
           for (const part of chunksOf(batch, FEW_LINES)) {
@@ -99,6 +101,24 @@ export class KubeListWatch implements ListWatch {
       };
     });
   }
+}
+
+/**
+ * After etcd is restored from a snapshot, the API server accepts a watch from a version that it has not reached, and sends
+ * nothing until it has. Versions that are not numbers cannot be compared, and pass.
+ */
+async function checkVersion(
+  client: KubeClient,
+  { path, ...selection }: ListTarget,
+  version: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { resourceVersion: current } = await client.list(path, { ...selection, limit: 1 }, signal);
+  if (Number(current) < Number(version))
+    throw new WatchBrokenError(
+      'restored',
+      `the API server has gone back from resourceVersion ${version} to ${current}, as after a restore of etcd`,
+    );
 }
 
 async function listAll(client: KubeClient, target: ListTarget, signal: AbortSignal): Promise<RawList> {

@@ -35,6 +35,7 @@ import { messageOf } from '../../../shared/util/errors.js';
 import type { BackoffLimits } from '../../../shared/util/async/backoff.js';
 import { isStatus, KubeApiError, WatchBrokenError } from '../client/kube-api-error.js';
 import type { KubeMetrics, RelistReason } from '../client/kube-metrics.js';
+import { isUnreached } from '../client/reachability.js';
 import { ABSENT_MS } from '../discovery/discovery.js';
 import type { ListWatch } from './list-watch.js';
 import { type Decode, FEW_ITEMS, type ObjectFault, ObjectStore } from './object-store.js';
@@ -98,8 +99,8 @@ const GRANTED_MS = 100;
 
 /**
  * Mirrors the objects of one kind from the API server. It reads a ListWatch and emits snapshots, the first
- * only after a complete list. It resumes a watch where it ended, lists again if it cannot, and never
- * completes or fails. It does not interpret the objects.
+ * only after a complete list. It resumes a watch where it ended, lists again if it cannot or the API server was
+ * down, and never completes or fails. It does not interpret the objects.
  */
 export class Reflector<T extends KubernetesObject, K extends string = Kind> {
   readonly kind: K;
@@ -143,6 +144,8 @@ class ReflectorRun<T extends KubernetesObject> {
   #listed = false;
   #resyncAt = 0;
   #isWatching = false;
+  /** Whether the API server has accepted the latest watch. */
+  #wasOpened = false;
   /** Whether the last watch was forbidden. A list that succeeds nevertheless is repeated in its place. */
   #polls = false;
   #replayMs = REPLAY_MS.renewed;
@@ -183,6 +186,8 @@ class ReflectorRun<T extends KubernetesObject> {
     if (isStatus(error, 410)) this.#relist('expired');
     // The position in the stream and the lost events are both unknown.
     else if (!(error instanceof KubeApiError)) this.#relist('broken');
+    // etcd may be restored during an outage, and then reuses its versions for other changes.
+    else if (this.#isWatching && !this.#wasOpened && isUnreached(error.status)) this.#relist('broken');
     // A role that allows list but not watch still gets the changes, by polling.
     if (isStatus(error, 403) || (mayBeMissing && isStatus(error, 404))) this.#relist('resync');
     const due$ = this.#pauses.afterFailure(error);
@@ -305,6 +310,7 @@ class ReflectorRun<T extends KubernetesObject> {
   #watch(cursor: string): Observable<ResourceSnapshot<T>> {
     const { listWatch, silenceMs = SILENCE_MS } = this.#options;
     this.#pauses.watchBegins();
+    this.#wasOpened = false;
     const opened$ = new Subject<void>();
     const resync$ = timer(Math.max(0, this.#resyncAt - this.#scheduler.now()), this.#scheduler).pipe(
       tap(() => {
@@ -312,6 +318,7 @@ class ReflectorRun<T extends KubernetesObject> {
       }),
     );
     const lines$ = listWatch.watch(cursor, () => {
+      this.#wasOpened = true;
       opened$.next();
     });
     return lines$.pipe(
