@@ -1,6 +1,7 @@
 /** Which objects a gap in some namespaces affects. A restriction can come from any link between a route and its class. */
 import { someField } from '../../shared/util/some-field.js';
 import type { ClusterSnapshot } from './cluster-snapshot.js';
+import { parentRefsOf, usesDefaultGateways } from './gateway/default-gateways.js';
 import { classNameOf, type Ingress } from './ingress/index.js';
 import { type Kind, KINDS } from './kinds.js';
 import { keyOf, type KubernetesObject } from './meta.js';
@@ -13,6 +14,7 @@ type Parent = readonly [kind: ParentKind, key: string];
 
 const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
 const HOST_KINDS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'TLSRoute', 'Ingress'] as const;
+type WithHosts = ObjectsByKind[(typeof HOST_KINDS)[number]];
 
 /**
  * Whether an object is in one of the namespaces, refers to one, or inherits from an object that they affect. Only the
@@ -63,7 +65,11 @@ export function cutOffHosts(
   admitted: ClusterSnapshot,
   observed: ClusterSnapshot,
 ): readonly string[] {
-  const isCutOff = (object: KubernetesObject, view: ClusterSnapshot): boolean =>
+  // An unread namespace may have a default Gateway.
+  const mayLackDefault = ({ spec }: WithHosts): boolean =>
+    unread.size > 0 && 'useDefaultGateways' in spec && usesDefaultGateways(spec);
+  const isCutOff = (object: WithHosts, view: ClusterSnapshot): boolean =>
+    mayLackDefault(object) ||
     [object, ...ancestorsOf(object, view)].some((one) =>
       one.kind === 'GatewayClass' || one.kind === 'IngressClass'
         ? refersTo(unread, one)
@@ -80,7 +86,7 @@ export function cutOffHosts(
 }
 
 /** Annotations can give an Ingress further hostnames. */
-function hostnamesOf(object: ObjectsByKind[(typeof HOST_KINDS)[number]]): readonly string[] {
+function hostnamesOf(object: WithHosts): readonly string[] {
   if (object.kind === 'Ingress') return [''];
   if (object.kind === 'Gateway' || object.kind === 'ListenerSet')
     return object.spec.listeners.flatMap(({ hostname }) => hostname ?? []);
@@ -125,7 +131,8 @@ function parentsOf(object: KubernetesObject, view: ClusterSnapshot): readonly Pa
   }
   if (kind === 'Ingress') return classesOf(view.Ingress.get(key), view).map((name) => ['IngressClass', name]);
   if (!isRouteKind(kind)) return [];
-  return (view[kind].get(key)?.spec.parentRefs ?? []).map((ref) => [
+  const route = view[kind].get(key);
+  return (route ? parentRefsOf(route, view.Gateway.values()) : []).map((ref) => [
     ref.kind === 'ListenerSet' ? 'ListenerSet' : 'Gateway',
     keyOfRef(ref),
   ]);

@@ -1,4 +1,5 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { usesDefaultGateways } from '../apis/gateway/default-gateways.js';
 import { KINDS } from '../apis/kinds.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
 import type { FilesState } from './files-state.js';
@@ -32,18 +33,19 @@ function isTarget(object: Identity, cluster: ClusterSnapshot): boolean {
 function hasProtectedChild(parent: Identity, cluster: ClusterSnapshot): boolean {
   const children = [
     ...[...cluster.HTTPRoute.values(), ...cluster.GRPCRoute.values()].map(
-      (route) => [route, route.spec.parentRefs ?? []] as const,
+      (route) => [route, route.spec.parentRefs ?? [], usesDefaultGateways(route.spec)] as const,
     ),
     // Only a Gateway is the parent of a ListenerSet, which also ends the recursion.
     ...(parent.kind === 'ListenerSet' ? [] : [...cluster.ListenerSet.values()]).map(
-      (set) => [set, [set.spec.parentRef]] as const,
+      (set) => [set, [set.spec.parentRef], false] as const,
     ),
   ];
-  return children.some(([child, refs]) => {
+  return children.some(([child, refs, usesDefaults]) => {
     const isChild = refs.some(({ kind, name, namespace = child.metadata.namespace }) =>
       mayBe(parent, { kind, name, namespace }),
     );
-    if (!isChild) return false;
+    // An invalid Gateway may have been a default one.
+    if (!isChild && !(usesDefaults && mayBe(parent, { ...parent, kind: 'Gateway' }))) return false;
     const identity = problemNameOf(child);
     return (
       objectRestricts(child) ||

@@ -1,4 +1,6 @@
-import { isOfKind } from '../apis/objects.js';
+import { parentRefsOf, usesDefaultGateways } from '../apis/gateway/default-gateways.js';
+import type { Kind } from '../apis/kinds.js';
+import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { problemNameOf, type FileProblem } from './file-problem.js';
 import type { FilesState } from './files-state.js';
@@ -13,8 +15,8 @@ export function missingParents(state: FilesState): readonly FileProblem[] {
   const problems: FileProblem[] = [];
   const missing = new Map<string, { readonly parent: Parent; readonly namedBy: TrackedObject[] }>();
   for (const tracked of state.objects.values()) {
-    const parents = parentsOf(tracked);
-    if (parents?.length === 0) problems.push(problemOf(tracked, 'spec.parentRefs', NO_PARENT));
+    const parents = parentsOf(tracked, state);
+    if (parents?.length === 0) problems.push(problemOfOrphan(tracked));
     for (const parent of parents ?? []) {
       const id = `${parent.kind}/${parent.key}`;
       const known = missing.get(id);
@@ -35,8 +37,8 @@ export function watchMissingParents(): (state: FilesState) => readonly FileProbl
     const { objects } = state;
     const changed = complete && [...changedKeys(complete, objects)];
     const isComplete = changed
-      ? changed.every((key) => !mayBeParent(key) && hasParents(objects.get(key), objects))
-      : [...objects.values()].every((tracked) => hasParents(tracked, objects));
+      ? changed.every((key) => !mayBeParent(key) && hasParents(objects.get(key), state))
+      : [...objects.values()].every((tracked) => hasParents(tracked, state));
     complete = isComplete ? objects : undefined;
     return isComplete ? [] : missingParents(state);
   };
@@ -46,11 +48,11 @@ function mayBeParent(key: string): boolean {
   return /^(?:Gateway|GatewayClass|ListenerSet)\//.test(key);
 }
 
-function hasParents(tracked: TrackedObject | undefined, objects: FilesState['objects']): boolean {
-  const parents = tracked && parentsOf(tracked);
+function hasParents(tracked: TrackedObject | undefined, state: FilesState): boolean {
+  const parents = tracked && parentsOf(tracked, state);
   return (
     parents === undefined ||
-    (parents.length > 0 && parents.every(({ kind, key }) => objects.has(`${kind}/${key}`)))
+    (parents.length > 0 && parents.every(({ kind, key }) => state.objects.has(`${kind}/${key}`)))
   );
 }
 
@@ -58,6 +60,18 @@ const NO_PARENT = {
   severity: 'error',
   message: 'spec.parentRefs is missing: the route is not attached to any Gateway',
 } as const;
+
+const NO_DEFAULT_GATEWAY = {
+  severity: 'warning',
+  message: 'spec.useDefaultGateways: no Gateway in these files has defaultScope: All',
+} as const;
+
+function problemOfOrphan(tracked: TrackedObject): FileProblem {
+  const route = routeOf(tracked);
+  return route && usesDefaultGateways(route.spec)
+    ? problemOf(tracked, 'spec.useDefaultGateways', NO_DEFAULT_GATEWAY)
+    : problemOf(tracked, 'spec.parentRefs', NO_PARENT);
+}
 
 function problemOfMissing(
   { kind, key, path }: Parent,
@@ -77,16 +91,27 @@ interface Parent {
 }
 
 /** Returns undefined for objects that need no parent. */
-function parentsOf({ object, namespace: own }: TrackedObject): readonly Parent[] | undefined {
+function parentsOf(tracked: TrackedObject, { cluster }: FilesState): readonly Parent[] | undefined {
+  const { object, namespace: own } = tracked;
   if (isOfKind('Gateway', object))
     return [{ kind: 'GatewayClass', key: object.spec.gatewayClassName, path: 'spec.gatewayClassName' }];
-  if (!object.kind.endsWith('Route') || !('spec' in object)) return undefined;
-  const parents = 'parentRefs' in object.spec ? (object.spec.parentRefs ?? []) : [];
-  return parents.map(({ kind, namespace = own, name }, index) => ({
+  const route = routeOf(tracked);
+  if (!route) return undefined;
+  return parentRefsOf(route, cluster.Gateway.values()).map(({ kind, namespace = own, name }, index) => ({
     kind,
     key: `${namespace}/${name}`,
     path: `spec.parentRefs[${String(index)}]`,
   }));
+}
+
+function routeOf({ object }: TrackedObject): ObjectsByKind[Extract<Kind, `${string}Route`>] | undefined {
+  return isOfKind('HTTPRoute', object) ||
+    isOfKind('GRPCRoute', object) ||
+    isOfKind('TLSRoute', object) ||
+    isOfKind('TCPRoute', object) ||
+    isOfKind('UDPRoute', object)
+    ? object
+    : undefined;
 }
 
 function problemOf(

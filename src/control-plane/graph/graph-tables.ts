@@ -2,6 +2,8 @@ import type { CompiledFilter, FilterCompilations, FilterProgram } from '../../sh
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { BackendTrafficPolicy } from '../apis/gateway/backend-traffic-policy.js';
+import { isDefaultGateway } from '../apis/gateway/default-gateways.js';
+import type { Gateway } from '../apis/gateway/gateway.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
 import type { Kind } from '../apis/kinds.js';
 import type { GraphContext } from './context.js';
@@ -44,6 +46,9 @@ export class GraphTables {
   readonly #filters = this.#caches.keep(new RecordedMemo<Rows, TricksterFilterNode>());
   readonly #grants = new ObjectIndex<ReferenceGrant>(({ metadata }) => [metadata.namespace]);
   readonly #trafficPolicies = new ObjectIndex<BackendTrafficPolicy>(servicesOf);
+  readonly #defaultGateways = new ObjectIndex<Gateway>((gateway) =>
+    isDefaultGateway(gateway) ? ['All'] : [],
+  );
   readonly #backendTls: BackendTlsResolver;
   readonly #patterns: NamespacePatterns;
   #tables: Tables<Rows> | undefined;
@@ -81,6 +86,7 @@ export class GraphTables {
       filters,
       classes,
       gateways,
+      defaultGateways: this.#defaultGateways.of(cluster.Gateway),
       listenerSets,
     };
     const backendTls = this.#backendTls.resolve(cluster.BackendTLSPolicy, tables);

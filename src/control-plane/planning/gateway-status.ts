@@ -17,6 +17,7 @@ export function gatewayConditionsOf(
   if (!node.refused) conditions.push(addressesAssignedOf(gateway.address));
   // GEP-91: the condition must be there while the mode is on, and only then.
   if (node.insecureFallback) conditions.push(gatewayConditions.insecureFrontendValidation());
+  if (node.isDefault) conditions.push(gatewayConditions.defaultGateway());
   return conditions;
 }
 

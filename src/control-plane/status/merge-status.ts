@@ -38,6 +38,7 @@ const OWNED = {
     'AddressesAssigned',
     'AttachedListenerSets',
     'SharedAddress',
+    'DefaultGateway',
     SOURCES_CONDITION,
     'InsecureFrontendValidationMode',
     'Scheduled',

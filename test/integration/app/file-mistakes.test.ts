@@ -137,6 +137,11 @@ describe('mistakes in files', () => {
     'a cache bypass beside spec': `${cachePolicy('maxTTL: 1m')}bypass: {cookies: ["*"]}\n`,
     'a cache bypass below a target': cachePolicy('').replace('shop}', 'shop, bypass: {cookies: ["*"]}}'),
     'an invalid ListenerSet with a protected route': `${ACL}---\n${BROKEN_SET}---\n${proxyRoute('shop', SET_PARENT)}`,
+    'an invalid Gateway beside a protected route that uses default Gateways': [
+      ACL,
+      object('Gateway', 'web', 'gatewayClass: ours'),
+      object('HTTPRoute', 'shop', 'useDefaultGateways: All'),
+    ].join('---\n'),
     'an invalid Gateway above that ListenerSet': [
       ACL,
       object('Gateway', 'web', 'gatewayClass: ours'),

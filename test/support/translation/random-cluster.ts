@@ -174,11 +174,14 @@ const listeners = fc
   .tuple(listener(0), listener(1), listener(2))
   .chain((all) => fc.integer({ min: 1, max: 3 }).map((count) => all.slice(0, count)));
 
+const scope = fc.constantFrom('All', 'None');
+
 function gateway(): fc.Arbitrary<Raw> {
   return fc
     .record({
       base: meta('Gateway'),
       gatewayClassName: fc.constantFrom('lab', 'lab', 'pooled'),
+      defaultScope: scope,
       listeners,
       from: fc.constantFrom('All', 'All', 'Same', 'None'),
       addresses: fc.constantFrom(
@@ -187,10 +190,11 @@ function gateway(): fc.Arbitrary<Raw> {
         [{ type: 'IPAddress' }],
       ),
     })
-    .map(({ base, gatewayClassName, listeners: own, from, addresses }) => ({
+    .map(({ base, gatewayClassName, defaultScope, listeners: own, from, addresses }) => ({
       ...base,
       spec: {
         gatewayClassName,
+        defaultScope,
         listeners: own,
         allowedListeners: { namespaces: { from } },
         ...(addresses && { addresses }),
@@ -248,12 +252,18 @@ function httpRoute(): fc.Arbitrary<Raw> {
     .record({
       base: meta('HTTPRoute'),
       parentRefs,
+      useDefaultGateways: scope,
       hostname,
       rules: fc.array(rule, { minLength: 1, maxLength: 2 }),
     })
-    .map(({ base, parentRefs: parents, hostname: host, rules }) => ({
+    .map(({ base, parentRefs: parents, useDefaultGateways, hostname: host, rules }) => ({
       ...base,
-      spec: { parentRefs: parents, ...(host !== undefined && { hostnames: [host] }), rules },
+      spec: {
+        parentRefs: parents,
+        useDefaultGateways,
+        ...(host !== undefined && { hostnames: [host] }),
+        rules,
+      },
     }));
 }
 

@@ -71,6 +71,8 @@ export const gatewayConditions = {
       'SharedAddress',
       `The Gateway shares its address and port ${ports.join(', ')} with ${others}, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service`,
     ),
+  defaultGateway: (): Condition =>
+    condition('DefaultGateway', 'True', 'DefaultGateway', 'The Gateway has default scope All'),
   insecureFrontendValidation: (): Condition =>
     condition(
       'InsecureFrontendValidationMode',

@@ -4,6 +4,7 @@ import type { Namespace } from '../../apis/core/namespace.js';
 import type { Secret } from '../../apis/core/secret.js';
 import type { Service } from '../../apis/core/service.js';
 import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
+import type { Gateway } from '../../apis/gateway/gateway.js';
 import type { ReferenceGrant } from '../../apis/gateway/reference-grant.js';
 import type { XBackendNode } from '../nodes/backend-node.js';
 import type { ClassNode } from '../nodes/class-node.js';
@@ -37,6 +38,8 @@ export interface Rows {
   readonly classes: ClassNode;
   /** Gateways of our classes, by `namespace/name`. */
   readonly gateways: GatewayNode;
+  /** The default Gateways of all classes, by their scope. */
+  readonly defaultGateways: readonly Gateway[];
   /** ListenerSets of our Gateways, by `namespace/name`. */
   readonly listenerSets: ListenerSetNode;
 }

@@ -25,6 +25,7 @@ export interface GatewayNode extends Aged, WithIgnoredFields, AddressRequests {
   readonly unresolved?: Condition;
   readonly clientCertificate?: CertificateNode;
   readonly insecureFallback: boolean;
+  readonly isDefault: boolean;
   readonly infrastructure: Infrastructure;
 }
 

@@ -1,3 +1,4 @@
+import { isDefaultGateway } from '../../apis/gateway/default-gateways.js';
 import { backendCertificateRef, type Gateway } from '../../apis/gateway/gateway.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
@@ -55,6 +56,7 @@ export function toGatewayNode(
     ...(refused && { refused }),
     ...resolveClientCertificate(gateway, scope),
     insecureFallback: usesInsecureFallback(gateway),
+    isDefault: isDefaultGateway(gateway),
     infrastructure: infrastructureOf(gateway),
     ...ignoredFieldsOf(gateway),
   };

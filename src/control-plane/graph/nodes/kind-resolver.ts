@@ -3,6 +3,7 @@ import { Interner } from '../../../shared/util/collections/interner.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
+import { parentRefsOf, usesDefaultGateways } from '../../apis/gateway/default-gateways.js';
 import type { GrpcRoute } from '../../apis/gateway/grpc-route.js';
 import type { HttpRoute } from '../../apis/gateway/http-route.js';
 import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
@@ -12,7 +13,7 @@ import { createdAtOf } from '../conflicts/precedence.js';
 import type { GraphContext, Scope } from '../context.js';
 import { Dependents } from '../memory/dependents.js';
 import { type Recorded, renew, type Tables } from '../memory/lookup.js';
-import type { Rows } from '../memory/rows.js';
+import type { GraphLookup, Rows } from '../memory/rows.js';
 import { attachRoute, type ParentNode } from './attachment.js';
 import type { RulesVerdict } from './http-rule.js';
 import type { RouteKind } from './route-kind.js';
@@ -129,7 +130,7 @@ export class KindResolver<R extends AnyRoute, Rules extends RulesVerdict> {
   ): RememberedRoute<R, Rules> {
     const { kind, resolveRules, toNode } = this.#particular;
     const parents = renew(known?.parents, [route], tables, (lookup) =>
-      attachRoute(toAttaching(kind, route), { ...this.#context, lookup }),
+      attachRoute(toAttaching(kind, route, lookup), { ...this.#context, lookup }),
     );
     if (parents.result.length === 0) return { route, parents };
     const rules = renew(known?.rules, [route], tables, (lookup) =>
@@ -141,20 +142,25 @@ export class KindResolver<R extends AnyRoute, Rules extends RulesVerdict> {
   }
 }
 
-/** A route with a parent that this controller does not manage. */
+/** A route that may name a parent that this controller does not manage. */
 function foreignParentRouteOf<R extends AnyRoute>(
   known: RememberedRoute<R, unknown> | undefined,
 ): R | undefined {
-  return known && known.parents.result.length !== known.route.spec.parentRefs?.length
-    ? known.route
+  if (!known) return undefined;
+  const { route, parents } = known;
+  return usesDefaultGateways(route.spec) || parents.result.length !== route.spec.parentRefs?.length
+    ? route
     : undefined;
 }
 
-function toAttaching(kind: RouteKind, { metadata, spec }: AnyRoute) {
+function toAttaching(kind: RouteKind, route: AnyRoute, lookup: GraphLookup) {
+  const { metadata, spec } = route;
+  // Only a route that looks them up is resolved again when the default Gateways change.
+  const defaults = usesDefaultGateways(spec) ? lookup.find('defaultGateways', 'All') : undefined;
   return {
     kind,
     namespace: metadata.namespace,
-    parentRefs: spec.parentRefs ?? [],
+    parentRefs: parentRefsOf(route, defaults ?? []),
     hostnames: 'hostnames' in spec ? spec.hostnames : undefined,
   };
 }

@@ -4,6 +4,7 @@ import { groupBy } from '../../../shared/util/collections/collections.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import { parentRefsOf } from '../../apis/gateway/default-gateways.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import type { PolicyTargetRef } from '../../apis/policy/policy-targets.js';
 import type { TricksterTrafficPolicy } from '../../apis/policy/traffic/trickster-traffic-policy.js';
@@ -151,7 +152,8 @@ class KindSelection<P extends Policy> {
     };
     if (kind === 'Gateway') return isForeign(`${namespace}/${name}`);
     if (kind !== 'HTTPRoute' && kind !== 'GRPCRoute') return false;
-    const parents = cluster[kind].get(`${namespace}/${name}`)?.spec.parentRefs ?? [];
+    const route = cluster[kind].get(`${namespace}/${name}`);
+    const parents = route ? parentRefsOf(route, cluster.Gateway.values()) : [];
     return (
       parents.length > 0 &&
       parents.every((ref) => ref.kind === 'Gateway' && isForeign(`${ref.namespace ?? namespace}/${ref.name}`))

@@ -86,6 +86,28 @@ describe('incremental translation', function () {
     );
   });
 
+  it('serves a route that uses default Gateways as if its parentRefs named them', () => {
+    fc.assert(
+      fc.property(changes, (sequence) => {
+        const objects = new Map(healthyCluster());
+        for (const change of sequence) apply(change, objects);
+        const list = [...objects.values()];
+        const defaults = list
+          .filter((one) => isOfKind('Gateway', one) && one.spec.defaultScope === 'All')
+          .map(({ kind, metadata }) => ({ group: 'gateway.networking.k8s.io', kind, ...metadata }));
+        const explicit = list.map((one) => {
+          if (!isOfKind('HTTPRoute', one) || one.spec.useDefaultGateways !== 'All') return one;
+          const parentRefs = [...(one.spec.parentRefs ?? []), ...defaults];
+          return { ...one, spec: { ...one.spec, useDefaultGateways: 'None', parentRefs } };
+        });
+        const serve = (all: readonly AnyObject[]) =>
+          translate(settings, libraries, testInput(clusterFrom(all))).configuration;
+        expect(serve(list)).to.deep.equal(serve(explicit));
+      }),
+      { numRuns },
+    );
+  });
+
   it('gives the very same objects when nothing changed', () => {
     fc.assert(
       fc.property(changes, (sequence) => {

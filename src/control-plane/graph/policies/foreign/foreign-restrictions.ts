@@ -5,6 +5,7 @@
 
 import type { List } from '../../../../shared/util/collections/list.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
+import { parentRefsOf } from '../../../apis/gateway/default-gateways.js';
 import { type ForeignPolicy, describeForeignPolicy } from '../../../apis/foreign-policy.js';
 import type { ParentRef } from '../../../apis/gateway/references.js';
 import type { ObjectsByKind } from '../../../apis/objects.js';
@@ -90,7 +91,9 @@ function closuresOf({ route, parents }: ResolvedRoute, environment: Environment)
   const object = cluster[route.kind].get(route.id);
   const ofRoute: readonly Restriction[] = [
     ...(attachments.get(route.key) ?? []).map(({ policy, sectionName }) => ({ policy, rule: sectionName })),
-    ...(object?.spec.parentRefs ?? []).flatMap((ref) => ofOtherParent(ref, route, environment)),
+    ...(object ? parentRefsOf(object, cluster.Gateway.values()) : []).flatMap((ref) =>
+      ofOtherParent(ref, route, environment),
+    ),
   ];
   return parents
     .flatMap(({ attached }) => attached)
