@@ -20,7 +20,7 @@ export interface KubernetesObject {
   readonly metadata: ObjectMeta;
   /** Paths of fields that the API server knows and this version does not. Absent when there are none. */
   readonly unsupportedFields?: readonly string[];
-  /** Of a traffic policy: paths of fields that its author set and an older CRD dropped. Absent when there are none. */
+  /** Of a traffic policy: paths of fields that its author set and an older CRD dropped. */
   readonly prunedFields?: readonly string[];
 }
 

@@ -162,7 +162,7 @@ describe('operations on a cluster', () => {
         [geoIP, undefined, 'closed'],
         [geoIP, { geoIP: {} }, 'closed'],
         [geoIP, {}, 'guarded'],
-        [{ 'f:ipACL': { 'f:deny': {} } }, undefined, 'closed'],
+        [{ 'f:ipACL': { 'f:ofNewerVersion': {} } }, undefined, 'closed'],
         [{ 'f:compression': { 'f:codings': {} } }, undefined, 'guarded'],
         [{ 'f:ofNewerVersion': {} }, undefined, 'closed'],
         [{ 'f:ipACL': { 'f:allow': {} } }, undefined, 'guarded'],
@@ -180,6 +180,45 @@ describe('operations on a cluster', () => {
         });
         await simulation.pass(1_000);
         expect(accessOf(replica.served, guarded), JSON.stringify(metadata)).to.equal(expected);
+      }
+    }),
+  );
+
+  it(
+    'serves the route of a policy from which admission removed a field',
+    scenario(false, async ({ api, simulation, replica, guarded }) => {
+      const [EARLIER, LATER] = ['2031-01-01T00:00:00Z', '2031-01-02T00:00:00Z'];
+      const text = readFileSync(`crds/${POLICIES}.trickstercache.org.yaml`, 'utf8');
+      const crdOf = (time: string, yaml = text): object => ({
+        ...(parse(yaml) as object),
+        metadata: { managedFields: [{ time, fieldsV1: { 'f:spec': { 'f:versions': {} } } }] },
+      });
+      const [before, upgraded] = [crdOf(EARLIER), crdOf('2031-01-03T00:00:00Z')];
+      const [control, field] = [{ 'f:geoIP': {} }, { 'f:ipACL': { 'f:deny': {} } }];
+      const cases = [
+        [control, 'Apply', before, 'guarded'],
+        [control, 'Apply', crdOf(EARLIER, text.replace(' geoIP:', ' other:')), 'closed'],
+        // Every CRD with ipACL has ipACL.deny.
+        [field, 'Update', upgraded, 'guarded'],
+        [field, 'Apply', crdOf(EARLIER, text.replaceAll(' deny:', ' other:')), 'closed'],
+        [field, 'Apply', {}, 'guarded'],
+        // An older CRD may have been installed in between.
+        [control, 'Apply', upgraded, 'closed'],
+        [control, 'Apply', before, 'guarded'],
+        // A patch after the return of the newer CRD restores nothing.
+        [control, 'Update', before, 'closed'],
+      ] as const;
+      for (const [index, [owned, operation, crd, expected]] of cases.entries()) {
+        api.crds.set(POLICIES, crd);
+        const managedFields = [{ operation, time: LATER, fieldsV1: { 'f:spec': owned } }];
+        const body = { metadata: { managedFields, labels: { case: String(index) } } };
+        await api.patch(pathOf('TricksterTrafficPolicy', SHOP, guarded.name), { type: 'merge', body });
+        await simulation.pass(1_000);
+        expect(accessOf(replica.served, guarded), `case ${String(index)}`).to.equal(expected);
+        if (index > 0) continue;
+        const fresh = simulation.start(simulation.slots[1]);
+        await simulation.pass(2_000);
+        expect(accessOf(fresh.served, guarded)).to.equal('guarded');
       }
     }),
   );

@@ -42,7 +42,7 @@ function describePruned({ prunedFields = [] }: KubernetesObject): string | undef
     return ACCESS_CONTROL_FIELDS.includes(field) || !Object.hasOwn(known, field);
   });
   if (lost.length === 0) return undefined;
-  return `${lost.join(', ')} ${lost.length === 1 ? 'was' : 'were'} dropped by an older CRD; apply the newer CRDs, and then the policy's manifest again`;
+  return `${lost.join(', ')} ${lost.length === 1 ? 'was' : 'were'} dropped by an older CRD; apply the newer CRDs, and then the policy's manifest again. If an admission policy or webhook removed ${lost.length === 1 ? 'it' : 'them'} instead, replace the policy with a new one`;
 }
 
 /** What this version of the CRD would have refused, and fields of a newer one: they may restrict access as well. */

@@ -34,6 +34,7 @@ import { GapTracker, type TrackedSource } from './gap-tracker.js';
 import { KubeListWatch, type ListTarget } from './list-watch.js';
 import { mergeSnapshots } from './merge-snapshots.js';
 import type { Decoded, ObjectFault } from './object-store.js';
+import { confirmPruning } from './pruned-fields.js';
 import { Reflector } from './reflector.js';
 import { collectionPath, type ServedKind } from '../client/resource-path.js';
 import type { ResourceSnapshot, ResourceSource } from './resource-source.js';
@@ -185,7 +186,7 @@ export class KubeSources {
   }
 
   #openAll<K extends Kind>(kind: K, served: ServedKind): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
-    const { client, logger, scope } = this.#options;
+    const { client, logger, scope, scheduler } = this.#options;
     if (kind === 'Secret') {
       const secrets$: Observable<ResourceSnapshot> = this.#secrets.open({
         all: (selection) => this.#openSelected('Secret', served, selection),
@@ -196,6 +197,7 @@ export class KubeSources {
       return secrets$ as Observable<ResourceSnapshot<ObjectsByKind[K]>>;
     }
     const all$ = this.#openSelected(kind, served, {});
+    if (kind === 'TricksterTrafficPolicy') return all$.pipe(confirmPruning({ served, client, scheduler }));
     return isGatewayApi(kind) ? all$.pipe(withoutCrdDefaults({ served, client, logger })) : all$;
   }
 

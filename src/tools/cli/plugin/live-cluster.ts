@@ -10,6 +10,7 @@ import type { ObjectsByKind } from '../../../control-plane/apis/objects.js';
 import { listAt, textAt } from '../../../control-plane/kube/client/json.js';
 import { withoutDefaults, withUnknownValues } from '../../../control-plane/kube/watch/crd-defaults.js';
 import { decodeObject } from '../../../control-plane/kube/watch/decode-object.js';
+import { withOnlyPruned } from '../../../control-plane/kube/watch/pruned-fields.js';
 import { loadOptions } from '../../../options/load-options.js';
 import type { Options } from '../../../options/options.js';
 import { parseOptions } from '../../../options/parse-options.js';
@@ -50,9 +51,10 @@ export async function readLiveCluster(kubectl: Pick<Kubectl, 'json'>): Promise<L
     const listed = items.get(name) ?? [];
     return listed === 'forbidden' ? [] : listed;
   };
+  const decoded = clusterOf((kind) => decodeAll(kind, itemsOf(kind)));
   return {
     cluster: withForeignPolicies(
-      clusterOf((kind) => decodeAll(kind, itemsOf(kind))),
+      { ...decoded, TricksterTrafficPolicy: await confirmPruning(kubectl, decoded.TricksterTrafficPolicy) },
       FOREIGN_POLICY_RESOURCES.flatMap(itemsOf).flatMap((item) => readForeignPolicy(item) ?? []),
     ),
     itemsOf,
@@ -80,6 +82,18 @@ async function list(
     if (messageOf(error).includes('(Forbidden)')) return 'forbidden';
     throw error;
   }
+}
+
+/** Like the gateway, this reads the CRD only if a policy lacks a field that was written, and can do without it. */
+async function confirmPruning(
+  kubectl: Pick<Kubectl, 'json'>,
+  policies: ClusterSnapshot['TricksterTrafficPolicy'],
+): Promise<ClusterSnapshot['TricksterTrafficPolicy']> {
+  if (![...policies.values()].some((policy) => 'prunedFields' in policy)) return policies;
+  const crd = await kubectl
+    .json(['get', 'crd', 'trickstertrafficpolicies.trickstercache.org', '--show-managed-fields'])
+    .catch(() => undefined);
+  return new Map([...policies].map(([key, policy]) => [key, withOnlyPruned(policy, crd)]));
 }
 
 /** The gateway skips an object that it cannot decode, too. */

@@ -29,6 +29,25 @@ commands:
       both_get 403
     retry: true
     timeout: 90
+  # Mutating admission also leaves a field in managedFields that the policy lacks.
+  - run: sed "s/CASE_NAMESPACE/$NAMESPACE/" "$REPOSITORY/test/e2e/cases/44-older-crds/admission.yaml" | kubectl apply -f -
+  - run: |
+      . "$REPOSITORY/test/e2e/cases/44-older-crds/policies.sh"
+      apply_policies "ipACL: { allow: [192.0.2.$((RANDOM % 256))/32], deny: [198.51.100.0/24] }, rateLimits: [{ limit: 1, window: 1h }]"
+      [ "$(k get ttpol -o jsonpath='{.items[*].spec.ipACL.deny}{.items[*].spec.rateLimits}')" = '' ]
+    retry: true
+    timeout: 30
+  - run: |
+      . "$REPOSITORY/test/e2e/cases/44-older-crds/policies.sh"
+      for side in client server; do
+        k get ttpol $side -o json --show-managed-fields | grep '"f:rateLimits"'
+        k get ttpol $side -o jsonpath='{.metadata.generation} {.status.ancestors[0].conditions[?(@.type=="Accepted")]['"'observedGeneration','status'"']}' |
+          grep -Ex '([0-9]+) \1 True'
+      done
+      both_get 403
+    retry: true
+    timeout: 30
+  - run: kubectl delete mutatingadmissionpolicy,mutatingadmissionpolicybinding "$NAMESPACE"
   # Removing the field on purpose is no pruning.
   - run: |
       . "$REPOSITORY/test/e2e/cases/44-older-crds/policies.sh"

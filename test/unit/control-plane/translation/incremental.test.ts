@@ -98,7 +98,7 @@ describe('incremental translation', function () {
         const explicit = list.map((one) => {
           if (!isOfKind('HTTPRoute', one) || one.spec.useDefaultGateways !== 'All') return one;
           const parentRefs = [...(one.spec.parentRefs ?? []), ...defaults];
-          return { ...one, spec: { ...one.spec, useDefaultGateways: 'None', parentRefs } };
+          return { ...one, spec: { ...one.spec, useDefaultGateways: 'None' as const, parentRefs } };
         });
         const serve = (all: readonly AnyObject[]) =>
           translate(settings, libraries, testInput(clusterFrom(all))).configuration;
