@@ -46,7 +46,7 @@ const IDENTITIES: ReadonlySet<string> = new Set(
     [SERVICE]: `loadbalance-id tke-existed-lbid qcloud-loadbalancer-vip ibm-load-balancer-cloud-provider-vpc-lb-name
       ibm-ingress-controller-public ibm-ingress-controller-private`,
     'networking.gke.io/': 'load-balancer-ip-addresses',
-    'kubernetes.io/': 'elb.id elb.eip-id',
+    'kubernetes.io/': 'elb.id elb.eip-id elb.custom-eip-id',
     'kubernetes.digitalocean.com/': 'load-balancer-id',
     'kubernetes.civo.com/': 'loadbalancer-id loadbalancer-name ipv4-address',
     'loadbalancer.openstack.org/': 'load-balancer-id load-balancer-address port-id hostname',

@@ -70,7 +70,10 @@ function oracle(annotations: Annotations): Reach {
   return privateIf(isTrue(annotations[key]));
 }
 
+/** The IPv6 address of a network load balancer has a switch of its own, which is private by default. */
 function alibaba(annotations: Annotations): Reach {
+  if (annotations[`${BETA}alibaba-cloud-loadbalancer-ipv6-address-type`]?.toLowerCase() === 'internet')
+    return 'public';
   if (annotations[`${BETA}alibaba-cloud-loadbalancer-id`]) return 'unknown';
   return privateIf(annotations[`${BETA}alibaba-cloud-loadbalancer-address-type`] === 'intranet');
 }

@@ -47,6 +47,7 @@ describe("the annotations of a Gateway's own Service", () => {
 
   for (const [key, isReported] of Object.entries({
     'kubernetes.io/elb.id': true,
+    'kubernetes.io/elb.custom-eip-id': true,
     'loadbalancer.openstack.org/port-id': true,
     'load-balancer.hetzner.cloud/private-ipv4': true,
     'service.kubernetes.io/tke-existed-lbid': true,
@@ -76,6 +77,15 @@ describe("the annotations of a Gateway's own Service", () => {
       dedicated({ [`${aws}internal`]: internal }, { [`${aws}scheme`]: scheme }).events;
     expect(events('true', 'internet-facing')).to.include('scheme must be listed in service_annotations');
     expect(events('true', 'internal') + events('false', 'internet-facing')).not.to.include('must be listed');
+  });
+
+  it('cannot give a private load balancer of Alibaba Cloud a public IPv6 address', () => {
+    const alibaba = 'service.beta.kubernetes.io/alibaba-cloud-loadbalancer-';
+    const events = (ipv4: string, ipv6: string) =>
+      dedicated({ [`${alibaba}address-type`]: ipv4 }, { [`${alibaba}ipv6-address-type`]: ipv6 }).events;
+    for (const ipv6 of ['internet', 'Internet'])
+      expect(events('intranet', ipv6)).to.include('ipv6-address-type must be listed');
+    expect(events('intranet', 'intranet') + events('internet', 'internet')).not.to.include('must be listed');
   });
 
   it('request no DNS record under either prefix of external-dns', () => {
