@@ -33,6 +33,7 @@ import { Place } from '../queue/backend-queue.js';
 import { applyBackendHooks } from '../responses/response-steps.js';
 import type { ClientResponse } from './client-response.js';
 import type { ExchangeState } from './exchange-state.js';
+import type { RuleEntry } from '../exchange.js';
 
 /** The longest time that a request keeps its slot after its client has left, and how often its endpoint is checked. */
 const MAX_ORPHAN_MS = 60_000;
@@ -138,7 +139,6 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     body.fill(scratch);
     const reuse = this.#attempts.reuse(isIdempotent(head.method) ? ANY : CERTAIN);
     const connectLimitMs = this.#attempts.connectLimitMs(rule?.requestMs ?? 0);
-    const timeoutMs = rule && (rule.backendRequestMs || rule.requestMs);
     const stream = connector.open(
       {
         head,
@@ -146,7 +146,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
         reuse,
         namespace: rule?.namespace,
         connectLimitMs,
-        timeoutMs,
+        timeoutMs: attemptTimeoutMs(rule),
         sender: exchange,
       },
       this,
@@ -515,4 +515,9 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.#orphan = undefined;
     this.release();
   }
+}
+
+/** The shorter of a rule's timeouts, or 0. */
+function attemptTimeoutMs(rule: RuleEntry | undefined): number {
+  return rule ? rule.backendRequestMs || rule.requestMs : 0;
 }
