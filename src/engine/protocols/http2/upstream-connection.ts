@@ -160,7 +160,7 @@ export class Http2UpstreamConnection
       handler,
       reused: this.#connected && this.#nextId > 1,
     });
-    if (head.upgrade !== '' && !this.peer.connectProtocol) {
+    if (head.upgrade !== '' && !this.#takesUpgrade(stream)) {
       this.#holdUpgrade(stream, head);
     } else if (this.#mayStart()) {
       this.#start(stream, head);
@@ -192,11 +192,16 @@ export class Http2UpstreamConnection
     });
   }
 
+  /** Whether the request can start, as a tunnel or without its upgrade. */
+  #takesUpgrade(stream: Http2UpstreamStream): boolean {
+    return this.peer.connectProtocol || (this.#hasSettings && stream.ignoreUpgrade());
+  }
+
   #decideUpgrades(): void {
     const upgrades = this.#upgrades;
     this.#upgrades = [];
     for (const waiting of upgrades) {
-      if (this.peer.connectProtocol) this.#waiting.push(waiting);
+      if (this.#takesUpgrade(waiting.stream)) this.#waiting.push(waiting);
       else waiting.stream.onUnconnected(NO_TUNNELS);
     }
   }

@@ -53,7 +53,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #sentTrailers: Fields | undefined;
   #restarts = 0;
   readonly #isHead: boolean;
-  readonly #upgrade: string;
+  #upgrade: string;
   readonly #webSocketKey: string;
   /** The final head until its first delivery. */
   #response: PlainResponseHead | undefined;
@@ -99,6 +99,17 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   }
 
   // ---- what the connection calls
+
+  /**
+   * Makes an upgrade an ordinary request, because the backend has no tunnels (RFC 9110 §7.8). Returns false for a WebSocket,
+   * which is of no use without one.
+   */
+  ignoreUpgrade(): boolean {
+    if (this.#upgrade === 'websocket') return false;
+    this.#upgrade = '';
+    this.#endsWithHead = true;
+    return true;
+  }
 
   /** Sends the first part of the body, which the caller does not keep. */
   sendFirst(chunk: BodyChunk): void {

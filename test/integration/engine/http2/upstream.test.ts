@@ -441,6 +441,26 @@ describe('HTTP/2 backend connection', () => {
     expect(connector.active).to.equal(0);
   });
 
+  it('ignores an upgrade other than WebSocket when the settings do not allow it', async () => {
+    for (const id of [1, 3]) {
+      const call = new UpstreamRecorder(connector, { upgrade: 'other' });
+      const peer = await requests(id);
+      expect(await peer.head(id)).to.deep.equal([
+        ':method',
+        'GET',
+        ':scheme',
+        'http',
+        ':authority',
+        'a.test',
+        ':path',
+        '/',
+      ]);
+      expect(peer.of(frame.HEADERS, id)[0]!.flags & frame.FLAG_END_STREAM).to.equal(frame.FLAG_END_STREAM);
+      peer.send(peer.headers(id, [':status', '200']));
+      expect((await call.over()).status).to.equal(200);
+    }
+  });
+
   it('fails an upgrade whose connection ends before the settings', async () => {
     greeting = undefined;
     const lost = new UpstreamRecorder(connector, upgrade);
