@@ -18,10 +18,14 @@ const EMPTY_LINE = /(?:^|\n)\r?\n/;
 const LINE_END = /\r?\n/;
 /** RFC 9110 section 2.5: a higher minor version is read as the highest one that is known. */
 const LATER_MINOR = /(?<= HTTP\/1\.)[2-9]$/;
-const LATER_VERSION = /^HTTP\/(?:1\.[2-9]|[2-9](?:\.\d?)?)/;
+/** Scripts copy the version of the client's request, or invent one. */
+const OTHER_VERSION = /^HTTP\/(?:1\.[2-9]|[02-9](?:\.\d?)?)/;
+/** The reason phrase is not forwarded. It ends at a CR, which stays refused. */
+const REASON = /(?<=^HTTP\/1\.[01] \d{3} )[^\r]+/;
 const LENGTH_LINE = /^content-length:/i;
 const PADDED_LENGTH = /^(content-length:)[ \t]*0+(?=\d)/i;
 const CHUNKED_LINE = /^transfer-encoding:[ \t]*chunked[ \t]*$/i;
+const NO_CODING_LINE = /^transfer-encoding:[ \t]*(?:identity[ \t]*)?$/i;
 
 /** Accepts LF as the end of a line, several spaces in the request line, `HTTP/1.2`, and a length with leading zeros. */
 export function regularRequestHead(buffer: Buffer, start: number, end: number): RegularForm {
@@ -36,22 +40,25 @@ export function regularRequestHead(buffer: Buffer, start: number, end: number): 
 
 /**
  * Accepts more than for a request, because nothing else reads the backend's connection: also empty lines before the status
- * line, folded headers, a repeated length, and a length beside chunks.
+ * line, folded headers, a space before a colon, a repeated length, and a length beside chunks.
  */
 export function regularResponseHead(buffer: Buffer, start: number, end: number): RegularForm {
   let at = start;
   while (at < end && (buffer[at] === 0x0d || buffer[at] === 0x0a)) at++;
   const { lines, behind } = linesOf(buffer, at, end);
   const [first = '', ...fields] = lines;
-  const statusLine = first.replaceAll(/[ \t]+/g, ' ').replace(LATER_VERSION, 'HTTP/1.1');
+  const statusLine = first
+    .replaceAll(/[ \t]+/g, ' ')
+    .replace(OTHER_VERSION, 'HTTP/1.1')
+    .replace(REASON, '');
   // A later line can change the meaning of an earlier one, so headers are judged only when all have arrived.
-  return formOf([statusLine, ...(behind === undefined ? [] : withOneLength(unfolded(fields)))], behind);
+  return formOf([statusLine, ...(behind === undefined ? [] : withOneFraming(regularFields(fields)))], behind);
 }
 
-/** Accepts LF as the end of a line, and folded lines. */
+/** Accepts LF as the end of a line, folded lines, and a space before a colon. */
 export function regularResponseTrailers(buffer: Buffer): RegularForm {
   const { lines, behind } = linesOf(buffer, 0, buffer.length);
-  return formOf(behind === undefined ? [] : unfolded(lines.filter((line) => line !== '')), behind);
+  return formOf(behind === undefined ? [] : regularFields(lines.filter((line) => line !== '')), behind);
 }
 
 /** The lines before the empty one. If that has not arrived, the last line is incomplete. */
@@ -71,19 +78,19 @@ function formOf(lines: readonly string[], behind: number | undefined): RegularFo
   return { bytes: Buffer.from(all.join('\r\n'), 'latin1'), behind };
 }
 
-/** Section 5.2: a proxy replaces each fold with a space. */
-function unfolded(lines: readonly string[]): readonly string[] {
+/** Sections 5.1 and 5.2: a proxy removes white space before the colon, and replaces each fold with a space. */
+function regularFields(lines: readonly string[]): readonly string[] {
   const fields: string[] = [];
   for (const line of lines) {
     const before = /^[ \t]/.test(line) ? fields.pop() : undefined;
     fields.push(before === undefined ? line : `${before} ${line.replace(/^[ \t]+/, '')}`);
   }
-  return fields;
+  return fields.map((line) => line.replace(/^([^ \t:]+)[ \t]+:/, '$1:'));
 }
 
 /** Section 6.3: chunks override a length, which a proxy must remove, and equal lengths count as one. */
-function withOneLength(fields: readonly string[]): readonly string[] {
-  const others = fields.filter((line) => !LENGTH_LINE.test(line));
+function withOneFraming(fields: readonly string[]): readonly string[] {
+  const others = fields.filter((line) => !LENGTH_LINE.test(line) && !NO_CODING_LINE.test(line));
   if (others.some((line) => CHUNKED_LINE.test(line))) return others;
   const lengths = fields
     .filter((line) => LENGTH_LINE.test(line))

@@ -32,14 +32,14 @@ export function isConnectionSpecific(name: string): boolean {
 
 /** @returns the length in bytes, or -1 when the value is not digits only or larger than any body. */
 export function parseContentLength(value: string): number {
-  if (value.length === 0 || value.length > 15) return -1;
+  if (value.length === 0) return -1;
   let length = 0;
   for (let i = 0; i < value.length; i++) {
     const digit = value.charCodeAt(i) - 0x30;
     if (digit < 0 || digit > 9) return -1;
     length = length * 10 + digit;
   }
-  return length;
+  return length < 1e15 ? length : -1;
 }
 
 /**

@@ -131,7 +131,9 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
       if (draft.contentLength >= 0) return false;
       draft.contentLength = parseContentLength(value);
       if (draft.contentLength < 0) return false;
-      break;
+      // More than 15 digits are leading zeros, which an HTTP/1.1 backend might not read to their end.
+      draft.fields.push(name, value.slice(-15));
+      return true;
     case 'expect':
       if (value.toLowerCase() === '100-continue') {
         draft.expectContinue = true;
@@ -166,7 +168,7 @@ function finish(draft: Draft, bytes: number): RequestTemplate | RequestFault {
   // RFC 8441 §4: `:protocol` is for CONNECT only.
   if (extended && method !== 'CONNECT') return MALFORMED;
   if (scheme === undefined || path === undefined || path === '') return MALFORMED;
-  if (scheme !== 'http' && scheme !== 'https') return 'target-invalid';
+  if (scheme !== 'https' && scheme !== 'http' && !/^https?$/i.test(scheme)) return 'target-invalid';
   const target = readTarget(path, method);
   if (typeof target !== 'string') return target.problem;
   // RFC 9113 §8.3.1: Host may repeat the authority and must not contradict it.

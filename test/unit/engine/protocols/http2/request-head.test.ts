@@ -94,6 +94,11 @@ describe('request heads of HTTP/2', () => {
     expect(read([...BASE, 'host', 'A.test']).authority).to.equal('a.test');
   });
 
+  it('the scheme may have capitals, and a length leading zeros', () => {
+    const request = read(head({ ':scheme': 'HTTP' }, 'content-length', `${'0'.repeat(19)}5`));
+    expect(request).to.deep.include({ contentLength: 5, fields: ['content-length', `${'0'.repeat(14)}5`] });
+  });
+
   it('the path has one form', () => {
     expect(read(head({ ':path': '/a/../b' })).path).to.equal('/b');
     expect(read(head({ ':path': '/a\\\xfc?b\\\xfc' })).path).to.equal('/a%5C%FC?b\\\xfc');
