@@ -16,6 +16,7 @@ import { objectRefOf } from '../apis/object-ref.js';
 import { coversHostname } from '../graph/references/hostname.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { HeldStatus } from '../status/status-store.js';
+import { hostnamesElsewhere } from './other-installations.js';
 import type { PurgeReports, ReplicaResult } from './purge-report.js';
 import { evaluate, timeOf, withLine, withVerdict } from './purge-status.js';
 import { UnrecordedPurgeError } from './unrecorded-purge-error.js';
@@ -29,7 +30,7 @@ interface CachePurgesOptions {
 
 /** What there is, and what is served. */
 interface ServedCluster {
-  readonly cluster: Pick<ClusterSnapshot, 'CachePurge'>;
+  readonly cluster: ClusterSnapshot;
   readonly configuration: ProxyConfiguration;
 }
 
@@ -47,7 +48,7 @@ export class CachePurges {
   #known: ReadonlySet<string> = new Set();
   readonly #untried = new Set<string>();
   readonly #unrecorded = new WeakMap<CachePurge, UnrecordedPurgeError>();
-  #configuration: ProxyConfiguration | undefined;
+  #served: ServedCluster | undefined;
 
   constructor(options: CachePurgesOptions) {
     this.#options = options;
@@ -58,8 +59,9 @@ export class CachePurges {
     });
   }
 
-  publish({ cluster: { CachePurge: purges }, configuration }: ServedCluster): void {
-    this.#configuration = configuration;
+  publish({ cluster, configuration }: ServedCluster): void {
+    const purges = cluster.CachePurge;
+    this.#served = { cluster, configuration };
     this.#results.retain(purges);
     const before = this.#known;
     this.#known = new Set([...purges.values()].map(identityOf));
@@ -93,7 +95,8 @@ export class CachePurges {
     const result = await this.#carryOut(purge, finishedMs);
     this.#results.record(purge, result, this.#options.clock.now());
     // A purge that finished before this process started has already been reported.
-    if (finishedMs === undefined) reports.report(purge, result);
+    if (finishedMs === undefined && (result.result === 'Refused' || !this.#isOfOthers(purge)))
+      reports.report(purge, result);
     return result.result === 'Failed' ? RETRY_MS : undefined;
   }
 
@@ -120,11 +123,24 @@ export class CachePurges {
     }
   }
 
+  /** A CachePurge has one status, which an installation leaves to the others if it serves nothing that the purge selects. */
+  #isOfOthers(purge: CachePurge): boolean {
+    const [request, served] = [requestOf(purge), this.#served];
+    if (!served || hostnamesElsewhere(served.cluster, request.namespace).length === 0) return false;
+    if (request.everything || request.tags.length > 0)
+      return servedHostnames(served.configuration, request.namespace).length === 0;
+    return strangeHosts(request, served.configuration).length === namedHosts(request).length;
+  }
+
   #refusalOf(purge: CachePurge): string | undefined {
     const request = requestOf(purge);
     const problems = purgeProblems(request);
     if (problems.length > 0) return problems.join('; ');
-    const hosts = this.#configuration ? strangeHosts(request, this.#configuration) : [];
+    const served = this.#served;
+    const elsewhere = served ? hostnamesElsewhere(served.cluster, request.namespace) : [];
+    const hosts = (served ? strangeHosts(request, served.configuration) : []).filter(
+      (host) => !elsewhere.some((hostname) => coversHostname(hostname, host)),
+    );
     return hosts.length === 0
       ? undefined
       : `no route in namespace ${request.namespace} serves ${hosts.join(', ')}; a CachePurge applies only to its own namespace`;
@@ -175,17 +191,13 @@ function requestOf({ metadata, spec }: CachePurge): PurgeRequest & { readonly na
  * The hosts that no route of the namespace serves. Nothing could be purged there, so they are probably a
  * mistake.
  */
-export function strangeHosts(
-  { urls, prefixes, hosts, namespace }: PurgeRequest,
-  configuration: ProxyConfiguration,
-): readonly string[] {
-  const served = servedHostnames(configuration, namespace);
-  const named = [
-    ...urls.map(hostOf),
-    ...prefixes.map(hostOf),
-    ...hosts.map((host) => hostOf(`http://${host}`)),
-  ];
-  return [...new Set(named)].filter((host) => !served.some((hostname) => coversHostname(hostname, host)));
+export function strangeHosts(request: PurgeRequest, configuration: ProxyConfiguration): readonly string[] {
+  const served = servedHostnames(configuration, request.namespace);
+  return namedHosts(request).filter((host) => !served.some((hostname) => coversHostname(hostname, host)));
+}
+
+function namedHosts({ urls, prefixes, hosts }: PurgeRequest): readonly string[] {
+  return [...new Set([...urls, ...prefixes, ...hosts.map((host) => `http://${host}`)].map(hostOf))];
 }
 
 function servedHostnames(

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { EMPTY_CLUSTER } from '../../../../src/control-plane/apis/cluster-snapshot.js';
 import type { CachePurge } from '../../../../src/control-plane/apis/infra/cache-purge.js';
 import { keyOf } from '../../../../src/control-plane/apis/meta.js';
 import type { PurgeRequest, PurgeResult } from '../../../../src/shared/ir/purge-request.js';
@@ -9,11 +10,12 @@ import type { ReplicaResult } from '../../../../src/control-plane/purges/purge-r
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
 import { ManualClock, settled } from '../../../support/manual-clock.js';
 import { purgeRequest } from '../../../support/purge-request.js';
+import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { purgeOf } from './purge-of.js';
 import { configurationOf } from './served-routes.js';
 
 describe('CachePurges', () => {
-  const setup = () => {
+  const setup = (cluster = EMPTY_CLUSTER) => {
     const requests: PurgeRequest[] = [];
     const reported: ReplicaResult[] = [];
     const finished = new Map<string, number>();
@@ -38,7 +40,7 @@ describe('CachePurges', () => {
     const publish = async (...objects: readonly CachePurge[]): Promise<void> => {
       const configuration = configurationOf({ shop: ['shop.test'], blog: ['blog.test'] });
       const all = new Map(objects.map((purge) => [keyOf(purge), purge]));
-      purges.publish({ cluster: { CachePurge: all }, configuration });
+      purges.publish({ cluster: { ...cluster, CachePurge: all }, configuration });
       await settled();
     };
     return { requests, reported, finished, faults, clock, publish, purges };
@@ -55,6 +57,30 @@ describe('CachePurges', () => {
     await publish(successor);
     expect(requests).to.have.length(2);
   });
+
+  for (const [other, namespace, spec, expected] of [
+    ['trickstercache.org/team', 'shop', { hosts: ['team.test'] }, []],
+    ['trickstercache.org/team', 'shop', { hosts: ['team.test', 'shop.test'] }, ['Purged']],
+    ['trickstercache.org/team', 'shop', { hosts: ['typo.test'] }, ['Refused']],
+    ['trickstercache.org/team', 'shop', { tags: ['a'] }, ['Purged']],
+    ['trickstercache.org/team', 'team', { tags: ['a'] }, []],
+    ['example.com/another-product', 'shop', { hosts: ['team.test'] }, ['Refused']],
+    ['example.com/another-product', 'team', { tags: ['a'] }, ['Purged']],
+  ] as const)
+    it(`report ${expected[0] ?? 'nothing'} for ${JSON.stringify(spec)} in ${namespace}, if ${other} serves team.test`, async () => {
+      const objects = [
+        ...['trickstercache.org/gateway-controller', other].map((controllerName, index) => ({
+          kind: 'GatewayClass',
+          metadata: { name: `class-${String(index)}` },
+          spec: { controllerName },
+        })),
+        { kind: 'HTTPRoute', metadata: { namespace, name: 'team' }, spec: { hostnames: ['team.test'] } },
+      ];
+      const { publish, reported } = setup(clusterFrom(objects.map((one) => objectFrom(one, 'strict'))));
+      const purge = purgeOf('one', spec);
+      await publish({ ...purge, metadata: { ...purge.metadata, namespace } });
+      expect(reported.map(({ result }) => result)).to.deep.equal(expected);
+    });
 
   it('are not caught up until each has been tried', async () => {
     const { publish, purges, faults } = setup();
@@ -117,7 +143,10 @@ describe('CachePurges', () => {
       logger,
       reports: { finishedMs: () => undefined, report: (_, { result }) => reported.push(result) },
     }).publish({
-      cluster: { CachePurge: new Map([['shop/one', purgeOf('one', { everything: true })]]) },
+      cluster: {
+        ...EMPTY_CLUSTER,
+        CachePurge: new Map([['shop/one', purgeOf('one', { everything: true })]]),
+      },
       configuration: configurationOf({ shop: ['shop.test'] }),
     });
     await settled();
