@@ -25,9 +25,11 @@ WORKDIR /app
 COPY --from=build /src/package.json ./
 COPY --from=build /src/node_modules node_modules
 COPY --from=build /src/dist dist
+# The command for `kubectl exec`.
+RUN chmod a+x dist/src/main.js && ln -s /app/dist/src/main.js /usr/local/bin/trickster-gateway
 COPY --from=build /src/coreruleset /usr/local/share/coreruleset
 # The build fails if the library cannot load the rule set.
-RUN versions=$(NODE_DISABLE_COMPILE_CACHE=1 node dist/src/main.js version) && echo "$versions" && echo "$versions" | grep -q 'Core Rule Set [0-9]'
+RUN versions=$(NODE_DISABLE_COMPILE_CACHE=1 trickster-gateway version) && echo "$versions" && echo "$versions" | grep -q 'Core Rule Set [0-9]'
 # V8's bytecode. Only root may change it afterwards, because the gateway runs it.
 COPY hack/image/fill-compile-cache.mjs /tmp/
 RUN install -d -o 65532 node_modules/.cache \
