@@ -16,6 +16,9 @@ spec:
     metadata:
       labels: { app: shop }
     spec:
+      securityContext:
+        runAsNonRoot: true
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: origin
           image: trickster-gateway:0.7.0
@@ -25,6 +28,10 @@ spec:
           readinessProbe:
             httpGet: { path: /, port: http }
             periodSeconds: 1
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
 ---
 apiVersion: v1
 kind: Service

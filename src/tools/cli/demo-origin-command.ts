@@ -2,6 +2,7 @@ import { once } from 'node:events';
 
 import { DemoOrigin } from '../demo/demo-origin.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { leaveSignals } from './early-signals.js';
 
 export interface DemoOriginFlags {
   readonly port: number;
@@ -11,6 +12,7 @@ export interface DemoOriginFlags {
 /** `trickster-gateway demo-origin`: a backend for trying out routes and caches. Resolves on a stop signal. */
 export async function demoOriginCommand({ port, address }: DemoOriginFlags): Promise<void> {
   const stopped = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+  leaveSignals();
   let origin: DemoOrigin;
   try {
     origin = await DemoOrigin.listen(address, [port]);
