@@ -114,6 +114,27 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
+    'autoscaling gives the objects of its overlay, without replicas and with a CPU request that fits',
+    () => {
+      const on = 'autoscaling.enabled=true';
+      assert.deepEqual(
+        comparable(render(on, '--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy')),
+        comparable(manifests(run('kubectl', 'kustomize', 'config/overlays/autoscaling'))),
+      );
+      for (const [kind, value, request] of [
+        ['Deployment', 'replicas=3', '"1"'],
+        ['StatefulSet', 'resources.requests.cpu=250m', '"250m"'],
+        ['Deployment', 'resources.limits.cpu=500m', '"500m"'],
+        ['Deployment', 'resources=null', '"1"'],
+      ] as const) {
+        const text = JSON.stringify(ofKind(kind, on, `kind=${kind}`, value));
+        assert.ok(text.includes(`"requests":{"cpu":${request}`) && !text.includes('"replicas"'), text);
+      }
+      assert.throws(() => render(on, 'kind=DaemonSet'), /needs kind Deployment/);
+      assert.equal(ofKind('HorizontalPodAutoscaler', 'autoscaling=null'), undefined);
+    },
+  ],
+  [
     'a StatefulSet claims a cache volume for each replica',
     () => {
       const workload = render('kind=StatefulSet', 'diskCache.enabled=true').find(

@@ -9,6 +9,13 @@ imagePullSecrets: []
 # Deployment; DaemonSet for one pod on each node; or StatefulSet for a persistent diskCache for each replica.
 kind: Deployment
 replicas: 2
+# A HorizontalPodAutoscaler instead of replicas; needs metrics-server. It raises the default CPU request to one core.
+autoscaling:
+  enabled: false
+  minReplicas: 2
+  maxReplicas: 10
+  # Of the CPU request.
+  targetCPUUtilizationPercentage: 50
 # Listen on the node's ports 80 and 443. Use with kind: DaemonSet.
 hostNetwork: false
 # Leave the user and group IDs to the cluster, as OpenShift's restricted security context constraints require.

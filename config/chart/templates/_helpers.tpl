@@ -71,3 +71,18 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- define "trickster-gateway.prometheusLabel" -}}
 {{- with .Values.metrics.prometheusRelease }}release: {{ quote . }}{{ end }}
 {{- end }}
+
+{{- /* Not empty with a HorizontalPodAutoscaler. */ -}}
+{{- define "trickster-gateway.autoscales" -}}
+{{- if (.Values.autoscaling | default dict).enabled }}true{{ end }}
+{{- end }}
+
+{{- /* An autoscaler's target is a share of the CPU request, for which the default is too small. No request may exceed its limit. */ -}}
+{{- define "trickster-gateway.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) }}
+{{- $requests := $resources.requests | default dict }}
+{{- if and (include "trickster-gateway.autoscales" .) (eq (toString ($requests.cpu | default "100m")) "100m") }}
+{{- $_ := set $resources "requests" (set $requests "cpu" (($resources.limits | default dict).cpu | default "1")) }}
+{{- end }}
+{{- toYaml $resources }}
+{{- end }}

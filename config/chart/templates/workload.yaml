@@ -7,13 +7,14 @@ metadata:
   name: {{ $name }}
   labels: {{- include "trickster-gateway.selector" . | nindent 4 }}
 spec:
-  {{- if eq .Values.kind "Deployment" }}
+  {{- if not (or (eq .Values.kind "DaemonSet") (include "trickster-gateway.autoscales" .)) }}
   replicas: {{ .Values.replicas }}
+  {{- end }}
+  {{- if eq .Values.kind "Deployment" }}
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
   {{- else if eq .Values.kind "StatefulSet" }}
-  replicas: {{ .Values.replicas }}
   serviceName: {{ $name }}
   podManagementPolicy: Parallel
   {{- if $claimsCache }}
@@ -95,7 +96,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 3
             failureThreshold: 1
-          resources: {{- toYaml .Values.resources | nindent 12 }}
+          resources: {{- include "trickster-gateway.resources" . | nindent 12 }}
           securityContext: {{- include "trickster-gateway.securityContext" . | nindent 12 }}
           volumeMounts:
             - { name: config, mountPath: /etc/trickster-gateway, readOnly: true }
