@@ -27,7 +27,7 @@ export class ObsoleteServices {
     ports: PublishedPorts | undefined,
   ): { readonly services: readonly ObsoleteService[]; readonly events: readonly PlannedEvent[] } {
     const published = ports && cluster.Service.get(ports.service);
-    const candidates = this.#index.beside(published, cluster.Service);
+    const candidates = this.#index.inNamespaceOf(published, cluster.Service);
     if (!published || candidates.length === 0) return NONE;
     const nodes = new Map(gateways.map(({ node }) => [node.id, node]));
     const events: PlannedEvent[] = [];

@@ -10,7 +10,12 @@ import type { Rows } from '../memory/rows.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { GraphSettings } from '../settings.js';
 import type { AddressOutcome, PublishedPorts, StatusAddress } from './address-outcome.js';
-import { assignPoolAddresses, bindRecorded, type HeldAddresses, type Holdings } from './address-pool.js';
+import {
+  assignPoolAddresses,
+  bindOnceInStatus,
+  type HeldAddresses,
+  type ExistingAssignments,
+} from './address-pool.js';
 import {
   type AddressRequests,
   CLUSTER_SCOPE,
@@ -20,7 +25,7 @@ import {
 } from './address-requests.js';
 import { AddressServiceIndex } from './address-services.js';
 import { reservedAddresses } from './recorded-addresses.js';
-import { type PublishedAddresses, refuseSharedAddress, sharedAddress } from './gateway-address.js';
+import { type PublishedAddresses, refuseSharedAddress, selectServiceAddresses } from './gateway-address.js';
 import { reachesOf } from './load-balancer-reach.js';
 import { assignOwnServices, type OwnServices } from './own-services.js';
 
@@ -32,7 +37,7 @@ interface AddressInput {
   readonly record: HostRecord;
 }
 
-const NOTHING_HELD: readonly { readonly value: string }[] = [];
+const NO_ADDRESSES: readonly { readonly value: string }[] = [];
 
 /** Assigns addresses to Gateways according to the mode of their class, and remembers the assignments. */
 export class AddressAssigner {
@@ -43,30 +48,30 @@ export class AddressAssigner {
   readonly #outcomes = new StableValues<AddressOutcome>();
   /** The assignments of the last pass, which the statuses may not show yet. */
   #held: HeldAddresses = new Map();
-  /** The Gateways of the first pass do not wait for their status, because there may be no leader to write it. */
-  #initial: ReadonlySet<string> | undefined;
+  /** The Gateways that existed at startup. They are served before their status has the address, because there may be no leader. */
+  #gatewaysAtStartup: ReadonlySet<string> | undefined;
 
   constructor(libraries: Libraries, settings: GraphSettings) {
     this.#libraries = libraries;
     this.#settings = settings;
   }
 
-  /** The outcomes are those of all Gateways. */
+  /** The result has an outcome for every Gateway, not only for those with their own Service. */
   assign(gateways: readonly GatewayNode[], input: AddressInput): OwnServices {
     const { cluster, publishedAddresses, publishedPorts, record } = input;
     const pools = [...cluster.AddressPool.values()];
     const inMode = (mode: string): readonly GatewayNode[] =>
       gateways.filter((node) => node.parameters.addressing === mode && !node.refused && wantsAddress(node));
-    // The mode of a class with invalid parameters is unknown.
+    // A refused Gateway may belong to a class with invalid parameters, whose mode is unknown, so it keeps any pool address.
     const refused = pools.length > 0 ? gateways.filter((node) => node.refused) : [];
-    const [pooled, owning] = [[...inMode('pool'), ...refused], inMode('service')];
+    const [pooled, withOwnService] = [[...inMode('pool'), ...refused], inMode('service')];
     const published = publishedPorts && cluster.Service.get(publishedPorts.service);
-    const services = this.#services.beside(published, cluster.Service);
-    const listenerSets = owning.length > 0 ? [...input.tables.listenerSets.values()] : [];
+    const services = this.#services.inNamespaceOf(published, cluster.Service);
+    const listenerSets = withOwnService.length > 0 ? [...input.tables.listenerSets.values()] : [];
     const recorded = new Map(
-      pooled.map(({ id }) => [id, cluster.Gateway.get(id)?.status?.addresses ?? NOTHING_HELD]),
+      pooled.map(({ id }) => [id, cluster.Gateway.get(id)?.status?.addresses ?? NO_ADDRESSES]),
     );
-    this.#initial ??= new Set(inMode('pool').map(({ id }) => id));
+    this.#gatewaysAtStartup ??= new Set(inMode('pool').map(({ id }) => id));
     const reserved = reservedAddresses(record, gateways, cluster);
     const inputs = [
       publishedAddresses,
@@ -85,7 +90,7 @@ export class AddressAssigner {
       ...listenerSets,
     ];
     const assigned = this.#assigned.get('all', inputs, () => {
-      const ownServices = assignOwnServices(owning, {
+      const ownServices = assignOwnServices(withOwnService, {
         published,
         services,
         listenerSets,
@@ -96,8 +101,8 @@ export class AddressAssigner {
         assumesServices: this.#settings.assumesOwnServices === true,
         libraries: this.#libraries,
       });
-      const fromPools = this.#fromPools(pooled, recorded, { ...input, reserved });
-      const outcomes = this.#settle(gateways, (node) =>
+      const fromPools = this.#assignFromPools(pooled, recorded, { ...input, reserved });
+      const outcomes = this.#stableOutcomes(gateways, (node) =>
         this.#outcomeOf(node, fromPools.get(node.id) ?? ownServices.outcomes.get(node.id), input),
       );
       return { ...ownServices, outcomes };
@@ -116,15 +121,15 @@ export class AddressAssigner {
   }
 
   /** The status is what all replicas see, so it takes precedence over this process's memory. */
-  #fromPools(
+  #assignFromPools(
     pooled: readonly GatewayNode[],
     recorded: HeldAddresses,
-    { cluster, tables, record, reserved }: AddressInput & Pick<Holdings, 'reserved'>,
+    { cluster, tables, record, reserved }: AddressInput & Pick<ExistingAssignments, 'reserved'>,
   ): ReadonlyMap<string, AddressOutcome> {
     const lookup = { find: <K extends keyof Rows>(table: K, key: string) => tables[table].get(key) };
     const libraries = this.#libraries;
     const remembered: HeldAddresses = this.#settings.reassignsAddresses === true ? new Map() : this.#held;
-    // A status that was written before a restored record arrived must not overrule it.
+    // After a restore from a backup, the record of hostnames decides, because a leader may have written statuses without it.
     const statuses = record.isRestored ? withoutReserved(recorded, reserved) : recorded;
     const held = { statuses, reserved, remembered };
     const outcomes = assignPoolAddresses(pooled, cluster.AddressPool.values(), held, {
@@ -133,15 +138,15 @@ export class AddressAssigner {
       unread: record.unread,
     });
     if (this.#settings.recordsAddresses !== true) return outcomes;
-    return bindRecorded(outcomes, recorded, (id, address) => {
+    return bindOnceInStatus(outcomes, recorded, (id, address) => {
       const node = tables.gateways.get(id);
-      // The Gateway of Ingresses has no status.
-      if (!node || isImplied(node.ref) || this.#initial?.has(id)) return true;
+      // The Gateway that is generated for an IngressClass has no status to wait for.
+      if (!node || isImplied(node.ref) || this.#gatewaysAtStartup?.has(id)) return true;
       return node.requestedAddresses.some(({ value = '' }) => libraries.canonicalAddress(value) === address);
     });
   }
 
-  /** @param own what a pool or the Gateway's own Service provides */
+  /** @param own the result from a pool or from the Gateway's own Service; undefined for the shared address */
   #outcomeOf(node: GatewayNode, own: AddressOutcome | undefined, input: AddressInput): AddressOutcome {
     const { cluster, publishedAddresses, publishedPorts } = input;
     if (!wantsAddress(node))
@@ -155,14 +160,15 @@ export class AddressAssigner {
     const refusal = refuseSharedAddress(node, published);
     if (refusal) return refusal;
     const shared = {
-      ...sharedAddress(node, publishedAddresses, this.#libraries),
+      ...selectServiceAddresses(node, publishedAddresses, this.#libraries),
       ...(publishedPorts && { reachable: publishedPorts }),
       ...(published && { reaches: reachesOf(published.metadata.annotations, published.spec) }),
     };
     return withRoutability(node, shared, published, this.#libraries);
   }
 
-  #settle(
+  /** Reuses the object of each unchanged outcome, so that later stages can skip its Gateway. */
+  #stableOutcomes(
     gateways: readonly GatewayNode[],
     outcomeOf: (node: GatewayNode) => AddressOutcome,
   ): ReadonlyMap<string, AddressOutcome> {
@@ -174,7 +180,8 @@ export class AddressAssigner {
   }
 }
 
-function withoutReserved(statuses: HeldAddresses, reserved: Holdings['reserved']): HeldAddresses {
+/** Drops the statuses of Gateways that have a reservation, and the reserved addresses from all other statuses. */
+function withoutReserved(statuses: HeldAddresses, reserved: ExistingAssignments['reserved']): HeldAddresses {
   const taken = new Set([...reserved.values()].flat());
   return new Map(
     [...statuses].map(([id, all]) => [
@@ -185,8 +192,8 @@ function withoutReserved(statuses: HeldAddresses, reserved: Holdings['reserved']
 }
 
 /**
- * Adds the entries with a routability to what the addressing mode has assigned (GEP-5093).
- * @param service the one that leads to the Gateway's listeners; its ClusterIPs satisfy `Cluster`
+ * Satisfies the entries of `spec.addresses` that have a `routability`, in addition to the addresses in `outcome` (GEP-5093).
+ * @param service the Service that routes to the Gateway's listeners; its ClusterIPs satisfy `routability: Cluster`
  */
 function withRoutability(
   requests: AddressRequests,
@@ -195,11 +202,13 @@ function withRoutability(
   libraries: Libraries,
 ): AddressOutcome {
   const clusterIps = service ? clusterIpsOf(service) : [];
-  const ordinary = isClusterInternal(requests) ? [] : scoped(outcome.addresses, requests, clusterIps);
+  const ordinary = isClusterInternal(requests)
+    ? []
+    : labelRoutability(outcome.addresses, requests, clusterIps);
   const free = new Set(clusterIps.filter((ip) => ordinary.every(({ value }) => value !== ip)));
   const addresses = [...ordinary];
   const unassigned = [...requests.unsupportedAddresses];
-  // Entries with a value choose first.
+  // Entries that name an IP go first, so that an entry without a value does not take that IP.
   for (const { value = '' } of requests.clusterAddresses.toSorted(
     (a, b) => Number(!a.value) - Number(!b.value),
   )) {
@@ -227,7 +236,8 @@ function describeMissing(value: string): string {
     : `${value} is not a ClusterIP of the Gateway's Service`;
 }
 
-function scoped(
+/** Sets the `routability` that the status reports for each address. */
+function labelRoutability(
   addresses: readonly StatusAddress[],
   { requestedAddresses }: AddressRequests,
   clusterIps: readonly string[],

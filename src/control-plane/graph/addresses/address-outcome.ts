@@ -4,22 +4,22 @@ import type { OwnService } from './own-service.js';
 
 /** Where a Gateway is reached and where its listeners are bound. */
 export interface AddressOutcome {
-  /** Addresses to bind, `::` for all of both families; empty when there is none yet. */
+  /** The addresses to bind. `::` means all IPv4 and IPv6 addresses. Empty while the Gateway has none. */
   readonly bind: readonly string[];
   readonly addresses: readonly StatusAddress[];
   /** Why Programmed is False. */
   readonly problem?: Condition;
-  /** Which entries of `spec.addresses` are not satisfied while the Gateway is served at the others. */
+  /** A message about the entries of `spec.addresses` that are not satisfied. The Gateway is served at the others. */
   readonly unassigned?: string;
-  /** The Gateway requests something that this address does not provide, so it is not served and claims nothing. */
+  /** The address is not of the kind that the Gateway requests, so the Gateway is not served and claims no port or hostname. */
   readonly isWithheld?: true;
-  /** The only ports that clients reach at these addresses; absent: all. */
+  /** The ports that the published Service exposes. If absent, clients can reach every port. */
   readonly reachable?: PublishedPorts;
-  /** Ports of the pod by what clients connect to, `80/TCP`; absent: the same ones. */
+  /** The pod port for each Service port, such as `80/TCP`. If absent, listeners bind their own port numbers. */
   readonly podPorts?: Readonly<Record<string, number>>;
   /** The Gateway's Service does not exist yet, so its addresses are unknown. Only `diff` serves such a Gateway. */
   readonly isAssumed?: boolean;
-  /** The addresses in the Gateway's status, if that is the record of its pool addresses. */
+  /** The pool addresses in the Gateway's current status. Present only in a cluster, where the status stores the assignment. */
   readonly recorded?: readonly string[];
   /** The Gateway is refused, and keeps these pool addresses until it is corrected. */
   readonly isReserved?: true;
@@ -27,7 +27,7 @@ export interface AddressOutcome {
   readonly reaches?: Reaches;
   /** The Gateway's own Service. */
   readonly service?: OwnService;
-  /** The annotations of the published Service that may restrict access, and that this Service does not get. */
+  /** The annotations of the published Service that may restrict access, and that the Gateway's own Service does not inherit. */
   readonly notInherited?: readonly string[];
 }
 

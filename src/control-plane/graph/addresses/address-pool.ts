@@ -17,18 +17,20 @@ import { checkAddressPool } from '../checks/address-pool.js';
  */
 export type HeldAddresses = ReadonlyMap<string, readonly { readonly value: string }[]>;
 
-/** What Gateways hold, by decreasing authority. */
-export interface Holdings {
+/** The sources of existing assignments. If they disagree, the first one wins. */
+export interface ExistingAssignments {
+  /** From the status of each Gateway. */
   readonly statuses: HeldAddresses;
-  /** No other Gateway gets these, even while their owner cannot use them. */
+  /** From the record of hostnames. No other Gateway gets these, even while their owner cannot use them. */
   readonly reserved: ReadonlyMap<string, readonly string[]>;
+  /** From the previous pass of this process. */
   readonly remembered: HeldAddresses;
 }
 
 interface PoolContext {
   readonly lookup: GraphLookup;
   readonly libraries: Libraries;
-  /** Gateways in these namespaces may hold any address that seems free. */
+  /** The namespaces that cannot be read. Their Gateways may hold any address that seems free. */
   readonly unread: readonly string[];
 }
 
@@ -45,13 +47,13 @@ interface Pool {
 export function assignPoolAddresses(
   gateways: readonly GatewayNode[],
   pools: Iterable<AddressPool>,
-  holdings: Holdings,
+  existing: ExistingAssignments,
   { lookup, libraries, unread }: PoolContext,
 ): ReadonlyMap<string, AddressOutcome> {
   const allocation = new Allocation(toPools(pools, libraries), lookup, libraries);
   const byAge = [...gateways].sort(compareAge);
   const [ordered, refused] = [byAge.filter((one) => !one.refused), byAge.filter((one) => one.refused)];
-  allocation.restore([...ordered, ...refused], holdings);
+  allocation.restore([...ordered, ...refused], existing);
   const assignable = unread.length > 0 ? [] : ordered;
   for (const gateway of assignable) allocation.takeRequested(gateway);
   for (const gateway of assignable) allocation.takeAny(gateway);
@@ -59,7 +61,7 @@ export function assignPoolAddresses(
   for (const gateway of ordered) {
     const outcome = allocation.outcomeOf(gateway);
     const waits = outcome.problem !== undefined && unread.length > 0;
-    outcomes.set(gateway.id, waits ? { ...outcome, problem: waitingFor(unread) } : outcome);
+    outcomes.set(gateway.id, waits ? { ...outcome, problem: unreadNamespacesCondition(unread) } : outcome);
   }
   for (const gateway of refused) {
     const { addresses } = allocation.outcomeOf(gateway);
@@ -68,7 +70,7 @@ export function assignPoolAddresses(
   return outcomes;
 }
 
-function waitingFor(unread: readonly string[]): Condition {
+function unreadNamespacesCondition(unread: readonly string[]): Condition {
   return gatewayConditions.addressNotAssigned(
     `No pool address is assigned while namespace ${unread.join(', ')} cannot be read, because its Gateways may hold any of them`,
   );
@@ -79,9 +81,9 @@ function waitingFor(unread: readonly string[]): Condition {
  * choice. An automatically assigned address is therefore bound once the Gateway's status has it. No address is bound
  * while the status of another Gateway has it, because clients of that Gateway still connect to it.
  *
- * @param isExempt whether the address needs no record in the Gateway's own status
+ * @param isExempt whether the address may be bound although no status has it yet
  */
-export function bindRecorded(
+export function bindOnceInStatus(
   outcomes: ReadonlyMap<string, AddressOutcome>,
   statuses: HeldAddresses,
   isExempt: (gateway: string, address: string) => boolean,
@@ -118,8 +120,9 @@ function toPools(
   }));
 }
 
+/** Which Gateway has which pool address, during one pass. */
 class Allocation {
-  /** Address to the Gateway that has it. */
+  /** The Gateway that holds each address. */
   readonly #holders = new Map<string, string>();
   readonly #reservedFor = new Map<string, string>();
   readonly #byGateway = new Map<string, string[]>();
@@ -134,7 +137,7 @@ class Allocation {
     this.#libraries = libraries;
   }
 
-  restore(gateways: readonly GatewayNode[], { statuses, reserved, remembered }: Holdings): void {
+  restore(gateways: readonly GatewayNode[], { statuses, reserved, remembered }: ExistingAssignments): void {
     for (const gateway of gateways) this.#keep(gateway, statuses.get(gateway.id) ?? []);
     for (const [id, addresses] of reserved)
       for (const address of addresses) this.#reservedFor.set(address, id);
@@ -147,7 +150,7 @@ class Allocation {
     const requested = this.#requestedValues(gateway);
     for (const { value } of held) {
       const address = this.#libraries.canonicalAddress(value);
-      if (address === undefined || !this.#isWanted(gateway, address, requested)) continue;
+      if (address === undefined || !this.#mayKeep(gateway, address, requested)) continue;
       this.#take(gateway, address);
     }
   }
@@ -160,13 +163,13 @@ class Allocation {
   }
 
   takeAny(gateway: GatewayNode): void {
-    let open = this.#openIndexes(gateway) - this.#held(gateway).length;
-    if (open <= 0) return;
+    let missing = this.#wantedCount(gateway) - this.#held(gateway).length;
+    if (missing <= 0) return;
     const ranges = this.#poolsOf(gateway).flatMap((one) => (one.pool.spec.autoAssign ? one.ranges : []));
     for (const address of addressesOf(ranges)) {
       if (!this.#isFree(gateway, address)) continue;
       this.#take(gateway, address);
-      if (--open === 0) return;
+      if (--missing === 0) return;
     }
   }
 
@@ -194,7 +197,7 @@ class Allocation {
       };
     }
     const withoutValue = requestedAddresses.filter(({ value = '' }) => value === '');
-    const isShort = bind.length < this.#openIndexes(gateway);
+    const isShort = bind.length < this.#wantedCount(gateway);
     // A pool has no host names.
     const impossible = withoutValue.filter(({ type }) => type !== 'IPAddress');
     if (!isShort && impossible.length === 0) return { bind, addresses };
@@ -202,22 +205,22 @@ class Allocation {
   }
 
   /**
-   * How many addresses the Gateway should have: one if it requests none, otherwise one per entry that a pool
-   * can meet.
+   * How many addresses the Gateway should have: the requested ones that it has got, and one for each entry without a
+   * value.
    */
-  #openIndexes(gateway: GatewayNode): number {
+  #wantedCount(gateway: GatewayNode): number {
     const met = this.#requestedValues(gateway).filter((one) => this.#holders.get(one) === gateway.id).length;
-    return positionsWithoutValue(gateway) + met;
+    return automaticAddressCount(gateway) + met;
   }
 
   /** Whether the Gateway may keep a current address: it requests exactly this address, or accepts any. */
-  #isWanted(gateway: GatewayNode, address: string, requested: readonly string[]): boolean {
+  #mayKeep(gateway: GatewayNode, address: string, requested: readonly string[]): boolean {
     const pools = this.#poolsOf(gateway).filter(({ ranges }) => contains(ranges, address));
     if (pools.length === 0) return false;
     if (requested.includes(address)) return true;
     if (!pools.some(({ pool }) => pool.spec.autoAssign)) return false;
     const given = this.#held(gateway).filter((one) => !requested.includes(one)).length;
-    return given < positionsWithoutValue(gateway);
+    return given < automaticAddressCount(gateway);
   }
 
   #requestedValues(gateway: GatewayNode): readonly string[] {
@@ -253,7 +256,7 @@ class Allocation {
 }
 
 /** How many arbitrary addresses the Gateway accepts: one if it requests no address at all. */
-function positionsWithoutValue({ requestedAddresses }: GatewayNode): number {
+function automaticAddressCount({ requestedAddresses }: GatewayNode): number {
   if (requestedAddresses.length === 0) return 1;
   return requestedAddresses.filter(({ type, value = '' }) => type === 'IPAddress' && value === '').length;
 }

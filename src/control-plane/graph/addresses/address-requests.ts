@@ -1,13 +1,13 @@
 import type { Gateway, GatewayAddress } from '../../apis/gateway/gateway.js';
 import { describeUnsupported, narrowingFields } from '../nodes/unsupported-fields.js';
 
-/** `spec.addresses`, by how each entry is satisfied (GEP-5093). */
+/** The entries of `spec.addresses`, grouped by how they are satisfied (GEP-5093). */
 export interface AddressRequests {
-  /** By the addressing mode of the class. */
+  /** The entries that the addressing mode of the class must satisfy. */
   readonly requestedAddresses: readonly GatewayAddress[];
-  /** By a ClusterIP. */
+  /** The entries with `routability: Cluster`, which a ClusterIP satisfies. */
   readonly clusterAddresses: readonly GatewayAddress[];
-  /** By nothing: one message for each entry. */
+  /** One message for each entry that is not supported. */
   readonly unsupportedAddresses: readonly string[];
 }
 

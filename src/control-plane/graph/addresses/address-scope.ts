@@ -25,7 +25,10 @@ export function loadBalancerAnnotations({ infrastructure }: GatewayNode): readon
   return Object.entries(infrastructure.annotations).filter((entry) => configuresLoadBalancer(...entry));
 }
 
-/** What a Gateway's own Service still lacks to be as private as the Gateway requests. */
+/**
+ * Names what the Gateway's existing Service needs before it is as private as the planned one, as the end of the sentence
+ * "The Gateway is not served until its Service has …". Undefined if it needs nothing.
+ */
 export function findMissingPrivacy(
   node: GatewayNode,
   planned: ServiceTemplate,
@@ -34,9 +37,9 @@ export function findMissingPrivacy(
   if (isClusterInternal(node)) return spec.type === 'ClusterIP' ? undefined : 'the type ClusterIP';
   const actual = reachesOf(metadata.annotations, spec);
   const widenings = wideningsOf(reachesOf(planned.annotations, planned.spec), actual);
-  // A load balancer that is already private keeps serving while it gains a client filter.
+  // A load balancer that is already private keeps serving while it only waits for source ranges or a firewall.
   if (widenings.every(({ provider }) => filtersClients(provider) && isPrivate(actual))) return undefined;
-  // An apply does not remove what another manager has added or restored.
+  // Server-side apply does not remove annotations that another field manager has added or restored.
   const unplanned = Object.entries(metadata.annotations ?? {}).filter(
     ([key]) => !(key in planned.annotations),
   );

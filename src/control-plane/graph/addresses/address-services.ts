@@ -40,14 +40,14 @@ export function resemblesAddressService({ metadata }: Service): boolean {
 
 const NONE: readonly Service[] = [];
 
-/** Finds such Services without a look at all the others. */
+/** An index of the Services that may belong to Gateways, so that a pass does not scan all Services. */
 export class AddressServiceIndex {
   readonly #byNamespace = new ObjectIndex<Service>((service) =>
     resemblesAddressService(service) ? [service.metadata.namespace] : [],
   );
 
-  /** Those in the namespace of the published Service, sorted. The same list while none of them changes. */
-  beside(published: Service | undefined, services: ReadonlyMap<string, Service>): readonly Service[] {
+  /** Returns those in the namespace of the published Service, sorted. The array is the same object while none changes. */
+  inNamespaceOf(published: Service | undefined, services: ReadonlyMap<string, Service>): readonly Service[] {
     return (published && this.#byNamespace.of(services).get(published.metadata.namespace)) ?? NONE;
   }
 }

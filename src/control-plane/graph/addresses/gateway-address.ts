@@ -10,13 +10,16 @@ import { loadBalancerAnnotations } from './address-scope.js';
 import { portKeyOf } from './socket.js';
 import type { AddressOutcome, StatusAddress } from './address-outcome.js';
 
-/** The address of mode `shared`: that of the published Service. Undefined: none is configured, nothing is published. */
+/** The addresses of the published Service, which mode `shared` uses. Undefined if no such Service is configured. */
 export type PublishedAddresses = readonly StatusAddress[] | undefined;
 
-const EVERYWHERE: readonly string[] = ['::'];
+const ALL_ADDRESSES: readonly string[] = ['::'];
 
-/** Mode `shared`: all Gateways have the published address and share the ports. */
-export function sharedAddress(
+/**
+ * Gives a Gateway the addresses of a Service, or those among them that `spec.addresses` selects. The Service is the published
+ * one in mode `shared`, and the Gateway's own in mode `service`.
+ */
+export function selectServiceAddresses(
   node: GatewayNode,
   published: PublishedAddresses,
   libraries: Libraries,
@@ -26,7 +29,7 @@ export function sharedAddress(
   if (node.requestedAddresses.length === 0) {
     const missing = published?.length === 0;
     return {
-      bind: EVERYWHERE,
+      bind: ALL_ADDRESSES,
       addresses: available,
       ...(missing && {
         problem: gatewayConditions.addressNotAssigned(
@@ -38,16 +41,17 @@ export function sharedAddress(
   const chosen: StatusAddress[] = [];
   const missing: GatewayAddress[] = [];
   for (const wanted of node.requestedAddresses) {
-    const found = available.filter((address) => fits(address, wanted, libraries));
+    const found = available.filter((address) => matchesRequest(address, wanted, libraries));
     if (found.length === 0) missing.push(wanted);
     for (const address of found) if (!chosen.includes(address)) chosen.push(address);
   }
   return missing.length === 0
-    ? { bind: EVERYWHERE, addresses: chosen }
-    : withMissing(node, chosen, missing, source);
+    ? { bind: ALL_ADDRESSES, addresses: chosen }
+    : outcomeWithUnmetRequests(node, chosen, missing, source);
 }
 
-function withMissing(
+/** A Gateway that gets none of the addresses that it names is not served, unless its class allows the fallback. */
+function outcomeWithUnmetRequests(
   node: GatewayNode,
   chosen: readonly StatusAddress[],
   missing: readonly GatewayAddress[],
@@ -55,9 +59,9 @@ function withMissing(
 ): AddressOutcome {
   const why = `is not an address of ${source.replace(/^The/, 'the')}`;
   // An entry without a value accepts any address.
-  const isUnmet = chosen.length === 0 && missing.every(({ value = '' }) => value !== '');
-  if (!isUnmet || node.parameters.addressFallback === true)
-    return { bind: EVERYWHERE, addresses: chosen, problem: notUsable(missing, why) };
+  const hasNoNamedAddress = chosen.length === 0 && missing.every(({ value = '' }) => value !== '');
+  if (!hasNoNamedAddress || node.parameters.addressFallback === true)
+    return { bind: ALL_ADDRESSES, addresses: chosen, problem: notUsable(missing, why) };
   const fix =
     node.parameters.addressing === 'shared'
       ? 'Use a GatewayClass with addressing: service or pool'
@@ -94,7 +98,11 @@ export function refuseSharedAddress(
 }
 
 /** An entry without a value takes every address of its type. */
-function fits(address: StatusAddress, { type, value = '' }: GatewayAddress, libraries: Libraries): boolean {
+function matchesRequest(
+  address: StatusAddress,
+  { type, value = '' }: GatewayAddress,
+  libraries: Libraries,
+): boolean {
   if (address.type !== type) return false;
   if (value === '') return true;
   return type === 'IPAddress'

@@ -63,11 +63,11 @@ const IDENTITIES: ReadonlySet<string> = new Set(
 
 export const EXTERNAL_DNS = 'external-dns.kubernetes.io/';
 
-/** Tools that configure no load balancer. Each owns all keys with its prefix. */
+/** The annotation prefixes of tools that configure no load balancer. */
 const TOOLS = [EXTERNAL_DNS, 'argocd.argoproj.io/', 'meta.helm.sh/', 'prometheus.io/', 'trickstercache.org/'];
 
-/** What controllers record about one Service. */
-const RECORDS: ReadonlySet<string> = new Set([
+/** The keys in which controllers store their state for one Service. */
+const CONTROLLER_STATE: ReadonlySet<string> = new Set([
   'cloud.google.com/neg-status',
   'field.cattle.io/publicEndpoints',
   'networking.gke.io/backend-service',
@@ -80,11 +80,11 @@ const RECORDS: ReadonlySet<string> = new Set([
     .map((name) => SERVICE + name),
 ]);
 
-/** Copying the identity of an unknown provider could take over the first Service's load balancer. */
+/** Unknown keys that seem to name a load balancer. A Service that copied one could take over that load balancer. */
 const LIKELY_IDENTITY =
   /(?:balancer-(?:id|name|ipv[46])|hostname|\/(?:name|id|ips|ipv[46])|loadbalancerips|-addresses|pip-name|dns-label-name|eip-allocations|ip-allocated-from-pool)$/i;
 
-/** The keys of providers that the table may lack. */
+/** Unknown keys that seem to configure a load balancer. */
 const LIKELY_SETTING =
   /load-?balanc|lb-?ipam|metallb|purelb|loxilb|kube-vip|tailscale|security-groups$|firewall-id$|(^|[./_-])[aens]?lb([./_-]|$)|^(service\.(beta\.)?kubernetes\.io|networking\.gke\.io|cloud\.google\.com)\//i;
 
@@ -95,7 +95,7 @@ const LIKELY_SETTING =
  */
 export function roleOfKey(key: string): 'setting' | 'identity' | 'bookkeeping' | 'unclear' {
   if (IDENTITIES.has(currentKeyOf(key))) return 'identity';
-  if (RECORDS.has(key) || isOfTool(key)) return 'bookkeeping';
+  if (CONTROLLER_STATE.has(key) || isOfTool(key)) return 'bookkeeping';
   return LIKELY_IDENTITY.test(key) ? 'unclear' : 'setting';
 }
 
@@ -112,12 +112,12 @@ export function filtersClients(key: string): boolean {
   return /source-ranges|security-group|firewall|\b(?:acl|allow|deny)/i.test(key);
 }
 
-/** These identities only name a load balancer, or record what it got. */
-const NAMES = /(?:name|label|rdns|allocated-from(?:-pool)?|vipHost|hwaddr)$/i;
+/** The identity keys that only label a load balancer or record an allocation, and so select no address. */
+const LABELING_KEYS = /(?:name|label|rdns|allocated-from(?:-pool)?|vipHost|hwaddr)$/i;
 
 /** Whether an identity selects an existing load balancer or an address, which may be private. */
 export function selectsAddress(key: string): boolean {
-  return IDENTITIES.has(currentKeyOf(key)) && !NAMES.test(key);
+  return IDENTITIES.has(currentKeyOf(key)) && !LABELING_KEYS.test(key);
 }
 
 /** Whether an annotation chooses or configures a load balancer. */
@@ -126,7 +126,7 @@ export function configuresLoadBalancer(key: string, value: string): boolean {
   return IDENTITIES.has(currentKeyOf(key)) || LIKELY_SETTING.test(key) || suggestsPrivate(key, value);
 }
 
-/** Gateways have always been free to choose these values, as long as a private load balancer stays private. */
+/** Whether a Gateway may override this inherited annotation: a key under `service.kubernetes.io/` that does not make it private. */
 export function isOverridable(key: string, inherited: string): boolean {
   return key.startsWith(SERVICE) && !suggestsPrivate(key, inherited);
 }

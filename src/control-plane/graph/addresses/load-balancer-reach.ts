@@ -61,7 +61,7 @@ function google(annotations: Annotations, { loadBalancerClass = '' }: Spec): Rea
   return privateIf(type === 'Internal' || type === 'internal');
 }
 
-/** Each type of load balancer reads only its own key. */
+/** Oracle's network load balancers and its other load balancers each read only their own key. */
 function oracle(annotations: Annotations): Reach {
   const isNetwork = annotations['oci.oraclecloud.com/load-balancer-type']?.toLowerCase() === 'nlb';
   const key = isNetwork
@@ -111,17 +111,19 @@ const PROVIDERS = Object.entries<Provider>({
 });
 const DEFAULTS: Reaches = Object.fromEntries(PROVIDERS.map(([name, judge]) => [name, judge({}, {})]));
 
-/** The keys that the functions cover. */
-const COVERED =
+/** The annotation keys of the providers in `PROVIDERS`. */
+const KNOWN_PROVIDER_KEYS =
   /\/(?:aws-|azure-|oci-|ali|cce-|do-|scw-|openstack-|ibm-|qcloud-)|(?:gke\.io|google\.com|oraclecloud\.com|hetzner\.cloud|yandex\.cloud)\//;
 
+/** Evaluates a Service once for each provider. */
 export function reachesOf(written: Annotations = {}, spec: Spec = {}): Reaches {
   const annotations = withCurrentKeys(written);
   const judged = PROVIDERS.map(([name, judge]) => [name, judge(annotations, spec)] as const);
   const reaches = Object.fromEntries(judged.filter(([name, reach]) => reach !== DEFAULTS[name]));
-  // Each key that only hints at a private load balancer counts as a provider, so that no hint hides the loss of another.
+  // An annotation of an unknown provider may suggest a private load balancer. Each gets its own entry in the result, so that
+  // the removal of one is noticed while another remains.
   const isHint = (key: string, value: string): boolean =>
-    (!COVERED.test(key) && suggestsPrivate(key, value)) ||
+    (!KNOWN_PROVIDER_KEYS.test(key) && suggestsPrivate(key, value)) ||
     (!isPrivate(reaches) && (isPrivateList(value) || (key === `${AWS}scheme` && value === 'internal')));
   const hints = Object.entries(annotations)
     .filter((entry) => configuresLoadBalancer(...entry) && isHint(...entry))
@@ -147,7 +149,7 @@ export interface Widening {
 
 /** The providers on which more clients may reach the second Service than the first. */
 export function wideningsOf(before: Reaches, after: Reaches): readonly Widening[] {
-  // Hints may go if a function now finds the Service private.
+  // The annotations of unknown providers are ignored if a known provider now finds the Service private.
   const becomesPrivate = PROVIDERS.some(([name]) => after[name] === 'private' && before[name] !== 'private');
   return Object.keys({ ...DEFAULTS, ...(!becomesPrivate && before) })
     .map((provider) => {

@@ -5,7 +5,7 @@ import type { Libraries } from '../libraries.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { ListenerSetNode } from '../nodes/listener-set-node.js';
-import { sharedAddress } from './gateway-address.js';
+import { selectServiceAddresses } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
 import { findMissingPrivacy } from './address-scope.js';
 import { gatewayOfService, serviceNameOf } from './address-services.js';
@@ -18,12 +18,12 @@ import type { OwnService, OwnPort } from './own-service.js';
 
 export interface OwnServiceInput {
   readonly published: Service | undefined;
-  /** The Services in its namespace that look like those of Gateways. */
+  /** The Services in the published Service's namespace that look like those of Gateways. */
   readonly services: readonly Service[];
   readonly listenerSets: readonly ListenerSetNode[];
   /** The ports of other listeners and of the process itself. */
   readonly usedPorts: readonly number[];
-  /** Whether missing Services and ports count as written. */
+  /** For offline commands: treats each planned Service as if it existed already. */
   readonly assumesServices: boolean;
   readonly libraries: Libraries;
 }
@@ -50,10 +50,10 @@ export function assignOwnServices(gateways: readonly GatewayNode[], input: OwnSe
     const outcome = (node: GatewayNode): AddressOutcome =>
       assumesServices
         ? {
-            ...assumed(portsOf(node, sets, undefined, free)),
+            ...assumedOutcome(planServicePorts(node, sets, undefined, free)),
             reaches: reachesOf(node.infrastructure.annotations),
           }
-        : WITHOUT_PODS;
+        : NO_PUBLISHED_SERVICE;
     return { outcomes: new Map(gateways.map((node) => [node.id, outcome(node)])), dedicatedPorts: [] };
   }
   const names = new Set(gateways.map(({ id }) => serviceNameOf(id)));
@@ -70,15 +70,15 @@ export function assignOwnServices(gateways: readonly GatewayNode[], input: OwnSe
     const existing = byName.get(name);
     const template = serviceTemplateOf(node, published, existing);
     if ('problem' in template) return [node.id, withoutAddress(template.problem)];
-    const ports = portsOf(node, sets, existing, podPorts);
+    const ports = planServicePorts(node, sets, existing, podPorts);
     const reaches = reachesOf(template.annotations, template.spec);
     const missing = existing && findMissingPrivacy(node, template, existing);
     if (assumesServices && (!existing || missing !== undefined))
-      return [node.id, { ...assumed(ports), reaches }];
+      return [node.id, { ...assumedOutcome(ports), reaches }];
     const service = { namespace: published.metadata.namespace, name, selector, ports, ...template };
     const notInherited = lostAnnotations(published, template);
     const outcome = {
-      ...outcomeOf(node, service, { existing, missing, podPorts }, input.libraries),
+      ...outcomeOfService(node, service, { existing, missing, podPorts }, input.libraries),
       reaches,
       ...(notInherited.length > 0 && { notInherited }),
     };
@@ -100,7 +100,7 @@ function listenersOf(node: GatewayNode, sets: readonly ListenerSetNode[]): reado
   ];
 }
 
-function assumed(ports: readonly OwnPort[]): AddressOutcome {
+function assumedOutcome(ports: readonly OwnPort[]): AddressOutcome {
   return { bind: ['::'], addresses: [], podPorts: podPortsOf(ports), isAssumed: true };
 }
 
@@ -110,7 +110,7 @@ function podPortsOf(ports: readonly OwnPort[]): Readonly<Record<string, number>>
   );
 }
 
-const WITHOUT_PODS = withoutAddress(
+const NO_PUBLISHED_SERVICE = withoutAddress(
   'A Service for the Gateway (addressing: service, or routability Cluster) needs kubernetes.published_service, whose pods it selects',
 );
 
@@ -118,8 +118,8 @@ function withoutAddress(problem: string): AddressOutcome {
   return { bind: [], addresses: [], problem: gatewayConditions.addressNotAssigned(problem) };
 }
 
-/** Each port keeps its target port, unless something else leads there too. */
-function portsOf(
+/** The ports of a Gateway's Service. Each keeps its target port, unless another port or Service routes to it too. */
+function planServicePorts(
   node: GatewayNode,
   sets: readonly ListenerSetNode[],
   existing: Service | undefined,
@@ -150,7 +150,7 @@ function portsOf(
   return [...ports, ...quic.map((port): OwnPort => ({ ...port, protocol: 'UDP' }))];
 }
 
-function outcomeOf(
+function outcomeOfService(
   node: GatewayNode,
   service: OwnService,
   {
@@ -177,7 +177,7 @@ function outcomeOf(
   });
   const shared = ports.find(({ isShared }) => isShared);
   return {
-    ...sharedAddress(node, serviceAddresses(existing), libraries, `Service ${id}`),
+    ...selectServiceAddresses(node, serviceAddresses(existing), libraries, `Service ${id}`),
     ...(shared && {
       problem: gatewayConditions.addressNotAssigned(
         `Port ${shared.portKey} is not served until Service ${id} has a new target port, because another Service also leads to pod port ${shared.target}`,

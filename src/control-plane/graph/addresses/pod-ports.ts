@@ -29,14 +29,14 @@ interface Use {
   readonly port: number;
 }
 
-/** Which Services lead to which ports of the pods, and which ports are free. */
+/** Tracks which Services route to each pod port, and assigns free ports. */
 export class PodPorts {
   readonly #uses: ReadonlyMap<number, readonly Use[]>;
   readonly #unavailable: Set<number>;
 
   /**
-   * @param services those that lead to the pods: the published Service and the Services of Gateways
-   * @param avoided further ports that are not assigned
+   * @param services the Services that select the pods: the published Service and the Services of Gateways
+   * @param avoided further ports that must not be assigned
    */
   constructor(services: readonly Service[], avoided: Iterable<number>) {
     const uses = services.flatMap(({ metadata: { name: service }, spec }) =>
@@ -46,7 +46,7 @@ export class PodPorts {
     this.#unavailable = new Set([...this.#uses.keys(), ...avoided]);
   }
 
-  /** Whether another Service leads to the port too: with this protocol, or with any if none is given. */
+  /** Whether a Service other than `service` routes to the pod port. Without `protocol`, any protocol counts. */
   isShared(service: string, port: number, protocol?: ServicePort['protocol']): boolean {
     return (this.#uses.get(port) ?? []).some(
       (use) => use.service !== service && use.protocol === (protocol ?? use.protocol),

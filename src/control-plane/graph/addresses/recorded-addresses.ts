@@ -18,19 +18,20 @@ export function reservedAddresses(
   return new Map(
     [...record.poolAddresses].filter(([id]) => {
       const node = nodes.get(id);
-      return node ? !choosesOther(node) : record.isRestored || mayReturn(id, cluster, record.unread);
+      return node ? !releasesReservation(node) : record.isRestored || mayReturn(id, cluster, record.unread);
     }),
   );
 }
 
-function choosesOther({ refused, parameters, requestedAddresses }: GatewayNode): boolean {
+/** Whether the Gateway has left mode `pool`, or names each of its addresses. */
+function releasesReservation({ refused, parameters, requestedAddresses }: GatewayNode): boolean {
   if (refused) return false;
   if (parameters.addressing !== 'pool') return true;
-  // What it requests is its own claim, and two Gateways may exchange their addresses.
+  // Named addresses need no reservation, which would keep two Gateways from swapping theirs.
   return requestedAddresses.length > 0 && requestedAddresses.every(({ value = '' }) => value !== '');
 }
 
-/** For an owner that is not in the graph. */
+/** Whether an owner that is not in the graph may still exist: its class or Ingresses are missing, or it cannot be read. */
 function mayReturn(id: string, cluster: ClusterSnapshot, unread: readonly string[]): boolean {
   const [namespace = '', name = ''] = id.split('/');
   if (namespace === GATEWAY_NAMESPACE) return unread.length > 0 || cluster.IngressClass.has(shownName(name));

@@ -11,7 +11,7 @@ import {
 } from './load-balancer-keys.js';
 import { findOpeningKey, isPrivate, reachesOf } from './load-balancer-reach.js';
 
-/** What the Service of a Gateway has besides its selector and ports. */
+/** The annotations and the spec of a Gateway's own Service, without its selector and ports. */
 export interface ServiceTemplate {
   readonly annotations: Readonly<Record<string, string>>;
   readonly spec: Pick<
@@ -35,7 +35,7 @@ export function serviceTemplateOf(
   const isInternal = isClusterInternal(node);
   const inherited = isInternal ? {} : inheritedAnnotations(published);
   const own = Object.entries(node.infrastructure.annotations).filter(
-    ([key]) => !isWithheld(key, node, existing),
+    ([key]) => !isDroppedDnsKey(key, node, existing),
   );
   const spec = isInternal ? clusterIpSpec(node, existing) : loadBalancerSpec(published, existing);
   const refused = refusedKeys(own, { annotations: inherited, spec }, node);
@@ -52,9 +52,9 @@ export function serviceTemplateOf(
 
 /**
  * On a Service in the controller's namespace, external-dns would publish any name that a Gateway requests.
- * Earlier releases passed on its current prefix, so a value that the Service already has stays.
+ * Earlier releases copied the keys with the prefix `EXTERNAL_DNS`, so a value that the Service already has stays.
  */
-function isWithheld(
+function isDroppedDnsKey(
   key: string,
   { parameters, infrastructure }: GatewayNode,
   existing: Service | undefined,
@@ -77,14 +77,14 @@ function refusedKeys(
   const changes = own.filter(
     ([key, value]) => value !== annotations[key] && value !== inherited[currentKeyOf(key)],
   );
-  const cause = findOpeningKey({ annotations, spec }, changes);
+  const openingKey = findOpeningKey({ annotations, spec }, changes);
   const isAllowed = (key: string): boolean => {
     if (serviceAnnotations)
       return serviceAnnotations.some((one) =>
         one.endsWith('*') ? key.startsWith(one.slice(0, -1)) : key === one,
       );
     const replaced = inherited[currentKeyOf(key)];
-    return key !== cause && (replaced === undefined || isOverridable(key, replaced));
+    return key !== openingKey && (replaced === undefined || isOverridable(key, replaced));
   };
   return changes.map(([key]) => key).filter((key) => !isAllowed(key));
 }
@@ -95,9 +95,12 @@ export function lostAnnotations(
   { annotations, spec }: ServiceTemplate,
 ): readonly string[] {
   if (spec.type !== 'LoadBalancer') return [];
-  const hasChosen = isPrivate(reachesOf(annotations, spec)) || Object.keys(annotations).some(selectsAddress);
+  const isPrivateOrHasOwnAddress =
+    isPrivate(reachesOf(annotations, spec)) || Object.keys(annotations).some(selectsAddress);
   return Object.keys(metadata.annotations ?? {}).filter(
-    (key) => !(key in annotations) && (roleOfKey(key) === 'unclear' || (selectsAddress(key) && !hasChosen)),
+    (key) =>
+      !(key in annotations) &&
+      (roleOfKey(key) === 'unclear' || (selectsAddress(key) && !isPrivateOrHasOwnAddress)),
   );
 }
 
@@ -129,7 +132,7 @@ function clusterIpSpec(
   return { type: 'ClusterIP', ...(clusterIP !== undefined && { clusterIP }) };
 }
 
-/** The first family of a Service cannot change either. */
+/** Inherits the IP families, unless that would change the primary family of the existing Service, which is immutable. */
 function familiesOf({ spec: { ipFamilies, ipFamilyPolicy } }: Service, existing: Service | undefined) {
   const primary = existing?.spec.ipFamilies?.[0] ?? ipFamilies?.[0];
   return {

@@ -3,13 +3,13 @@ import type { AddressOutcome } from './address-outcome.js';
 
 /** One address and port that a listener is bound to. */
 export interface BoundSocket {
-  /** Of the IR listener: `tcp/127.0.0.1:80`. */
+  /** The key of the listener in the configuration, such as `tcp/127.0.0.1:80`. */
   readonly key: string;
   readonly address: string;
   readonly port: number;
 }
 
-/** What clients connect to, as Services name it: `80/TCP`. */
+/** The port that clients connect to, in the notation of Services: `80/TCP`. */
 export function portKeyOf({ protocol, port }: Pick<ListenerNode, 'protocol' | 'port'>): string {
   return `${port}/${protocol === 'udp' ? 'UDP' : 'TCP'}`;
 }
