@@ -30,6 +30,44 @@ export const CONNECTION_CAUSES = {
     text: 'the client did not finish the TLS handshake in time',
     fix: 'If clients need longer, raise `read_header_timeout` of the listener.',
   },
+  'request-header-timeout': {
+    status: 408,
+    text: 'timed out reading the request headers',
+    fix: 'For slow clients, raise `read_header_timeout` of the listener.',
+  },
+  'request-body-timeout': {
+    status: 408,
+    text: 'the client sent nothing of the request body for 60 s',
+    fix: 'Check the network of the client, and that it sends as many bytes as `Content-Length` announces.',
+  },
+  'send-timeout': {
+    text: 'the peer accepted no byte for 60 s',
+    fix: 'The client or backend has stopped reading, or its network has failed.',
+  },
+  'lingering-timeout': {
+    text: 'the client did not finish an upload whose response is complete',
+    fix: 'Have clients send `Expect: 100-continue` with large uploads.',
+    isRoutine: true,
+  },
+  'keep-alive-timeout': {
+    text: 'the client sent no request in time',
+    fix: 'Set `keep_alive_timeout` higher than the idle timeout of a load balancer in front. The first request has `read_header_timeout`.',
+    isRoutine: true,
+  },
+  'connection-drained': {
+    text: 'the connection closes after its requests, for a shutdown or a change of its listener',
+    fix: 'Nothing is lost. The client opens a new connection.',
+    isRoutine: true,
+  },
+  'backend-connection-unused': {
+    text: 'a connection to a backend is idle, or no longer needed',
+    fix: 'Nothing is lost. The gateway opens a new connection when it needs one.',
+    isRoutine: true,
+  },
+  'backend-unsolicited-data': {
+    text: 'the backend sent bytes on an idle connection',
+    fix: 'A 408 before closing is harmless. Otherwise the backend sends more than its `Content-Length`, or a body for HEAD.',
+  },
   'tcp-no-backend': {
     text: 'the TCP or TLS route has no valid backend with an endpoint',
     fix: 'Check the conditions of the route, and that its Service has ready pods.',
@@ -51,6 +89,14 @@ export const CONNECTION_CAUSES = {
     text: 'the peer stopped acknowledging data and TCP keepalive probes',
     fix: 'The host or the network of the peer has failed. Clients that change networks cause this regularly.',
     isRoutine: true,
+  },
+  'open-files-idle': {
+    text: 'an idle connection is closed, because few open files are left',
+    fix: 'Raise the limit of open files, or add replicas.',
+  },
+  'open-files-limit': {
+    text: 'a new connection is closed, because no open files are left',
+    fix: 'Raise the limit of open files, or add replicas.',
   },
   'open-files-share': {
     text: 'the namespace uses more than its share of open files',

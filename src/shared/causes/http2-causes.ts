@@ -18,6 +18,18 @@ export const HTTP2_CAUSES = {
     text: 'a header block exceeds 256 KiB, so the connection is closed',
     fix: 'Make the client or backend send smaller headers or trailers. Messages may have 64 KiB of them.',
   },
+  'http2-header-timeout': {
+    text: 'timed out waiting for the first SETTINGS, or for the rest of a header block',
+    fix: 'For slow clients, raise `read_header_timeout` of the listener. A backend has 60 s.',
+  },
+  'http2-stream-stalled': {
+    text: 'the client read nothing of one response for 60 s',
+    fix: 'The client has paused this stream, and can request the rest with `Range`. Its other streams continue.',
+  },
+  'http2-backend-silent': {
+    text: 'the backend sent no frame for 60 s, although it was probed',
+    fix: 'The process of the backend is blocked, or its node is lost. Check its logs and its CPU limit.',
+  },
   'http2-frame-flood': {
     text: 'the peer sent too many frames that serve no request',
     fix: 'Block the client if this persists.',

@@ -3,6 +3,7 @@ import {
   type Connection,
   type ConnectionHandler,
   type PeerCertificate,
+  type SocketProgress,
   type TlsSession,
   type WriteOutcome,
 } from '../../../src/engine/transport/transport.js';
@@ -31,6 +32,8 @@ export class FakeConnection implements Connection {
   /** One entry for each write. */
   readonly writes: string[] = [];
   readonly calls: string[] = [];
+  /** What the kernel would report. By default, it holds nothing. */
+  kernel: SocketProgress = { stalledMs: Infinity, quietMs: Infinity };
   #target: Buffer = Buffer.alloc(0);
 
   get text(): string {
@@ -41,6 +44,10 @@ export class FakeConnection implements Connection {
   receive(text: string): void {
     const target = this.#target;
     this.handler.onRead(target, target.write(text, 'latin1'));
+  }
+
+  progress(): SocketProgress {
+    return this.kernel;
   }
 
   writeConstant(bytes: Buffer): WriteOutcome {

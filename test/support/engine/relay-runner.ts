@@ -1,3 +1,4 @@
+import { type RefusalId, statusOfCause } from '../../../src/shared/causes/causes.js';
 import type { DownstreamStream } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
 import type { InboundExchange } from '../../../src/engine/pipeline/exchange/exchange.js';
 import type { ExchangeRunner } from '../../../src/engine/pipeline/exchange/exchange-runner.js';
@@ -31,8 +32,8 @@ export class RelayRunner implements ExchangeRunner {
     return relay;
   }
 
-  reject(_context: unknown, status: number): void {
-    this.rejected.push(status);
+  reject(_context: unknown, cause: RefusalId): void {
+    this.rejected.push(statusOfCause(cause));
   }
 }
 
@@ -130,8 +131,8 @@ export class RespondingRunner implements ExchangeRunner {
     return exchange;
   }
 
-  reject(_context: unknown, status: number): void {
-    this.rejected.push(status);
+  reject(_context: unknown, cause: RefusalId): void {
+    this.rejected.push(statusOfCause(cause));
   }
 }
 

@@ -1,3 +1,5 @@
+import { reportCause } from '../../../shared/causes/report-cause.js';
+import type { Connection } from '../../transport/transport.js';
 import type { Timer, TimerWheel } from './timer-wheel.js';
 
 /** The timer of a connection that can be closed early without losing a request that is in progress. */
@@ -12,6 +14,11 @@ export const IDLE_GRACE_MS = 250;
 /** A handshake or a request head takes a distant client this long at most, unless the client is stalling. */
 export const OPENING_GRACE_MS = 2_000;
 
+/** Whether the kernel has moved data of a connection lately. It costs a system call. */
+export function isMoving(connection: Pick<Connection, 'progress'> | undefined): boolean {
+  return (connection?.progress?.()?.quietMs ?? Infinity) < OPENING_GRACE_MS;
+}
+
 /**
  * Closes up to `count` idle connections, longest idle first, and returns how many it closed. Every idle connection waits
  * for a timeout, so the wheel already lists them all and nothing is tracked per request.
@@ -23,6 +30,7 @@ export function evictIdle(wheel: TimerWheel, count: number): number {
   }
   const evicted = idle.sort((a, b) => a.armedTick - b.armedTick).slice(0, count);
   for (const connection of evicted) {
+    reportCause('open-files-idle');
     connection.evict();
     wheel.disarm(connection);
   }

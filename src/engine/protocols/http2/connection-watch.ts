@@ -1,31 +1,50 @@
-import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
+import type { CauseId } from '../../../shared/causes/causes.js';
 import { type Evictable, IDLE_GRACE_MS } from '../../base/time/idle-connections.js';
+import { LINGER_PERIOD_MS, LONG_LINGER_PERIODS } from '../../base/time/lingering.js';
+import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
+import type { FrameWriter } from './frame-writer.js';
+import type { Http2Stream } from './http2-stream.js';
 
-/** The properties of a connection that its watch reads. */
+/** The properties of a connection that its watch reads, and what the watch tells it. */
 export interface WatchedConnection {
   readonly closed: boolean;
   readonly stopped: boolean;
-  readonly writer: { readonly failed: boolean };
-  readonly streams: { readonly size: number };
-  /** A message head is being received, or nothing has been received yet. */
-  readonly awaitsHead: boolean;
-  readonly hasBacklog: boolean;
+  /** It was stopped by an error, so no stream is complete and waits to be read. */
+  readonly hasFailed: boolean;
+  readonly writer: Pick<FrameWriter, 'failed' | 'idle' | 'isBlocked' | 'writes'>;
+  readonly streams: { readonly size: number; values(): readonly Http2Stream[] };
+  /** Identifies the header block that has begun to arrive, or the first SETTINGS. 0 if none is awaited. */
+  readonly awaitedHead: number;
   readonly sentBytes: number;
   readonly isDraining: boolean;
   /** Counts messages. A change indicates activity. */
   readonly activity: number;
   /** Counts reads. */
   readonly reads: number;
+  /** See `SocketProgress.stalledMs`. It costs a system call. */
+  socketStalledMs(): number;
+  /** Sends a PING. Returns false if the previous one was not acknowledged. */
   probe(): boolean;
+  /** The peer's host has received a PING, but the peer has not acknowledged it. */
+  onUnanswered(): void;
+  /** The peer has granted a stream no window for `stallMs`. */
+  onStalled(stream: Http2Stream): void;
+  onIdle(): void;
+  onWriterFailed(): void;
   finish(): void;
+  abort(cause: CauseId): void;
   destroy(): void;
 }
 
 /** All durations are in ms. */
 export interface WatchLimits {
+  /** For one header block. */
   readonly headMs: number;
   readonly idleMs: number;
+  /** How long the socket may deliver nothing of what waits. */
   readonly writeMs: number;
+  /** How long a stream may wait for window. By default, `writeMs`. */
+  readonly stallMs?: number;
   /** How long the peer may be silent while streams are open, before it is probed with a PING. */
   readonly quietMs: number;
 }
@@ -33,24 +52,33 @@ export interface WatchLimits {
 const LONGEST_PERIOD_MS = 2500;
 /** How long a response to a PING may take. */
 const PONG_MS = 60_000;
+const LONGEST_LINGER_MS = LONG_LINGER_PERIODS * LINGER_PERIOD_MS;
 
 /**
- * Checks a connection periodically, so that its timeouts cost nothing while frames flow. A timeout fires at most one
- * period late.
+ * The timers of a connection and its streams. Each ends only what it belongs to, and only if that makes no progress. Bytes
+ * that leave the socket are progress.
+ *
+ * It checks periodically, so the timers cost nothing while frames flow, and fire at most two periods late.
  */
 export class ConnectionWatch extends Timer implements Evictable {
   readonly #connection: WatchedConnection;
   readonly #wheel: TimerWheel;
   readonly #limits: WatchLimits;
   readonly #periodMs: number;
+  // How long each condition has lasted.
   #headMs = 0;
   #idleMs = 0;
-  #writeMs = 0;
+  #blockedMs = 0;
   #quietMs = 0;
+  #endingMs = 0;
+  // What the previous check saw.
+  #head = 0;
   #reads = 0;
+  #writes = 0;
   #sentBytes = 0;
   #activity = 0;
-  #wasEnding = false;
+  /** The end of the last response may still be on its way to the peer. */
+  #isDelivering = false;
 
   constructor(connection: WatchedConnection, wheel: TimerWheel, limits: WatchLimits) {
     super();
@@ -69,8 +97,9 @@ export class ConnectionWatch extends Timer implements Evictable {
   }
 
   get evictableAfterMs(): number {
-    const { streams, hasBacklog, activity } = this.#connection;
-    return streams.size === 0 && !hasBacklog && activity === this.#activity ? IDLE_GRACE_MS : Infinity;
+    const { streams, activity } = this.#connection;
+    const isIdle = streams.size === 0 && activity === this.#activity && !this.#isDelivering;
+    return isIdle ? IDLE_GRACE_MS : Infinity;
   }
 
   /** GOAWAY tells the client which requests it may send again. */
@@ -82,33 +111,94 @@ export class ConnectionWatch extends Timer implements Evictable {
   override expire(): void {
     const connection = this.#connection;
     if (connection.closed) return;
-    if (this.#isOver()) connection.destroy();
-    else this.#wheel.arm(this, this.#periodMs);
+    this.#wheel.arm(this, this.#periodMs);
+    const hasRead = connection.reads !== this.#reads;
+    const hasStreams = connection.streams.size > 0;
+    const wasActive = connection.activity !== this.#activity;
+    this.#reads = connection.reads;
+    this.#activity = connection.activity;
+    this.#isDelivering = hasStreams || ((wasActive || this.#isDelivering) && this.#isSending());
+    if (connection.writer.failed) connection.onWriterFailed();
+    else if (this.#isWriteLate()) connection.abort('send-timeout');
+    else if (connection.stopped) this.#linger(hasRead);
+    else if (this.#isHeadLate()) connection.abort('http2-header-timeout');
+    else if (hasStreams) {
+      this.#idleMs = 0;
+      this.#checkStreams();
+      this.#checkQuiet(hasRead);
+    } else this.#checkIdle(wasActive);
   }
 
-  #isOver(): boolean {
+  #isSending(): boolean {
+    return !this.#connection.writer.idle || this.#connection.socketStalledMs() < this.#limits.writeMs;
+  }
+
+  #isWriteLate(): boolean {
+    const { isBlocked, writes } = this.#connection.writer;
+    this.#blockedMs = isBlocked && writes === this.#writes ? this.#blockedMs + this.#periodMs : 0;
+    this.#writes = writes;
+    if (this.#blockedMs < this.#limits.writeMs) return false;
+    this.#blockedMs = Math.min(this.#blockedMs, this.#connection.socketStalledMs());
+    return this.#blockedMs >= this.#limits.writeMs;
+  }
+
+  /** A peer that is still reading sends window updates, and a closed socket would respond to them with a reset. */
+  #linger(hasRead: boolean): void {
     const connection = this.#connection;
-    // A peer has one period to read the last frames and close.
-    if (connection.writer.failed || (connection.stopped && this.#wasEnding)) return true;
-    this.#wasEnding = connection.stopped;
-    this.#headMs = connection.awaitsHead ? this.#headMs + this.#periodMs : 0;
-    if (this.#headMs >= this.#limits.headMs) return true;
-    const stalls = connection.hasBacklog && connection.sentBytes === this.#sentBytes;
+    if (this.#isDelivering && !connection.hasFailed) return;
+    const isHeard = this.#endingMs === 0 || (hasRead && !connection.hasFailed);
+    this.#endingMs += this.#periodMs;
+    if (!isHeard || this.#endingMs > LONGEST_LINGER_MS) connection.destroy();
+  }
+
+  /** A header block cannot be abandoned alone (RFC 9113 §4.3), so it gets more time if other streams would end with it. */
+  #isHeadLate(): boolean {
+    const { awaitedHead, streams } = this.#connection;
+    const { headMs, writeMs } = this.#limits;
+    this.#headMs = awaitedHead !== 0 && awaitedHead === this.#head ? this.#headMs + this.#periodMs : 0;
+    this.#head = awaitedHead;
+    return this.#headMs >= (streams.size > 0 ? Math.max(headMs, writeMs) : headMs);
+  }
+
+  #checkStreams(): void {
+    const connection = this.#connection;
+    const { writeMs, stallMs = writeMs } = this.#limits;
+    const hasSent = connection.sentBytes !== this.#sentBytes;
     this.#sentBytes = connection.sentBytes;
-    this.#writeMs = stalls ? this.#writeMs + this.#periodMs : 0;
-    if (this.#writeMs >= this.#limits.writeMs) return true;
-    const isQuiet = connection.streams.size > 0 && connection.reads === this.#reads;
-    this.#reads = connection.reads;
-    this.#quietMs = isQuiet ? this.#quietMs + this.#periodMs : 0;
-    if (this.#quietMs >= this.#limits.quietMs) {
-      if (!connection.probe()) return true;
-      this.#quietMs = Math.max(this.#limits.quietMs - PONG_MS, 0);
+    // A blocked socket is the connection's matter.
+    let socketMs = connection.writer.isBlocked ? 0 : undefined;
+    for (const stream of connection.streams.values()) {
+      if (stream.gone || !stream.hasOutput) continue;
+      // With a window of its own, the stream only waits for its turn.
+      stream.stalledMs = hasSent && stream.sendWindow > 0 ? 0 : stream.stalledMs + this.#periodMs;
+      if (stream.stalledMs <= this.#periodMs) continue;
+      // The peer cannot grant more before it has got what the kernel still holds.
+      socketMs ??= connection.socketStalledMs();
+      stream.stalledMs = Math.min(stream.stalledMs, socketMs);
+      if (stream.stalledMs <= stallMs) continue;
+      stream.stalledMs = 0;
+      connection.onStalled(stream);
     }
-    const idles = connection.streams.size === 0 && connection.activity === this.#activity;
-    this.#activity = connection.activity;
-    this.#idleMs = idles ? this.#idleMs + this.#periodMs : 0;
+  }
+
+  #checkQuiet(hasRead: boolean): void {
+    const connection = this.#connection;
+    const { quietMs, writeMs } = this.#limits;
+    this.#quietMs = hasRead ? 0 : this.#quietMs + this.#periodMs;
+    if (this.#quietMs < quietMs) return;
+    this.#quietMs = Math.max(quietMs - PONG_MS, 0);
+    if (connection.probe()) return;
+    const socketMs = connection.socketStalledMs();
+    if (socketMs === Infinity) connection.onUnanswered();
+    else if (socketMs >= writeMs) connection.abort('send-timeout');
+  }
+
+  #checkIdle(wasActive: boolean): void {
+    const connection = this.#connection;
+    this.#quietMs = 0;
+    this.#idleMs = wasActive || this.#isDelivering ? 0 : this.#idleMs + this.#periodMs;
     // The client may never acknowledge the PING of a drain. Closing an idle connection loses nothing.
-    if (idles && (connection.isDraining || this.#idleMs >= this.#limits.idleMs)) connection.finish();
-    return false;
+    if (this.#idleMs > 0 && connection.isDraining) connection.finish();
+    else if (this.#idleMs >= this.#limits.idleMs) connection.onIdle();
   }
 }

@@ -15,6 +15,7 @@ import { NO_HANDLER } from '../../transport/transport-faults.js';
 import type { ClientTlsOptions, Transport } from '../../transport/transport.js';
 import type { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
 import type { WatchLimits } from './connection-watch.js';
+import type { PeerSettings } from './settings.js';
 import { Http2UpstreamConnection, type UpstreamConnectionOwner } from './upstream-connection.js';
 import type { Http2UpstreamStream } from './upstream-stream.js';
 
@@ -44,7 +45,13 @@ const MAX_CONNECTIONS = 256;
  * (`too_many_pings`). TCP keep-alive and `SilenceWatch` detect a dead host sooner.
  */
 const QUIET_MS = 330_000;
-const LIMITS: WatchLimits = { headMs: 10_000, idleMs: 90_000, writeMs: 60_000, quietMs: QUIET_MS };
+const LIMITS: WatchLimits = {
+  headMs: 60_000,
+  idleMs: 90_000,
+  writeMs: 60_000,
+  stallMs: 2_500,
+  quietMs: QUIET_MS,
+};
 
 /** Requests to one endpoint over a few multiplexed HTTP/2 connections. */
 export class Http2Connector implements EndpointConnector, UpstreamConnectionOwner {
@@ -58,8 +65,9 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   #usable: Http2UpstreamConnection[] = [];
   /** Connections that were open when another one ended, and may have been lost with it. */
   #doubtful: readonly Http2UpstreamConnection[] = [];
-  /** The stream limit that the endpoint announced last. */
+  /** The limits that the endpoint announced last. */
   #maxStreams: number | undefined;
+  #maxHeadBytes = Infinity;
   readonly #all = new Set<Http2UpstreamConnection>();
   #retired = false;
 
@@ -72,7 +80,13 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
     this.active++;
-    return this.#choose(request.reuse === FRESH, request).open(request, handler);
+    if (request.head.bytes <= this.#maxHeadBytes)
+      return this.#choose(request.reuse === FRESH, request).open(request, handler);
+    // The limit is advisory (RFC 9113 §6.5.2), but Netty enforces it by closing, which must not end other requests.
+    const own = this.#connect(request);
+    const stream = own.open(request, handler);
+    own.finish();
+    return stream;
   }
 
   retire(): void {
@@ -141,8 +155,9 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     this.#doubtful = [...this.#usable];
   }
 
-  onMaxStreams(count: number): void {
-    this.#maxStreams = count;
+  onSettings({ maxConcurrentStreams, maxHeaderListSize }: PeerSettings): void {
+    this.#maxStreams = maxConcurrentStreams;
+    this.#maxHeadBytes = maxHeaderListSize;
   }
 
   onClosed(connection: Http2UpstreamConnection, wasConnected: boolean): void {

@@ -1,4 +1,5 @@
-import { statusOfCause } from '../../../shared/causes/causes.js';
+import { CAUSES, statusOfCause } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/responses/proxy-status.js';
@@ -13,6 +14,7 @@ import { ConnectionWatch } from './connection-watch.js';
 import { Http2DownstreamStream } from './downstream-stream.js';
 import { readTrailers } from './field-rules.js';
 import {
+  CANCEL,
   ENHANCE_YOUR_CALM,
   MAX_WINDOW,
   NO_ERROR,
@@ -34,7 +36,7 @@ import { MALFORMED, readRequest, type RequestTemplate } from './request-head.js'
 export interface Http2DownstreamOptions {
   readonly runner: ExchangeRunner;
   readonly wheel: TimerWheel;
-  /** The time in ms within which a client must accept some of the pending DATA. */
+  /** The time in ms within which a client must accept some of the pending DATA, of the connection and of each stream. */
   readonly writeMs: number;
   /** How long a client with open streams may be silent, in ms, before it is probed with a PING. */
   readonly quietMs: number;
@@ -104,6 +106,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   drain(): void {
     if (this.#draining !== 'no' || this.stopped) return;
     this.#draining = 'announced';
+    reportCause('connection-drained', this.#context);
     this.writer.goAway(MAX_WINDOW, NO_ERROR);
     this.writer.ping(PING_PAYLOAD, 0, false);
   }
@@ -115,9 +118,25 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.onStreamClosed();
   }
 
-  /** Closes the transport without a GOAWAY. */
-  destroy(): void {
-    this.transport.destroy();
+  /** Closes at the end of a shutdown. */
+  close(): void {
+    if (this.streams.size > 0 || !this.writer.idle) this.abort('shutdown-timeout');
+    else this.destroy();
+  }
+
+  onIdle(): void {
+    reportCause('keep-alive-timeout', this.#context);
+    this.finish();
+  }
+
+  onStalled(stream: Http2Stream): void {
+    reportCause('http2-stream-stalled', this.#context);
+    this.reset(stream, CANCEL);
+    stream.onLost(CAUSES['http2-stream-stalled'].text, 'fault', 'http2-stream-stalled');
+  }
+
+  onUnanswered(): void {
+    // A client may be paused, or have minutes of data to read before the PING. TCP finds one that has vanished.
   }
 
   get isDraining(): boolean {
@@ -275,8 +294,8 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   /** A request whose response has begun has cost no more than one that completes. */
-  protected override onAbandoned({ id, hasResponse }: Http2DownstreamStream): void {
-    if (hasResponse || this.#resets.spend(id, this.lastStreamId, this.#options.wheel.now())) return;
+  protected override onAbandoned({ id, status }: Http2DownstreamStream): void {
+    if (status !== 0 || this.#resets.spend(id, this.lastStreamId, this.#options.wheel.now())) return;
     this.fail(ENHANCE_YOUR_CALM, '', 'http2-rapid-reset');
   }
 

@@ -15,8 +15,8 @@ import type { TimerWheel } from '../../base/time/timer-wheel.js';
 /** One request of an HTTP/2 client, and the response to it. */
 export class Http2DownstreamStream extends Http2Stream implements DownstreamStream {
   readonly context: DownstreamContext;
-  /** The final head has been sent. */
-  hasResponse = false;
+  /** Of the response. 0 until its head has been sent. */
+  status = 0;
   readonly #head: RequestHead;
   /** Undefined before the exchange begins and after it has released the stream. */
   #exchange: InboundExchange | undefined;
@@ -65,7 +65,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.gone || this.localClosed) return FAILED;
     const { status } = head;
-    this.hasResponse = true;
+    this.status = status;
     this.#isUploadWithheld = this.#awaitsContinue && this.receivedLength === 0;
     this.#awaitsContinue = false;
     if (status === 101) {

@@ -63,6 +63,7 @@ export class FrameDispatcher<T> implements FrameSink {
   readonly #header = new HeaderAssembler();
   readonly #blocks = new HeaderBlocks<T>(MAX_HEADER_LENGTH);
   #settingsReceived = false;
+  #blockCount = 0;
 
   constructor(listener: FrameListener<T>) {
     this.#listener = listener;
@@ -73,9 +74,10 @@ export class FrameDispatcher<T> implements FrameSink {
     return this.#listener.stopped;
   }
 
-  /** Whether a message head is being received, or nothing has been received yet. */
-  get awaitsHead(): boolean {
-    return !this.#settingsReceived || this.#header.stream !== 0 || this.#reader.holdsPart;
+  /** Identifies the header block that has begun to arrive, or the first SETTINGS. 0 if none is awaited. */
+  get awaitedHead(): number {
+    if (!this.#settingsReceived) return -1;
+    return this.#header.stream !== 0 || this.#reader.heldType === HEADERS ? this.#blockCount + 1 : 0;
   }
 
   read(buffer: Buffer, start: number, end: number): void {
@@ -166,6 +168,7 @@ export class FrameDispatcher<T> implements FrameSink {
       this.#listener.onConnectionError(error, '', 'http2-header-block-too-large');
     else if (error !== NO_ERROR) this.#fail(error, 'malformed HEADERS or CONTINUATION frame');
     if (error !== NO_ERROR || !header.complete) return;
+    this.#blockCount++;
     // Every block is decoded regardless of its stream, because the dynamic table belongs to the connection.
     const block = this.#blocks.decode(header.buffer, header.start, header.end);
     if (block === undefined) this.#fail(COMPRESSION_ERROR, 'header block that cannot be decoded');

@@ -56,9 +56,9 @@ export class FrameReader {
     this.#sink = sink;
   }
 
-  /** Whether the start of an incomplete frame is buffered. The payload of a DATA frame is never buffered. */
-  get holdsPart(): boolean {
-    return this.#heldLength > 0;
+  /** The type of the incomplete frame that is buffered, if that is known. The payload of a DATA frame is never buffered. */
+  get heldType(): number | undefined {
+    return this.#heldLength > 3 ? this.#held[3] : undefined;
   }
 
   read(buffer: Buffer, start: number, end: number): void {

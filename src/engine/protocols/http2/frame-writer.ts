@@ -45,6 +45,8 @@ export class FrameWriter implements TurnEndTask {
   hasOverflowed = false;
   /** Frames are buffered but not written yet, because the connection is still being established. */
   corked: boolean;
+  /** Counts writes to the transport. */
+  writes = 0;
 
   readonly #transport: Connection;
   #buffer = NONE;
@@ -63,6 +65,11 @@ export class FrameWriter implements TurnEndTask {
   /** Whether no data is waiting to be written or to be accepted by the transport. */
   get idle(): boolean {
     return this.#length === 0 && this.#pending === NONE;
+  }
+
+  /** Whether the transport has not accepted the last write yet. */
+  get isBlocked(): boolean {
+    return this.#pending !== NONE;
   }
 
   /** Whether so much waits for the transport that no new stream should begin before `onDrain`. */
@@ -162,6 +169,7 @@ export class FrameWriter implements TurnEndTask {
   #write(): void {
     if (this.#length === 0 || this.corked || this.failed || this.#pending !== NONE) return;
     const buffer = this.#buffer;
+    this.writes++;
     const outcome = this.#transport.write(buffer.subarray(0, this.#length));
     this.#length = 0;
     this.#buffer = NONE;

@@ -83,16 +83,8 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     return this.peer.maxFrame;
   }
 
-  /** Whether a message head is being received, or nothing has been received yet. */
-  get awaitsHead(): boolean {
-    return this.#dispatcher.awaitsHead;
-  }
-
-  /** Whether DATA is waiting for the peer to accept it. */
-  get hasBacklog(): boolean {
-    if (!this.writer.idle) return true;
-    for (const stream of this.streams.values()) if (stream.hasOutput) return true;
-    return false;
+  get awaitedHead(): number {
+    return this.#dispatcher.awaitedHead;
   }
 
   /** Our preface: settings and the connection's window (RFC 9113 §3.4). */

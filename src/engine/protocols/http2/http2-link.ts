@@ -1,5 +1,6 @@
 import { CAUSES, type CauseId } from '../../../shared/causes/causes.js';
 import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
+import { stalledMsOf } from '../../transport/tcp-info.js';
 import type { Connection, ConnectionHandler, TransportError } from '../../transport/transport.js';
 import { FrameWriter } from './frame-writer.js';
 
@@ -102,6 +103,7 @@ export abstract class Http2Link implements ConnectionHandler {
     this.stopped = true;
     this.closed = true;
     this.writer.onClose();
+    if (error?.code === 'ETIMEDOUT' && this.reads > 0) this.#report('peer-unreachable', '');
     const cause = this.#cause;
     this.onEnded(cause ? CAUSES[cause].text : (error?.message ?? 'the connection ended'), cause);
     this.onClosed(error);
@@ -115,6 +117,19 @@ export abstract class Http2Link implements ConnectionHandler {
     this.writer.goAway(this.lastStreamId, code);
     this.endTransport();
     this.onEnded(detail || CAUSES[cause].text, cause);
+  }
+
+  get hasFailed(): boolean {
+    return this.#cause !== undefined;
+  }
+
+  socketStalledMs(): number {
+    return stalledMsOf(this.transport);
+  }
+
+  /** Closes the transport without a GOAWAY. The caller has reported why. */
+  destroy(): void {
+    this.transport.destroy();
   }
 
   /** Closes the transport without a GOAWAY. */

@@ -32,7 +32,7 @@ export interface StreamHost {
 
 /**
  * - `ended`: the connection ended.
- * - `fault`: the peer violated the protocol on this stream.
+ * - `fault`: the peer violated the protocol on this stream, or stopped reading it.
  * - `unprocessed`: the peer reports that it has not processed the stream (RFC 9113 §8.7).
  */
 export type Loss = 'ended' | 'fault' | 'unprocessed';
@@ -56,6 +56,8 @@ export abstract class Http2Stream {
   gone = false;
   /** In the connection's queue of streams that may send. */
   queued = false;
+  /** How long the pending output has waited for window, as far as the connection's watch has seen. */
+  stalledMs = 0;
   /** The message length that content-length declares, or -1 if absent, and the length received (RFC 9113 §8.1.1). */
   expectedLength = -1;
   receivedLength = 0;
@@ -182,6 +184,7 @@ export abstract class Http2Stream {
       writer.data(this.id, length, last);
       if (length > 0) writer.payload(this.#out, this.#outStart, this.#outStart + length);
       this.#outStart += length;
+      this.stalledMs = 0;
       this.sendWindow -= length;
       host.sendWindow -= length;
       host.onDataSent(length, length === left);

@@ -1,10 +1,12 @@
+import { reportCause } from '../../../shared/causes/report-cause.js';
+import { LINGER_PERIOD_MS, lingerPeriods } from '../../base/time/lingering.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
-
-/** The upload is stopped after a period without data, or after the last period. */
-const PERIOD_MS = 2_000;
-const PERIODS = 3;
+import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 
 interface Upload {
+  readonly context: DownstreamContext;
+  /** Of the response. */
+  readonly status: number;
   readonly receivedLength: number;
   stopUpload(): void;
 }
@@ -17,14 +19,15 @@ export class RefusedUpload extends Timer {
   readonly #upload: Upload;
   readonly #wheel: TimerWheel;
   #receivedLength: number;
-  #periods = 0;
+  #periodsLeft: number;
 
   constructor(upload: Upload, wheel: TimerWheel) {
     super();
     this.#upload = upload;
     this.#wheel = wheel;
     this.#receivedLength = upload.receivedLength;
-    wheel.arm(this, PERIOD_MS);
+    this.#periodsLeft = lingerPeriods(upload.status);
+    wheel.arm(this, LINGER_PERIOD_MS);
   }
 
   cancel(): void {
@@ -32,9 +35,13 @@ export class RefusedUpload extends Timer {
   }
 
   override expire(): void {
-    const { receivedLength } = this.#upload;
-    if (receivedLength === this.#receivedLength || ++this.#periods === PERIODS) this.#upload.stopUpload();
-    else this.#wheel.arm(this, PERIOD_MS);
-    this.#receivedLength = receivedLength;
+    const { receivedLength, context } = this.#upload;
+    if (receivedLength !== this.#receivedLength && --this.#periodsLeft > 0) {
+      this.#receivedLength = receivedLength;
+      this.#wheel.arm(this, LINGER_PERIOD_MS);
+      return;
+    }
+    reportCause('lingering-timeout', context);
+    this.#upload.stopUpload();
   }
 }

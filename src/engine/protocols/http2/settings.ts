@@ -11,6 +11,7 @@ import {
   SETTINGS_INITIAL_WINDOW_SIZE,
   SETTINGS_MAX_CONCURRENT_STREAMS,
   SETTINGS_MAX_FRAME_SIZE,
+  SETTINGS_MAX_HEADER_LIST_SIZE,
 } from './frame.js';
 
 /** The settings that a peer has announced (RFC 9113 §6.5.2, RFC 8441 §3). */
@@ -21,6 +22,7 @@ export class PeerSettings {
   maxFrame = MAX_FRAME_LENGTH;
   /** RFC 9113 sets no limit until the peer announces one. 100 is its recommended minimum. */
   maxConcurrentStreams = 100;
+  maxHeaderListSize = Infinity;
   connectProtocol = false;
 
   /**
@@ -44,6 +46,9 @@ export class PeerSettings {
         return NO_ERROR;
       case SETTINGS_MAX_FRAME_SIZE:
         if (value < MAX_FRAME_LENGTH || value > 0xff_ffff) return PROTOCOL_ERROR;
+        return NO_ERROR;
+      case SETTINGS_MAX_HEADER_LIST_SIZE:
+        this.maxHeaderListSize = value;
         return NO_ERROR;
       case SETTINGS_ENABLE_CONNECT_PROTOCOL:
         // RFC 8441 §3: once enabled, the setting cannot be disabled.

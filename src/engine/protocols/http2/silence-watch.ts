@@ -10,7 +10,9 @@ export interface SilentConnection {
   finish(): void;
   /** Tells the requests if the backend's host acknowledges nothing. */
   probePeer(): void;
-  destroy(): void;
+  /** See `SocketProgress.stalledMs`. */
+  socketStalledMs(): number;
+  onUnanswered(): void;
 }
 
 const PERIOD_MS = 1_000;
@@ -60,7 +62,14 @@ export class SilenceWatch extends Timer {
     this.#wheel.arm(this, PERIOD_MS);
     if (this.#silentPeriods === PROBE_AFTER) connection.requestAcknowledgement();
     else if (this.#silentPeriods === RETIRE_AFTER) connection.finish();
-    else if (this.#silentPeriods === DESTROY_AFTER) connection.destroy();
+    else if (this.#silentPeriods === DESTROY_AFTER) this.#giveUp();
     if (this.#silentPeriods >= RETIRE_AFTER && this.#silentPeriods < DESTROY_AFTER) connection.probePeer();
+  }
+
+  /** The probe may wait behind an upload that the backend reads slowly. */
+  #giveUp(): void {
+    const stalledPeriods = Math.ceil(this.#connection.socketStalledMs() / PERIOD_MS);
+    if (stalledPeriods < DESTROY_AFTER) this.#silentPeriods = Math.max(stalledPeriods, RETIRE_AFTER);
+    else this.#connection.onUnanswered();
   }
 }

@@ -1,4 +1,5 @@
 import type { CauseId } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import {
@@ -11,6 +12,7 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
 } from '../../pipeline/exchange/contracts/upstream.js';
+import { isMoving } from '../../base/time/idle-connections.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import { isExhaustion } from '../../transport/transport-faults.js';
 import type { Connection, TransportError } from '../../transport/transport.js';
@@ -29,6 +31,7 @@ import { Http2Connection } from './http2-connection.js';
 import { inboundGather } from './inbound-gather.js';
 import { CLIENT_PREFACE } from '../../base/http/preface.js';
 import { readResponse, type ResponseTemplate } from './response-head.js';
+import type { PeerSettings } from './settings.js';
 import { SilenceWatch } from './silence-watch.js';
 import { Http2UpstreamStream, type UpstreamStreamOwner } from './upstream-stream.js';
 import {
@@ -49,8 +52,8 @@ export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
   onConnected(connection: Http2UpstreamConnection): void;
   /** Called before the requests fail, if the endpoint has refused or ignored the connection, or its handshake has failed. */
   onUnreachable(): void;
-  /** Called when the backend announces its limit of concurrent streams. */
-  onMaxStreams(count: number): void;
+  /** Called when the backend announces its limits. */
+  onSettings(settings: PeerSettings): void;
   /** Called once: no more streams may be opened. */
   onUnusable(connection: Http2UpstreamConnection): void;
   onClosed(connection: Http2UpstreamConnection, wasConnected: boolean): void;
@@ -124,7 +127,12 @@ export class Http2UpstreamConnection
   }
 
   shed(): void {
-    if (!this.#isShared) this.destroy();
+    if (!this.#isShared) this.abort('open-files-share');
+  }
+
+  get isTransferring(): boolean {
+    const streams = this.streams.values().filter((stream) => stream.hasHead || stream.isSending);
+    return streams.some((stream) => stream.pausedInput) || (streams.length > 0 && isMoving(this.transport));
   }
 
   get hasRoom(): boolean {
@@ -257,8 +265,22 @@ export class Http2UpstreamConnection
     this.finish();
   }
 
-  destroy(): void {
-    this.transport.destroy();
+  onIdle(): void {
+    reportCause('backend-connection-unused');
+    this.finish();
+  }
+
+  /**
+   * A backend may leave an upload unread for as long as the route's timeouts allow, provided that it is alive. If the
+   * upload has used up the window of the whole connection, further requests take another.
+   */
+  onStalled(): void {
+    this.#silence.onRequest();
+    if (this.sendWindow <= 0) this.finish();
+  }
+
+  onUnanswered(): void {
+    this.abort('http2-backend-silent');
   }
 
   #retire(): void {
@@ -373,7 +395,7 @@ export class Http2UpstreamConnection
 
   protected override onSettings(): void {
     this.#hasSettings = true;
-    this.#owner.onMaxStreams(this.peer.maxConcurrentStreams);
+    this.#owner.onSettings(this.peer);
     this.#decideUpgrades();
     this.#startWaiting();
   }

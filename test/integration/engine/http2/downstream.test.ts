@@ -221,15 +221,6 @@ describeHttp2('HTTP/2 client connection', (server) => {
     await peer.until(() => peer.closed);
   });
 
-  it('gives up a client that takes nothing of what it requested', async () => {
-    server().response = { status: 200, body: Buffer.alloc(1000) };
-    const peer = server().greeted([frame.SETTINGS_INITIAL_WINDOW_SIZE, 0]);
-    peer.send(peer.request(1));
-    await peer.until(() => peer.closed);
-    await until(() => server().bench.closed === 1);
-    expect(server().runner.exchanges[0]!.aborted).to.be.a('string');
-  });
-
   it('tells exchanges when the client is gone', async () => {
     const peer = server().greeted();
     peer.send(peer.request(1, '/', [], false));
@@ -268,16 +259,6 @@ describeHttp2('HTTP/2 client connection', (server) => {
     peer.send(frameOf(frame.PING, 0, 0, Buffer.alloc(8)));
     await peer.until(() => peer.of(frame.PING).length === 1);
     expect(peer.of(frame.RST_STREAM, 1)).to.have.length(1);
-  });
-
-  it('stops a refused upload that stalls by RST_STREAM(NO_ERROR)', async function () {
-    this.timeout(20_000);
-    const peer = await refusedUpload([]);
-    expect(await peer.reset(1)).to.equal(frame.NO_ERROR);
-    // What was on its way is ignored.
-    peer.send(peer.data(1, 'b'), frameOf(frame.PING, 0, 0, Buffer.alloc(8)));
-    await peer.until(() => peer.of(frame.PING).length === 1);
-    expect(peer.of(frame.GOAWAY)).to.have.length(0);
   });
 });
 

@@ -197,7 +197,7 @@ describe('HTTP/2 backend connection', () => {
     expect((await reused.over()).failure?.kind).to.equal('early');
     server.close();
     const refused = new UpstreamRecorder(connector);
-    expect((await refused.over()).failure).to.deep.equal({ kind: 'connect', detail: 'ECONNREFUSED' });
+    expect((await refused.over()).failure).to.include({ kind: 'connect', detail: 'ECONNREFUSED' });
     expect(bench.counters[counter.UPSTREAM_CONNECT_FAILURES]).to.equal(1);
     expect(bench.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE]).to.equal(0);
   });

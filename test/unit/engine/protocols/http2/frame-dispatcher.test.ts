@@ -67,7 +67,7 @@ function receive(...frames: Buffer[]): { received: string[]; awaitsHead: boolean
   const dispatcher = new FrameDispatcher(listener);
   const bytes = Buffer.concat(frames);
   dispatcher.read(bytes, 0, bytes.length);
-  return { received: listener.received, awaitsHead: dispatcher.awaitsHead };
+  return { received: listener.received, awaitsHead: dispatcher.awaitedHead !== 0 };
 }
 
 describe('FrameDispatcher', () => {

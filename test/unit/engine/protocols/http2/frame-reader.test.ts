@@ -103,8 +103,8 @@ describe('frames of HTTP/2', () => {
     const reader = new FrameReader(new Notes());
     const bytes = frame(6, 0, 0, '12345678');
     reader.read(bytes, 0, 12);
-    expect(reader.holdsPart).to.equal(true);
+    expect(reader.heldType).to.equal(6);
     reader.read(bytes, 12, bytes.length);
-    expect(reader.holdsPart).to.equal(false);
+    expect(reader.heldType).to.equal(undefined);
   });
 });
