@@ -21,6 +21,7 @@ import {
   streamUpstream,
 } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
+import { reportedCauses } from '../../support/reported-causes.js';
 import { TRANSPORT_NAMES } from '../../support/transports.js';
 import { until, waitFor } from '../../support/until.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
@@ -47,6 +48,7 @@ for (const name of TRANSPORT_NAMES) {
     let origin: RawOrigin;
     let port: number;
     let relayPort: number;
+    const causes = reportedCauses();
 
     async function open(at = port): Promise<RawClient> {
       clients.push(await RawClient.open(at));
@@ -109,6 +111,7 @@ for (const name of TRANSPORT_NAMES) {
       await new Promise((resolve) => setTimeout(resolve, 400));
       await openUntilEviction();
       await first.closed();
+      expect(causes).to.include('open-files-idle');
       expect(clients.at(-1)?.ended).to.equal(false);
     });
 

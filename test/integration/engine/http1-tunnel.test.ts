@@ -160,7 +160,10 @@ fixtureSuite('HTTP/1.1 tunnels', ({ start, startFixture }) => {
     backend.socket.write(pattern(8 * LARGE, 5));
     await until(() => backend.closed);
     await isEmpty(fixture);
-    expect(fixture.records[0]).to.include({ termination: 'client', detail: 'the client stopped reading' });
+    expect(fixture.records[0]).to.include({
+      termination: 'client',
+      detail: 'the peer accepted no byte for 60 s',
+    });
     client.destroy();
   }).timeout(60_000);
 

@@ -1,6 +1,7 @@
 import { reportCause } from '../../../shared/causes/report-cause.js';
-import { CAUSES, type RefusalId, statusOfCause } from '../../../shared/causes/causes.js';
+import { CAUSES, type CauseId, type RefusalId } from '../../../shared/causes/causes.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import { LINGER_PERIOD_MS, lingerPeriods, SHORT_LINGER_PERIODS } from '../../base/time/lingering.js';
 import { Timer } from '../../base/time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../../pipeline/exchange/tunnel.js';
 import { FAILED, PENDING } from '../../transport/transport.js';
@@ -29,8 +30,14 @@ import {
 } from './request-reader.js';
 import { FRAMING_CLOSE, FRAMING_TUNNEL } from './response-encoder.js';
 import { ResponseWriter } from './response-writer.js';
-import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../../base/time/idle-connections.js';
+import {
+  type Evictable,
+  IDLE_GRACE_MS,
+  isMoving,
+  OPENING_GRACE_MS,
+} from '../../base/time/idle-connections.js';
 import { expireBytes } from '../../transport/pool.js';
+import { stalledMsOf } from '../../transport/tcp-info.js';
 
 /** At a shutdown, input that waits for the worker has this long to turn out to be a request. */
 const UNREAD_INPUT_MS = 4_000;
@@ -58,6 +65,9 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   #ended = false;
   /** The transport closes as soon as the kernel has all bytes. */
   #closing = false;
+  /** Input has arrived in the current period of lingering. */
+  #hasRead = false;
+  #lingerPeriods = 0;
 
   constructor(worker: Http1Worker, transport: Connection, context: DownstreamContext) {
     super();
@@ -83,6 +93,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   /** Closes now when no request is in progress, else after its response. */
   drain(): void {
+    if (!this.isDraining) reportCause('connection-drained', this.context);
     this.isDraining = true;
     const { phase, buffer } = this.#requests;
     if (phase !== AWAITING_HEAD || buffer.ahead || this.#response.pending) return;
@@ -90,23 +101,32 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     else this.#finish();
   }
 
-  /** Closes the connection immediately. */
-  destroy(): void {
-    if (this.#requests.phase === SERVING || this.#response.pending) this.abort();
-    else if (this.#requests.phase !== CLOSED) this.#transport.destroy();
+  /** Closes the connection immediately. `cause` is reported if that ends a request. */
+  destroy(cause: CauseId): void {
+    const { phase } = this.#requests;
+    if (phase === SERVING) this.#lose(cause);
+    else if (this.#response.pending || this.#closing) {
+      reportCause(cause, this.context);
+      this.abort();
+    } else if (phase !== CLOSED) this.#transport.destroy();
+  }
+
+  /** Whether a body has moved lately, in either direction. */
+  get isTransferring(): boolean {
+    return (this.#response.begun || this.#requests.body.active) && isMoving(this.#transport);
   }
 
   get evictableAfterMs(): number {
     const { phase, buffer } = this.#requests;
     if (this.#response.pending) return Infinity;
     // The rest of a refused upload counts for no namespace, and its client has had time to read the response.
-    if (phase === DISCARDING) return OPENING_GRACE_MS;
+    if (phase === DISCARDING || (phase === LINGERING && !this.#closing)) return OPENING_GRACE_MS;
     if (phase !== AWAITING_HEAD) return Infinity;
     return buffer.ahead ? OPENING_GRACE_MS : IDLE_GRACE_MS;
   }
 
   evict(): void {
-    this.destroy();
+    this.#transport.destroy();
   }
 
   /** The namespace of the request in progress. */
@@ -125,6 +145,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   }
 
   onRead(buffer: Buffer, length: number): void {
+    this.#hasRead = true;
     this.#requests.buffer.locate(buffer, length);
     this.#process();
     if (buffer === this.#worker.readBuffer) expireBytes(buffer, 0, length);
@@ -136,8 +157,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     if (this.#requests.phase === SERVING) {
       if (this.#requests.body.tunnel) this.#stream.endTunnelInput();
       // A client that has half-closed the connection may still read the response.
-      else if (!this.#response.done && !this.#stream.outlivesClient())
-        this.#lose('the client closed before the response');
+      else if (!this.#response.done && !this.#stream.outlivesClient()) this.#lose(undefined);
     } else if (this.#requests.phase !== CLOSED && !this.#response.pending) {
       this.#close();
     }
@@ -155,19 +175,32 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   onClose(error: TransportError | undefined): void {
     if (this.#requests.phase === CLOSED) return;
     this.#leave();
+    if (error?.code === 'ETIMEDOUT') reportCause('peer-unreachable', this.context);
     if (error && this.#stream.outlivesClient()) return;
     this.#stream.lose(error ? `the client's connection failed: ${error.code}` : 'the client closed');
   }
 
   override expire(): void {
-    const { phase, buffer } = this.#requests;
-    const { pending } = this.#response;
-    if (phase === SERVING) {
-      this.#lose(pending ? 'the client stopped reading' : 'the request body stalled', 408);
-    } else if (phase === AWAITING_HEAD && buffer.ahead && !pending) {
-      this.#refuse(408, 'timed out reading the request headers');
-    } else if (pending || this.#closing) this.abort();
-    else if (phase !== CLOSED) this.#close();
+    const { phase, buffer, body } = this.#requests;
+    const isWriting = this.#response.pending || this.#closing;
+    if (phase === SERVING && !isWriting) this.#fail('request-body-timeout');
+    else if (phase === AWAITING_HEAD && buffer.ahead && !isWriting) this.#refuse('request-header-timeout');
+    else if (phase === CLOSED || this.#extend(isWriting)) return;
+    else if (!isWriting) {
+      if (body.active) reportCause('lingering-timeout', this.context);
+      else if (phase === AWAITING_HEAD && !this.isDraining) reportCause('keep-alive-timeout', this.context);
+      this.#close();
+    } else this.destroy('send-timeout');
+  }
+
+  /** Arms the timer again and returns true if the client still sends a refused upload, or still reads the response. */
+  #extend(isWriting: boolean): boolean {
+    const { wheel, timeouts } = this.#worker;
+    const isUploading = this.#requests.phase === LINGERING && this.#hasRead && --this.#lingerPeriods > 0;
+    this.#hasRead = false;
+    const leftMs = isUploading ? LINGER_PERIOD_MS : timeouts.writeMs - stalledMsOf(this.#transport);
+    if (leftMs > 0) wheel.arm(this, isWriting ? leftMs : LINGER_PERIOD_MS);
+    return leftMs > 0;
   }
 
   // — the request in progress —
@@ -262,7 +295,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
         this.#worker.wheel.arm(this, this.context.settings.readHeaderTimeoutMs);
         return;
       case BROKEN_BODY:
-        this.#lose(CAUSES[problem].text, problem);
+        this.#fail(problem);
         return;
       case BAD_REQUEST:
         this.#refuse(problem);
@@ -325,43 +358,52 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   #finish(): void {
     this.#requests.linger();
     const { wheel, timeouts } = this.#worker;
+    const isUploading = this.#requests.body.active;
+    this.#hasRead = false;
+    this.#lingerPeriods = isUploading ? lingerPeriods(this.#stream.status) : SHORT_LINGER_PERIODS;
     if (this.#final) this.#transport.close();
     else this.#transport.end();
     if (this.#ended && !this.#response.pending) this.#close();
-    else wheel.arm(this, this.#response.pending ? timeouts.writeMs : timeouts.lingerMs);
+    else if (this.#response.pending) wheel.arm(this, timeouts.writeMs);
+    else wheel.arm(this, isUploading ? LINGER_PERIOD_MS : timeouts.lingerMs);
   }
 
   /** Closes once the kernel has all bytes. Batched and TLS writes report `WRITTEN` before that. */
   #close(): void {
     this.#closing = true;
+    this.#lingerPeriods = 0;
     this.#requests.linger();
     this.#transport.close();
     this.#worker.wheel.arm(this, this.#worker.timeouts.writeMs);
   }
 
-  /**
-   * Ends the exchange because the client disconnected, stalled or sent invalid framing. Sends the response of `cause` if still
-   * possible.
-   */
-  #lose(detail: string, cause?: RefusalId | 408): void {
-    const isSilent = cause === undefined || this.#response.begun || this.#response.pending;
-    this.#requests.phase = LINGERING;
-    this.#stopBody();
-    this.#stream.lose(detail);
-    this.#requests.buffer.abandon();
-    if (!isSilent) {
-      this.#refuse(cause, typeof cause === 'string' ? '' : detail);
-      return;
-    }
-    if (typeof cause === 'string') reportCause(cause, this.context);
+  /** Ends the exchange and the connection without a response. Without a cause, the client has closed. */
+  #lose(cause: CauseId | undefined): void {
+    this.#endExchange(cause);
+    if (cause) reportCause(cause, this.context);
     this.abort();
   }
 
+  /** Ends the exchange because its body stalled or is invalid, with a response if that is still possible. */
+  #fail(cause: RefusalId): void {
+    if (this.#response.begun || this.#response.pending) this.#lose(cause);
+    else {
+      this.#endExchange(cause);
+      this.#refuse(cause);
+    }
+  }
+
+  #endExchange(cause: CauseId | undefined): void {
+    this.#requests.phase = LINGERING;
+    this.#stopBody();
+    this.#stream.lose(cause ? CAUSES[cause].text : 'the client closed before the response', cause);
+    this.#requests.buffer.abandon();
+  }
+
   /** Responds without an exchange, and closes the connection. */
-  #refuse(cause: RefusalId | 408, detail?: string): void {
-    this.#worker.runner.reject(this.context, cause, detail);
-    const status = typeof cause === 'string' ? statusOfCause(cause) : cause;
-    if (this.#response.refuse(status) === FAILED) this.#transport.destroy();
+  #refuse(cause: RefusalId): void {
+    this.#worker.runner.reject(this.context, cause);
+    if (this.#response.refuse(cause) === FAILED) this.#transport.destroy();
     else this.#finish();
   }
 

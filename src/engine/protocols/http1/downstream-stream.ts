@@ -1,3 +1,4 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
 import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
 import type { InboundExchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
@@ -34,6 +35,8 @@ export interface StreamConnection {
  * head, which is returned to the worker when the request ends.
  */
 export class Http1DownstreamStream implements DownstreamStream {
+  /** Of the latest response. */
+  status = 0;
   readonly #connection: StreamConnection;
   readonly #worker: Http1Worker;
   readonly #requests: RequestReader;
@@ -110,10 +113,10 @@ export class Http1DownstreamStream implements DownstreamStream {
   }
 
   /** The exchange gets no further calls after this returns. */
-  lose(detail: string): void {
+  lose(detail: string, cause?: CauseId): void {
     const exchange = this.#exchange;
     this.#exchange = undefined;
-    exchange?.onRequestAbort(detail);
+    exchange?.onRequestAbort(detail, cause);
   }
 
   /** Releases the head, which is no longer read. */
@@ -137,6 +140,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     if (this.#connection.isDraining || this.#head?.close !== false) response.close = true;
     // RFC 9110 section 10.1.1: a client that did not get 100 Continue may or may not send the body now.
     if (requests.continueDue || (chunk.last && requests.isRestLong)) response.close = true;
+    this.status = head.status;
     const outcome = response.head(head, chunk);
     if (response.framing === FRAMING_TUNNEL) this.#requests.beginTunnel();
     return this.#written(outcome);

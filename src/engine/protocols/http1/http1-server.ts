@@ -54,11 +54,16 @@ export class Http1Server {
     return this.#connections.list().flatMap(({ namespace }) => namespace ?? []);
   }
 
-  /** Closes up to `count` connections that have a request of the namespace in progress. Returns how many. */
+  /** Closes up to `count` connections whose request is of the namespace and transfers nothing. Returns how many. */
   abortRequests(namespace: string, count: number): number {
-    const connections = this.#connections.list().filter((connection) => connection.namespace === namespace);
-    for (const connection of connections.slice(0, count)) connection.abort();
-    return Math.min(connections.length, count);
+    let aborted = 0;
+    for (const connection of this.#connections.list()) {
+      if (aborted === count) break;
+      if (connection.namespace !== namespace || connection.isTransferring) continue;
+      connection.destroy('open-files-share');
+      aborted++;
+    }
+    return aborted;
   }
 
   /**
@@ -91,7 +96,7 @@ export class Http1Server {
   /** Ends every connection at once. */
   close(): void {
     this.#isDraining = true;
-    for (const connection of this.#connections.list()) connection.destroy();
+    for (const connection of this.#connections.list()) connection.destroy('shutdown-timeout');
   }
 }
 

@@ -22,7 +22,7 @@ export interface DownstreamTimeouts {
   readonly bodyMs: number;
   /** The maximum wait for the client to accept another byte of the response. */
   readonly writeMs: number;
-  /** The maximum wait for the client to close after the last response. */
+  /** The maximum wait for the client to close after the last response, if no upload is in progress. */
   readonly lingerMs: number;
 }
 

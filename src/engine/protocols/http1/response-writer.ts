@@ -1,5 +1,6 @@
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import { PROXY_STATUS, refusalStatus } from '../../pipeline/exchange/responses/proxy-status.js';
+import { type RefusalId, statusOfCause } from '../../../shared/causes/causes.js';
+import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/responses/proxy-status.js';
 import { gatewayResponse } from '../../pipeline/exchange/responses/gateway-response.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
@@ -96,14 +97,14 @@ export class ResponseWriter {
   }
 
   /** Responds to input that is not a valid request. */
-  refuse(status: number): WriteOutcome {
+  refuse(cause: RefusalId): WriteOutcome {
     this.#isHead = false;
     this.#minor = 1;
     this.#upgrade = '';
     this.done = false;
     this.close = true;
-    const { head, body } = gatewayResponse(status);
-    head.fields.add(PROXY_STATUS, refusalStatus(status));
+    const { head, body } = gatewayResponse(statusOfCause(cause));
+    head.fields.add(PROXY_STATUS, proxyStatusOf(cause));
     return this.head(head, this.#worker.chunk.set(body, 0, body.length, true));
   }
 

@@ -1,3 +1,4 @@
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import { Topic, type MessageBus } from '../../base/threads/message-bus.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
@@ -16,8 +17,8 @@ const PAUSE = { minMs: 20, timesCost: 10 };
 /** A namespace exceeds its share with a quarter of the descriptors, or with less if more than four have requests. */
 const MIN_SHARES = 4;
 const RECOUNT_MS = 250;
-/** A throttled namespace is served again when it holds this share of what it held. */
-const RELEASE_SHARE = 0.9;
+/** The share of the soft limit that must become free before throttled namespaces are served again. */
+const RELEASE_SHARE = 1 / 64;
 const LOG_INTERVAL_MS = 10_000;
 
 /** The owners of a worker's descriptors. */
@@ -28,7 +29,7 @@ export interface DescriptorHolders {
   heldByNamespace(): ReadonlyMap<string, number>;
   /** New requests of these namespaces get 503 from now on. */
   throttle(namespaces: ReadonlySet<string>): void;
-  /** Closes up to `count` connections that have a request of the namespace in progress. */
+  /** Closes up to `count` connections whose request is of the namespace and transfers nothing. */
   abortRequests(namespace: string, count: number): void;
 }
 
@@ -49,7 +50,7 @@ export interface DescriptorGuardOptions {
  * The kernel always assigns the lowest free number, so a high descriptor proves that at least that many are open, in all
  * threads together. Nothing has to be counted while there is room. Past the soft limit, idle connections are closed. If
  * there are too few, the namespace that holds the most is throttled, and halfway to the hard limit its requests
- * are aborted. Past the hard limit, new connections are closed.
+ * are aborted, except for transfers in progress. Past the hard limit, new connections are closed.
  */
 export class DescriptorGuard {
   readonly #options: DescriptorGuardOptions;
@@ -57,8 +58,9 @@ export class DescriptorGuard {
   readonly #hardLimit: number;
   readonly #softLimit: number;
   readonly #batch: number;
-  /** Namespace → the descriptors below which it is served again. */
-  readonly #throttled = new Map<string, number>();
+  readonly #throttled = new Set<string>();
+  /** Throttling ends when all namespaces together hold no more than this. */
+  #releaseLevel = 0;
   #nextPassAt = 0;
   readonly #loggedAt = new Map<string, number>();
   #recount: NodeJS.Timeout | undefined;
@@ -79,6 +81,7 @@ export class DescriptorGuard {
     if (this.#relieve(descriptor)) this.#options.bus.publish(DESCRIPTOR_PRESSURE, undefined);
     if (descriptor < this.#hardLimit) return true;
     this.#options.counters.count('connectionsShed', 1);
+    reportCause('open-files-limit');
     return false;
   }
 
@@ -106,7 +109,8 @@ export class DescriptorGuard {
     const held = this.#options.holders.heldByNamespace();
     const [largest] = [...held].filter(([name]) => !this.#throttled.has(name)).sort((a, b) => b[1] - a[1]);
     if (!largest || largest[1] <= this.#fairShare(held)) return;
-    this.#throttled.set(largest[0], largest[1] * RELEASE_SHARE);
+    this.#throttled.add(largest[0]);
+    this.#releaseLevel = totalOf(held) - (this.#softLimit * RELEASE_SHARE) / this.#options.workers;
     this.#log('namespace holds too many open files, rejecting its new requests', { namespace: largest[0] });
     this.#applyThrottles();
   }
@@ -133,13 +137,14 @@ export class DescriptorGuard {
 
   #release(): void {
     const held = this.#options.holders.heldByNamespace();
-    for (const [namespace, level] of this.#throttled)
-      if ((held.get(namespace) ?? 0) <= level) this.#throttled.delete(namespace);
+    const hasRoom = totalOf(held) <= this.#releaseLevel;
+    for (const namespace of this.#throttled)
+      if (hasRoom || (held.get(namespace) ?? 0) <= this.#fairShare(held)) this.#throttled.delete(namespace);
     this.#applyThrottles();
   }
 
   #applyThrottles(): void {
-    this.#options.holders.throttle(new Set(this.#throttled.keys()));
+    this.#options.holders.throttle(new Set(this.#throttled));
     clearTimeout(this.#recount);
     if (this.#throttled.size === 0) return;
     this.#recount = setTimeout(() => {
@@ -153,4 +158,8 @@ export class DescriptorGuard {
     this.#loggedAt.set(message, now);
     this.#options.logger.warn({ limit: this.#options.limit, ...fields }, message);
   }
+}
+
+function totalOf(held: ReadonlyMap<string, number>): number {
+  return [...held.values()].reduce((sum, count) => sum + count, 0);
 }

@@ -11,6 +11,8 @@ import type { UpstreamFailure } from '../contracts/upstream.js';
 export interface BackendConnection extends RosterMember {
   /** The namespace of the request in progress. Undefined while idle, and for the gateway's own requests. */
   readonly namespace: string | undefined;
+  /** A body has moved lately, or waits for a slow client. Such a connection is not shed. */
+  readonly isTransferring?: boolean;
   /** Closes the connection to free its descriptor, and fails its requests. */
   shed(): void;
 }
@@ -18,6 +20,7 @@ export interface BackendConnection extends RosterMember {
 /** `truncated` is never retried. */
 export const SHED: UpstreamFailure = {
   kind: 'truncated',
+  cause: 'open-files-share',
   detail: 'the namespace uses more than its share of open files',
   isLocal: true,
 };
@@ -35,11 +38,15 @@ class BackendConnections extends Roster<BackendConnection> {
       if (namespace !== undefined) held.set(namespace, (held.get(namespace) ?? 0) + 1);
   }
 
-  /** Closes up to `count` connections of a namespace. */
+  /** Closes up to `count` connections of a namespace that transfer nothing. */
   shed(namespace: string, count: number): void {
-    const own = this.list().filter((connection) => connection.namespace === namespace);
-    // Closing one connection may end the request on another, which then serves someone else.
-    for (const connection of own.slice(0, count)) if (connection.namespace === namespace) connection.shed();
+    let left = count;
+    for (const connection of this.list()) {
+      if (left === 0) return;
+      if (connection.namespace !== namespace || connection.isTransferring === true) continue;
+      connection.shed();
+      left--;
+    }
   }
 }
 

@@ -12,10 +12,6 @@ export function proxyStatusOf(cause: RefusalId, status = statusOfCause(cause)): 
   return withError(proxyErrorOf(cause, status));
 }
 
-export function refusalStatus(status: number): string {
-  return withError(status < 500 ? 'http_request_error' : 'proxy_internal_response');
-}
-
 export function withError(type: ProxyError): string {
   return `trickster-gateway; error=${type}`;
 }

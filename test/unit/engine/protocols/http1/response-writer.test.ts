@@ -278,7 +278,7 @@ describe('ResponseWriter', () => {
 
   it('refuses what is no request and closes', () => {
     const { transport, writer } = setUp({ method: 'HEAD', minor: 0 });
-    writer.refuse(400);
+    writer.refuse('request-malformed');
     expect(transport.text)
       .to.match(/^HTTP\/1\.1 400 Bad Request\r\n/)
       .and.contain('connection: close\r\n')

@@ -4,6 +4,7 @@ import { DescriptorGuard } from '../../../../../src/engine/runtime/data-plane/de
 import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { createLogger } from '../../../../../src/shared/telemetry/logger.js';
 import { TrafficCounters } from '../../../../../src/shared/telemetry/traffic-counters.js';
+import { reportedCauses } from '../../../../support/reported-causes.js';
 import { until } from '../../../../support/until.js';
 
 describe('DescriptorGuard with a limit of 1024', () => {
@@ -13,6 +14,7 @@ describe('DescriptorGuard with a limit of 1024', () => {
   let throttled: string[];
   let aborted: string[];
   let guard: DescriptorGuard;
+  const causes = reportedCauses();
 
   beforeEach(() => {
     [now, idle, held, throttled] = [0, 0, new Map<string, number>(), []];
@@ -65,6 +67,7 @@ describe('DescriptorGuard with a limit of 1024', () => {
 
   it('keeps a reserve', () => {
     expect([guard.admits(959), guard.admits(960)]).to.deep.equal([true, false]);
+    expect(causes).to.deep.equal(['open-files-limit']);
   });
 
   it('throttles only a namespace above its share, until it holds less', async () => {
@@ -73,7 +76,15 @@ describe('DescriptorGuard with a limit of 1024', () => {
     now += 100;
     guard.admits(841);
     expect(throttled).to.deep.equal(['a']);
-    held.set('a', 600);
+    held.set('a', 680);
+    await until(() => throttled.length === 0);
+  });
+
+  it('serves a throttled namespace again when another has made room', async () => {
+    held.set('a', 700).set('b', 100);
+    guard.admits(840);
+    expect(throttled).to.deep.equal(['a']);
+    held.set('b', 50);
     await until(() => throttled.length === 0);
   });
 });
