@@ -346,8 +346,9 @@ streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
         return received;
       };
       const statuses = async (): Promise<unknown[]> => {
-        const [headers] = await once(session.request({ ':authority': HOST }).resume(), 'response');
-        return [Number((await overHttp1()).slice(9, 12)), (headers as http2.IncomingHttpHeaders)[':status']];
+        const stream = session.request({ ':authority': HOST }).resume();
+        const [headers] = (await once(stream, 'response')) as [http2.IncomingHttpHeaders];
+        return [Number((await overHttp1()).slice(9, 12)), headers[':status']];
       };
       expect(await statuses()).to.eql([200, 200]);
       return { socket, session, overHttp1, statuses };
@@ -379,8 +380,8 @@ streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
         const { socket, session } = await open(me);
         const ended = Promise.all([once(socket, 'end'), once(session, 'goaway')]);
         await serve(after);
-        const [, [code]] = await ended;
-        expect(code).to.equal(http2.constants.NGHTTP2_NO_ERROR);
+        const [, goAway] = await ended;
+        expect(goAway[0]).to.equal(http2.constants.NGHTTP2_NO_ERROR);
       });
     }
 

@@ -1,6 +1,6 @@
 import { connect as connectHttp2 } from 'node:http2';
 import { request } from 'node:https';
-import type { TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
 import { stringify } from 'yaml';
@@ -28,7 +28,8 @@ function send(
   const options = { host: '127.0.0.1', port, servername, headers: { host }, rejectUnauthorized: false };
   return new Promise((resolve, reject) => {
     request({ ...options, agent: false, cert: client?.certificate, key: client?.privateKey }, (response) => {
-      const names = (response.socket as TLSSocket).getPeerCertificate().subjectaltname;
+      const { socket } = response;
+      const names = socket instanceof TLSSocket ? socket.getPeerCertificate().subjectaltname : undefined;
       resolve({ status: response.resume().statusCode, names });
     })
       .on('error', reject)
@@ -87,8 +88,8 @@ describe('the hosts of Ingresses over TLS', function () {
     const session = connectHttp2(`https://127.0.0.1:${fixture.ports.https}`, options);
     try {
       for (const host of ['a.corp.test', 'b.corp.test']) {
-        const [headers] = await once(session.request({ ':authority': host }).resume(), 'response');
-        expect(headers, host).to.include({ ':status': 200 });
+        const response = await once(session.request({ ':authority': host }).resume(), 'response');
+        expect(response[0], host).to.include({ ':status': 200 });
       }
     } finally {
       session.destroy();

@@ -5,6 +5,7 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import { hasConnectionLogin } from '../../pipeline/exchange/client/connection-logins.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
@@ -494,6 +495,7 @@ export function permitQuery(exchange: Exchange, plan: QueryPlan): QueryPermit | 
   if (signedHeadersOf(request) || plan.stripper?.apply(request) === false) return 'signed';
   const terms = plan.reloads?.ignores(exchange) === true ? NO_TERMS : requestTermsOf(request.fields);
   if (terms.noStore) return 'no-store';
+  if (hasConnectionLogin(request.fields)) return 'authorization';
   const tenant = tenantOf(exchange, plan.policy, plan.keys.hiddenPart(request.fields));
   return tenant
     ? ({ tenant, isReload: terms.noCache || terms.maxAgeMs === 0 } as QueryPermit)

@@ -12,6 +12,8 @@ import {
 } from '../../pipeline/exchange/contracts/upstream.js';
 import type { ClientTlsOptions, TransportError } from '../../transport/transport.js';
 import type { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
+import { logsInConnection } from '../../pipeline/exchange/client/connection-logins.js';
+import { BoundConnections } from './bound-connections.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { Http1UpstreamConnection } from './upstream-connection.js';
@@ -43,6 +45,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   readonly #idle: Http1UpstreamConnection[] = [];
   readonly #allowance = new IdleAllowance();
   readonly #all = new Set<Http1UpstreamConnection>();
+  #bound: BoundConnections | undefined = undefined;
   /** When the backend last closed an idle connection, on the clock of the wheel. */
   #droppedAt = 0;
   #retired = false;
@@ -56,8 +59,10 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
-    const connection = this.#take(request.reuse) ?? this.#connect(request);
+    const connection = this.#bound?.take(request) ?? this.#take(request.reuse) ?? this.#connect(request);
     connection.begin(request, handler);
+    if (logsInConnection(request.head.fields))
+      (this.#bound ??= new BoundConnections()).bind(connection, request);
     return connection;
   }
 
@@ -76,9 +81,11 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
       connection.retire();
       return;
     }
-    // The newest connection is the one that any request may use.
-    if (this.#idle.length >= MAX_IDLE) this.#idle[0]?.retire();
-    this.#idle.push(connection);
+    if (this.#bound?.keep(connection) !== true) {
+      // The newest connection is the one that any request may use.
+      if (this.#idle.length >= MAX_IDLE) this.#idle[0]?.retire();
+      this.#idle.push(connection);
+    }
     connection.park(idleMsOf(connection.keepAliveSeconds));
   }
 
@@ -115,6 +122,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
 
   onGone(connection: Http1UpstreamConnection): void {
     this.#all.delete(connection);
+    this.#bound?.forget(connection);
     const at = this.#idle.indexOf(connection);
     if (at >= 0) this.#idle.splice(at, 1);
   }

@@ -47,7 +47,8 @@ export class ProtocolServer implements ProtocolServers {
         counts.passedOn(context.listener);
         this.http2(connection, context, received);
       },
-      onClosed: ({ listener }) => {
+      onClosed: ({ listener, logins }) => {
+        logins?.close();
         counts.closed(listener);
       },
     });
@@ -60,6 +61,7 @@ export class ProtocolServer implements ProtocolServers {
   http2(connection: Connection, context: DownstreamContext, received: Buffer): void {
     const served = new Http2DownstreamConnection(connection, context, this.#http2Options, () => {
       this.#http2.delete(served);
+      context.logins?.close();
       this.#counts.closed(context.listener);
     });
     this.#http2.set(served, context);

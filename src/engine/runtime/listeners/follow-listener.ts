@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import { handshakeOf } from '../../pipeline/exchange/contracts/handshake.js';
+import { type Handshake, handshakeOf } from '../../pipeline/exchange/contracts/handshake.js';
 import { type ListenerRuntime, tlsServerFor } from './connection-acceptor.js';
 import { NO_SERVER } from '../../pipeline/routing/table-router.js';
 
@@ -13,17 +13,18 @@ import { NO_SERVER } from '../../pipeline/routing/table-router.js';
 export function followListener(context: DownstreamContext, runtime: ListenerRuntime | undefined): boolean {
   const { handshake } = context;
   if (runtime?.listener.protocol !== (handshake ? 'tls' : 'http')) return detach(context);
+  if (handshake && !followServer(context, handshake, runtime)) return false;
   const { settings, publicPort = context.publicPort } = runtime.listener;
-  const hasSameSettings = publicPort === context.publicPort && isDeepStrictEqual(settings, context.settings);
-  if (!handshake) return hasSameSettings;
+  return publicPort === context.publicPort && isDeepStrictEqual(settings, context.settings);
+}
 
+function followServer(context: DownstreamContext, handshake: Handshake, runtime: ListenerRuntime): boolean {
   const found = tlsServerFor(runtime, handshake.serverName);
   if (!found?.tls || found.stream) return detach(context);
   const wanted = handshakeOf(handshake.serverName, found.server);
   if (wanted.clientValidation === 'require' && !context.isClientVerified) return detach(context);
   context.sniServer = found.server.hostname;
   return (
-    hasSameSettings &&
     wanted.clientValidation === handshake.clientValidation &&
     wanted.clientCa === handshake.clientCa &&
     isDeepStrictEqual(wanted.parameters, handshake.parameters)

@@ -42,6 +42,7 @@ export class ConnectionContext implements DownstreamContext {
   readonly trusted: boolean;
   readonly isClientVerified: boolean;
   readonly offersHttp3: DownstreamContext['offersHttp3'];
+  logins: DownstreamContext['logins'] = undefined;
   readonly #connection: Pick<Connection, 'peerCertificate'> | undefined;
   readonly #form: ForwardedForm;
   #lastAuthority: string | undefined = undefined;

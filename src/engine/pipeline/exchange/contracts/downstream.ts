@@ -3,6 +3,7 @@ import type { FileSpan, PeerCertificate, WriteOutcome } from '../../../transport
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from '../body/body-chunk.js';
+import type { ConnectionLogins } from '../client/connection-logins.js';
 import type { TunnelEnd } from '../tunnel.js';
 import type { Handshake } from './handshake.js';
 
@@ -33,6 +34,8 @@ export interface DownstreamContext {
   readonly isClientVerified: boolean;
   /** On TCP connections of a server with HTTP/3: whether its listener accepts QUIC connections now. */
   readonly offersHttp3?: (() => boolean) | undefined;
+  /** Set once the client has sent NTLM or Negotiate credentials to a backend. */
+  logins?: ConnectionLogins | undefined;
   /** Adds `X-Forwarded-*` or `Forwarded` to a request to this authority. */
   addForwarded(fields: Fields, authority: string): void;
 }

@@ -45,6 +45,7 @@ export type Reuse = typeof FRESH | typeof CERTAIN | typeof ANY;
 /** The client of a forwarded request, and its connection. */
 export interface RequestSender {
   readonly rule?: { readonly namespace: string } | undefined;
+  readonly backend?: { readonly upstream?: { readonly key: string } | undefined } | undefined;
   readonly client: Client;
   readonly context: DownstreamContext;
 }

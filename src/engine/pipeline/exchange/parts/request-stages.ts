@@ -359,11 +359,15 @@ export class RequestStages {
     return this.#proceeded;
   }
 
-  /** The choice of a filter comes before that of the session, and that before the weights. */
+  /** The choice of a filter comes before those of the session and of a login, and those before the weights. */
   #backendOf(rule: RuleEntry): BackendEntry | undefined {
     const exchange = this.#exchange;
     const kept = rule.affinity?.find(exchange);
-    const backend = exchange.filterEffects?.backend ?? kept?.backend ?? rule.backends.next(exchange);
+    const backend =
+      exchange.filterEffects?.backend ??
+      kept?.backend ??
+      exchange.context.logins?.backendAmong(rule.backends.entries) ??
+      rule.backends.next(exchange);
     exchange.preferred = backend === kept?.backend ? kept?.endpoint : undefined;
     return backend;
   }
@@ -374,6 +378,8 @@ export class RequestStages {
     if (!rule) return false;
     const backend = exchange.otherBackend ?? this.#backendOf(rule);
     exchange.backend = backend;
+    const endpoint = exchange.context.logins?.attach(exchange.request.fields, backend?.upstream?.key);
+    if (endpoint !== undefined) exchange.preferred = endpoint;
     this.#mirrors?.copy(exchange.request);
     if (backend && !backend.refusal) return true;
     this.#refuseWithoutBackend(backend?.refusal);

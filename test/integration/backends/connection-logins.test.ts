@@ -1,0 +1,137 @@
+import { Agent, type OutgoingHttpHeaders, request } from 'node:http';
+import { connect, type IncomingHttpHeaders } from 'node:http2';
+
+import { expect } from 'chai';
+
+import type { Response } from '../../support/ingress/fixture-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { once, until } from '../../support/until.js';
+
+/** The connections that have begun a login and are still open. */
+const logins = new Map<object, string | undefined>();
+
+/** Like IIS: a login takes two requests on one connection, and holds for all later requests on it. */
+const windowsServer: Response = ({ socket, headers, url = '' }, response) => {
+  const [scheme = '', token] = headers.authorization?.split(' ') ?? [];
+  if (token === 'hello') {
+    logins.set(socket, undefined);
+    socket.once('close', () => logins.delete(socket));
+  } else if (token !== undefined && (logins.has(socket) || scheme.toLowerCase() === 'negotiate')) {
+    logins.set(socket, token);
+    socket.once('close', () => logins.delete(socket));
+  }
+  const user = logins.get(socket);
+  if (user === undefined) response.writeHead(401, { 'www-authenticate': 'NTLM' }).end();
+  else if (url.startsWith('/api/'))
+    response
+      .writeHead(200, { 'content-type': 'application/json' })
+      .end(`{"status":"success","data":["${user}"]}`);
+  else
+    response.writeHead(200, { 'cache-control': `${url === '/logo' ? 'public, ' : ''}max-age=60` }).end(user);
+};
+
+describe('a login that is bound to a connection', () => {
+  const fixture = new IngressFixture();
+  const service = fixture.service('windows', windowsServer, windowsServer);
+  const second = fixture.service('second', windowsServer);
+  fixture.ingress('plain', '{}', { service });
+  fixture.ingress('cached', 'handler: proxycache', { service, prefix: 'trickstercache.org/' });
+  fixture.ingress('series', '{}', { service: fixture.service('database', windowsServer) });
+  fixture.add(`
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterCachePolicy
+metadata: {name: series, namespace: shop}
+spec: {targetRefs: [{group: '', kind: Service, name: database}], provider: prometheus}
+`);
+  fixture.ingress('split', '{}', { service });
+  fixture.ingress('canary', '{canary: true, canary-weight: 50}', { host: 'split.test', service: second });
+  fixture.ingress('guarded', 'auth-url: http://second.shop.svc.cluster.local/');
+  const agents: Agent[] = [];
+
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
+  afterEach('ends with its client connection', async () => {
+    for (const agent of agents.splice(0)) agent.destroy();
+    await until(() => logins.size === 0);
+  });
+
+  /** A client with one connection. It returns the body, or the status if that is not 200. */
+  function clientOf(
+    host: string,
+  ): (path?: string, headers?: OutgoingHttpHeaders) => Promise<string | number> {
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    agents.push(agent);
+    return (path = '/', headers = {}) =>
+      new Promise((resolve, reject) => {
+        const options = { host: '127.0.0.1', port: fixture.ports.http, path, headers: { host, ...headers } };
+        request({ ...options, agent }, (response) => {
+          let body = '';
+          response.setEncoding('utf8').on('data', (text: string) => (body += text));
+          response.on('end', () => {
+            resolve(response.statusCode === 200 ? body : (response.statusCode ?? 0));
+          });
+        })
+          .on('error', reject)
+          .end();
+      });
+  }
+
+  async function logIn(host: string, user: string, scheme = 'NTLM') {
+    const send = clientOf(host);
+    expect(await send('/login', { authorization: `${scheme} hello` })).to.equal(401);
+    expect(await send('/login', { authorization: `${scheme} ${user}` })).to.equal(user);
+    return send;
+  }
+
+  async function expectStrangersRefused(host: string, path: string): Promise<void> {
+    const responses = await Promise.all(Array.from({ length: 20 }, () => clientOf(host)(path)));
+    expect(new Set(responses)).to.eql(new Set([401]));
+  }
+
+  for (const [host, scheme] of [
+    ['plain.test', 'NTLM'],
+    ['plain.test', 'negotiate'],
+    ['split.test', 'NTLM'],
+    ['cached.test', 'NTLM'],
+  ] as const) {
+    it(`never serves another client: ${scheme} on ${host}`, async () => {
+      const [ann, bob] = [await logIn(host, 'ann', scheme), await logIn(host, 'bob', scheme)];
+      for (let round = 0; round < 3; round++) {
+        expect([await ann('/page'), await bob('/page')]).to.eql(['ann', 'bob']);
+        await expectStrangersRefused(host, '/page');
+      }
+    });
+  }
+
+  it('lets the cache share a response that is marked as public', async () => {
+    expect(await (await logIn('cached.test', 'ann'))('/logo')).to.equal('ann');
+    expect(await clientOf('cached.test')('/logo')).to.equal('ann');
+  });
+
+  it('keeps the results of queries from other clients', async () => {
+    const ann = await logIn('series.test', 'ann');
+    expect(await ann('/api/v1/labels')).to.include('ann');
+    await expectStrangersRefused('series.test', '/api/v1/labels');
+  });
+
+  it('does not stay on a connection to an authentication service', async () => {
+    expect(await clientOf('guarded.test')('/', { authorization: 'Negotiate ann' })).to.equal('guarded');
+    await expectStrangersRefused('guarded.test', '/');
+  });
+
+  it('stays with an HTTP/2 connection', async () => {
+    const session = connect(`http://127.0.0.1:${fixture.ports.http}`);
+    const statusOf = async (headers: OutgoingHttpHeaders): Promise<unknown> => {
+      const stream = session.request({ ':authority': 'plain.test', ...headers }).resume();
+      const [response] = (await once(stream, 'response')) as [IncomingHttpHeaders];
+      return response[':status'];
+    };
+    try {
+      await statusOf({ authorization: 'NTLM hello' });
+      expect([await statusOf({ authorization: 'NTLM ann' }), await statusOf({})]).to.eql([200, 200]);
+      await expectStrangersRefused('plain.test', '/');
+    } finally {
+      session.destroy();
+    }
+  });
+});
