@@ -24,19 +24,21 @@ const COLUMNS: readonly Column<TailRow>[] = [
   {
     title: 'Status',
     cell: ({ status }) => (
-      <span class={`badge ${status >= 500 ? 'error' : status >= 400 ? 'warning' : 'ok'}`}>{status}</span>
+      <span class={`badge ${status >= 500 ? 'error' : status >= 400 || status === 0 ? 'warning' : 'ok'}`}>
+        {status === 0 ? 'closed' : status}
+      </span>
     ),
   },
   {
     title: 'Request',
     style: 'wide',
-    cell: ({ method, host, path, error, waf }) => (
+    cell: ({ method, host, path, cause, error, waf }) => (
       <>
         <span class="mono">
           {method} <span class="muted">{host}</span>
           {path}
         </span>
-        {error && <span class="problem">{error}</span>}
+        {(cause ?? error) && <span class="problem">{[cause, error].filter(Boolean).join(': ')}</span>}
         {waf && <Finding finding={waf} />}
       </>
     ),

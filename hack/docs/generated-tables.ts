@@ -18,6 +18,7 @@ import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickster-cache-policy.js';
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
+import { causeTables, proxyErrorTable } from './cause-tables.js';
 import { fieldRows } from './field-rows.js';
 import { liveKeys, optionRows } from './option-rows.js';
 
@@ -82,6 +83,8 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
         ]),
       ),
   },
+  'docs/guides/troubleshooting.md': { causes: () => causeTables(table) },
+  'docs/reference/proxy-status.md': { 'error types': () => proxyErrorTable(table) },
   'ARCHITECTURE.md': {
     layers: () => boundaries(BOUNDARIES.layers),
   },

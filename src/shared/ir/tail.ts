@@ -9,14 +9,17 @@ export interface TailFilter {
   readonly statuses?: readonly [first: number, last: number];
 }
 
-/** A finished request. It has no headers, no body and no query values, because they may hold credentials. */
+/**
+ * A finished request. It has no headers, no body and no query values, because they may hold credentials. The method, host and
+ * path are empty for an invalid request, and for a connection that the gateway has closed.
+ */
 export interface TailEntry {
   readonly atMs: number;
   readonly client: string;
   readonly method: string;
   readonly host: string;
   readonly path: string;
-  /** 499 if the client left before the response. */
+  /** 499 if the client left before the response, and 0 for a closed connection. */
   readonly status: number;
   readonly durationMs: number;
   readonly bytes: number;
@@ -26,6 +29,9 @@ export interface TailEntry {
   readonly endpoint?: string;
   /** The status word of `X-Trickster-Result`. */
   readonly cache?: string;
+  readonly grpcStatus?: number;
+  /** A `CauseId`, possibly of a newer version. */
+  readonly cause?: string;
   readonly error?: string;
   readonly waf?: WafFinding;
 }

@@ -63,6 +63,12 @@ export const METRICS = {
     ['route', 'gateway', 'http_status'],
     'Completed requests, by route and status class',
   ),
+  routeGrpcCalls: metric(
+    'counter',
+    'route_grpc_calls_total',
+    ['route', 'gateway', 'grpc_status'],
+    'Completed gRPC calls, by route and gRPC status',
+  ),
   routeDuration: {
     ...metric(
       'histogram',

@@ -1,3 +1,4 @@
+import { GRPC_CODES } from '../formats/http/grpc-status.js';
 import { CAUSE_IDS, type CauseId } from '../causes/causes.js';
 import { DURATION_BUCKETS } from './duration-buckets.js';
 import {
@@ -61,8 +62,10 @@ const LISTENER_LAYOUT = {
   handshakesFailed: 8 + DURATION_BUCKETS.length + 4,
   /** Of a route that caches: one slot for each of {@link CACHE_STATUSES}. */
   cacheResults: 8 + DURATION_BUCKETS.length + 5,
+  /** Of a route: one slot for each of {@link GRPC_CODES}. */
+  grpcStatuses: 8 + DURATION_BUCKETS.length + 5 + CACHE_STATUSES.length,
 } as const;
-const LISTENER_ROW = 8 + DURATION_BUCKETS.length + 5 + CACHE_STATUSES.length;
+const LISTENER_ROW = LISTENER_LAYOUT.grpcStatuses + GRPC_CODES.length;
 
 const WORKER_CELLS = COUNTERS_LENGTH;
 const WORKER_LAYOUT = {
@@ -201,6 +204,14 @@ export class TrafficCounters {
   countRouteCacheResult(row: number, word: string): void {
     const base = WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.cacheResults;
     increase(this.#slots, base + statusAt(word), 1);
+  }
+
+  countGrpcStatus(row: number, code: number): void {
+    increase(this.#slots, WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.grpcStatuses + code, 1);
+  }
+
+  readGrpcStatus(row: number, code: number): number {
+    return this.#slots[WORKER_ROW + row * LISTENER_ROW + LISTENER_LAYOUT.grpcStatuses + code] ?? 0;
   }
 
   countCause(cause: CauseId): void {

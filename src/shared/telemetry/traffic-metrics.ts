@@ -1,5 +1,6 @@
 import { Histogram, type Registry } from 'prom-client';
 
+import { GRPC_CODES } from '../formats/http/grpc-status.js';
 import { CAUSE_IDS } from '../causes/causes.js';
 import { DURATION_BUCKETS } from './duration-buckets.js';
 import { METRICS, type MetricDescription } from './metrics-catalog.js';
@@ -75,6 +76,9 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
     rows('routes')
       .flatMap(([name, row]) => cacheSeries(name, row, source))
       .filter(isCounted),
+  );
+  registerAtScrape(registry, METRICS.routeGrpcCalls, () =>
+    rows('routes').flatMap(([name, row]) => grpcSeries(name, row, source)),
   );
   registerAtScrape(registry, METRICS.backendRequests, () =>
     backends().flatMap(responseSeries(byBackend)).filter(isCounted),
@@ -177,6 +181,14 @@ function cacheSeries(name: string, row: number, source: TrafficSource): Series[]
     labels: { ...byRoute(name), cache_status: status },
     value: total(source.blocks().map((block) => block.readRouteCacheResult(row, status))),
   }));
+}
+
+function grpcSeries(name: string, row: number, source: TrafficSource): Series[] {
+  const blocks = source.blocks();
+  return GRPC_CODES.flatMap((status, code) => {
+    const value = blocks.reduce((sum, block) => sum + block.readGrpcStatus(row, code), 0);
+    return value > 0 ? [{ labels: { ...byRoute(name), grpc_status: status }, value }] : [];
+  });
 }
 
 function responseSeries(labels: (name: string) => Labels): (counted: [string, ListenerCounts[]]) => Series[] {

@@ -1,3 +1,5 @@
+import { GRPC_CODES } from '../../shared/formats/http/grpc-status.js';
+import { CAUSES, isCauseId } from '../../shared/causes/causes.js';
 import { TAIL_ENTRIES_PER_SECOND, type TailEntry } from '../../shared/ir/tail.js';
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { countText, latencyText } from '../management/api/format.js';
@@ -29,6 +31,7 @@ export async function tailCommand(options: TailOptions, { print, warn }: TailOut
       : error;
   });
   warn('Waiting for requests. Press Ctrl-C to stop.');
+  const explained = new Set<string>();
   try {
     for await (const line of body ? tailLines(body) : []) {
       if ('dropped' in line)
@@ -37,6 +40,15 @@ export async function tailCommand(options: TailOptions, { print, warn }: TailOut
         );
       else if (!('status' in line)) warn(`${line.replica}: ${line.error}`);
       else if (!print(output === 'json' ? JSON.stringify(line) : describeEntry(line))) return;
+      else if (
+        output !== 'json' &&
+        line.cause !== undefined &&
+        isCauseId(line.cause) &&
+        !explained.has(line.cause)
+      ) {
+        explained.add(line.cause);
+        warn(`Fix for ${line.cause}: ${CAUSES[line.cause].fix}`);
+      }
     }
   } catch (cause) {
     throw new OperatorError(
@@ -62,6 +74,8 @@ function describeEntry(entry: TailEntry & { readonly replica: string }): string 
     endpoint,
     client,
     replica,
+    grpcStatus,
+    cause,
     error,
     waf,
   } = entry;
@@ -69,18 +83,20 @@ function describeEntry(entry: TailEntry & { readonly replica: string }): string 
     route,
     rule,
     endpoint,
-    client,
+    client: client || undefined,
     replica,
+    grpc: grpcStatus === undefined ? undefined : GRPC_CODES[grpcStatus],
+    cause,
     error: error && JSON.stringify(error),
     ...(waf && describeFinding(waf)),
   });
   return printable(
     [
       new Date(atMs).toISOString().slice(11, 23),
-      status,
+      status === 0 ? '  -' : status,
       latencyText(durationMs).replace(' ', '').padStart(7),
       cache.padEnd(5),
-      `${method} ${host}${path} `,
+      method === '' ? '- ' : `${method} ${host}${path} `,
       ...fields.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)),
     ].join(' '),
   );

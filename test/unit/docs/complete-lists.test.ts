@@ -18,10 +18,4 @@ describe('the lists of the manual that claim to be complete', () => {
     const page = firstColumnOf('docs/reference/management-port.md');
     expect(matchesOf(page, /(\/trickster\/[\w/-]+)/g)).to.deep.equal(routes);
   });
-
-  it('have every error type of Proxy-Status', () => {
-    const source = read('src/engine/pipeline/exchange/responses/proxy-status.ts');
-    const page = firstColumnOf('docs/reference/proxy-status.md');
-    expect(matchesOf(page, /`([a-z]+_\w+)`/g)).to.deep.equal(matchesOf(source, /'([a-z]+_\w+)'/g));
-  });
 });

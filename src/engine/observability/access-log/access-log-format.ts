@@ -3,6 +3,7 @@ import { locate } from '../../pipeline/exchange/client/client-location.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import {
   escaped,
+  loggedProtocol,
   loggedTarget,
   ACCESS_LOG_EXTENSIONS,
   ACCESS_LOG_TOKENS,
@@ -103,6 +104,9 @@ export const JSON_FIELDS = {
   attempts: 'The number of backend attempts',
   cache: 'The cache status, such as `hit`',
   termination: 'How the request ended; see [termination values](#termination-values)',
+  cause:
+    'The [cause](../guides/troubleshooting.md#causes) with which the gateway refused or ended the request',
+  grpcStatus: 'The gRPC status as a number',
   detail: 'The error, if any',
   userAgent: 'The `User-Agent` request header',
 } as const;
@@ -128,7 +132,7 @@ function lineOf(record: ExchangeRecord, time: Date, user: string | undefined): s
     method: record.originalMethod,
     authority: record.client.authority,
     path: loggedTarget(record),
-    protocol: `HTTP/${request.protocol}`,
+    protocol: loggedProtocol(record),
     status: record.status,
     requestBytes: record.requestBytes,
     responseBytes: record.responseBytes,
@@ -140,6 +144,8 @@ function lineOf(record: ExchangeRecord, time: Date, user: string | undefined): s
     attempts: record.attempts,
     cache: record.cacheResult || undefined,
     termination: record.termination,
+    cause: record.cause,
+    grpcStatus: record.grpc?.code,
     detail: record.detail || undefined,
     userAgent: request.fields.get('user-agent'),
   };

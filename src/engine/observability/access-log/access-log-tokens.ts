@@ -57,6 +57,14 @@ export function loggedTarget({ originalPath }: ExchangeRecord): string {
     : originalPath;
 }
 
+/** A request that a codec has refused has no request line. */
+const isInvalid = ({ originalMethod }: ExchangeRecord): boolean => originalMethod === '';
+
+export function loggedProtocol(record: ExchangeRecord): string | undefined {
+  return isInvalid(record) ? undefined : `HTTP/${record.request.protocol}`;
+}
+
+const host = (record: ExchangeRecord): string => (isInvalid(record) ? '-' : record.client.authority);
 const path = ({ originalPath }: ExchangeRecord): string => originalPath.split('?', 1)[0] ?? '';
 const nothing = (): string => '-';
 const milliseconds = ({ startedAt, endedAt }: ExchangeRecord): number => endedAt - startedAt;
@@ -85,18 +93,20 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     r: {
       meaning: 'The request line as the client sent it',
       write: (record) =>
-        `${escaped(record.originalMethod)} ${escaped(loggedTarget(record))} HTTP/${record.request.protocol}`,
+        isInvalid(record)
+          ? '-'
+          : `${escaped(record.originalMethod)} ${escaped(loggedTarget(record))} HTTP/${record.request.protocol}`,
       isPlain: true,
     },
-    m: { meaning: 'method', write: ({ originalMethod }) => originalMethod },
-    U: { meaning: 'The path without the query', write: path },
+    m: { meaning: 'method', write: ({ originalMethod }) => originalMethod || '-' },
+    U: { meaning: 'The path without the query', write: (record) => path(record) || '-' },
     q: {
       meaning: 'The query string, including `?`',
       write: (record) => loggedTarget(record).slice(path(record).length),
     },
-    H: { meaning: 'protocol', write: ({ request }) => `HTTP/${request.protocol}` },
-    v: { meaning: 'The requested host', write: ({ client }) => client.authority },
-    V: { meaning: 'The requested host', write: ({ client }) => client.authority },
+    H: { meaning: 'protocol', write: (record) => loggedProtocol(record) ?? '-' },
+    v: { meaning: 'The requested host', write: host },
+    V: { meaning: 'The requested host', write: host },
     s: {
       meaning: 'The response status; 0 if the client disconnected first',
       write: ({ status }) => String(status),
@@ -175,6 +185,12 @@ export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = ne
       meaning: 'How the request ended; see [termination values](#termination-values)',
       write: ({ termination }) => termination,
     },
+    cause: {
+      meaning:
+        'The [cause](../guides/troubleshooting.md#causes) with which the gateway refused or ended the request',
+      write: ({ cause }) => cause ?? '-',
+    },
+    'grpc-status': { meaning: 'The gRPC status as a number', write: ({ grpc }) => String(grpc?.code ?? '-') },
     detail: { meaning: 'The error, if any', write: ({ detail }) => detail || '-' },
   }),
 );

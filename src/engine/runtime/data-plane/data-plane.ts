@@ -76,7 +76,7 @@ export class DataPlane {
     this.#observer = new TrafficObserver(counters, watches, this.#tracing, new RequestTail(bus));
     const causeLog = new CauseLog(logger);
     this.#unwatchCauses = watchCauses((cause, peer, detail) => {
-      counters.countCause(cause);
+      this.#observer.onCause(cause, peer, detail);
       causeLog.write(cause, peer, detail);
     });
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());

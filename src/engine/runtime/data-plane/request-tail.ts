@@ -1,3 +1,5 @@
+import type { CausePeer } from '../../../shared/causes/report-cause.js';
+import { CAUSES, type CauseId } from '../../../shared/causes/causes.js';
 import { maskUrl } from '../../../shared/formats/http/mask-url.js';
 import { TAIL_ENTRIES_PER_SECOND, type TailEntry, type TailFilter } from '../../../shared/ir/tail.js';
 import { cutText } from '../../../shared/util/text/cut-text.js';
@@ -36,13 +38,23 @@ export class RequestTail {
     });
   }
 
+  /** `status` is the one that metrics count the request under. */
   add(record: ExchangeRecord, status: number): void {
-    for (const [stream, filter] of this.#streams) {
-      if (!matches(filter, record, status)) continue;
-      const batch = this.#batches.get(stream) ?? this.#beginBatch(stream);
-      if (batch.entries.length < BATCH_ENTRIES) batch.entries.push(entryOf(record, status));
-      else batch.dropped += 1;
-    }
+    for (const [stream, filter] of this.#streams)
+      if (matches(filter, record, status)) this.#push(stream, () => entryOf(record, status));
+  }
+
+  /** For a connection or stream that the gateway has closed. It has no host, route or status, so it matches no filter. */
+  addClose(cause: CauseId, peer: CausePeer | undefined, detail: string): void {
+    for (const [stream, { host, routePrefixes, statuses }] of this.#streams)
+      if ((host ?? routePrefixes ?? statuses) === undefined)
+        this.#push(stream, () => entryOfClose(cause, peer, detail));
+  }
+
+  #push(stream: number, describe: () => TailEntry): void {
+    const batch = this.#batches.get(stream) ?? this.#beginBatch(stream);
+    if (batch.entries.length < BATCH_ENTRIES) batch.entries.push(describe());
+    else batch.dropped += 1;
   }
 
   #beginBatch(stream: number): { readonly entries: TailEntry[]; dropped: number } {
@@ -67,20 +79,37 @@ function matches(
 }
 
 function entryOf(record: ExchangeRecord, status: number): TailEntry {
-  const { rule, endpoint, cacheResult, detail } = record;
+  const { rule, endpoint, cacheResult, cause, grpc, detail } = record;
   return {
     atMs: Date.now(),
     client: record.client.address,
     method: cutText(record.originalMethod, 32),
     host: cutText(record.originalAuthority, MAX_TEXT_BYTES),
     path: cutText(maskUrl(record.originalPath), MAX_TEXT_BYTES),
-    status,
+    status: grpc ? record.status : status,
     durationMs: Math.round((record.endedAt - record.startedAt) * 100) / 100,
     bytes: record.responseBytes,
     ...(rule && { route: rule.route, rule: rule.name ?? String(rule.index) }),
     ...(endpoint && { endpoint: `${endpoint.address}:${endpoint.port}` }),
     ...(cacheResult !== '' && { cache: cacheResult }),
+    ...(grpc && { grpcStatus: grpc.code }),
+    ...(cause !== undefined && { cause }),
     ...(detail !== '' && { error: cutText(detail, MAX_TEXT_BYTES) }),
     ...(record.checks?.finding && { waf: record.checks.finding }),
+  };
+}
+
+function entryOfClose(cause: CauseId, peer: CausePeer | undefined, detail: string): TailEntry {
+  return {
+    atMs: Date.now(),
+    client: peer?.listener === undefined ? '' : (peer.remoteAddress ?? ''),
+    method: '',
+    host: '',
+    path: '',
+    status: 0,
+    durationMs: 0,
+    bytes: 0,
+    cause,
+    error: cutText(detail || CAUSES[cause].text, MAX_TEXT_BYTES),
   };
 }

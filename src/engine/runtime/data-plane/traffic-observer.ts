@@ -1,3 +1,6 @@
+import { recordOfRejected } from './rejected-request.js';
+import type { CausePeer } from '../../../shared/causes/report-cause.js';
+import { CAUSES, type CauseId, type RefusalId } from '../../../shared/causes/causes.js';
 import type { Failure } from '../../pipeline/exchange/contracts/failure.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
@@ -73,11 +76,22 @@ export class TrafficObserver implements ExchangeObserver {
     return this.#lastRow;
   }
 
-  onRequestRefused({ listener }: DownstreamContext, status: number): void {
+  onRequestRefused(context: DownstreamContext, status: number, detail: string, cause?: RefusalId): void {
     const bytes = this.#bytes;
     bytes.received = 0;
     bytes.sent = 0;
-    this.#counters.countRequest(this.rowOf(listener), status, 0, bytes);
+    this.#counters.countRequest(this.rowOf(context.listener), status, 0, bytes);
+    if (!this.#accessLog && !this.#tail.isActive) return;
+    const record = recordOfRejected(context, { cause, status, detail });
+    this.#accessLog?.write(record);
+    if (this.#tail.isActive) this.#tail.add(record, status);
+  }
+
+  /** Called for everything that `reportCause` reports. A cause with a status is shown as part of its request. */
+  onCause(cause: CauseId, peer: CausePeer | undefined, detail: string): void {
+    this.#counters.countCause(cause);
+    const { status, isRoutine } = CAUSES[cause];
+    if (this.#tail.isActive && status === undefined && !isRoutine) this.#tail.addClose(cause, peer, detail);
   }
 
   onAttemptFailed(record: ExchangeRecord, failure: UpstreamFailure): void {
@@ -90,7 +104,10 @@ export class TrafficObserver implements ExchangeObserver {
 
   onExchangeEnd(record: ExchangeRecord): void {
     // If the client disconnected before a response, log the status that many proxies use for that.
-    const status = record.status === 0 ? 499 : record.status;
+    const status = record.grpc?.httpStatus ?? (record.status === 0 ? 499 : record.status);
+    // A codec reports the cause of an abort itself, once for all requests of the connection.
+    if (record.cause !== undefined && record.termination !== 'client')
+      this.#counters.countCause(record.cause);
     const bytes = this.#bytes;
     bytes.received = record.request.bytes + record.requestBytes;
     bytes.sent = record.responseBytes;
@@ -115,6 +132,7 @@ export class TrafficObserver implements ExchangeObserver {
     if (this.#lastRouteRow !== NO_ROW) {
       counters.countRequest(this.#lastRouteRow, status, record.endedAt - record.startedAt, this.#bytes);
       if (record.cacheResult !== '') counters.countRouteCacheResult(this.#lastRouteRow, record.cacheResult);
+      if (record.grpc) counters.countGrpcStatus(this.#lastRouteRow, record.grpc.code);
     }
     const upstream = record.attempts > 0 ? record.backend?.upstream : undefined;
     const backendRow = upstream && this.#rows.get(upstream.key);
