@@ -29,6 +29,12 @@ export function impliedTrafficPolicy(
   };
 }
 
+const MIRROR = ':mirror';
+
+export function isImpliedMirror(name: string): boolean {
+  return name.endsWith(MIRROR);
+}
+
 export function impliedMirror(
   ingress: Ingress,
   { mirror }: IngressFeatures,
@@ -38,7 +44,7 @@ export function impliedMirror(
   return {
     apiVersion: POLICY_API_VERSION,
     kind: 'TricksterTrafficPolicy',
-    metadata: { ...metadata, name: `${metadata.name}:mirror` },
+    metadata: { ...metadata, name: metadata.name + MIRROR },
     spec: { targetRefs: [targetOf(ingress)], mirror },
   };
 }

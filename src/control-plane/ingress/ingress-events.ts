@@ -1,3 +1,5 @@
+import { isImpliedMirror } from './implied-policies.js';
+import type { ProblemCase } from '../../shared/causes/object-problems.js';
 import { ingressOfRoute, isImplied } from '../apis/ingress/implied-names.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { objectRefOf } from '../apis/object-ref.js';
@@ -44,7 +46,14 @@ function messagesOfIngress(
     const one = made && byKey.get(`${namespace}/${made.name}`);
     if (!one || isAboutStandIn(event, one, made.index)) return [];
     const message = withFieldsOf(one, made.index, event.message);
-    return [{ ...event, object: objectRefOf('Ingress', one.ingress), message }];
+    return [
+      {
+        ...event,
+        object: objectRefOf('Ingress', one.ingress),
+        message,
+        ...(isImpliedMirror(name) && { problem: 'MirrorUnusable' as const }),
+      },
+    ];
   });
 }
 
@@ -75,6 +84,7 @@ function ownEvents({
         ref,
         problem.type === 'invalid' ? 'InvalidAnnotation' : 'UnsupportedAnnotation',
         describe(problem),
+        caseOf(problem),
       ),
     ),
     ...missingSecrets.map((name) =>
@@ -86,6 +96,11 @@ function ownEvents({
     ),
     ...withoutCertificate.map((field) => warning(ref, 'InvalidCertificate', `${field} ${NO_DEFAULT}`)),
   ];
+}
+
+function caseOf({ isGuard, isPartlyClosed }: AnnotationProblem): ProblemCase | undefined {
+  if (isGuard) return 'IngressClosed';
+  return isPartlyClosed === true ? 'LocationClosed' : undefined;
 }
 
 function describe({ annotation, configMap, message, isGuard }: AnnotationProblem): string {

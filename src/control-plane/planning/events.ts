@@ -1,3 +1,4 @@
+import { type ProblemCase, problemOf } from '../../shared/causes/object-problems.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 
@@ -63,11 +64,23 @@ export interface PlannedEvent {
   readonly message: string;
   /** Name of the listener that it is about. */
   readonly part?: string;
+  /** Set if the effect or the fix differs from that of the reason. */
+  readonly problem?: ProblemCase;
+}
+
+/** Whether some requests fail until the cause of a Warning is fixed. */
+export function failsRequests(event: PlannedEvent): boolean {
+  return problemOf(event).effect === 'closed';
 }
 
 /** Reports something that cannot be done, or will not work as its author expects. */
-export function warning(object: ObjectRef, reason: EventReason, message: string): PlannedEvent {
-  return { object, type: 'Warning', reason, message };
+export function warning(
+  object: ObjectRef,
+  reason: EventReason,
+  message: string,
+  problem?: ProblemCase,
+): PlannedEvent {
+  return { object, type: 'Warning', reason, message, ...(problem && { problem }) };
 }
 
 /** Says what a condition says. */

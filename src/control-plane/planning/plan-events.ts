@@ -26,6 +26,7 @@ export function planEvents(graph: Graph): readonly PlannedEvent[] {
         ref,
         'PolicyNotApplied',
         `${description} targets this ${ref.kind} but is not enforced, because trickster-gateway does not support it`,
+        'ForeignPolicyIgnored',
       ),
     ),
     ...graph.nearMisses.map(({ ref, message }) => warning(ref, 'TargetNotFound', message)),
@@ -129,7 +130,16 @@ function lostHostEvents(object: ObjectRef, refusals: readonly HostRefusal[]): re
   const toOtherKind = refusals.filter(({ reason }) => reason === 'RouteConflict');
   const toOthers = refusals.filter(({ reason }) => reason !== 'RouteConflict');
   return [
-    ...(toOthers.length > 0 ? [warning(object, 'HostnameConflict', describeRefusals(toOthers))] : []),
+    ...(toOthers.length > 0
+      ? [
+          warning(
+            object,
+            'HostnameConflict',
+            describeRefusals(toOthers),
+            toOthers.find(({ problem }) => problem)?.problem,
+          ),
+        ]
+      : []),
     ...(toOtherKind.length > 0 ? [warning(object, 'RouteConflict', describeRefusals(toOtherKind))] : []),
   ];
 }

@@ -181,5 +181,6 @@ function lostHost({ intruder: { route }, owner }: Intrusion): PlannedEvent {
     route.ref,
     'HostnameConflict',
     `Hostname ${owner.hostname} belongs to routes in namespace ${owner.route.namespace}, which serve it over HTTPS, so HTTP requests for it get 404. To serve them here, add the annotation ${SOLVER_NAMESPACES}: ${route.namespace} to those routes`,
+    'SolverNotTrusted',
   );
 }

@@ -1,3 +1,4 @@
+import type { RefusalId } from '../../shared/causes/causes.js';
 import { LONGEST, NetworkTable, type Precedence } from '../../shared/formats/network/network-table.js';
 import type { KeyedControl } from '../../shared/ir/access-control.js';
 
@@ -25,13 +26,28 @@ export interface IpAcl extends KeyedControl {
   /** The action for denied clients: `reject` sends a response, and `drop` closes the connection. */
   readonly action: 'reject' | 'drop';
   readonly status: number;
+  /** Set if the ACL only makes an Ingress fail closed: what cannot be applied. The parser drops it from real policies. */
+  readonly closedBy?: string;
 }
 
-/** In standalone mode, an ACL that responds to everyone with 500 stands in for a policy that cannot be read. Returns the cause. */
-export function invalidPolicyOf({ key, status, default: usual, allow }: IpAcl): string | undefined {
-  return status === 500 && usual === 'deny' && allow.length === 0
-    ? `the policy ${key.slice(key.indexOf('/') + 1)} denies every request, as an invalid policy file does`
-    : undefined;
+/** Why a rule fails closed. */
+export interface Closure {
+  readonly cause: RefusalId;
+  readonly status: number;
+  readonly reason: string;
+}
+
+/** An ACL that denies everyone stands in for an annotation that cannot be applied, or for a policy file that cannot be read. */
+export function closureOf({ key, status, default: usual, allow, closedBy }: IpAcl): Closure | undefined {
+  if (closedBy !== undefined)
+    return {
+      cause: 'ingress-closed',
+      status,
+      reason: `the Ingress fails closed, because ${closedBy} cannot be applied`,
+    };
+  if (status !== 500 || usual !== 'deny' || allow.length > 0) return undefined;
+  const reason = `the policy ${key.slice(key.indexOf('/') + 1)} denies every request, as an invalid policy file does`;
+  return { cause: 'invalid-configuration', status, reason };
 }
 
 const ALLOW = 1;

@@ -37,7 +37,19 @@ export function toIpAcl(key: string, input: IpAclInput): IpAcl {
   const { match = IP_ACL_DEFAULTS.match, source = IP_ACL_DEFAULTS.source } = input;
   const { action = IP_ACL_DEFAULTS.action, status = IP_ACL_DEFAULTS.status } = input;
   const otherwise = input.default ?? (allow ? 'deny' : 'allow');
-  return { key, type: 'ip-acl', allow: allow ?? [], deny, match, default: otherwise, source, action, status };
+  const { closedBy } = input;
+  return {
+    key,
+    type: 'ip-acl',
+    allow: allow ?? [],
+    deny,
+    match,
+    default: otherwise,
+    source,
+    action,
+    status,
+    ...(closedBy !== undefined && { closedBy }),
+  };
 }
 
 const DENIES_NOBODY =
@@ -164,6 +176,7 @@ export const ipAcl = defineControl({
   types: {
     'ip-acl': {
       title: 'IP ACL',
+      nameOf: ({ closedBy }) => (closedBy === undefined ? 'IP ACL' : `Closed by ${closedBy}`),
       role: 'check',
       isSelfContained: () => true,
       protects: () => true,

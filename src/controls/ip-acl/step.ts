@@ -6,7 +6,7 @@ import {
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
-import { addressFilterOf, invalidPolicyOf, type IpAcl } from './config.js';
+import { addressFilterOf, closureOf, type IpAcl } from './config.js';
 
 /** Allows or denies requests by IP address. */
 export class AddressGuard implements CompiledControl {
@@ -18,8 +18,9 @@ export class AddressGuard implements CompiledControl {
   constructor(acl: IpAcl) {
     this.#acl = acl;
     this.#allows = addressFilterOf(acl);
-    this.#cause = invalidPolicyOf(acl) === undefined ? 'ip-denied' : 'invalid-configuration';
-    this.#detail = invalidPolicyOf(acl) ?? `the client IP is denied by ${acl.key}`;
+    const closure = closureOf(acl);
+    this.#cause = closure?.cause ?? 'ip-denied';
+    this.#detail = closure?.reason ?? `the client IP is denied by ${acl.key}`;
   }
 
   isAllowed(exchange: StepExchange): boolean {

@@ -1,6 +1,6 @@
 import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
 import type { Options } from '../../options/options.js';
-import type { EventReason, PlannedEvent } from '../../control-plane/planning/events.js';
+import { failsRequests, type PlannedEvent } from '../../control-plane/planning/events.js';
 
 /** What an Event would report about an Ingress, or about a ConfigMap of ingress-nginx. */
 export interface IngressFault {
@@ -9,16 +9,6 @@ export interface IngressFault {
   /** Whether some requests fail until it is fixed. */
   readonly failsRequests: boolean;
 }
-
-/** With these reasons requests are still served, unless the message announces a 503. */
-const STILL_SERVED: ReadonlySet<EventReason> = new Set([
-  'IgnoredSetting',
-  'InvalidAnnotation',
-  'InvalidCertificate',
-  'PathConflict',
-  'TLSSecret',
-  'UnsupportedAnnotation',
-]);
 
 export function ingressFaults(events: readonly PlannedEvent[]): readonly IngressFault[] {
   return (
@@ -29,13 +19,7 @@ export function ingressFaults(events: readonly PlannedEvent[]): readonly Ingress
       )
       // Endpoints are the state of a cluster, not a property of a manifest.
       .filter(({ reason }) => reason !== 'NoEndpoints')
-      .map(({ object, reason, message }) => ({
-        object,
-        message,
-        failsRequests: STILL_SERVED.has(reason)
-          ? message.includes('get 503 until')
-          : !message.includes('/mirror-target'),
-      }))
+      .map((event) => ({ object: event.object, message: event.message, failsRequests: failsRequests(event) }))
   );
 }
 

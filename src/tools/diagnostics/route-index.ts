@@ -1,5 +1,5 @@
 import { titleOf } from '../../controls/definitions.js';
-import { invalidPolicyOf } from '../../controls/ip-acl/config.js';
+import { type Closure, closureOf } from '../../controls/ip-acl/config.js';
 import type { HttpMatch, HttpRoute, HttpRule, VirtualHost, WeightedBackend } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -42,7 +42,7 @@ export class RouteIndex {
   readonly #upstreams: ReadonlyMap<string, Upstream>;
   /** Cache names by policy key. */
   readonly #caches: ReadonlyMap<string, string>;
-  readonly #closedControls: ReadonlyMap<string, string | undefined>;
+  readonly #closedControls: ReadonlyMap<string, Closure | undefined>;
   /** By control key. */
   readonly #controlTitles: ReadonlyMap<string, string>;
   #refusals: readonly { readonly id: string; readonly text: string }[] | undefined;
@@ -53,7 +53,7 @@ export class RouteIndex {
     this.#policies = policies;
     this.#closedControls = new Map(
       configuration.accessControls.flatMap((one) =>
-        one.type === 'ip-acl' ? [[one.key, invalidPolicyOf(one)] as const] : [],
+        one.type === 'ip-acl' ? [[one.key, closureOf(one)] as const] : [],
       ),
     );
     this.#controlTitles = new Map(
@@ -145,9 +145,9 @@ export class RouteIndex {
     );
   }
 
-  #refusalOf({ refusal, accessControls = [] }: HttpRule): Refusal | undefined {
-    const [reason] = accessControls.flatMap((key) => this.#closedControls.get(key) ?? []);
-    return refusal ?? (reason === undefined ? undefined : { status: 500, reason });
+  #refusalOf({ refusal, accessControls = [] }: HttpRule): Refusal | Closure | undefined {
+    const [closure] = accessControls.flatMap((key) => this.#closedControls.get(key) ?? []);
+    return refusal ?? closure;
   }
 
   /** Whether a route sends requests to a backend, which it does not with weight 0. */

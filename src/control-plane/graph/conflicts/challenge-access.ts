@@ -73,6 +73,7 @@ export class ChallengeAccess {
           hostname,
           reason: 'HostnameConflict',
           message: message + fix,
+          problem: 'SolverNotTrusted',
         })),
     );
     return [

@@ -1,3 +1,4 @@
+import type { ProblemCase } from '../../../shared/causes/object-problems.js';
 import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
 import { compareText } from '../../../shared/util/collections/collections.js';
 import { coversHostname } from '../references/hostname.js';
@@ -47,6 +48,7 @@ export interface HostClaim {
 export interface ClaimRefusal {
   readonly reason: 'HostnameConflict' | 'NotAllowedByListeners';
   readonly message: string;
+  readonly problem?: ProblemCase;
   readonly isFinal?: boolean;
 }
 
@@ -156,7 +158,11 @@ export function refusalByWildcard(
       ? routeNamespace !== undefined && known !== undefined && known !== routeNamespace && !mayShare
       : tenantOf(owner, claim) !== tenant(gatewayNamespace, routeNamespace);
   if (!isKeptOut) return undefined;
-  return { reason: 'NotAllowedByListeners', message: `is under ${wildcard}, which another namespace owns` };
+  return {
+    reason: 'NotAllowedByListeners',
+    message: `is under ${wildcard}, which another namespace owns`,
+    problem: 'WildcardOwned',
+  };
 }
 
 /** Namespace of the routes that had the hostname before the claim. */

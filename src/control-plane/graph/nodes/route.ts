@@ -1,3 +1,4 @@
+import type { ProblemCase } from '../../../shared/causes/object-problems.js';
 import type { WildcardKind } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import type { AttachedListener, ParentNode } from './attachment.js';
@@ -42,6 +43,7 @@ export interface HostRefusal {
   readonly hostname: string;
   readonly reason: 'HostnameConflict' | 'NotAllowedByListeners' | 'RouteConflict';
   readonly message: string;
+  readonly problem?: ProblemCase;
   /** The refusal also applies to an ACME solver that the listeners and routes on its port trust. */
   readonly isFinal?: boolean;
 }

@@ -193,7 +193,11 @@ export function withoutUncheckedTraffic(features: IngressFeatures): IngressFeatu
 
 /** Makes an Ingress fail closed if one of its access restrictions cannot be applied. */
 export function closedWhereUnguarded(features: IngressFeatures): IngressFeatures {
-  if (!features.problems?.some(({ isGuard }) => isGuard)) return features;
+  const problem = features.problems?.find(({ isGuard }) => isGuard);
+  if (!problem) return features;
+  const { annotation, configMap } = problem;
+  const closedBy = configMap === undefined ? `annotation ${annotation}` : `ConfigMap ${configMap}`;
   // Drop the other settings: with `satisfy: any`, a password would bypass the address list.
-  return { ...features, traffic: { ipACL: { default: 'deny', status: 503 } } };
+  const ipACL = { default: 'deny', status: 503, closedBy } as const;
+  return { ...features, traffic: { ipACL } };
 }
