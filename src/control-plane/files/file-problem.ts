@@ -16,6 +16,8 @@ export interface FileProblem {
   readonly message: string;
   /** What could not be read may restrict access, and nothing fails closed in its place. */
   readonly mayRestrict?: true;
+  /** The file is a template as a whole, or the object has an unexpanded placeholder. */
+  readonly template?: 'file' | 'value';
 }
 
 /** `shop/route.yaml:12: HTTPRoute shop/cart: spec.rules[0].name must be …` */

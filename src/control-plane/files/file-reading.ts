@@ -1,6 +1,5 @@
 import type { FileProblem } from './file-problem.js';
 import type { DocumentReading, ForeignObject } from './read-document.js';
-import { TEMPLATE } from './templates.js';
 import type { Found } from './tracked-object.js';
 
 /** The combined contents of all documents in one file. Line numbers refer to the file. */
@@ -62,7 +61,7 @@ export function joinDocuments(
 
 /** A template is reported once, however many YAML errors it causes. */
 function withoutRepeatedTemplate(problems: readonly FileProblem[]): readonly FileProblem[] {
-  const templates = problems.filter(({ message }) => message === TEMPLATE);
+  const templates = problems.filter(({ template }) => template === 'file');
   const first = templates.find(({ mayRestrict }) => mayRestrict) ?? templates[0];
-  return first ? problems.filter((problem) => problem === first || problem.message !== TEMPLATE) : problems;
+  return first ? problems.filter((problem) => problem === first || problem.template !== 'file') : problems;
 }

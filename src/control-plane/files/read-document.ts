@@ -173,7 +173,9 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   const identity = identify(raw, objectRestricts);
   const names = namesOf(raw);
   const report = ({ path, message }: FieldProblem): void => {
-    const problem = isTemplate(message) ? { path, message: TEMPLATE_VALUE } : { path, message };
+    const problem = isTemplate(message)
+      ? { path, message: TEMPLATE_VALUE, template: 'value' as const }
+      : { path, message };
     const severity = isTemplate(message) ? 'warning' : 'error';
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
@@ -274,7 +276,8 @@ function join(prefix: string, path: string): string {
 function knownCause(text: string, errors: ParsedDocument['errors']): Omit<FileProblem, 'file'> | undefined {
   const lines = text.split('\n');
   const template = errors.find(({ line }) => isTemplate(lines[line - 1] ?? ''));
-  if (template) return { severity: 'warning', line: template.line, path: '', message: TEMPLATE };
+  if (template)
+    return { severity: 'warning', line: template.line, path: '', message: TEMPLATE, template: 'file' };
   // JSON may have tabs anywhere.
   if (/^\s*[{[]/.test(text)) return undefined;
   for (const [pattern, message] of CAUSES) {

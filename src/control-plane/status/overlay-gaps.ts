@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Condition } from '../apis/meta.js';
 import { DELETED_ROUTE, describeGaps, gapOf, isReported, type SourceGap } from '../apis/source-gaps.js';
 import { sourcesNotCurrent } from '../graph/conditions/sources.js';
-import { absentObjectOf } from '../graph/references/absence.js';
+import { absentObjectOf, absentGrantOf } from '../graph/references/absence.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { DesiredStatus, StatusPlan } from '../planning/status-plan.js';
 import { KINDS } from '../apis/kinds.js';
@@ -47,7 +47,7 @@ export function withoutUnfounded(
 
 /** The corrected message, if it says that an object does not exist although its source is not current. */
 function unknownObjectIn(message: string, gaps: readonly SourceGap[]): string | undefined {
-  const absent = message.endsWith(' does not exist') ? absentObjectOf(message) : undefined;
+  const absent = absentObjectOf(message);
   if (!absent) return unknownGrantsIn(message, gaps);
   const { kind, key, context } = absent;
   const [namespace = '', name = ''] = key.includes('/') ? key.split('/') : ['', key];
@@ -56,9 +56,11 @@ function unknownObjectIn(message: string, gaps: readonly SourceGap[]): string | 
 }
 
 function unknownGrantsIn(message: string, gaps: readonly SourceGap[]): string | undefined {
-  const [, context = '', namespace] = /^(.*)no ReferenceGrant in namespace (\S+)/i.exec(message) ?? [];
-  const gap = namespace === undefined ? undefined : gapOf({ gaps }, { kind: 'ReferenceGrant', namespace });
-  return gap && `${context}the ReferenceGrants of namespace ${namespace ?? ''} are ${gap.state}`;
+  const grant = absentGrantOf(message);
+  if (!grant) return undefined;
+  const { namespace, context } = grant;
+  const gap = gapOf({ gaps }, { kind: 'ReferenceGrant', namespace });
+  return gap && `${context}the ReferenceGrants of namespace ${namespace} are ${gap.state}`;
 }
 
 /** Returns the same status if no condition changed. */

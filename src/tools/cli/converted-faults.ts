@@ -1,12 +1,12 @@
 /** Translates what `migrate` prints, and finds what the gateway would refuse. */
 
+import { absentObjectIn, absentGrantOf } from '../../control-plane/graph/references/absence.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { NEWEST } from '../../control-plane/files/tracked-object.js';
 import type { Options } from '../../options/options.js';
 import { overlay, withDefaultAge } from '../diff/apply-objects.js';
-import { absentObjectIn } from './ingress-problems.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
 
@@ -48,7 +48,8 @@ export function findConvertedFaults(
   });
   const problems = [
     ...[...state.problems, ...statuses.flatMap((status) => statusProblems(status, state))].filter(
-      ({ severity }) => severity === 'error',
+      // The input of a migration has its ReferenceGrants.
+      ({ severity, message }) => severity === 'error' || absentGrantOf(message) !== undefined,
     ),
     // A route that keeps some of its hostnames is accepted.
     ...events.filter(({ reason }) => reason === 'HostnameConflict'),

@@ -1,9 +1,10 @@
+import { describeMissingGrant } from './status-problems.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { describeMissing, isDescribed } from '../../control-plane/files/near-miss.js';
 import { type TrackedObject, lineOf } from '../../control-plane/files/tracked-object.js';
-import type { AbsentObject } from '../../control-plane/graph/references/absence.js';
+import { absentObjectIn } from '../../control-plane/graph/references/absence.js';
 import { claimIngress } from '../../control-plane/ingress/claim-ingress.js';
 import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
@@ -45,18 +46,13 @@ function overlaps(one: string, other: string): boolean {
 }
 
 function describeFault({ message, failsRequests }: IngressFault, state: FilesState): Problem | undefined {
+  const grant = describeMissingGrant(message, state);
+  if (grant) return grant;
   const absent = absentObjectIn(message);
   if (!absent) return { severity: failsRequests ? 'error' : 'warning', message };
   if (isDescribed(absent.kind, absent.key, state)) return undefined;
   const missing = describeMissing(absent.kind, absent.key, state);
   return { severity: missing.severity, message: `${absent.context}${missing.message}` };
-}
-
-/** The object whose absence a message reports. A cluster may have it although the files do not. */
-export function absentObjectIn(message: string): AbsentObject | undefined {
-  const [, context = '', kind = '', key] =
-    /^(.*?)\b(\w+) ([\w.-]+\/[\w.-]+)(?:, which| in \S+|:)? does not exist/.exec(message) ?? [];
-  return key === undefined ? undefined : { kind, key, context };
 }
 
 /** Ingresses that no served class claims, one problem for each class. */

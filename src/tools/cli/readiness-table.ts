@@ -1,3 +1,4 @@
+import { absentObjectIn } from '../../control-plane/graph/references/absence.js';
 import type { Ingress } from '../../control-plane/apis/ingress/ingress.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import type { MigratedIngress, Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
@@ -5,7 +6,6 @@ import type { IngressSettings } from '../../control-plane/ingress/settings.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { type IngressFault, ingressFaults } from './ingress-faults.js';
-import { absentObjectIn } from './ingress-problems.js';
 import { count } from './left-alone.js';
 
 type Verdict = 'needs action' | 'differs' | 'unchanged';

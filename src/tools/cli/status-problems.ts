@@ -3,7 +3,7 @@ import type { Condition } from '../../control-plane/apis/meta.js';
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { lineOf } from '../../control-plane/files/tracked-object.js';
-import { absentObjectOf } from '../../control-plane/graph/references/absence.js';
+import { absentObjectOf, absentGrantOf } from '../../control-plane/graph/references/absence.js';
 import type { DesiredStatus, PlannedStatus } from '../../control-plane/planning/status-plan.js';
 import { describeMissing, isDescribed } from '../../control-plane/files/near-miss.js';
 
@@ -48,8 +48,25 @@ function describe(
     const missing = describeMissing(absent.kind, absent.key, state);
     return { severity: missing.severity, message: `${part}${absent.context}${missing.message}` };
   }
+  const grant = describeMissingGrant(`${part}${message}`, state);
+  if (grant) return grant;
   const { type, status, reason } = condition;
   return { severity: 'error', message: `${part}${type} would be ${status} (${reason}): ${message}` };
+}
+
+/** A cluster may have the grant. If the files have one in that namespace, it was probably meant to permit the reference. */
+export function describeMissingGrant(
+  message: string,
+  { cluster }: FilesState,
+): Pick<FileProblem, 'severity' | 'message'> | undefined {
+  const namespace = absentGrantOf(message)?.namespace;
+  if (namespace === undefined) return undefined;
+  const isInFiles = [...cluster.ReferenceGrant.values()].some(
+    ({ metadata }) => metadata.namespace === namespace,
+  );
+  return isInFiles
+    ? undefined
+    : { severity: 'warning', message: `${message}; these files have none, so the cluster needs one` };
 }
 
 interface Fault {

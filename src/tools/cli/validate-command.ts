@@ -105,16 +105,23 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
   };
 }
 
-function verdict({ objects }: FilesState, errors: number, warnings: number): string {
-  const found =
-    objects.size === 0 ? 'no objects that trickster-gateway supports' : count(objects.size, 'object');
-  const parts = [found, errors === 0 ? 'no problem' : count(errors, 'problem')];
+function verdict({ objects, problems }: FilesState, errors: number, warnings: number): string {
+  const withPlaceholders = problems.filter(({ template }) => template === 'value');
+  const unchecked = new Set(withPlaceholders.map(({ object }) => JSON.stringify(object))).size;
+  const found = [
+    ...(objects.size > 0 ? [count(objects.size, 'object')] : []),
+    ...(unchecked > 0 ? [`${count(unchecked, 'object')} not checked because of placeholders`] : []),
+  ];
+  const parts = [
+    found.join(', ') || 'no objects that trickster-gateway supports',
+    errors === 0 ? 'no problem' : count(errors, 'problem'),
+  ];
   return [...parts, ...(warnings === 0 ? [] : [count(warnings, 'warning')])].join(', ');
 }
 
 /** Policies of other implementations that are not enforced. Those that restrict access show in the statuses of routes. */
 function inertPolicies({ files, objects, cluster }: FilesState): readonly FileProblem[] {
-  const targets = new Map<string, string>();
+  const targets = new Map<string, ReadonlySet<string>>();
   for (const [key, attachments] of foreignAttachments(cluster))
     for (const { policy } of attachments)
       if (
@@ -122,13 +129,17 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
         policy.restriction === undefined &&
         !ignoresPolicy(objects.get(key)?.object, policy)
       )
-        targets.set(describeForeignPolicy(policy), key);
+        targets.set(
+          describeForeignPolicy(policy),
+          new Set(targets.get(describeForeignPolicy(policy))).add(key),
+        );
   return [...files].flatMap(([file, { foreign }]) =>
     foreign.flatMap(({ line, policy, ...object }) => {
-      const target = policy && targets.get(describeForeignPolicy(policy));
-      if (target === undefined) return [];
-      const message = `is not supported by trickster-gateway: ${target.replace('/', ' ')} is served without it`;
-      return [{ severity: 'warning' as const, file, line, object, path: '', message }];
+      const keys = (policy && targets.get(describeForeignPolicy(policy))) ?? [];
+      return [...keys].toSorted().map((target) => {
+        const message = `is not supported by trickster-gateway: ${target.replace('/', ' ')} is served without it`;
+        return { severity: 'warning' as const, file, line, object, path: '', message };
+      });
     }),
   );
 }

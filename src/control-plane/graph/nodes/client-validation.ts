@@ -1,3 +1,4 @@
+import { describeAbsentGrant } from '../references/absence.js';
 import { readCaBundle, isTrustBundle } from '../references/ca-bundle.js';
 import type { Condition } from '../../apis/meta.js';
 import type { FrontendTlsConfig, Gateway } from '../../apis/gateway/gateway.js';
@@ -98,9 +99,7 @@ function resolveCaBundle(
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: gateway.metadata.namespace };
   const to = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
   if (!isPermitted(from, to, scope.lookup.find('grants', namespace) ?? [])) {
-    return listenerConditions.refNotPermitted(
-      `${field}: no ReferenceGrant in namespace ${namespace} permits ${ref.kind} ${key}`,
-    );
+    return listenerConditions.refNotPermitted(`${field}: ${describeAbsentGrant(namespace, ref.kind, key)}`);
   }
   const bundle = readCaBundle({ group: ref.group, kind: ref.kind, key }, scope);
   if ('pem' in bundle) return bundle.pem;

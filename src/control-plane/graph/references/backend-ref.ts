@@ -7,7 +7,7 @@ import type { Scope } from '../context.js';
 import type { RouteKind } from '../nodes/route-kind.js';
 import type { BackendTlsNode } from '../policies/backend-tls-node.js';
 import { backendTlsOf } from '../policies/resolve-backend-tls.js';
-import { describeAbsent } from './absence.js';
+import { describeAbsent, describeAbsentGrant } from './absence.js';
 import { watchExternalName } from './external-name.js';
 import { isPermitted } from './reference-grant.js';
 import type { BackendTarget, ResolvedBackend } from './resolved-backend.js';
@@ -37,7 +37,7 @@ export function resolveBackend(
   if (!isPermitted(referrer, referent, scope.lookup.find('grants', namespace) ?? [])) {
     return refuse(routeConditions.refNotPermitted, [
       from.field,
-      `no ReferenceGrant in namespace ${namespace} permits ${ref.kind} ${key}`,
+      describeAbsentGrant(namespace, ref.kind, key),
     ]);
   }
   if (ref.group !== '' || ref.kind !== 'Service') {

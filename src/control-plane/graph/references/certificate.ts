@@ -1,3 +1,4 @@
+import { describeAbsentGrant } from './absence.js';
 import type { SecretObjectReference } from '../../apis/gateway/references.js';
 import type { Scope } from '../context.js';
 import { isPermitted, type Referrer } from './reference-grant.js';
@@ -46,7 +47,7 @@ function resolveCertificate(
   if (!isPermitted(from, { group: ref.group, kind: ref.kind, namespace, name: ref.name }, grants)) {
     return {
       reason: 'RefNotPermitted',
-      message: `${from.field}: no ReferenceGrant in namespace ${namespace} permits ${ref.kind} ${key}`,
+      message: `${from.field}: ${describeAbsentGrant(namespace, ref.kind, key)}`,
     };
   }
   if (ref.group !== '' || ref.kind !== 'Secret') {

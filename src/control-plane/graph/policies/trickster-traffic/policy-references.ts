@@ -8,7 +8,7 @@ import type { FilterControl } from '../../../../controls/filter/config.js';
 import type { BackendObjectReference } from '../../../apis/gateway/references.js';
 import { TRICKSTER_GROUP } from '../../../apis/groups.js';
 import type { Scope } from '../../context.js';
-import { describeAbsent } from '../../references/absence.js';
+import { describeAbsent, describeAbsentGrant } from '../../references/absence.js';
 import { resolveBackend } from '../../references/backend-ref.js';
 import { readCaBundle } from '../../references/ca-bundle.js';
 import { decodeBase64 } from '../../references/certificate-secret.js';
@@ -197,7 +197,7 @@ function findServiceFault(
   const grants = scope.lookup.find('grants', service.namespace) ?? [];
   const from = { group: TRICKSTER_GROUP, kind: 'TricksterTrafficPolicy', namespace };
   if (!isPermitted(from, { group: '', kind: 'Service', ...service }, grants)) {
-    return `no ReferenceGrant in namespace ${service.namespace} permits Service ${key}`;
+    return describeAbsentGrant(service.namespace, 'Service', key);
   }
   // Its name may lead to a Service of any namespace.
   return scope.lookup.find('services', key)?.spec.type === 'ExternalName'
