@@ -278,7 +278,7 @@ export const REQUEST_CAUSES = {
     status: 502,
     error: 'proxy_internal_response',
     text: 'the cached body ends early or cannot be read',
-    fix: "Check the cache's disk. The next request fetches the response again.",
+    fix: "Look for a backend that aborts downloads, and check the cache's disk.",
   },
   'query-limit': {
     status: 400,

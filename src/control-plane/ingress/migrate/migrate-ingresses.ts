@@ -207,8 +207,14 @@ function retarget(
       : [target],
   );
   return chunksOf(targets, MAX_TARGETS).map(
-    (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as PrintedObject,
+    (targetRefs) => ({ ...policy, spec: { ...withoutClosedBy(policy.spec), targetRefs } }) as PrintedObject,
   );
+}
+
+/** Only an implied policy may say which annotation has closed it. */
+function withoutClosedBy(spec: object): object {
+  if (!('ipACL' in spec) || !isRecord(spec.ipACL)) return spec;
+  return { ...spec, ipACL: Object.fromEntries(Object.entries(spec.ipACL).filter(([name]) => name !== 'closedBy')) };
 }
 
 function hostsOnFallback(ingresses: readonly ClaimedIngress[]): readonly string[] {
