@@ -241,6 +241,7 @@ configuration:
       source: client_ip
       action: reject
       status: 503
+      closedBy: annotation nginx.ingress.kubernetes.io/whitelist-source-range
     - key: ip-acl/shop/ingress:not-of-nginx
       type: ip-acl
       allow: []
@@ -250,6 +251,7 @@ configuration:
       source: client_ip
       action: reject
       status: 503
+      closedBy: annotation nginx.ingress.kubernetes.io/whitelist-source-range
     - key: ip-acl/shop/ingress:web
       type: ip-acl
       allow:

@@ -89,7 +89,7 @@ describe('trickster-gateway validate', () => {
       [/routes\.yaml:\d+: warning: HTTPRoute team\/no-service: /, ['Service team/ghost is not in']],
       [/routes\.yaml:\d+: HTTPRoute team\/no-port: /, ['port']],
       [/routes\.yaml:\d+: HTTPRoute team\/wrong-kind: /, ['InvalidKind', 'Widget']],
-      [/routes\.yaml:\d+: HTTPRoute team\/no-grant: /, ['RefNotPermitted', 'elsewhere']],
+      [/routes\.yaml:\d+: warning: HTTPRoute team\/no-grant: /, ['no ReferenceGrant in namespace elsewhere']],
       [/routes\.yaml:\d+: HTTPRoute team\/bad-path: /, ['value', '/']],
       [/routes\.yaml:\d+: HTTPRoute team\/bad-regex: /, ['UnsupportedValue', '(?>a)']],
       [/routes\.yaml:\d+: HTTPRoute team\/slip: /, ['prot', 'port']],
@@ -103,7 +103,7 @@ describe('trickster-gateway validate', () => {
       const found = lines.find((line) => location.test(line) && words.every((word) => line.includes(word)));
       expect(found, `${String(location)} ${words.join(' ')} in\n${text}`).to.be.a('string');
     }
-    expect(lines.at(-1)).to.match(/^\d+ objects, 7 problems, 3 warnings$/);
+    expect(lines.at(-1)).to.match(/^\d+ objects, 6 problems, 4 warnings$/);
   });
 
   it('is content with what is right', () => {
@@ -158,6 +158,35 @@ spec: {targetRefs: [{kind: HTTPRoute, name: a}], authentication: {basic: {usersF
     expect(validateCommand([directory]).text).to.include(
       'Gateway network/gw is not in these files, did you mean infra/gw?',
     );
+  });
+
+  it('reports a ReferenceGrant that is in the input and does not permit the reference as an error', () => {
+    const grant = `---
+apiVersion: gateway.networking.k8s.io/v1beta1
+kind: ReferenceGrant
+metadata: {name: g, namespace: elsewhere}
+spec: {from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: taem}], to: [{group: '', kind: Service}]}`;
+    const text = route('a', 'backendRefs: [{name: far, namespace: elsewhere, port: 80}]');
+    const validate = (input: string) => validateCommand(['-'], { standardInput: Buffer.from(input) });
+    expect([validate(text).exitCode, validate(text + grant).exitCode]).to.deep.equal([0, 1]);
+  });
+
+  it('says that an object with an unexpanded variable is not checked', () => {
+    const input = route('a', 'name: a').replace('  rules:', '  hostnames: ["app.${DOMAIN}"]\n  rules:');
+    const { text, exitCode } = validateCommand(['-'], { standardInput: Buffer.from(input) });
+    expect(text).to.match(/warning: HTTPRoute team\/a: spec.hostnames\[0\] is a template placeholder/);
+    expect(text).to.match(/\n1 object not checked because of placeholders, no problem, 1 warning\n$/);
+    expect(exitCode).to.equal(0);
+  });
+
+  it('reports a foreign policy for each of its targets', () => {
+    const targets = ['a', 'b'].map(
+      (name) => `{group: gateway.networking.k8s.io, kind: HTTPRoute, name: ${name}}`,
+    );
+    const policy = `---\n{apiVersion: gateway.envoyproxy.io/v1alpha1, kind: BackendTrafficPolicy, metadata: {name: p, namespace: team}, spec: {targetRefs: [${targets.join()}]}}`;
+    const input = GATEWAY + route('a', 'name: a') + route('b', 'name: b') + policy;
+    const { text } = validateCommand(['-'], { standardInput: Buffer.from(input) });
+    expect(text.match(/\S+(?= is served without it)/g)).to.deep.equal(['team/a', 'team/b']);
   });
 
   it('leaves alone what belongs to others, but for policies on objects of ours', () => {

@@ -1,3 +1,4 @@
+import type { ExchangeServices } from '../../../src/engine/pipeline/exchange/exchange-services.js';
 import type { RetryPolicy } from '../../../src/shared/ir/upstream.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import type { DownstreamStream } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
@@ -22,6 +23,7 @@ export class Client implements DownstreamStream {
   readonly received: string[] = [];
   outcome: WriteOutcome = WRITTEN;
   readonly context;
+  proxyError: string | undefined;
 
   constructor({ limit = -1, streamIdleMs = 0 }: Options = {}) {
     const settings = { maxRequestBodyBytes: limit, streamIdleTimeoutMs: streamIdleMs };
@@ -34,6 +36,7 @@ export class Client implements DownstreamStream {
 
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.received.push(`head ${head.status}`);
+    this.proxyError = head.fields.get('proxy-status')?.split('error=')[1];
     return this.sendData(chunk);
   }
 
@@ -146,6 +149,8 @@ interface Options {
   readonly choices?: readonly (number | Unavailable)[];
   readonly upstream?: undefined;
   readonly tap?: Tap;
+  readonly rule?: Partial<RuleEntry>;
+  readonly services?: Pick<ExchangeServices, 'shedder' | 'throttled'>;
 }
 
 const NO_STEPS = { requestSteps: [], responseSteps: [] };
@@ -194,6 +199,7 @@ export function exchangeBetween(options: Options = {}) {
     ...options.times,
     retry: options.retry,
     affinity: undefined,
+    ...options.rule,
   };
   const wheel = new TimerWheel(20, () => performance.now() + passedMs);
   const services = {
@@ -206,6 +212,7 @@ export function exchangeBetween(options: Options = {}) {
     },
     counters: new Float64Array(16),
     wheel,
+    ...options.services,
   };
   const request = new PlainRequestHead({
     method,

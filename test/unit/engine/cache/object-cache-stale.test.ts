@@ -94,6 +94,9 @@ describe('ObjectCache: stale responses and other methods', () => {
       harness.pass(2_000);
       expect(harness.sendRequest({}, { breaks: 'before' }).refusedWith?.status).to.equal(504);
       expect(harness.sendRequest({}, { status: 503 }).status).to.equal(503);
+      const waiting = harness.send();
+      waiting.tap?.onFailure(waiting, 503, 'no-endpoint');
+      expect(waiting).to.include({ status: 504, cause: 'revalidation-no-endpoint' });
     });
   });
 

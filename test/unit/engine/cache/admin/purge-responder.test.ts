@@ -49,8 +49,8 @@ function setUp({ isShared = false, fails = false } = {}) {
     const isTaken = responder.takes(exchange, { ...CACHING_POLICY, tagHeaders: ['x-groups'] }, ACCESS);
     await setImmediate();
     expect(exchange.ended).to.equal(isTaken);
-    const { status, body, sent } = exchange;
-    return { status, sent, result: JSON.parse(body || '{}') as unknown };
+    const { status, cause, body, sent } = exchange;
+    return { status, cause, sent, result: JSON.parse(body || '{}') as unknown };
   };
   return { send, purged, bus, messages };
 }
@@ -109,6 +109,7 @@ describe('PurgeResponder', () => {
     const { send } = setUp();
     const responses = await Promise.all(Array.from({ length: 65 }, () => send()));
     expect(responses.findIndex(({ status }) => status === 429)).to.equal(64);
+    expect(responses.at(-1)?.cause).to.equal('purge-limit');
     expect(await send()).to.include({ status: 200 });
   });
 
