@@ -40,15 +40,7 @@ export async function tailCommand(options: TailOptions, { print, warn }: TailOut
         );
       else if (!('status' in line)) warn(`${line.replica}: ${line.error}`);
       else if (!print(output === 'json' ? JSON.stringify(line) : describeEntry(line))) return;
-      else if (
-        output !== 'json' &&
-        line.cause !== undefined &&
-        isCauseId(line.cause) &&
-        !explained.has(line.cause)
-      ) {
-        explained.add(line.cause);
-        warn(`Fix for ${line.cause}: ${CAUSES[line.cause].fix}`);
-      }
+      else if (output !== 'json') explainOnce(line, explained, warn);
     }
   } catch (cause) {
     throw new OperatorError(
@@ -58,6 +50,12 @@ export async function tailCommand(options: TailOptions, { print, warn }: TailOut
     );
   }
   throw new OperatorError('ERR_ENVIRONMENT', 'The gateway ended the stream.');
+}
+
+function explainOnce({ cause = '' }: TailEntry, explained: Set<string>, warn: TailOutput['warn']): void {
+  if (!isCauseId(cause) || explained.has(cause)) return;
+  explained.add(cause);
+  warn(`Fix for ${cause}: ${CAUSES[cause].fix}`);
 }
 
 function describeEntry(entry: TailEntry & { readonly replica: string }): string {

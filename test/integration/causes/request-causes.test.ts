@@ -237,7 +237,9 @@ describe('the cause of a failed request', function () {
         listener === 'tls'
           ? requestHttps({ ...options, servername: 'secure.test', rejectUnauthorized: false })
           : request(options);
-      sent.on('error', () => done({ status: 'aborted' }));
+      sent.on('error', () => {
+        done({ status: 'aborted' });
+      });
       sent.end(body).on('response', (response) => {
         onHead?.(response);
         response.resume().on('close', () => {
@@ -250,7 +252,7 @@ describe('the cause of a failed request', function () {
 
   /** A worker learns of the tail a moment after it is opened. */
   async function untilInTail(isShown: () => boolean): Promise<void> {
-    await until(async () => (await send('absent.test', {})) && isShown(), 100, 60_000);
+    await until(() => send('absent.test', {}).then(isShown), 100, 60_000);
   }
 
   before(async () => {

@@ -214,7 +214,10 @@ function retarget(
 /** Only an implied policy may say which annotation has closed it. */
 function withoutClosedBy(spec: object): object {
   if (!('ipACL' in spec) || !isRecord(spec.ipACL)) return spec;
-  return { ...spec, ipACL: Object.fromEntries(Object.entries(spec.ipACL).filter(([name]) => name !== 'closedBy')) };
+  return {
+    ...spec,
+    ipACL: Object.fromEntries(Object.entries(spec.ipACL).filter(([name]) => name !== 'closedBy')),
+  };
 }
 
 function hostsOnFallback(ingresses: readonly ClaimedIngress[]): readonly string[] {

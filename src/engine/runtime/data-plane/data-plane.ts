@@ -74,11 +74,7 @@ export class DataPlane {
     const backends = new BackendWatch(bus);
     const watches = { backends, rules: new RuleWatch(bus) };
     this.#observer = new TrafficObserver(counters, watches, this.#tracing, new RequestTail(bus));
-    const causeLog = new CauseLog(logger);
-    this.#unwatchCauses = watchCauses((cause, peer, detail) => {
-      this.#observer.onCause(cause, peer, detail);
-      causeLog.write(cause, peer, detail);
-    });
+    this.#unwatchCauses = recordCauses(this.#observer, new CauseLog(logger));
     this.#caches = new ThreadCaches(init, () => this.#revisions.policies());
     this.adjust(options);
 
@@ -285,6 +281,14 @@ export class DataPlane {
     const delay = this.#wheel.takeDelayMs() / 1_000;
     if (delay > counters.read('delaySeconds')) counters.set('delaySeconds', delay);
   }
+}
+
+/** Returns the function that ends the recording. */
+function recordCauses(observer: TrafficObserver, log: CauseLog): () => void {
+  return watchCauses((cause, peer, detail) => {
+    observer.onCause(cause, peer, detail);
+    log.write(cause, peer, detail);
+  });
 }
 
 function workersOf({ peers = [] }: DataPlaneInit): number {
