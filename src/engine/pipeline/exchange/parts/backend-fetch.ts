@@ -41,6 +41,8 @@ const ORPHAN_CHECK_MS = 1_000;
 /** Some backends close on a half-close and go on working, so an ordinary request gets time to finish first. */
 const HALF_CLOSE_AFTER_MS = 2_000;
 
+const LARGE_BODY_BYTES = 64 * 1024;
+
 /** Passed down within one call, never kept. */
 const scratch = new BodyChunk();
 
@@ -62,6 +64,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   #search: VersionSearch | undefined = undefined;
   /** The body is too large for a retry, and is kept only because no connection has taken it yet. */
   #keepsUnsent = false;
+  /** The stream was given a large body at once. It is kept until it is sent, so that the budget covers the stream's copy. */
+  #isSendingWhole = false;
   #isRepeat = false;
   /** The attempt that outlives the exchange to keep its slot. */
   #orphan: { readonly stream: UpstreamStream; readonly timer: Pause } | undefined = undefined;
@@ -152,6 +156,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
       this,
     );
     this.stream = stream;
+    this.#isSendingWhole = body.done && body.bytes > LARGE_BODY_BYTES && stream.isSending === true;
+    if (this.#isSendingWhole) exchange.clock.allowForBody(body.bytes);
     if (this.#mayReplay(stream)) body.keepFirst();
     else body.forget();
     if (body.trailers) stream.sendTrailers(body.trailers);
@@ -182,7 +188,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (mayReplay(body, { policy: this.retryPolicy, method: request.method, reused: stream.reused }))
       return true;
     // A connection that is being opened pauses the client, which bounds the body.
-    this.#keepsUnsent = body.bytes > 0 && stream.isConnecting === true;
+    this.#keepsUnsent = body.bytes > 0 && (stream.isConnecting === true || this.#isSendingWhole);
     return this.#keepsUnsent;
   }
 
@@ -193,6 +199,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   onUpstreamDrain(): void {
+    if (this.#isSendingWhole) this.#exchange.clock.bodySent();
     this.#forgetSent();
     this.#exchange.onBodyDrain();
   }

@@ -4,6 +4,8 @@ import type { RuleEntry, StepExchange } from '../exchange.js';
 import { grpcTimeoutOf } from '../message/grpc-timeout.js';
 import { isGrpc } from '../responses/grpc-response.js';
 
+const SLOWEST_BYTES_PER_MS = 64;
+
 interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend' | 'startedAt'> {
   readonly body: { readonly done: boolean };
   readonly fetch: {
@@ -75,6 +77,17 @@ export class ExchangeClock extends Timer {
   requestSent(): void {
     this.#drain = 0;
     if (this.#head > 0) this.#head = performance.now() + this.#headMs();
+  }
+
+  /** A buffered body is written at once, so its progress cannot be seen. The wait for the head ends later until it is sent. */
+  allowForBody(bytes: number): void {
+    if (this.#head > 0) this.#head += bytes / SLOWEST_BYTES_PER_MS;
+  }
+
+  /** Ends the allowance of `allowForBody`. */
+  bodySent(): void {
+    this.requestSent();
+    this.#arm(performance.now());
   }
 
   /** Called when the backend stops accepting the request body. */
