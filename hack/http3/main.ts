@@ -143,6 +143,20 @@ try {
       assert.ok(echoed.includes(digestOf(patterned(LARGE))), String(echoed));
     }),
   );
+  await list.check('gtlsclient uploads 2 MB while a NAT keeps changing its port', async () => {
+    const relay = new LossyRelay();
+    const body = patterned(2_000_000);
+    writeFileSync(within('upload'), body);
+    try {
+      const options = ['--http-method=POST', `--data=${within('upload')}`];
+      assert.ok(
+        (await gtlsclient('/echo', options, await relay.start(https, 0, 150))).includes(digestOf(body)),
+      );
+      assert.ok(relay.ports > 10);
+    } finally {
+      relay.close();
+    }
+  });
   await list.check('gtlsclient negotiates the version, and updates its keys', async () => {
     const options = [
       '--version=0x1a2a3a4a',

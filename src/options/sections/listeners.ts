@@ -43,7 +43,7 @@ const listenerSection = section(
     udp_sessions_limit: value(integerWithin(1, 1_000_000), {
       default: 1024,
       meaning:
-        'The maximum number of [UDP sessions](../concepts/streams.md#udp) per worker, each with its own socket. At the limit, a new session evicts an idle one.',
+        'The maximum number of [UDP sessions](../concepts/streams.md#udp) per worker, each with its own socket. At the limit, a new session evicts an idle one, and is dropped if all are busy.',
     }),
     udp_idle_timeout: value(readTimeLimit, {
       default: '60s',

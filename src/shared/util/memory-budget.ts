@@ -128,8 +128,17 @@ export class MemoryBudget {
       if (isWithinFairShare(held, free)) return true;
       this.charge(account, -units);
     }
-    Atomics.add(this.#cells, HEADER + this.#row * ROW + REFUSALS + account.use, 1);
+    this.#countRefusal(account.use);
     return false;
+  }
+
+  /** For a use that stops before its share is used up. */
+  countRefusal(use: MemoryUse): void {
+    this.#countRefusal(MEMORY_USES.indexOf(use));
+  }
+
+  #countRefusal(use: number): void {
+    Atomics.add(this.#cells, HEADER + this.#row * ROW + REFUSALS + use, 1);
   }
 
   /** For {@link MemoryLease}. Negative units are returned. */

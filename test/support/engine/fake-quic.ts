@@ -55,6 +55,7 @@ export class FakeQuicConnection implements QuicConnection {
   readonly waiting: FakeQuicStream[] = [];
   readonly control = new FakeQuicStream(3);
   closeCode: number | undefined;
+  isAbandoned = false;
   wakes = 0;
 
   acceptStream(): QuicStream | undefined {
@@ -67,6 +68,10 @@ export class FakeQuicConnection implements QuicConnection {
 
   wake(): void {
     this.wakes++;
+  }
+
+  abandon(): void {
+    this.isAbandoned = true;
   }
 
   close(code: number): void {

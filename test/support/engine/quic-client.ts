@@ -1,4 +1,4 @@
-import { createSocket } from 'node:dgram';
+import { createSocket, type Socket } from 'node:dgram';
 import { DatagramQueues } from '../../../src/engine/protocols/quic/datagram-queues.js';
 import { loadQuic, NativeMemory } from '../../../src/engine/protocols/quic/library.js';
 import { OpenSslStream, OpenStreams } from '../../../src/engine/protocols/quic/openssl-stream.js';
@@ -8,7 +8,7 @@ import { loadKoffi } from '../../../src/engine/transport/load-koffi.js';
 import { OpenSslContext } from '../../../src/engine/transport/openssl/openssl-context.js';
 import { readPeerCertificate } from '../../../src/engine/transport/openssl/peer-certificate.js';
 import type { IssuedCertificate } from '../certificates.js';
-import { noteWait } from '../until.js';
+import { noteWait, once } from '../until.js';
 
 export interface QuicClientOptions {
   readonly serverName?: string;
@@ -31,9 +31,10 @@ export class QuicClient {
   readonly #queues = new DatagramQueues(this.#library);
   readonly #input = this.#queues.create();
   readonly #output = this.#queues.create();
-  readonly #socket = createSocket('udp4');
+  #socket: Socket;
   readonly #streams = new OpenStreams();
   readonly #port: number;
+  readonly #server: Buffer;
   readonly #options: QuicClientOptions;
   readonly #connect = bind('int SSL_connect(uintptr_t)');
   readonly #timer: NodeJS.Timeout;
@@ -57,12 +58,8 @@ export class QuicClient {
     if (options.serverName !== undefined)
       bind('long SSL_ctrl(uintptr_t, int, long, const char *)')(ssl, SET_SERVER_NAME, 0, options.serverName);
     if (options.certificate) this.#show(options.certificate);
-    this.#socket.bind(0, options.localAddress ?? '127.0.0.1');
-    this.#socket.on('message', (datagram) => {
-      if (this.#ssl === 0 || options.loses?.(datagram, true)) return;
-      this.#queues.put(this.#input, datagram, address);
-      this.#pump();
-    });
+    this.#server = address;
+    this.#socket = this.#bind(options.localAddress);
     this.#timer = setInterval(() => {
       this.#pump();
     }, POLL_MS);
@@ -82,6 +79,15 @@ export class QuicClient {
 
   get serverSubject(): string | undefined {
     return readPeerCertificate(this.#library.openssl, this.#ssl)?.subject;
+  }
+
+  /** Goes on from a new port, as behind a NAT that has forgotten the client. Resolves with that port. */
+  async rebind(localAddress?: string): Promise<number> {
+    const socket = this.#bind(localAddress);
+    await once(socket, 'listening');
+    this.#socket.close();
+    this.#socket = socket;
+    return socket.address().port;
   }
 
   /** Undefined while the server allows no more. */
@@ -121,6 +127,14 @@ export class QuicClient {
     this.#library.openssl.c.SSL_free(this.#ssl);
     this.#ssl = 0;
     setTimeout(() => this.#socket.close(), POLL_MS);
+  }
+
+  #bind(localAddress = '127.0.0.1'): Socket {
+    return createSocket('udp4', (datagram) => {
+      if (this.#ssl === 0 || this.#options.loses?.(datagram, true)) return;
+      this.#queues.put(this.#input, datagram, this.#server);
+      this.#pump();
+    }).bind(0, localAddress);
   }
 
   #show({ certificate, privateKey }: IssuedCertificate): void {

@@ -97,6 +97,7 @@ export function toCertificate(key: string, issued: IssuedCertificate): Certifica
 export class StreamFixture {
   readonly dataPlane: DataPlane;
   readonly counters = new TrafficCounters();
+  readonly bus = new BusNode();
   readonly #rows = new Map<string, number>();
   #serving: ProxyConfiguration = EMPTY_CONFIGURATION;
   #revision = 0;
@@ -108,7 +109,7 @@ export class StreamFixture {
       options: STREAM_OPTIONS,
       counters: this.counters,
       logger: createLogger('silent'),
-      bus: new BusNode(),
+      bus: this.bus,
     });
   }
 

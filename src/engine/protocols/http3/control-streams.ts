@@ -13,7 +13,7 @@ import {
 } from './frames.js';
 
 const STREAM = { control: 0, push: 1, encoder: 2, decoder: 3 } as const;
-/** Over the life of a connection. A client needs three, and may add some of reserved types. */
+/** Open at once. A client needs three, and may add some of reserved types, which are closed when their type is known. */
 const MAX_STREAMS = 16;
 const MAX_FRAME_BYTES = 4096;
 /** The only encoder instruction that fits a table of capacity 0 (RFC 9204 section 4.3.1). */
@@ -33,7 +33,6 @@ export class ControlStreams implements FrameSink {
   readonly #open = new Set<Incoming>();
   readonly #types = new Set<number>();
   readonly #frames = new FrameReader(this);
-  #count = 0;
   #hasSettings = false;
 
   /** @param fail ends the connection with this error. */
@@ -42,7 +41,8 @@ export class ControlStreams implements FrameSink {
   }
 
   add(stream: QuicStream): void {
-    if (++this.#count > MAX_STREAMS) this.#fail(ERROR.excessiveLoad);
+    if (this.#open.size >= MAX_STREAMS) this.read();
+    if (this.#open.size >= MAX_STREAMS) this.#fail(ERROR.excessiveLoad);
     else this.#open.add({ stream, typeBytes: [], type: undefined });
   }
 

@@ -3,6 +3,8 @@
  *
  * In: the streams of a QUIC connection. Out: exchanges. Requests are checked by the rules of HTTP/2, which are the same.
  */
+import type { CauseId } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import { MAX_HEADER_LENGTH } from '../http2/header-assembler.js';
@@ -13,10 +15,18 @@ import { decodeSection } from './qpack/section-decoder.js';
 import type { Section } from './request-input.js';
 import { Http3RequestStream, type RequestHost } from './request-stream.js';
 
-/** Cancelled and invalid requests that a client may be ahead of its completed ones (CVE-2023-44487). */
+/**
+ * Streams without a complete response that a client may be ahead of those with one (CVE-2023-44487). Beyond that, its new
+ * streams wait until time has refilled the budget, and its open ones go on.
+ */
 export const MAX_WASTED_REQUESTS = 1000;
+const WASTED_PER_MS = 0.1;
 /** Time after GOAWAY and the last response, for the client to read them and close the connection itself. */
 const LINGER_MS = 500;
+/** The same, while a client that may still be reading has not acknowledged GOAWAY. */
+const GOAWAY_MS = 3_000;
+/** How slowly, and for how long, a client may read the responses that it has acknowledged. */
+const SLOW_READER = { bytesPerMs: 16, maxMs: 60_000 };
 const REMEMBERED_BYTES = 1024;
 const MAX_FIELD_SECTION_SIZE = 6;
 const ENABLE_CONNECT_PROTOCOL = 8;
@@ -41,7 +51,15 @@ export class Http3Connection implements QuicHandler, RequestHost {
   #isClosed = false;
   #isAdvancing = false;
   #current: Http3RequestStream | undefined = undefined;
-  #idleSince: number | undefined = undefined;
+  /** Why the gateway has closed the connection. */
+  #cause: CauseId | undefined = undefined;
+  #clockAt: number | undefined = undefined;
+  /** The first tick without requests, since the last one or since GOAWAY. */
+  #emptySince: number | undefined = undefined;
+  /** The bytes of the responses that were completed since the last tick. */
+  #deliveredBytes = 0;
+  /** When a slow reader has read all completed responses. */
+  #readBy = 0;
   #last: { readonly bytes: Buffer; readonly section: Section } | undefined = undefined;
 
   constructor(quic: QuicConnection, context: DownstreamContext, runner: ExchangeRunner) {
@@ -50,6 +68,14 @@ export class Http3Connection implements QuicHandler, RequestHost {
     this.#quic = quic;
     this.#control = quic.openUnidirectional();
     if (this.#control?.write(PREFACE, false) !== PREFACE.length) this.fail(ERROR.general);
+  }
+
+  get idleSince(): number | undefined {
+    return this.#requests.size > 0 ? undefined : Math.max(this.#emptySince ?? Infinity, this.#readBy);
+  }
+
+  get isDraining(): boolean {
+    return this.#isDraining;
   }
 
   onActivity(): void {
@@ -64,30 +90,37 @@ export class Http3Connection implements QuicHandler, RequestHost {
   onClock(now: number): void {
     for (const request of this.#requests) request.onClock(now);
     if (this.#control?.isStopped) this.fail(ERROR.closedCriticalStream);
+    this.#refill(now);
+    if (this.#deliveredBytes > 0) {
+      const readMs = this.#deliveredBytes / SLOW_READER.bytesPerMs;
+      this.#readBy = Math.min(Math.max(this.#readBy, now) + readMs, now + SLOW_READER.maxMs);
+      this.#deliveredBytes = 0;
+    }
     if (this.#requests.size > 0) return;
-    const idleMs = now - (this.#idleSince ??= now);
+    const idleMs = now - (this.#emptySince ??= now);
     const { keepAliveTimeoutMs } = this.context.settings;
-    if (this.#isDraining && idleMs >= LINGER_MS) this.fail(ERROR.none);
-    else if (keepAliveTimeoutMs > 0 && idleMs >= keepAliveTimeoutMs) this.drain();
+    if (this.#isDraining) this.#endAfterLingering(idleMs, now);
+    else if (keepAliveTimeoutMs > 0 && idleMs >= keepAliveTimeoutMs) this.drain('http3-keep-alive-timeout');
   }
 
   /** RFC 9114 section 5.2: requests that were accepted are served, and the client may repeat later ones elsewhere. */
-  drain(): void {
+  drain(cause: CauseId = 'http3-drained'): void {
     if (this.#isDraining) return;
+    reportCause(cause, this.context);
     this.#acceptStreams();
     this.#isDraining = true;
-    this.#idleSince = undefined;
+    this.#emptySince = undefined;
     this.#control?.write(frame(GOAWAY, varints(this.#nextRequestId)), false);
     this.#quic.wake();
   }
 
   onOverload(): void {
-    this.fail(ERROR.excessiveLoad);
+    this.#close(ERROR.excessiveLoad, 'quic-memory-budget');
   }
 
   onClose(): void {
     this.#isClosed = true;
-    for (const request of this.#requests) request.onConnectionLost();
+    for (const request of this.#requests) request.onConnectionLost(this.#cause);
   }
 
   /** Clients repeat themselves, and without a dynamic table equal bytes mean the same. */
@@ -104,14 +137,36 @@ export class Http3Connection implements QuicHandler, RequestHost {
   }
 
   fail(code: number): void {
-    this.#isClosed = true;
-    this.#quic.close(code);
+    const cause = code === ERROR.excessiveLoad ? 'http3-control-flood' : 'http3-protocol-error';
+    this.#close(code, cause, `error 0x${code.toString(16)}`);
   }
 
   forget(request: Http3RequestStream, isWasted: boolean): void {
     this.#requests.delete(request);
     this.#count(isWasted);
+    if (!isWasted) this.#deliveredBytes += request.responseBytes;
     this.wake(request);
+  }
+
+  #close(code: number, cause: CauseId, detail?: string): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#cause = cause;
+    reportCause(cause, this.context, detail);
+    this.#quic.close(code);
+  }
+
+  /**
+   * An acknowledgement does not mean that the application has read the bytes, and on CONNECTION_CLOSE quic-go discards
+   * what is unread. So a client that may still be reading is not told. GOAWAY keeps it from sending further requests.
+   */
+  #endAfterLingering(idleMs: number, now: number): void {
+    const mayBeReading = now < this.#readBy;
+    const hasGoAway = this.#control?.unacknowledged === 0;
+    if (this.#isClosed || idleMs < (mayBeReading && !hasGoAway ? GOAWAY_MS : LINGER_MS)) return;
+    this.#isClosed = true;
+    if (mayBeReading && hasGoAway) this.#quic.abandon();
+    else this.#quic.close(ERROR.none);
   }
 
   #advance(request: Http3RequestStream): void {
@@ -120,17 +175,32 @@ export class Http3Connection implements QuicHandler, RequestHost {
   }
 
   #count(isWasted: boolean): void {
+    const wasDelaying = this.#wasted >= MAX_WASTED_REQUESTS;
     this.#wasted = Math.max(this.#wasted + (isWasted ? 1 : -1), 0);
-    if (this.#wasted > MAX_WASTED_REQUESTS) this.fail(ERROR.excessiveLoad);
+    if (!wasDelaying && this.#wasted >= MAX_WASTED_REQUESTS && !this.#isClosed)
+      reportCause('http3-reset-flood', this.context);
   }
 
-  /** Streams beyond the limit wait in the transport, which gives the client no credit for more. */
+  #refill(now: number): void {
+    if (this.#wasted >= MAX_WASTED_REQUESTS) this.#quic.wake();
+    this.#wasted = Math.max(this.#wasted - (now - (this.#clockAt ?? now)) * WASTED_PER_MS, 0);
+    this.#clockAt = now;
+  }
+
+  /** Streams beyond the limits wait in the transport, which gives the client no credit for more. */
   #acceptStreams(): void {
-    while (!this.#isClosed && this.#requests.size < this.context.settings.maxConcurrentStreams) {
+    const { maxConcurrentStreams } = this.context.settings;
+    while (
+      !this.#isClosed &&
+      this.#requests.size < maxConcurrentStreams &&
+      this.#wasted < MAX_WASTED_REQUESTS
+    ) {
       const stream = this.#quic.acceptStream();
       if (!stream) return;
-      if (stream.id % 4 !== 0) this.#peerStreams.add(stream);
-      else if (this.#isDraining && stream.id >= this.#nextRequestId) this.#reject(stream);
+      if (stream.id % 4 !== 0) {
+        this.#peerStreams.add(stream);
+        this.#count(true);
+      } else if (this.#isDraining && stream.id >= this.#nextRequestId) this.#reject(stream);
       else this.#open(stream);
     }
   }
@@ -139,13 +209,14 @@ export class Http3Connection implements QuicHandler, RequestHost {
     const request = new Http3RequestStream(this, stream);
     this.#requests.add(request);
     this.#nextRequestId = Math.max(this.#nextRequestId, stream.id + 4);
-    this.#idleSince = undefined;
+    this.#emptySince = undefined;
     this.#advance(request);
   }
 
   #reject(stream: QuicStream): void {
     stream.reset(ERROR.requestRejected);
     stream.release();
+    reportCause('http3-request-rejected', this.context);
     this.#count(true);
   }
 }

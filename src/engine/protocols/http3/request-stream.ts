@@ -1,5 +1,6 @@
-import { statusOfCause } from '../../../shared/causes/causes.js';
+import { type CauseId, CAUSES, statusOfCause } from '../../../shared/causes/causes.js';
 import type { RequestFault } from '../../../shared/causes/message-causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
@@ -88,6 +89,10 @@ export class Http3RequestStream implements DownstreamStream {
 
   // — what the connection calls —
 
+  get responseBytes(): number {
+    return this.#output.written;
+  }
+
   advance(): void {
     const output = this.#output;
     this.#discardUpload();
@@ -113,15 +118,13 @@ export class Http3RequestStream implements DownstreamStream {
     if (hasHead && (acknowledged === written || acknowledged > this.#acknowledged)) this.#progressAt = now;
     this.#acknowledged = acknowledged;
     const limit = hasHead ? WRITE_TIMEOUT_MS : this.context.settings.readHeaderTimeoutMs;
-    if (limit > 0 && now - (this.#progressAt ??= now) > limit)
-      this.#lose(
-        hasHead ? ERROR.requestCancelled : ERROR.requestIncomplete,
-        'the client does not read the response',
-      );
+    if (limit === 0 || now - (this.#progressAt ??= now) <= limit) return;
+    if (hasHead) this.#reset(ERROR.requestCancelled, 'http3-write-timeout');
+    else this.#reset(ERROR.requestIncomplete, 'http3-header-timeout');
   }
 
-  onConnectionLost(): void {
-    this.#lose(ERROR.none, 'the connection was closed');
+  onConnectionLost(cause: CauseId | undefined): void {
+    this.#lose(ERROR.none, cause ? CAUSES[cause].text : 'the connection was closed', cause);
   }
 
   // — what the exchange calls —
@@ -237,6 +240,7 @@ export class Http3RequestStream implements DownstreamStream {
 
   #limitLingering(now: number): void {
     if (!this.#isLingering() || now - (this.#quietSince ??= now) <= LINGER_TIMEOUT_MS) return;
+    reportCause('http3-linger-timeout', this.context);
     this.#isFinished = true;
     this.#host.wake(this);
   }
@@ -276,17 +280,16 @@ export class Http3RequestStream implements DownstreamStream {
       this.#isInputOver = true;
       this.#host.fail(error);
     } else if (isRefused) {
-      this.#lose(head ? ERROR.excessiveLoad : ERROR.requestRejected, 'the memory budget is used up');
+      this.#reset(head ? ERROR.excessiveLoad : ERROR.requestRejected, 'http3-header-memory');
     } else if (!head) {
-      if (this.#isFinished) this.#lose(ERROR.requestIncomplete, 'no request');
+      if (this.#isFinished) this.#reset(ERROR.requestIncomplete, 'http3-incomplete-request');
     } else if (this.#request) this.#onBody(this.#request, body);
     else this.#open(head, body);
   }
 
   #onBody(request: RequestTemplate, body: BodyChunk): void {
     const { trailers } = this.#input;
-    if (!this.#hasPromisedLength(request))
-      this.#lose(ERROR.message, 'the body does not match content-length');
+    if (!this.#hasPromisedLength(request)) this.#reset(ERROR.message, 'http3-incomplete-request');
     else if (body.length > 0 || body.last) this.#deliver(body);
     else if (trailers && (this.#isFinished || trailers.tooLarge)) this.#deliverTrailers(trailers);
   }
@@ -310,7 +313,7 @@ export class Http3RequestStream implements DownstreamStream {
   #deliverTrailers({ malformed, tooLarge, fields }: Section): void {
     const kept = malformed || tooLarge ? undefined : readTrailers(fields);
     this.#isInputOver = true;
-    if (!kept) this.#lose(ERROR.message, 'malformed trailers');
+    if (!kept) this.#reset(ERROR.message, 'http3-incomplete-request');
     else if (kept.length > 0) this.#exchange?.onRequestTrailers(new FieldList(kept));
     else this.#deliver(chunk.clear(true));
   }
@@ -378,11 +381,17 @@ export class Http3RequestStream implements DownstreamStream {
     return !this.#wantsInput() && !this.#isLingering() && this.#stream.unacknowledged === 0;
   }
 
-  #lose(code: number, detail: string): void {
+  /** Ends the stream on the gateway's own initiative. */
+  #reset(code: number, cause: CauseId): void {
+    if (!this.#isGone) reportCause(cause, this.context);
+    this.#lose(code, CAUSES[cause].text, cause);
+  }
+
+  #lose(code: number, detail: string, cause?: CauseId): void {
     if (this.#isGone) return;
     this.#stream.reset(code);
     this.#close(true);
-    this.#exchange?.onRequestAbort(detail);
+    this.#exchange?.onRequestAbort(detail, cause);
   }
 
   #close(isWasted: boolean): void {

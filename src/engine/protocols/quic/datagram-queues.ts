@@ -5,7 +5,7 @@ import { copyBytes } from '../../transport/copy-bytes.js';
 /** OpenSSL sends no larger datagram: it does not probe the path. Also the least size of a client's first one. */
 export const DATAGRAM_BYTES = 1200;
 /** OpenSSL reads no larger datagram. */
-const MAX_RECEIVED_BYTES = 1500;
+export const MAX_RECEIVED_BYTES = 1500;
 /** Datagrams taken out with one call. Together they fit into one UDP send with segmentation. */
 const BATCH = 48;
 /** `BIO_MSG`, in 64-bit words. */

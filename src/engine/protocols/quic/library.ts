@@ -34,6 +34,7 @@ const PROTOTYPES = {
   SSL_set_incoming_stream_policy: 'int SSL_set_incoming_stream_policy(uintptr_t, int, uint64_t)',
   SSL_set_value_uint: 'int SSL_set_value_uint(uintptr_t, uint32_t, uint32_t, uint64_t)',
   SSL_get_value_uint: 'int SSL_get_value_uint(uintptr_t, uint32_t, uint32_t, uintptr_t)',
+  SSL_set_msg_callback: 'void SSL_set_msg_callback(uintptr_t, uintptr_t)',
   SSL_is_init_finished: 'int SSL_is_init_finished(uintptr_t)',
   SSL_get_conn_close_info: 'int SSL_get_conn_close_info(uintptr_t, uintptr_t, size_t)',
   SSL_shutdown_ex: 'int SSL_shutdown_ex(uintptr_t, uint64_t, uintptr_t, size_t)',

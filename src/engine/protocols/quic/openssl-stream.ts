@@ -1,13 +1,16 @@
 import type { QuicLibrary } from './library.js';
-import { quicLease } from './quic-memory.js';
+import { MARK, quicLease, roomBelow } from './quic-memory.js';
 import { BROKEN, FINISHED, NOTHING_YET, type QuicStream } from './quic.js';
+import { ReceiveAccount } from './receive-account.js';
 
 /** Most bytes of a stream that may be unacknowledged. */
 const MAX_SEND_BYTES = 1024 * 1024;
-/** The same for all streams of a connection together. */
+/** The streams of a connection that have unacknowledged bytes share this equally. */
 const MAX_CONNECTION_BYTES = 4 * 1024 * 1024;
 /** What a stream may have unacknowledged whatever the others have. */
 const MIN_SEND_BYTES = 16 * 1024;
+/** A send buffer grows to at most this part of the room that is left, so that buffers get smaller before memory runs out. */
+const SHARE_OF_ROOM = 1 / 64;
 
 const SET_MODE = 33;
 const PARTIAL_WRITES = 1;
@@ -21,8 +24,8 @@ const discarded = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** The streams of one connection, which must be freed before it. */
 export class OpenStreams extends Set<OpenSslStream> {
-  /** The size of their send buffers together. */
-  sendBytes = 0;
+  /** How many had unacknowledged bytes when they were last looked at. */
+  sending = 0;
   readonly received = new ReceiveAccount();
 }
 
@@ -35,6 +38,7 @@ export class OpenSslStream implements QuicStream {
   readonly #memory = quicLease();
   #ssl: number;
   #hasWritten = false;
+  #isSending = false;
   #isFinished = false;
 
   constructor(library: QuicLibrary, ssl: number, open: OpenStreams) {
@@ -55,7 +59,10 @@ export class OpenSslStream implements QuicStream {
   get unacknowledged(): number {
     const { q, scratch } = this.#library;
     if (this.#ssl === 0 || !this.#hasWritten) return 0;
-    return q.SSL_get_value_uint(this.#ssl, 0, WRITE_BUFFER_USED, scratch.address) === 1 ? scratch.get(0) : 0;
+    const used =
+      q.SSL_get_value_uint(this.#ssl, 0, WRITE_BUFFER_USED, scratch.address) === 1 ? scratch.get(0) : 0;
+    this.#setSending(used > 0);
+    return used;
   }
 
   /** Bytes that `read` would return now. */
@@ -94,7 +101,7 @@ export class OpenSslStream implements QuicStream {
     const taken = q.SSL_write_ex2(ssl, bytes, length, flags, scratch.address) === 1 ? scratch.get(0) : 0;
     // OpenSSL takes no more than the peer's flow control allows.
     this.#memory.shrink(this.#memory.bytes - Math.max(held, used + taken));
-    this.#open.sendBytes += this.#memory.bytes - held;
+    this.#setSending(used + taken > 0);
     return taken > 0 || openssl.c.SSL_get_error(ssl, 0) === ERROR.wantsWrite ? taken : this.#broken();
   }
 
@@ -113,7 +120,7 @@ export class OpenSslStream implements QuicStream {
   free(): void {
     this.#library.openssl.c.SSL_free(this.#ssl);
     this.#ssl = 0;
-    this.#open.sendBytes -= this.#memory.bytes;
+    this.#setSending(false);
     this.#memory.release();
     this.#open.delete(this);
   }
@@ -124,91 +131,28 @@ export class OpenSslStream implements QuicStream {
     if (!this.#isFinished) this.#open.received.onAbandoned();
   }
 
-  /** Returns how large the send buffer may be. */
-  #reserve(bytes: number): number {
+  /** Returns how many bytes may be unacknowledged, of those that are wanted. */
+  #reserve(wanted: number): number {
     const memory = this.#memory;
-    memory.force(Math.max(Math.min(bytes, MIN_SEND_BYTES) - memory.bytes, 0));
-    let more = Math.min(bytes, MAX_SEND_BYTES) - memory.bytes;
-    if (more <= 0) return memory.bytes;
-    more = Math.min(more, MAX_CONNECTION_BYTES - this.#open.sendBytes);
-    if (more > 0) memory.grow(more);
-    return memory.bytes;
+    const share = Math.floor(MAX_CONNECTION_BYTES / (this.#open.sending + Number(!this.#isSending)));
+    let bytes = Math.min(wanted, Math.max(share, MIN_SEND_BYTES), MAX_SEND_BYTES);
+    if (bytes > Math.max(memory.bytes, MIN_SEND_BYTES)) {
+      const affordable = Math.floor(roomBelow(MARK.growth) * SHARE_OF_ROOM);
+      bytes = Math.min(bytes, Math.max(affordable, memory.bytes, MIN_SEND_BYTES));
+    }
+    memory.force(Math.max(bytes - memory.bytes, 0));
+    return bytes;
+  }
+
+  #setSending(isSending: boolean): void {
+    if (isSending === this.#isSending) return;
+    this.#isSending = isSending;
+    this.#open.sending += isSending ? 1 : -1;
   }
 
   /** Node shares the thread's error queue, so it is left empty. */
   #broken(): typeof BROKEN {
     this.#library.openssl.c.ERR_clear_error();
     return BROKEN;
-  }
-}
-
-/** OpenSSL's receive window for a connection. It cannot be configured. */
-const INITIAL_WINDOW_BYTES = 768 * 1024;
-const MAX_WINDOW_BYTES = 20 * INITIAL_WINDOW_BYTES;
-/** The window at most doubles each time a quarter of it has been read. */
-const WINDOW_GROWTH = 4;
-/** More than the headers and acknowledgements in a typical datagram. */
-const DATAGRAM_OVERHEAD_BYTES = 64;
-/** OpenSSL keeps unread data in the buffers of whole packets. */
-const MEMORY_PER_BYTE = 1.5;
-/** Covered by what every connection is charged. */
-const FREE_BYTES = 48 * 1024;
-const MEASURE_EVERY_BYTES = 64 * 1024;
-/** A connection stalls once it has lost three quarters of its window. */
-const MAX_LOST_BYTES = INITIAL_WINDOW_BYTES / 3;
-
-/**
- * Charges the memory budget for what one connection has received and not read.
- *
- * OpenSSL reports only the bytes that are ready to be read. Data behind a gap, or on a stream that is not accepted yet, is
- * estimated from the datagrams. OpenSSL keeps its packet buffers until the connection ends, so the charge never falls.
- */
-class ReceiveAccount {
-  readonly #memory = quicLease();
-  #arrived = 0;
-  #read = 0;
-  #unread = 0;
-  #measuredAt = 0;
-  #hasAbandoned = false;
-
-  /**
-   * OpenSSL never returns the flow control credit for data that was not read from an abandoned stream. True if so much
-   * may be lost that the client should move to a new connection.
-   */
-  get mayStall(): boolean {
-    return this.#hasAbandoned && this.#arrived - this.#read > MAX_LOST_BYTES;
-  }
-
-  onDatagram(length: number): void {
-    this.#arrived += length;
-    this.#unread += Math.max(length - DATAGRAM_OVERHEAD_BYTES, 0);
-  }
-
-  onRead(length: number): void {
-    this.#read += length;
-    this.#unread = Math.max(this.#unread - length, 0);
-  }
-
-  /** A stream was released before the end of its input. */
-  onAbandoned(): void {
-    this.#hasAbandoned = true;
-  }
-
-  /** Returns false if the budget has no room for the unread data. */
-  charge(streams: Iterable<{ readonly readable: number }>): boolean {
-    if (this.#arrived - this.#measuredAt >= MEASURE_EVERY_BYTES) {
-      this.#measuredAt = this.#arrived;
-      let readable = 0;
-      for (const stream of streams) readable += stream.readable;
-      this.#unread = Math.max(this.#unread, readable);
-    }
-    const window = Math.min(INITIAL_WINDOW_BYTES + WINDOW_GROWTH * this.#read, MAX_WINDOW_BYTES);
-    this.#unread = Math.min(this.#unread, window);
-    const more = Math.ceil((this.#unread - FREE_BYTES) * MEMORY_PER_BYTE) - this.#memory.bytes;
-    return more <= 0 || this.#memory.grow(more);
-  }
-
-  release(): void {
-    this.#memory.release();
   }
 }

@@ -1,5 +1,7 @@
 import { randomInt } from 'node:crypto';
-import type { MemoryLease } from '../../../shared/util/memory-budget.js';
+import type { CauseId } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
+import { memoryBudget } from '../../../shared/util/memory-budget.js';
 import type {
   DatagramHandler,
   DatagramPeer,
@@ -8,13 +10,15 @@ import type {
 import { decodeAddress, encodeAddress } from '../../transport/epoll/socket-addresses.js';
 import { loadSystemCalls } from '../../transport/epoll/system-calls.js';
 import type { Transport } from '../../transport/transport.js';
-import { DATAGRAM_BYTES, DatagramQueues } from './datagram-queues.js';
+import { DATAGRAM_BYTES, DatagramQueues, MAX_RECEIVED_BYTES } from './datagram-queues.js';
+import { evictIdle, evictUnread } from './give-way.js';
 import { loadHandshakes, type QuicTls } from './handshakes.js';
 import { loadQuic } from './library.js';
-import type { OpenSslConnection } from './openssl-connection.js';
+import { CONNECTION_BYTES, type OpenSslConnection } from './openssl-connection.js';
+import { announcedIdOf, destinationIdOf, hasToken, mayOpenConnection } from './packet-headers.js';
 import type { QuicHandler } from './quic.js';
 import { Shard, type ShardHost } from './shard.js';
-import { quicLease } from './quic-memory.js';
+import { MARK, roomBelow } from './quic-memory.js';
 
 const SHARDS = 64;
 /** With this many unfinished handshakes, new clients must validate their address first. */
@@ -22,9 +26,12 @@ export const VALIDATE_FROM = 32;
 const VALIDATE_FOR_MS = 5_000;
 const MAX_HANDSHAKES = 512;
 const MAX_CONNECTIONS = 4096;
-/** What OpenSSL holds for a connection, without its streams. */
-const CONNECTION_BYTES = 128 * 1024;
-const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** With more connections, idle ones are closed. */
+const EVICT_FROM = 3584;
+/** Browsers and quic-go give up after this time themselves. */
+const HANDSHAKE_MS = 10_000;
+/** The user may have to select a certificate. */
+const CLIENT_CERTIFICATE_HANDSHAKE_MS = 60_000;
 const RECEIVE_QUEUE_BYTES = 4 * 1024 * 1024;
 const CLOCK_MS = 500;
 /** Application error codes are the protocol's. This one only ends connections that it never saw, or that failed in it. */
@@ -32,12 +39,18 @@ const NO_CODE = 0;
 
 /** What is served on an endpoint. `T` is what a server name selects. */
 export interface QuicService<T extends QuicTls> {
+  /** `Listener.key`. */
+  readonly listener: string;
   readonly alpn: readonly string[];
+  /** If it is longer than the time for a handshake, it replaces that. */
+  readonly readHeaderTimeoutMs: number;
   /** Whether there is room for another connection. */
   admits(): boolean;
   /** Returns undefined to refuse the handshake. */
   select(serverName: string): T | undefined;
   serve(connection: OpenSslConnection, peer: DatagramPeer, selected: T): QuicHandler;
+  /** A datagram of an unknown connection, which another worker may have. It is valid during the call. */
+  onStray(datagram: Buffer, from: DatagramPeer): void;
   onOpened(): void;
   onRefused(): void;
   onClosed(wasSecure: boolean): void;
@@ -46,21 +59,28 @@ export interface QuicService<T extends QuicTls> {
 
 /** A client address with at least one connection. */
 interface Client {
+  /** Where the handshakes came from. OpenSSL knows only this address, encoded as `address`. */
   readonly peer: DatagramPeer;
   readonly address: Buffer;
+  /** It has another port than `peer` after a NAT has changed that. */
+  replyTo: DatagramPeer;
   readonly shard: Shard;
-  readonly connections: Set<OpenSslConnection>;
+  readonly connections: Set<Accepted>;
 }
 
 interface Accepted {
+  readonly connection: OpenSslConnection;
   readonly client: Client;
   readonly ssl: number;
-  readonly memory: MemoryLease;
+  /** Its connection ID, from our first packet on. */
+  id: number | undefined;
+  /** Its datagrams come through another worker. That way is slow, so the client is soon asked to reconnect. */
+  isPassed: boolean;
 }
 
 /**
- * The QUIC server on one UDP socket. Connections are found by the client's address: OpenSSL does not support migration, and
- * the kernel selects the worker by that address as well.
+ * The QUIC server on one UDP socket. Handshakes are found by the client's address, and later packets by their connection ID.
+ * OpenSSL does not support migration, so the endpoint itself follows a client whose port has changed.
  */
 export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHost {
   readonly library = loadQuic();
@@ -77,6 +97,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   readonly #shards = new Map<number, Shard>();
   readonly #clients = new Map<string, Client>();
   readonly #connections = new Map<OpenSslConnection, Accepted>();
+  readonly #byId = new Map<number, Accepted>();
   /** By connection object, from the ClientHello on. */
   readonly #selected = new Map<number, T>();
   #recent: Client | undefined;
@@ -119,10 +140,21 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   }
 
   onDatagram(datagram: Buffer, from: DatagramPeer): void {
+    const isLong = mayOpenConnection(datagram);
+    if (!isLong && this.#deliver(datagram, from)) return;
     const client = this.#find(from);
-    if (mayOpenConnection(datagram)) this.#onInitial(datagram, from, client);
-    else client?.shard.receive(datagram, client.address);
-    if (client) for (const connection of client.connections) connection.onDatagram(datagram.length);
+    if (isLong) this.#onInitial(datagram, from, client);
+    else {
+      client?.shard.receive(datagram, client.address);
+      if (datagram.length <= MAX_RECEIVED_BYTES) this.#service.onStray(datagram, from);
+    }
+    if (client) for (const { connection } of client.connections) connection.onDatagram(datagram.length);
+  }
+
+  /** For a datagram that another worker has received. */
+  onPassedDatagram(datagram: Buffer, from: DatagramPeer): void {
+    const accepted = this.#deliver(datagram, from);
+    if (accepted && isSamePeer(accepted.client.replyTo, from)) accepted.isPassed = true;
   }
 
   onFault(fault: unknown): void {
@@ -137,8 +169,10 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
 
   readonly send = (bytes: Buffer, size: number, address: Buffer): void => {
     const decoded = decodeAddress(this.#system, address);
+    const client = this.#find(decoded);
+    if (client && mayOpenConnection(bytes)) this.#learnId(client, announcedIdOf(bytes));
     // The socket remembers the encoded form of a peer by its identity.
-    const peer = this.#find(decoded)?.peer ?? decoded;
+    const peer = client?.replyTo ?? decoded;
     if (bytes.length === size) this.#socket.sendTo(bytes, peer);
     else if (!this.#socket.sendSegments?.(bytes, size, peer))
       for (let at = 0; at < bytes.length; at += size)
@@ -148,21 +182,23 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   serve(connection: OpenSslConnection): void {
     try {
       if (!connection.handler && connection.isSecure) this.#onSecure(connection);
-      if (connection.handler) connection.serve(connection.handler);
+      const hasGrown = connection.handler !== undefined && connection.serve(connection.handler);
+      if (hasGrown && roomBelow(MARK.unread) < 0) evictUnread(this.#connections.keys(), performance.now());
     } catch (error) {
       this.onFault(error);
-      connection.close(NO_CODE);
+      this.#close(connection, 'quic-internal-error');
     }
   }
 
   forget(connection: OpenSslConnection): void {
     const accepted = this.#connections.get(connection);
     if (!accepted) return;
-    const { client, ssl, memory } = accepted;
+    const { client, ssl, id } = accepted;
+    if (connection.failure) this.#report(connection.failure, client.peer);
     this.#connections.delete(connection);
     this.#selected.delete(ssl);
-    memory.release();
-    client.connections.delete(connection);
+    if (id !== undefined) this.#byId.delete(id);
+    client.connections.delete(accepted);
     this.#recent = undefined;
     if (client.connections.size === 0) this.#clients.delete(keyOf(client.peer));
     if (!connection.handler) this.#unfinished--;
@@ -174,33 +210,57 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     }
   }
 
+  /** Passes a datagram with a short header to its connection, and returns that. */
+  #deliver(datagram: Buffer, from: DatagramPeer): Accepted | undefined {
+    const accepted = this.#byId.get(destinationIdOf(datagram) ?? -1);
+    if (!accepted) return undefined;
+    const { client, connection, ssl } = accepted;
+    if (from.address !== client.peer.address) {
+      // RFC 9000 section 9: the new path would have to be validated, which OpenSSL cannot do, and closing is not allowed.
+      this.#report('quic-address-changed', client.peer);
+      return accepted;
+    }
+    if (from.port === client.replyTo.port) client.shard.receive(datagram, client.address);
+    else if (client.shard.receiveChecked(datagram, client.address, ssl)) client.replyTo = from;
+    else return accepted;
+    connection.onDatagram(datagram.length);
+    return accepted;
+  }
+
+  #learnId(client: Client, id: number | undefined): void {
+    if (id === undefined || this.#byId.has(id)) return;
+    const accepted = [...client.connections].findLast((each) => each.id === undefined);
+    if (!accepted) return;
+    accepted.id = id;
+    this.#byId.set(id, accepted);
+  }
+
   /** Datagrams come and go in bursts of one client. */
   #find(peer: DatagramPeer): Client | undefined {
     const recent = this.#recent;
-    if (recent?.peer.port === peer.port && recent.peer.address === peer.address) return recent;
+    if (recent && isSamePeer(recent.peer, peer)) return recent;
     return (this.#recent = this.#clients.get(keyOf(peer)));
   }
 
   #onInitial(datagram: Buffer, peer: DatagramPeer, known: Client | undefined): void {
     // RFC 9000 section 14.1: a smaller one opens nothing, and might cause a response larger than itself.
     if (!known && (datagram.length < DATAGRAM_BYTES || !this.isAccepting)) return;
-    if (!known && !this.#hasRoom()) {
-      this.#service.onRefused();
-      return;
-    }
+    if (!known && !this.#admits(peer)) return;
     const client = known ?? this.#createClient(peer, this.#isUnderLoad() || hasToken(datagram));
+    // A Retry has no connection, and must leave from the address that was asked too.
+    this.#recent = client;
     client?.shard.receiveInitial(datagram, client.address, (connection, ssl) => {
-      const memory = quicLease();
-      const isWelcome = !known || (this.isAccepting && this.#hasRoom());
-      memory.force(CONNECTION_BYTES);
+      const isWelcome = !known || (this.isAccepting && this.#admits(peer));
+      const accepted = { connection, client, ssl, id: undefined, isPassed: false };
       this.#clients.set(keyOf(peer), client);
-      client.connections.add(connection);
-      this.#connections.set(connection, { client, ssl, memory });
+      client.connections.add(accepted);
+      this.#connections.set(connection, accepted);
       this.#unfinished++;
       this.#service.onOpened();
       if (isWelcome) connection.wake();
       else connection.close(NO_CODE);
     });
+    this.#recent = undefined;
     // A datagram that opened nothing must not leave a choice behind for the next connection at that address.
     if (this.#selected.size > this.#connections.size) this.#dropStraySelections();
   }
@@ -218,13 +278,21 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   }
 
   /** Called before the handshake costs anything. */
-  #hasRoom(): boolean {
-    if (this.size >= MAX_CONNECTIONS || this.#unfinished >= MAX_HANDSHAKES || !this.#service.admits())
-      return false;
-    const memory = quicLease();
-    const isAvailable = memory.grow(CONNECTION_BYTES);
-    memory.release();
-    return isAvailable;
+  #admits(peer: DatagramPeer): boolean {
+    const limit = this.#reachedLimit();
+    if (limit === undefined) return true;
+    this.#service.onRefused();
+    this.#report('quic-connection-refused', peer, limit);
+    return false;
+  }
+
+  #reachedLimit(): string | undefined {
+    if (this.size >= MAX_CONNECTIONS) return 'too many connections';
+    if (this.#unfinished >= MAX_HANDSHAKES) return 'too many handshakes';
+    if (!this.#service.admits()) return 'connections_limit';
+    if (roomBelow(MARK.growth) >= CONNECTION_BYTES) return undefined;
+    memoryBudget.countRefusal('http3');
+    return 'memory budget';
   }
 
   /** The shard depends on the address alone, so the token of a Retry returns to the shard that can read it. */
@@ -235,14 +303,14 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     const index = ((hash >>> 16) % SHARDS) + (validates ? SHARDS : 0);
     const shard = this.#shards.get(index) ?? new Shard(this, validates);
     this.#shards.set(index, shard);
-    return { peer, address, shard, connections: new Set() };
+    return { peer, address, replyTo: peer, shard, connections: new Set() };
   }
 
   #onSecure(connection: OpenSslConnection): void {
     const accepted = this.#connections.get(connection);
     const selected = accepted && this.#selected.get(accepted.ssl);
     if (!selected || (selected.clientCertificate === 'require' && !connection.isClientVerified)) {
-      connection.close(NO_CODE);
+      this.#close(connection, 'quic-handshake-failed');
       return;
     }
     connection.handler = this.#service.serve(connection, accepted.client.peer, selected);
@@ -250,29 +318,45 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     if (!this.isAccepting) connection.handler.drain();
   }
 
+  #close(connection: OpenSslConnection, cause: CauseId): void {
+    if (!connection.isClosing) this.#report(cause, this.#connections.get(connection)?.client.peer);
+    connection.close(NO_CODE);
+  }
+
+  #report(cause: CauseId, peer: DatagramPeer | undefined, detail?: string): void {
+    reportCause(cause, { listener: this.#service.listener, remoteAddress: peer?.address }, detail);
+  }
+
+  #handshakeMs(ssl: number): number {
+    const mayPrompt = (this.#selected.get(ssl)?.clientCertificate ?? 'none') !== 'none';
+    return Math.max(
+      mayPrompt ? CLIENT_CERTIFICATE_HANDSHAKE_MS : HANDSHAKE_MS,
+      this.#service.readHeaderTimeoutMs,
+    );
+  }
+
   readonly #onClock = (): void => {
     const now = performance.now();
-    for (const connection of this.#connections.keys()) {
+    for (const { connection, ssl, isPassed } of this.#connections.values()) {
+      if (isPassed) connection.handler?.drain('quic-port-changed');
+      connection.received.onClock(now);
       if (connection.handler) connection.handler.onClock(now);
-      else if (now - connection.createdAt > HANDSHAKE_TIMEOUT_MS) connection.close(NO_CODE);
+      else if (now - connection.createdAt > this.#handshakeMs(ssl))
+        this.#close(connection, 'quic-handshake-timeout');
+    }
+    const excessBytes = Math.max(-roomBelow(MARK.idle), (this.size - EVICT_FROM) * CONNECTION_BYTES);
+    if (excessBytes > 0) {
+      evictIdle(this.#connections.keys(), excessBytes, now);
+      evictUnread(this.#connections.keys(), now);
     }
     if (!this.isAccepting && this.size === 0) this.close();
   };
 }
 
+function isSamePeer(a: DatagramPeer, b: DatagramPeer): boolean {
+  return a.port === b.port && a.address === b.address;
+}
+
 function keyOf({ address, port }: DatagramPeer): string {
   return `${address} ${port}`;
-}
-
-/** Any long header (RFC 9000 section 17.2): the type bits mean something else in other versions. */
-function mayOpenConnection(datagram: Buffer): boolean {
-  return ((datagram[0] ?? 0) & 0x80) !== 0;
-}
-
-/** In an Initial packet, the length of the token follows the version and both connection IDs (RFC 9000 section 17.2.2). */
-function hasToken(datagram: Buffer): boolean {
-  const sourceAt = 6 + (datagram[5] ?? 0);
-  const tokenAt = sourceAt + 1 + (datagram[sourceAt] ?? 0);
-  const first = datagram[tokenAt] ?? 0;
-  return (first & 0x3f) !== 0 || (first !== 0 && datagram[tokenAt + 1] !== 0);
 }

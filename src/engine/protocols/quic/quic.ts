@@ -5,6 +5,8 @@
  * Streams are polled: a handler reads and writes what it can whenever its connection had activity.
  */
 
+import type { CauseId } from '../../../shared/causes/causes.js';
+
 /** Results of {@link QuicStream.read} other than a length. */
 export const NOTHING_YET = 0;
 export const FINISHED = -1;
@@ -38,15 +40,20 @@ export interface QuicConnection {
   wake(): void;
   /** Sends CONNECTION_CLOSE. `onClose` follows later. */
   close(code: number): void;
+  /** Frees the connection without telling the peer, which keeps what it has received until its idle timeout. */
+  abandon(): void;
 }
 
 export interface QuicHandler {
+  /** From when the peer has no use for the connection, which may be in the future. Undefined while it has requests. */
+  readonly idleSince: number | undefined;
+  readonly isDraining: boolean;
   /** Streams may have arrived, or become readable or writable. */
   onActivity(): void;
   /** Called about twice a second, with `performance.now()`. */
   onClock(now: number): void;
   /** The connection should end once its work is done. */
-  drain(): void;
+  drain(cause?: CauseId): void;
   /** The memory budget has no room for what the peer has sent. The connection must be closed. */
   onOverload(): void;
   /** Called once, last. The streams are released by then. */

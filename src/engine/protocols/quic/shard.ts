@@ -4,6 +4,7 @@ import type { DatagramQueues, Send } from './datagram-queues.js';
 import type { Handshakes } from './handshakes.js';
 import type { QuicLibrary } from './library.js';
 import { OpenSslConnection } from './openssl-connection.js';
+import { receivesFrame } from './watch-frames.js';
 
 const NO_VALIDATION = 2;
 const DO_NOT_BLOCK = 1;
@@ -57,6 +58,16 @@ export class Shard implements TurnEndTask {
   receive(datagram: Buffer, from: Buffer): void {
     this.#host.queues.put(this.#input, datagram, from);
     if (++this.#unread === READ_BATCH) this.#processEvents();
+  }
+
+  /** Like `receive`, but at once. Returns whether the datagram was a new and authentic one of the connection `ssl`. */
+  receiveChecked(datagram: Buffer, from: Buffer, ssl: number): boolean {
+    if (this.#unread > 0) this.#processEvents();
+    this.#host.queues.put(this.#input, datagram, from);
+    this.#schedule();
+    return receivesFrame(this.#host.library, ssl, () => {
+      this.#processEvents();
+    });
   }
 
   /**

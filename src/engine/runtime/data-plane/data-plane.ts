@@ -240,6 +240,7 @@ export class DataPlane {
     const { transport, options, logger, bus } = this.#init;
     return new Http3Plane({
       transport,
+      bus,
       reusePort: options.reusePort,
       runner: this.#http.protocols.runner,
       runtime: (listener) => this.#revisions.runtimeOf(listener),

@@ -15,6 +15,7 @@ import type { OpenSslConnection } from '../../protocols/quic/openssl-connection.
 import type { QuicService } from '../../protocols/quic/quic-endpoint.js';
 import type { QuicHandler } from '../../protocols/quic/quic.js';
 import type { DatagramPeer } from '../../transport/datagrams/datagram-socket.js';
+import type { Http3Strays } from './http3-strays.js';
 
 export interface Http3Services {
   readonly runner: ExchangeRunner;
@@ -34,21 +35,28 @@ export interface Http3Server extends QuicTls {
 /** Serves the QUIC connections of one listener with the servers of the current revision, and counts them with its TCP ones. */
 export class Http3Listener implements QuicService<Http3Server> {
   readonly alpn = ['h3'];
-  readonly #key: Listener['key'];
+  readonly listener: Listener['key'];
   readonly #services: Http3Services;
+  readonly #strays: Http3Strays | undefined;
 
-  constructor(key: Listener['key'], services: Http3Services) {
-    this.#key = key;
+  /** @param strays undefined if there is no other worker. */
+  constructor(key: Listener['key'], services: Http3Services, strays: Http3Strays | undefined) {
+    this.listener = key;
     this.#services = services;
+    this.#strays = strays;
+  }
+
+  get readHeaderTimeoutMs(): number {
+    return this.#services.runtime(this.listener)?.listener.settings.readHeaderTimeoutMs ?? 0;
   }
 
   admits(): boolean {
-    const limit = this.#services.runtime(this.#key)?.listener.settings.connectionsLimit;
-    return limit !== undefined && (limit === 0 || this.#services.counts.active(this.#key) < limit);
+    const limit = this.#services.runtime(this.listener)?.listener.settings.connectionsLimit;
+    return limit !== undefined && (limit === 0 || this.#services.counts.active(this.listener) < limit);
   }
 
   select(name: string): Http3Server | undefined {
-    const runtime = this.#services.runtime(this.#key);
+    const runtime = this.#services.runtime(this.listener);
     const found = runtime && tlsServerFor(runtime, name);
     if (!runtime || !found?.tls || !found.server.tls?.http3) return undefined;
     const { server } = found;
@@ -84,25 +92,29 @@ export class Http3Listener implements QuicService<Http3Server> {
 
   /** Applies the current listener to a connection. Returns true if the connection must be drained. */
   isOutdated({ name, client }: Http3Server): boolean {
-    const runtime = this.#services.runtime(this.#key);
+    const runtime = this.#services.runtime(this.listener);
     if (client && !followListener(client, runtime)) return true;
     return !runtime || !tlsServerFor(runtime, name)?.server.tls?.http3;
   }
 
+  onStray(datagram: Buffer, from: DatagramPeer): void {
+    this.#strays?.pass(this.listener, datagram, from);
+  }
+
   onOpened(): void {
-    this.#services.counts.opened(this.#key);
+    this.#services.counts.opened(this.listener);
   }
 
   onRefused(): void {
-    this.#services.counts.refused(this.#key);
+    this.#services.counts.refused(this.listener);
   }
 
   onClosed(wasSecure: boolean): void {
-    this.#services.counts.closed(this.#key);
-    if (!wasSecure) this.#services.counts.handshakeFailed(this.#key);
+    this.#services.counts.closed(this.listener);
+    if (!wasSecure) this.#services.counts.handshakeFailed(this.listener);
   }
 
   onFault(error: unknown): void {
-    this.#services.logger.warn({ listener: this.#key, err: error }, 'HTTP/3 connection failed');
+    this.#services.logger.warn({ listener: this.listener, err: error }, 'HTTP/3 connection failed');
   }
 }

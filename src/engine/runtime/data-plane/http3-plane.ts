@@ -1,16 +1,19 @@
 import type { Listener } from '../../../shared/ir/listener.js';
 import type { ListenerOutcome } from '../../../shared/ir/proxy-engine.js';
 import { messageOf } from '../../../shared/util/errors.js';
+import type { MessageBus } from '../../base/threads/message-bus.js';
 import { type ListenerManager, openEverywhere } from '../listeners/listener-manager.js';
 import { QuicEndpoint } from '../../protocols/quic/quic-endpoint.js';
 import type { Transport } from '../../transport/transport.js';
 import { Http3Listener, type Http3Server, type Http3Services } from './http3-listener.js';
+import { Http3Strays } from './http3-strays.js';
 
 const EVERYWHERE: ReadonlySet<string> = new Set(['::', '0.0.0.0']);
 
 interface Http3PlaneInit extends Http3Services {
   readonly transport: Transport;
   readonly reusePort: boolean;
+  readonly bus: MessageBus;
   /** Tells the operator why a listener has no HTTP/3. */
   readonly report: (listener: string, problem: string) => void;
 }
@@ -26,9 +29,13 @@ export class Http3Plane {
   readonly #init: Http3PlaneInit;
   readonly #open = new Map<string, Open>();
   readonly #advertised = new Set<string>();
+  readonly #strays: Http3Strays;
 
   constructor(init: Http3PlaneInit) {
     this.#init = init;
+    this.#strays = new Http3Strays(init.bus, ({ listener, datagram, from }) => {
+      this.#open.get(listener)?.endpoint.onPassedDatagram(Buffer.from(datagram), from);
+    });
   }
 
   /** The number of open connections. */
@@ -109,7 +116,11 @@ export class Http3Plane {
   }
 
   async #bind(listener: Listener): Promise<Open> {
-    const service = new Http3Listener(listener.key, this.#init);
+    const service = new Http3Listener(
+      listener.key,
+      this.#init,
+      this.#init.reusePort ? this.#strays : undefined,
+    );
     const endpoint = new QuicEndpoint(this.#init.transport, service);
     await endpoint.bind(listener, this.#init.reusePort);
     return { listener, service, endpoint };

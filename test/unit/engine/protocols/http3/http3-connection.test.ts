@@ -23,6 +23,7 @@ import {
   MAX_WASTED_REQUESTS,
 } from '../../../../../src/engine/protocols/http3/http3-connection.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../../../src/engine/transport/transport.js';
+import { watchCauses } from '../../../../../src/shared/causes/report-cause.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../../../src/shared/ir/listener.js';
 import { memoryBudget } from '../../../../../src/shared/util/memory-budget.js';
 import { FakeQuicConnection, FakeQuicStream } from '../../../../support/engine/fake-quic.js';
@@ -120,12 +121,17 @@ function cut(bytes: Buffer, positions: readonly number[]): Buffer[] {
 
 describe('Http3Connection', () => {
   let fixture: Fixture;
+  let causes: string[];
+  let stopWatching: () => void;
 
   beforeEach(() => {
     fixture = new Fixture();
+    causes = [];
+    stopWatching = watchCauses((cause) => causes.push(cause));
   });
 
   afterEach(() => {
+    stopWatching();
     fixture.connection.onClose();
     expect(memoryBudget.usedBytes('http3')).to.equal(0);
   });
@@ -143,7 +149,7 @@ describe('Http3Connection', () => {
   ] as const) {
     it(`closes the connection for ${title} on a request stream`, () => {
       fixture.open(parts);
-      expect(fixture.quic.closeCode).to.equal(code);
+      expect([fixture.quic.closeCode, causes]).to.eql([code, ['http3-protocol-error']]);
     });
   }
 
@@ -158,15 +164,12 @@ describe('Http3Connection', () => {
     ['a second control stream', [control(), control()], ERROR.streamCreation],
     ['a push stream', [varints(1)], ERROR.streamCreation],
     ['an insertion into the dynamic table', [Buffer.of(2, 0xc0, 0)], ERROR.encoderStream],
-    [
-      'endless streams of unknown types',
-      Array.from({ length: 17 }, () => varints(0x21)),
-      ERROR.excessiveLoad,
-    ],
+    ['endless streams without a type', Array.from({ length: 17 }, () => NOTHING), ERROR.excessiveLoad],
   ] as const) {
     it(`closes the connection for ${title}`, () => {
       for (const bytes of streams) fixture.open([bytes], false, true);
-      expect(fixture.quic.closeCode).to.equal(code);
+      const cause = code === ERROR.excessiveLoad ? 'http3-control-flood' : 'http3-protocol-error';
+      expect([fixture.quic.closeCode, causes]).to.eql([code, [cause]]);
     });
   }
 
@@ -202,6 +205,13 @@ describe('Http3Connection', () => {
     });
   }
 
+  it('resets a stream that ends without a request', () => {
+    expect([fixture.open([NOTHING]).resetCode, causes]).to.eql([
+      ERROR.requestIncomplete,
+      ['http3-incomplete-request'],
+    ]);
+  });
+
   it('responds with 431 to a section that is too large, before or after decoding', () => {
     const expanding = frame(HEADERS, Buffer.concat([Buffer.of(0, 0), Buffer.alloc(3000, 0xc0 | 58)]));
     for (const bytes of [varints(HEADERS, 2 ** 30), expanding])
@@ -214,7 +224,7 @@ describe('Http3Connection', () => {
     memoryBudget.setLimit(0);
     const stream = fixture.open([requestFrame('/', { cookie: 'x'.repeat(5000) })]);
     memoryBudget.setLimit(limitBytes);
-    expect(stream.resetCode).to.equal(ERROR.requestRejected);
+    expect([stream.resetCode, causes]).to.eql([ERROR.requestRejected, ['http3-header-memory']]);
   });
 
   it('takes a GET whose end arrives after its head for a request without a body', () => {
@@ -269,6 +279,7 @@ describe('Http3Connection', () => {
       undefined,
       ERROR.requestIncomplete,
     ]);
+    expect(causes).to.eql(['http3-write-timeout', 'http3-header-timeout']);
   });
 
   it('sends GOAWAY after the keep-alive timeout, then closes', () => {
@@ -278,7 +289,7 @@ describe('Http3Connection', () => {
       undefined,
     ]);
     fixture.connection.onClock(76_000);
-    expect(fixture.quic.closeCode).to.equal(ERROR.none);
+    expect([fixture.quic.closeCode, causes]).to.eql([ERROR.none, ['http3-keep-alive-timeout']]);
   });
 
   it('has at most 100 requests open', () => {
@@ -286,11 +297,63 @@ describe('Http3Connection', () => {
     expect(fixture.seen).to.have.length(100);
   });
 
-  it('closes a connection that only cancels its requests', () => {
-    for (let count = 0; count <= MAX_WASTED_REQUESTS + 1; count++)
-      fixture.open([requestFrame('/')]).isStopped = true;
-    expect(fixture.quic.closeCode).to.equal(ERROR.excessiveLoad);
+  it('delays the new requests of a client that only cancels, and keeps its open ones', () => {
+    const open = fixture.open([requestFrame('/')]);
+    const cancel = (count: number): void => {
+      for (let index = 0; index < count; index++) fixture.open([requestFrame('/')]).isStopped = true;
+    };
+    fixture.connection.onClock(0);
+    cancel(MAX_WASTED_REQUESTS + 500);
+    const begun = fixture.seen.length;
+    expect(begun).to.be.within(MAX_WASTED_REQUESTS, MAX_WASTED_REQUESTS + 2);
+    expect([fixture.quic.closeCode, open.resetCode, causes]).to.eql([
+      undefined,
+      undefined,
+      ['http3-reset-flood'],
+    ]);
+    for (const stream of fixture.quic.waiting) stream.isStopped = true;
+    fixture.connection.onClock(1_000);
+    fixture.connection.onActivity();
+    expect(fixture.quic.waiting.length).to.be.within(395, 405);
   });
+
+  it('never delays a client that cancels 90 requests a second', () => {
+    for (let now = 0; now < 60_000; now += 500) {
+      for (let index = 0; index < 45; index++) fixture.open([requestFrame('/')]).isStopped = true;
+      fixture.connection.onClock(now);
+    }
+    expect([fixture.seen.length, causes]).to.eql([120 * 45, []]);
+  });
+
+  it('accepts any number of streams of reserved types', () => {
+    for (let count = 0; count < 100; count++) fixture.open([varints(0x21)], false, true);
+    expect(fixture.quic.closeCode).to.equal(undefined);
+  });
+
+  it('stops an upload that pauses after its response', () => {
+    const stream = fixture.open([requestFrame('/', POST)], false);
+    fixture.first.stream.sendHead(new PlainResponseHead(403), bodyOf('x'));
+    for (const now of [0, 11_000]) fixture.connection.onClock(now);
+    fixture.connection.onActivity();
+    expect([stream.isReleased, causes]).to.eql([true, ['http3-linger-timeout']]);
+  });
+
+  for (const [drainAt, isAbandoned] of [
+    [5_000, true],
+    [60_000, false],
+  ] as const)
+    it(`${isAbandoned ? 'sends no' : 'sends'} CONNECTION_CLOSE ${drainAt} ms after a large response`, () => {
+      fixture.open([requestFrame('/')]);
+      fixture.first.stream.sendHead(new PlainResponseHead(200), bodyOf('x'.repeat(500_000)));
+      fixture.connection.onActivity();
+      fixture.connection.onClock(0);
+      fixture.connection.drain();
+      for (const now of [drainAt, drainAt + 500]) fixture.connection.onClock(now);
+      expect([fixture.quic.isAbandoned, fixture.quic.closeCode]).to.eql([
+        isAbandoned,
+        isAbandoned ? undefined : ERROR.none,
+      ]);
+    });
 
   it('delivers the same body however frames and bytes are cut', () => {
     const parts = fc.array(fc.tuple(fc.boolean(), fc.uint8Array({ maxLength: 200, size: 'max' })));
