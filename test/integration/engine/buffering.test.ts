@@ -23,6 +23,7 @@ describe('buffering between slow clients and backends', function () {
   let sockets: Socket[];
   let port: number;
   let causes: string[];
+  let timeouts: { readonly answerMs?: number };
   let stopWatching: () => void;
 
   async function serve(
@@ -43,7 +44,7 @@ describe('buffering between slow clients and backends', function () {
       upstreams: plain.upstreams.map((upstream) => ({ ...upstream, protocol })),
       routes: plain.routes.map((route) => ({
         ...route,
-        rules: route.rules.map((rule) => ({ ...rule, buffersRequests: protocol === 'http' })),
+        rules: route.rules.map((rule) => ({ ...rule, buffersRequests: protocol === 'http', timeouts })),
       })),
     });
   }
@@ -83,6 +84,7 @@ describe('buffering between slow clients and backends', function () {
   beforeEach(async () => {
     fixture = new StreamFixture(new NetTransport(() => undefined));
     [port, sockets, causes] = [await freePort(), [], []];
+    timeouts = {};
     stopWatching = watchCauses((cause) => causes.push(cause));
   });
 
@@ -135,6 +137,17 @@ describe('buffering between slow clients and backends', function () {
     });
   }
 
+  it('does not count the reading of a buffered body as a late response [extended]', async () => {
+    timeouts = { answerMs: 2_000 };
+    const slowReader = createHttpServer((incoming, response) => {
+      setTimeout(() => incoming.resume().on('end', () => response.end()), 3_000);
+    });
+    await serve(slowReader, 'http');
+    const { sent, response } = open();
+    sent.end(Buffer.alloc(24 * MIB));
+    expect((await response).statusCode).to.equal(200);
+  });
+
   it('refuses a FastCGI upload without a length that cannot be buffered', async () => {
     await serve(DIGESTERS.fastcgi(), 'fastcgi');
     const statuses = [];
@@ -172,6 +185,15 @@ describe('buffering between slow clients and backends', function () {
     });
     expect(digestOf(await buffer(incoming))).to.equal(digestOf(body));
     expect(most).to.be.below(1.25 * MIB);
+  });
+
+  it('names the cause of an invalid FastCGI response', async () => {
+    await serve(createServer(), 'fastcgi');
+    const { socket, response } = await script();
+    socket.write(output('Status: soon\r\n\r\n'));
+    const { statusCode, headers } = await response;
+    expect(statusCode).to.equal(502);
+    expect(headers['proxy-status']).to.include('fastcgi-invalid-response');
   });
 
   it('passes flushed output on at once', async () => {

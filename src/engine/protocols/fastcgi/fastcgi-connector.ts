@@ -1,4 +1,5 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { CLOSING } from '../../pipeline/exchange/attempts/backend-connections.js';
 import type {
   EndpointConnector,
   OutboundRequest,
@@ -36,7 +37,6 @@ export class FastCgiConnector implements EndpointConnector {
   }
 
   close(): void {
-    for (const stream of [...this.#streams])
-      stream.fail({ kind: 'truncated', detail: 'the gateway is shutting down', isLocal: true });
+    for (const stream of [...this.#streams]) stream.fail(CLOSING);
   }
 }

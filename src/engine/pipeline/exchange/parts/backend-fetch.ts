@@ -156,12 +156,17 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
       this,
     );
     this.stream = stream;
-    this.#isSendingWhole = body.done && body.bytes > LARGE_BODY_BYTES && stream.isSending === true;
-    if (this.#isSendingWhole) exchange.clock.allowForBody(body.bytes);
-    if (this.#mayReplay(stream)) body.keepFirst();
-    else body.forget();
+    this.#onBodyGiven(stream);
     if (body.trailers) stream.sendTrailers(body.trailers);
     if (!body.done) exchange.resumeBody();
+  }
+
+  #onBodyGiven(stream: UpstreamStream): void {
+    const { body, clock } = this.#exchange;
+    this.#isSendingWhole = body.done && body.bytes > LARGE_BODY_BYTES && stream.isSending === true;
+    if (this.#isSendingWhole) clock.allowForBody(body.bytes);
+    if (this.#mayReplay(stream)) body.keepFirst();
+    else body.forget();
   }
 
   #recordAttempt({ endpoint, reachability }: EndpointConnector): void {
