@@ -191,9 +191,8 @@ describe('buffering between slow clients and backends', function () {
     await serve(createServer(), 'fastcgi');
     const { socket, response } = await script();
     socket.write(output('Status: soon\r\n\r\n'));
-    const { statusCode, headers } = await response;
-    expect(statusCode).to.equal(502);
-    expect(headers['proxy-status']).to.include('fastcgi-invalid-response');
+    expect((await response).statusCode).to.equal(502);
+    await until(() => fixture.counters.readCause('fastcgi-invalid-response') === 1);
   });
 
   it('passes flushed output on at once', async () => {

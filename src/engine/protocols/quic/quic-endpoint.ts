@@ -12,6 +12,7 @@ import { loadSystemCalls } from '../../transport/epoll/system-calls.js';
 import type { Transport } from '../../transport/transport.js';
 import { DATAGRAM_BYTES, DatagramQueues, MAX_RECEIVED_BYTES } from './datagram-queues.js';
 import { evictIdle, evictUnread } from './give-way.js';
+import { HandshakeTime } from './handshake-time.js';
 import { loadHandshakes, type QuicTls } from './handshakes.js';
 import { loadQuic } from './library.js';
 import { CONNECTION_BYTES, type OpenSslConnection } from './openssl-connection.js';
@@ -100,6 +101,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   readonly #byId = new Map<number, Accepted>();
   /** By connection object, from the ClientHello on. */
   readonly #selected = new Map<number, T>();
+  readonly #handshakeTime = new HandshakeTime();
   #recent: Client | undefined;
   #unfinished = 0;
   #validatesUntil = 0;
@@ -249,6 +251,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     const client = known ?? this.#createClient(peer, this.#isUnderLoad() || hasToken(datagram));
     // A Retry has no connection, and must leave from the address that was asked too.
     this.#recent = client;
+    const startedAt = performance.now();
     client?.shard.receiveInitial(datagram, client.address, (connection, ssl) => {
       const isWelcome = !known || (this.isAccepting && this.#admits(peer));
       const accepted = { connection, client, ssl, id: undefined, isPassed: false };
@@ -260,6 +263,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
       if (isWelcome) connection.wake();
       else connection.close(NO_CODE);
     });
+    this.#handshakeTime.charge(startedAt, performance.now());
     this.#recent = undefined;
     // A datagram that opened nothing must not leave a choice behind for the next connection at that address.
     if (this.#selected.size > this.#connections.size) this.#dropStraySelections();
@@ -289,6 +293,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   #reachedLimit(): string | undefined {
     if (this.size >= MAX_CONNECTIONS) return 'too many connections';
     if (this.#unfinished >= MAX_HANDSHAKES) return 'too many handshakes';
+    if (this.#handshakeTime.isUsedUp(performance.now())) return 'handshakes take too much time';
     if (!this.#service.admits()) return 'connections_limit';
     if (roomBelow(MARK.growth) >= CONNECTION_BYTES) return undefined;
     memoryBudget.countRefusal('http3');
