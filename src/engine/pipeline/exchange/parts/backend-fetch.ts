@@ -494,6 +494,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   #keepOrphan(stream: UpstreamStream, leftMs: number): void {
+    this.#place?.queue.abandon(this.#place);
     const { wheel } = this.#exchange.services;
     const endAt = wheel.now() + Math.min(leftMs, MAX_ORPHAN_MS);
     let halfCloseAt = wheel.now() + HALF_CLOSE_AFTER_MS;

@@ -48,6 +48,8 @@ export class Place extends Timer implements Admission<EndpointConnector> {
   endpoint: number | undefined = undefined;
   /** The response has begun, so the slot is counted under `respondingKeyOf(endpoint)`. */
   isResponding = false;
+  /** The client has left, but the backend may still be working on the request. */
+  isAbandoned = false;
   sinceMs = 0;
   /** The total of the waits that have ended. */
   waitedMs = 0;
@@ -121,8 +123,9 @@ export class BackendQueue {
       return outcome;
     }
     place.leave();
-    const { queueSize = 0, queueTimeoutMs = 0 } = this.current(place.target).concurrency ?? {};
-    const room = outcome === FOR_ENDPOINT ? Math.ceil(queueSize * MAX_ENDPOINT_SHARE) : queueSize;
+    const { maxRequests, queueSize = 0, queueTimeoutMs = 0 } = this.current(place.target).concurrency ?? {};
+    const share = outcome === FOR_ENDPOINT ? Math.ceil(queueSize * MAX_ENDPOINT_SHARE) : queueSize;
+    const room = share + this.#unusedSlots(outcome, maxRequests);
     // A request that had a slot has had its turn, and is not refused because others have filled the queue since.
     const size = hadSlot && queueSize > 0 ? Infinity : room;
     if (!this.#enqueue(place, hadSlot ? FOR_ENDPOINT : outcome, size)) {
@@ -137,9 +140,24 @@ export class BackendQueue {
 
   leave(place: Place, result: QueueResult): void {
     this.#leaveEndpoint(place);
+    if (place.isAbandoned) this.#counts.countAbandoned(-1);
+    place.isAbandoned = false;
     if (place.state === 'active') this.#counts.releaseSlot();
     else if (place.state === 'waiting') this.#endWait(place, result);
     place.state = 'left';
+  }
+
+  abandon(place: Place): void {
+    if (!place.isAbandoned) this.#counts.countAbandoned(1);
+    place.isAbandoned = true;
+  }
+
+  /** A request may wait for each slot that serves no client, however small the queue is: it is within the limit. */
+  #unusedSlots(line: Line, limit: number | undefined): number {
+    const { abandoned, active } = this.#counts;
+    // Without either obstacle, a request beside a free slot waits for the Service's first endpoint.
+    if (limit === undefined || (line === FOR_TURN && abandoned === 0)) return 0;
+    return Math.max(limit - active + abandoned, 0);
   }
 
   /** The response has begun. Errors are often fast, so they do not make the other endpoints lag. */

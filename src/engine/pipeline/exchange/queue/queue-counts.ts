@@ -24,11 +24,13 @@ const OWN_ACTIVE = 0;
 /** For each line: the number of waiting requests, and the ticket of the oldest. */
 const OWN_WAITING = 1;
 const OWN_OLDEST = 3;
+/** The slots of requests whose clients have left. */
+const OWN_ABANDONED = 5;
 /**
  * The slots by endpoint, as a count-min sketch: an endpoint counts in two buckets, and the smaller one is read. That needs
  * no list of endpoints, which differs between revisions and between the upstreams of a backend.
  */
-const OWN_BUCKETS = 5;
+const OWN_BUCKETS = 6;
 const OWN_CELLS = OWN_BUCKETS + 2 * BUCKETS;
 
 const firstBucket = (hash: number): number => hash & (BUCKETS - 1);
@@ -68,6 +70,14 @@ export class QueueCounts {
 
   get active(): number {
     return Atomics.load(this.#cells, ACTIVE);
+  }
+
+  get abandoned(): number {
+    return this.#sum(OWN_ABANDONED);
+  }
+
+  countAbandoned(by: number): void {
+    Atomics.add(this.#cells, this.#own + OWN_ABANDONED, by);
   }
 
   waitingIn(line: Line): number {
@@ -180,7 +190,7 @@ export class QueueCounts {
 
   /** Takes back everything that this worker held when it died. */
   forgetWorker(): void {
-    this.#cells.fill(0, this.#own + OWN_BUCKETS, this.#own + OWN_CELLS);
+    this.#cells.fill(0, this.#own + OWN_ABANDONED, this.#own + OWN_CELLS);
     this.#release(ACTIVE, OWN_ACTIVE, Atomics.load(this.#cells, this.#own + OWN_ACTIVE));
     for (const own of [OWN_WAITING + FOR_TURN, OWN_WAITING + FOR_ENDPOINT])
       this.#release(WAITING, own, Atomics.load(this.#cells, this.#own + own));

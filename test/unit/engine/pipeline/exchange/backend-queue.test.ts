@@ -110,6 +110,20 @@ describe('BackendQueue', () => {
       expect(new QueueCounts(memory).read()).to.include({ active: 0, waiting: 0 });
     });
 
+  it('lets one request wait for each abandoned slot, also without a queue', async () => {
+    const { enter, admitted, stuck } = workers(2, 0);
+    const [left, busy] = [enter(0, 'left')!, enter(0, 'busy')];
+    expect(enter(1, 'too many')).to.equal(undefined);
+    left.queue.abandon(left);
+    const repeated = enter(1, 'repeated');
+    expect([repeated?.state, enter(0, 'too many')]).to.deep.equal(['waiting', undefined]);
+    left.leave();
+    await until(() => admitted.includes('repeated'));
+    expect(enter(0, 'too many')).to.equal(undefined);
+    for (const place of [busy, repeated]) place?.leave();
+    expect(stuck.abandoned).to.equal(0);
+  });
+
   it('bounds a pod only while others succeed and it does not respond', () => {
     const concurrency = { maxRequests: 8, queueSize: 0, queueTimeoutMs: 1, waitsForEndpoints: false };
     const upstream = { target: { ...target, usableCount: 4 }, concurrency };
@@ -148,6 +162,8 @@ describe('BackendQueue', () => {
       while (burst.length < 8) burst.push({ place: enter(1), isStalled });
       const active = burst.filter(({ place }) => place.state === 'active');
       expect([active.filter((one) => !one.isStalled).length, active.length]).to.deep.equal(wanted);
+      // Without a queue, a request still waits while its pod's share is all that keeps it from a free slot.
+      expect(burst.filter(({ place }) => place.state === 'left')).to.deep.equal([]);
       for (const { place } of burst) place.leave();
     }
   });
