@@ -75,7 +75,7 @@ function resolveExternalName(
 
 /** TCPRoutes and UDPRoutes forward bytes and datagrams unchanged, so any protocol is allowed. */
 function checkPort(
-  { metadata: { namespace, name } }: Service,
+  { metadata: { namespace, name }, spec }: Service,
   port: ServicePort,
   { kind, field }: { readonly kind: RouteKind; readonly field: string },
   { lookup }: Scope,
@@ -85,6 +85,7 @@ function checkPort(
     service: name,
     port: port.port,
     portName: port.name,
+    ...(spec.ports.length > 1 && { hasSiblings: true }),
     transport: port.protocol === 'UDP' ? 'UDP' : 'TCP',
     protocol: httpProtocolOf(port),
   };

@@ -14,6 +14,8 @@ export interface BackendTarget {
   readonly port: number;
   /** `''` when the only port has none: EndpointSlices name their ports alike. */
   readonly portName: string;
+  /** The Service has further ports. */
+  readonly hasSiblings?: boolean;
   readonly transport: 'TCP' | 'UDP';
   /** What HTTPRoutes are sent as: HTTP/1.1, or HTTP/2 by prior knowledge. */
   readonly protocol: 'http' | 'h2c';

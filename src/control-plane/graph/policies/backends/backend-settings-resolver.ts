@@ -132,12 +132,15 @@ function rulesOf({ rules }: RouteNode): readonly AffectedRule[] {
 
 /**
  * The settings for the gateway's own calls to a Service. Those of a Gateway or route are meant for its backends. A protocol
- * applies only if it is certain to be meant for this port, because a Service often has another port for such calls.
+ * or health check applies only if it is certain to be meant for this port, because a Service often has another port for such calls.
  */
 export function settingsOfService(target: BackendTarget, configured: SettingsByTarget): BackendSettings {
   const levels = serviceKeysOf({ target }).map((key) => configured.get(key) ?? {});
   const { protocol, ...merged } = levels.reduce((under, over) => mergeBackendSettings(under, over));
-  return { ...merged, ...(protocol && levels.at(-1)?.protocol && { protocol }) };
+  const ofPort = levels.at(-1) ?? {};
+  const { healthCheck: _check, healthCheckName: _name, healthMode: _mode, ...unprobed } = merged;
+  const isProbed = target.hasSiblings !== true || (ofPort.healthCheck ?? ofPort.healthMode) !== undefined;
+  return { ...(isProbed ? merged : unprobed), ...(protocol && ofPort.protocol && { protocol }) };
 }
 
 /** The keys under which policies target the Service of a backend, and then its port. */
