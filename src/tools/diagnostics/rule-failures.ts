@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 
 import type { MessageBus } from '../../engine/base/threads/message-bus.js';
-import { RULE_FAILURES, type RuleFailure } from '../../engine/runtime/data-plane/rule-watch.js';
+import { failureKeyOf, RULE_FAILURES, type RuleFailure } from '../../engine/runtime/data-plane/rule-watch.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
@@ -38,13 +38,15 @@ export class RuleFailures {
     this.#now = now;
     bus.subscribe(RULE_FAILURES, (failure) => {
       const { route, index, status, cause, fix } = failure;
-      const [key, atMs] = [`${route} ${index}`, now()];
+      const [key, atMs] = [failureKeyOf(failure), now()];
       let loggedAtMs = this.#failures.get(key)?.loggedAtMs ?? -Infinity;
       if (atMs - loggedAtMs >= LOG_INTERVAL_MS) {
         loggedAtMs = atMs;
         logger.warn(
           { object: routeId(route), rule: index, status, problem: cause, fix },
-          'requests fail because of the configuration',
+          status === undefined
+            ? 'a rule may not work as intended'
+            : 'requests fail because of the configuration',
         );
       }
       this.#failures.set(key, { ...failure, atMs, loggedAtMs, version: this.#find(failure).version });
@@ -60,12 +62,12 @@ export class RuleFailures {
       const isKnown = [rule, ...(rule?.backends ?? [])].some((part) => part?.refusal?.reason === cause);
       if (version !== failure.version || isKnown) return [];
       // A rule without backends may be meant to block its paths.
-      const severity = rule?.backends.length === 0 ? 'warning' : 'error';
+      const severity = rule?.backends.length === 0 || status === undefined ? 'warning' : 'error';
       return [
         {
           severity,
           subject: routeId(route),
-          cause: `Rule ${rule?.name ?? index} responded with ${status}: ${cause}`,
+          cause: `Rule ${rule?.name ?? index}${status === undefined ? '' : ` responded with ${status}`}: ${cause}`,
           fix,
           atMs,
         },

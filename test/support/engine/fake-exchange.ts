@@ -114,6 +114,8 @@ export class FakeExchange implements Exchange {
     this.originalPath = redact(this.originalPath);
   }
 
+  readonly warnAboutRule = (): void => undefined;
+
   proceed(): void {
     this.proceeded++;
     this.onSettled();

@@ -84,6 +84,8 @@ export interface ExchangeObserver {
   onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
   /** The configuration makes a request fail. */
   onMisconfigured?(rule: RuleInfo, failure: Failure): void;
+  /** The configuration has a result that its author may not expect. */
+  onRuleWarning?(rule: RuleInfo, detail: string, fix: string): void;
   /** A request that a codec refused before there was an exchange: malformed, too large, too slow. */
   onRequestRefused(context: DownstreamContext, status: number, problem: string, cause?: RefusalId): void;
 }

@@ -124,6 +124,8 @@ export interface AuthExchange extends StepExchange {
    * collected. Only while suspended.
    */
   collectBody(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): void;
+  /** Lists a warning about the rule in `status`. */
+  warnAboutRule(detail: string, fix: string): void;
   /** Continues after a step returned `SUSPENDED`. */
   proceed(): void;
 }

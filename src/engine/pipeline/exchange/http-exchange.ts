@@ -165,6 +165,10 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.originalPath = redact(this.originalPath);
   }
 
+  warnAboutRule(detail: string, fix: string): void {
+    if (this.rule) this.services.observer.onRuleWarning?.(this.rule, detail, fix);
+  }
+
   proceed(): void {
     this.#stages.proceed();
   }

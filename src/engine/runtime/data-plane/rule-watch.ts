@@ -5,12 +5,18 @@ import type { RuleInfo } from '../../pipeline/exchange/contracts/rule-info.js';
 
 /** A request has failed because of the configuration. */
 export interface RuleFailure extends Pick<RuleInfo, 'route' | 'index'> {
-  readonly status: number;
+  /** Absent for a warning, whose request may have succeeded. */
+  readonly status?: number;
   readonly cause: string;
   readonly fix: string;
 }
 
 export const RULE_FAILURES = new Topic<RuleFailure>('rule failures');
+
+/** A warning does not hide a failure of the same rule. */
+export function failureKeyOf({ route, index, status }: RuleFailure): string {
+  return `${route} ${index}${status === undefined ? ' warning' : ''}`;
+}
 
 const MAX_RULES_PER_SECOND = 50;
 const MAX_CAUSE_LENGTH = 1000;
@@ -26,11 +32,19 @@ export class RuleWatch {
   }
 
   record({ route, index }: RuleInfo, { cause, status, detail, fix = CAUSES[cause].fix }: Failure): void {
-    const [second, key] = [Math.floor(Date.now() / 1000), `${route} ${index}`];
+    this.#publish({ route, index, status, cause: detail, fix });
+  }
+
+  warn({ route, index }: RuleInfo, cause: string, fix: string): void {
+    this.#publish({ route, index, cause, fix });
+  }
+
+  #publish(failure: RuleFailure): void {
+    const [second, key] = [Math.floor(Date.now() / 1000), failureKeyOf(failure)];
     if (second !== this.#second) this.#reported.clear();
     this.#second = second;
     if (this.#reported.has(key) || this.#reported.size >= MAX_RULES_PER_SECOND) return;
     this.#reported.add(key);
-    this.#bus.publish(RULE_FAILURES, { route, index, status, cause: detail.slice(0, MAX_CAUSE_LENGTH), fix });
+    this.#bus.publish(RULE_FAILURES, { ...failure, cause: failure.cause.slice(0, MAX_CAUSE_LENGTH) });
   }
 }

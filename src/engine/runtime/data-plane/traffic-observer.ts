@@ -102,6 +102,10 @@ export class TrafficObserver implements ExchangeObserver {
     this.#rules.record(rule, failure);
   }
 
+  onRuleWarning(rule: RuleInfo, detail: string, fix: string): void {
+    this.#rules.warn(rule, detail, fix);
+  }
+
   onExchangeEnd(record: ExchangeRecord): void {
     // If the client disconnected before a response, log the status that many proxies use for that.
     const status = record.grpc?.httpStatus ?? (record.status === 0 ? 499 : record.status);

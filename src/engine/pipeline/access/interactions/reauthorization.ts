@@ -30,6 +30,10 @@ import {
 } from '../../filters/external-auth/external-auth.js';
 import { checkpoint } from './edits.js';
 
+const SECOND_CALL = 'a second call of ExternalAuth, after the edits of a policy,';
+const SET_PHASE =
+  "Choose which request the service checks. The route's condition ImplicitStepOrder has the line to add.";
+
 /**
  * Checks the edits of policies' filters and rewrites.
  *
@@ -129,8 +133,13 @@ function verdictOn(
   const request = edit(grant);
   if (grant.authorization.isSame(grant.request, request)) return verdictOn(exchange, later, edit);
   return Promise.resolve(grant.authorization.check(exchange, request)).then((verdict) => {
-    if (!verdict.allowed) return verdict;
     if (exchange.closed) return CLIENT_LEFT;
+    if (!verdict.allowed) {
+      // A failure of the service says nothing about the edits.
+      if (verdict.status < 500)
+        exchange.warnAboutRule(`${SECOND_CALL} denied a request with ${verdict.status}`, SET_PHASE);
+      return verdict;
+    }
     return (
       renew(exchange, grant, { request, admission: verdict }) ?? verdictOn(exchange, later, edit) ?? UNCHANGED
     );
@@ -156,6 +165,7 @@ function renew(exchange: AuthExchange, grant: Grant, call: Call): Denial | undef
       `a TricksterFilter has read ${misread}, but ExternalAuth returns another value after the edits of a policy`,
       "Make those edits in the rule's filters: before ExternalAuth, or after it if they are for the backend alone.",
     );
+  if (changed.length > 0) exchange.warnAboutRule(`${SECOND_CALL} changed ${changed.join(', ')}`, SET_PHASE);
   const names = changed.filter((name) => hasSameValues(former, request.fields, name));
   const identity = new FieldList([...caller.identity]);
   for (const fields of [request.fields, identity]) replacing(names, result)(fields);
