@@ -49,8 +49,9 @@ concepts/request-handling.md:
     - a rewrite of a policy does not undo what a listed filter sets for ExternalAuth
   A client cannot supply an identity:
     - a client cannot supply an identity
-  checks the edits of policies:
+  checks the edits of `Early` policies:
     - no edit of a policy escapes ExternalAuth
+    - run each step once, in the order of the table
 reference/step-order.md:
   must allow both requests:
     - ExternalAuth checks a rewrite that waits for a TricksterFilter

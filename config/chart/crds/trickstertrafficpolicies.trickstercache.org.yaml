@@ -61,10 +61,10 @@ spec:
                     has(self.requestBody) || has(self.responseRate) || has(self.authentication) ||
                     has(self.waf) || has(self.filters) || has(self.errorPages) || has(self.mirror) ||
                     has(self.answer) || has(self.requestRewriter) || has(self.responseRewriter) ||
-                    has(self.compression) || has(self.redirects) || has(self.telemetry))"
+                    has(self.compression) || has(self.redirects) || has(self.telemetry) || has(self.phase))"
                   message: a Service must not be the target of nginx, ipACL, geoIP, denyHeaders, rateLimits, requestBody,
                     responseRate, authentication, waf, filters, errorPages, mirror, answer, requestRewriter,
-                    responseRewriter, compression, redirects, telemetry
+                    responseRewriter, compression, redirects, telemetry, phase
               type: object
               properties:
                 targetRefs:
@@ -1988,6 +1988,14 @@ spec:
                     trustIncomingSpan:
                       description: Whether the client's trace is continued. Defaults to true.
                       type: boolean
+                phase:
+                  description: When the policy's filters, requestRewriter and proxy_set_header run. Early runs them before the
+                    rule's filters, so ExternalAuth checks their edits. Late runs them after the rule's last
+                    ExternalAuth, so they see its identity.
+                  type: string
+                  enum:
+                    - Early
+                    - Late
                 backends:
                   description: Load balancing, health checks, retries and connection settings for backends.
                   type: object

@@ -14,6 +14,7 @@ const WARNINGS: ReadonlySet<string> = new Set([
   'UnrestrictedTenant',
   'LoginConflict',
   'BodyLimitCapped',
+  'ImplicitStepOrder',
 ]);
 
 /** A warning is no fault: the object is served as written. */

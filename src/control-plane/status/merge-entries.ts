@@ -22,6 +22,7 @@ export const ENTRY_CONDITIONS: ReadonlySet<string> = new Set([
   'Effective',
   'LoginConflict',
   'PartiallyInvalid',
+  'ImplicitStepOrder',
   'Programmed',
   'ResolvedRefs',
   'UnrestrictedAudience',

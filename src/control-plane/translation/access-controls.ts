@@ -16,6 +16,7 @@ import {
   controlsOf,
   isControl,
   isExternalAuth,
+  type Phase,
   type RuleControl,
   type RuleStep,
   type Stage,
@@ -33,6 +34,7 @@ import { toServiceAddress } from './service-address.js';
 import type { UpstreamNames, UpstreamRequest } from './upstream-request.js';
 import { FILTERS_DISABLED } from '../graph/conditions/trickster-filter.js';
 import type { FilterNode } from '../graph/nodes/http-rule.js';
+import { type AttachedControl, implicitSteps } from './implicit-order.js';
 import { filterTypesOf } from './filters.js';
 import { orderSteps } from '../../shared/ir/order-steps.js';
 
@@ -42,6 +44,7 @@ export interface GuardedRules {
   readonly controls: readonly AccessControl[];
   /** The Services that these controls call. */
   readonly requests: readonly UpstreamRequest[];
+  readonly orderWarnings: readonly string[];
 }
 
 /** The access controls that run before the rules of a route. */
@@ -68,8 +71,9 @@ export function guardRules(
     ofClass.length + ofPolicies.length === 0 &&
     rules.every((one) => extensionsOf(one, guards).length === 0)
   )
-    return { rules, controls: [], requests: [] };
+    return { rules, controls: [], requests: [], orderWarnings: [] };
   const controls: AccessControl[] = [];
+  const orderWarnings: string[] = [];
   const classControls = ofClass.map(toClassControl);
   const policiesOf = new Map(ofPolicies.map((traffic) => [traffic.index, traffic]));
   const guarded = rules.map((rule): HttpRule => {
@@ -84,15 +88,19 @@ export function guardRules(
     const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
     const ownerOf = (policy: TricksterTrafficNode): TrustLevel => levels[attached.indexOf(policy)] ?? 'route';
     const selected = selectControls(rule, { classControls, policies, ownerOf, isChallenge, upstreams });
-    controls.push(...selected.controls, ...extensions.filter((one) => 'key' in one));
+    const listed = extensions.filter((one) => 'key' in one).map((control) => ({ control }));
+    const used = [...selected.controls, ...listed];
+    controls.push(...used.map(({ control }) => control));
     const nodes = guards.ofRules?.[rule.index]?.filters ?? [];
-    return withSteps(
+    const ordered = withSteps(
       withRuleSettings(withPathDecoding(rule, policies), policies, optionalTelemetry),
       nodes,
       selected,
     );
+    orderWarnings.push(...implicitSteps(ordered, used));
+    return ordered;
   });
-  return { rules: guarded, controls, requests: upstreams.requests };
+  return { rules: guarded, controls, requests: upstreams.requests, orderWarnings };
 }
 
 interface RuleSources {
@@ -108,7 +116,7 @@ interface SelectedControls {
   /** The authenticators of more trusted owners that the rule is exempt from. */
   readonly skipped: readonly RuleControl[];
   /** What the policies contribute to the configuration. */
-  readonly controls: readonly AccessControl[];
+  readonly controls: readonly AttachedControl[];
 }
 
 function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls {
@@ -125,7 +133,7 @@ function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls 
   };
   const skipped = isRedirect || isChallenge ? classControls.filter(authenticates) : [];
   const running = classControls.filter((one) => stages.includes(one.stage) && !skipped.includes(one));
-  const controls: AccessControl[] = [];
+  const controls: AttachedControl[] = [];
   for (const stage of stages)
     for (const policy of stage === 'access' ? withSnippetsLast(policies) : policies) {
       const all = toPolicyControls(policy, { stage, upstreams, keepsPath });
@@ -133,14 +141,30 @@ function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls 
       const exempt = all.filter(
         (one) => owner !== 'route' && one.type === 'authentication' && !own.includes(one),
       );
-      controls.push(...own, ...exempt);
-      running.push(...own.filter(isStep).map((one) => toRuleControl(one, owner)));
+      controls.push(...[...own, ...exempt].map((control) => ({ control, policy })));
+      for (const control of own.filter(isStep)) {
+        const [step, phase] = [toRuleControl(control, owner), phaseOf(control, policy, policies)];
+        running.push(phase ? { ...step, phase } : step);
+      }
       skipped.push(...exempt.map((one) => toRuleControl(one, owner)));
     }
   // A control that is attached twice runs once, for its most trusted owner.
   const isFirst = ({ key }: RuleControl, index: number) =>
     running.findIndex((one) => one.key === key) === index;
   return { running: running.filter(isFirst), skipped, controls };
+}
+
+/** One step applies `proxy_set_header` for the snippets of all policies, so it has a phase only if they agree. */
+function phaseOf(
+  { type }: AccessControl,
+  { settings: { phase } }: TricksterTrafficNode,
+  policies: readonly TricksterTrafficNode[],
+): Phase | undefined {
+  if (type === 'filter' || type === 'rewriter') return phase;
+  return type === 'snippet-proxy-headers' &&
+    policies.every(({ settings }) => !settings.nginx?.program || settings.phase === phase)
+    ? phase
+    : undefined;
 }
 
 function withSteps(
@@ -170,7 +194,7 @@ function withSteps(
 /** A filter that a policy names too runs once, for the policy. It is marked if that hides its edits from ExternalAuth. */
 function withListedPosition(control: RuleControl, listed: readonly RuleStep[]): RuleControl {
   const position = listed.findIndex((step) => isControl(step) && step.key === control.key);
-  return position >= 0 && listed.slice(position).some(isExternalAuth)
+  return position >= 0 && control.phase !== 'Early' && listed.slice(position).some(isExternalAuth)
     ? { ...control, isListedBeforeAuth: true }
     : control;
 }

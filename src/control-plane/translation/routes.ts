@@ -26,6 +26,7 @@ import type {
   TricksterTraffic,
 } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import { guardRules } from './access-controls.js';
+import { implicitHeaders } from './implicit-order.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
 import type { GatewayFeatures } from './gateway-features.js';
 import { type HttpCarryingRoute, toRules } from './http-rules.js';
@@ -95,6 +96,7 @@ export interface WrittenRoute {
   readonly controls: readonly AccessControl[];
   /** See `UpstreamNames.calledTargets`. */
   readonly calledTargets: readonly string[];
+  readonly orderWarnings: readonly string[];
 }
 
 /** All parts of a configuration that come from routes. Each list is sorted by key. */
@@ -104,6 +106,8 @@ interface WrittenRoutes {
   readonly policies: List<CachePolicy>;
   readonly controls: List<AccessControl>;
   readonly calledTargets: KeySet;
+  /** The routes that have `orderWarnings`. */
+  readonly warned: readonly WrittenRoute[];
 }
 
 /** The inputs of a route's translation other than the route itself. */
@@ -152,6 +156,7 @@ export class RouteWriter {
   readonly #ofListeners = new Links();
   /** Keys of the written routes, by the policy targets of the Services that they call. */
   readonly #callers = new Links();
+  readonly #warned = new Map<string, WrittenRoute>();
   readonly #called = new CountedKeys();
   readonly #requests = new SharedElements<UpstreamRequest>();
   readonly #policies = new SharedElements<CachePolicy>();
@@ -199,6 +204,7 @@ export class RouteWriter {
       policies: this.#policies.settle(),
       controls: this.#controls.settle(),
       calledTargets: this.#called.keys,
+      warned: [...this.#warned.values()],
     };
   }
 
@@ -295,6 +301,7 @@ export class RouteWriter {
     for (const written of [before, after])
       for (const { key } of written?.requests ?? []) this.#changedUsage.add(key);
     this.#linkCaller(user, before, after);
+    this.#noteWarnings(user, after);
     this.#requests.exchange(user, before?.requests, after?.requests);
     this.#policies.exchange(user, before?.policies, after?.policies);
     this.#controls.exchange(user, before?.controls, after?.controls);
@@ -304,6 +311,11 @@ export class RouteWriter {
     for (const target of before?.calledTargets ?? []) this.#callers.remove(target, user);
     for (const target of after?.calledTargets ?? []) this.#callers.add(target, user);
     this.#called.exchange(before?.calledTargets, after?.calledTargets);
+  }
+
+  #noteWarnings(user: string, route: WrittenRoute | undefined): void {
+    if (route && route.orderWarnings.length > 0) this.#warned.set(user, route);
+    else this.#warned.delete(user);
   }
 
   #write(route: HttpCarryingRoute, key: string, shaping: Shaping): WrittenRoute {
@@ -319,7 +331,7 @@ export class RouteWriter {
       ...(backends && { backendSettings: new Map(backends.map((one) => [one.index, one])) }),
     };
     const affected = applyToRules(toRules(route, features, upstreams), settings);
-    const { rules, controls, requests } = guardRules(
+    const { rules, controls, requests, orderWarnings } = guardRules(
       affected.rules,
       {
         ofClass: gatewayFeatures.accessControls,
@@ -338,6 +350,10 @@ export class RouteWriter {
       policies: affected.policies,
       controls,
       calledTargets: this.#interner.of([...upstreams.calledTargets, ...ofControls.calledTargets]),
+      orderWarnings: this.#interner.of([
+        ...orderWarnings,
+        ...rules.flatMap((rule) => implicitHeaders(rule, affected.policies)),
+      ]),
     };
   }
 }

@@ -44,6 +44,7 @@ import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayFeatureTable } from './gateway-features.js';
 import { HttpsOnlyHosts } from './https-only-hosts.js';
+import { OrderConditions } from './implicit-order.js';
 import { ListenerWriter } from './listeners.js';
 import type { ReplicaIdentity } from './locality.js';
 import { NoEndpointsEvents } from './no-endpoints-events.js';
@@ -132,6 +133,7 @@ class TranslatorState {
   readonly #settings: TranslationSettings;
   readonly #graph: GraphBuilder;
   readonly #statuses: StatusPlanner;
+  readonly #orderConditions = new OrderConditions();
   readonly #infrastructure = new InfrastructurePlanner();
   readonly #obsoleteServices = new ObsoleteServices();
   readonly #features = new GatewayFeatureTable();
@@ -245,7 +247,7 @@ class TranslatorState {
       graph,
       addressHeader,
       installedKinds,
-      planned,
+      planned: { ...planned, statuses: this.#orderConditions.addTo(planned.statuses, routes.warned) },
       configuration: {
         listeners: hosts.listeners,
         virtualHosts: hosts.virtualHosts,

@@ -48,7 +48,9 @@ export function mergeGuards(
   const trustLevels = Object.fromEntries(
     [...others, rule].flatMap((one) => Object.entries(one.trustLevels ?? {})),
   );
-  const isBorrowed = (step: RuleStep): boolean => !isControl(step) || isTricksterFilter(step);
+  // An Early filter of a Gateway or ListenerSet keeps its place among the access controls.
+  const isBorrowed = (step: RuleStep): boolean =>
+    !isControl(step) || (isTricksterFilter(step) && (step.phase !== 'Early' || step.owner === 'route'));
   const isListed = (step: RuleStep): boolean =>
     isControl(step) ? step.isListed === true : step.type !== 'seal';
   const steps = orderSteps({
@@ -86,7 +88,7 @@ function isLostEdit(
   if (step.type !== 'control') return isSeenBy(guard, step);
   const isShared = accessControls.includes(step.key);
   if (isPolicyRewrite(step)) {
-    if (isShared || restricts(step) || !mayFollowRewrites(guard)) return false;
+    if (isShared || restricts(step) || (!step.phase && !mayFollowRewrites(guard))) return false;
     return editedBy(step.key)?.some((name) => mayRead(guard, name)) ?? true;
   }
   // A filter that both rules have keeps its position, which is behind an added ExternalAuth.

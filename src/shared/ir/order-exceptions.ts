@@ -4,6 +4,8 @@ import {
   isBefore,
   isControl,
   isExternalAuth,
+  isLessTrusted,
+  isPolicyMirror,
   isRequestModifier,
   isTricksterFilter,
   restricts,
@@ -11,7 +13,6 @@ import {
   type RuleControl,
   type RuleStep,
   type Stage,
-  TRUST_LEVELS,
   type TrustLevel,
 } from './request-order.js';
 
@@ -62,8 +63,7 @@ function withLateControls(filters: readonly RuleStep[], late: readonly RuleContr
 /** A policy's mirror gets no header that is set after its step. The rule's filters may set secrets for its backends. */
 function withMirrorsFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
   const [head, rest] = splitAt(steps, (step) => step.type === 'request-headers');
-  const isMirror = (step: RuleStep) => isControl(step) && step.stage === 'dispatch' && !restricts(step);
-  return [...head, ...rest.filter(isMirror), ...rest.filter((step) => !isMirror(step))];
+  return [...head, ...rest.filter(isPolicyMirror), ...rest.filter((step) => !isPolicyMirror(step))];
 }
 
 /** See `RuleControl.counts`. */
@@ -72,11 +72,17 @@ export function withLimitsSplit(steps: readonly RuleStep[]): readonly RuleStep[]
   const limits = steps.filter(isControl).filter(({ role }) => role === 'limit');
   const identified = limits.map((limit): RuleStep => ({ ...limit, counts: 'identified' }));
   const identifies = (step: RuleStep) => step.type === 'seal' || isExternalAuth(step);
-  // A modifier could change the key, so only a limit that needs a later ExternalAuth counts after it.
-  return splitAt(
+  // A modifier could change the key, and an Early step could respond. Only a limit that needs a later ExternalAuth waits.
+  const [unmodified, modified] = splitAt(
     steps.map((step) => (isControl(step) && limits.includes(step) ? { ...step, counts: 'anonymous' } : step)),
     isRequestModifier,
-  ).flatMap((part) => (part.some(identifies) ? insertAfter(part, identifies, identified) : part));
+  );
+  const seal = unmodified.findIndex(({ type }) => type === 'seal');
+  const isEarly = (step: RuleStep) =>
+    isControl(step) && step.phase === 'Early' && unmodified.indexOf(step) > seal;
+  return [...splitAt(unmodified, isEarly), modified].flatMap((part) =>
+    part.some(identifies) ? insertAfter(part, identifies, identified) : part,
+  );
 }
 
 /**
@@ -86,7 +92,7 @@ export function withLimitsSplit(steps: readonly RuleStep[]): readonly RuleStep[]
 export function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
   const ordered: RuleStep[] = [];
   for (const step of steps) {
-    if (!isControl(step) || !isBefore(step, 'dispatch')) {
+    if (!isControl(step) || !isBefore(step, 'dispatch') || step.phase) {
       ordered.push(step);
       continue;
     }
@@ -102,12 +108,19 @@ export function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[
   return ordered;
 }
 
-/** A filter overtakes only other filters. In front of any other step, it gets a precheck. */
+/** A filter overtakes only other filters and steps with a phase. In front of any other step, it gets a precheck. */
 function addFilter(ordered: RuleStep[], filter: RuleControl, readers: readonly RuleControl[]): void {
   const follows = (step: RuleStep) => mustFollow(step, filter.owner);
   const isLower = (step: RuleStep, stage: Stage): step is RuleControl =>
     isControl(step) && step.stage === stage && isLessTrusted(step, filter.owner);
-  const [earlier] = splitAt(ordered, (step) => isLower(step, 'filter') && !step.precheck);
+  const [earlier] = splitAt(
+    ordered,
+    (step) =>
+      isControl(step) &&
+      isLessTrusted(step, filter.owner) &&
+      !step.precheck &&
+      (isTricksterFilter(step) || step.phase !== undefined),
+  );
   ordered.splice(earlier.length, 0, filter);
   const [unchecked, checked] = splitAt(earlier, follows);
   if (checked.length > 0)
@@ -121,10 +134,6 @@ function addFilter(ordered: RuleStep[], filter: RuleControl, readers: readonly R
 /** An error page Service, and the response steps of TricksterFilters and snippets, run after a denial too. */
 function readsDeniedRequests({ stage, role, isSelfContained }: RuleControl): boolean {
   return isSelfContained !== true && (stage === 'errors' || stage === 'filter' || role === 'router');
-}
-
-function isLessTrusted({ owner }: RuleControl, trusted: TrustLevel): boolean {
-  return TRUST_LEVELS.indexOf(owner) < TRUST_LEVELS.indexOf(trusted);
 }
 
 function mustFollow(step: RuleStep, trusted: TrustLevel): boolean {

@@ -1,4 +1,5 @@
 import { amongGuards, withLimitsSplit, withTrustedFirst } from './order-exceptions.js';
+import { withEarlySteps, withLateSteps, withTrustedRewritesFirst } from './order-phases.js';
 import {
   authenticates,
   isControl,
@@ -8,6 +9,7 @@ import {
   type RuleControl,
   type RuleStep,
   type Stage,
+  STAGES,
 } from './request-order.js';
 
 interface RuleParts {
@@ -29,11 +31,17 @@ export function orderSteps({
   borrowed = [],
 }: RuleParts): readonly RuleStep[] {
   const inStages = (...stages: Stage[]): readonly RuleControl[] =>
-    stages.flatMap((stage) => controls.filter((control) => control.stage === stage));
+    stages.flatMap((stage) => controls.filter((control) => control.stage === stage && !control.phase));
+  const phased = STAGES.flatMap((stage) =>
+    controls.filter((control) => control.stage === stage && control.phase),
+  );
   const filters = orderFilters(listed);
 
   const preflight = filters.filter(precedesControls);
-  const access = withSeal(inStages('normalize', 'errors', 'access'), skipsAuthenticator);
+  const access = withSeal(
+    [...inStages('normalize', 'errors'), ...withEarlySteps(inStages('access'), phased)],
+    skipsAuthenticator,
+  );
   const policyFilters = inStages('filter');
   const policySettings = inStages('dispatch', 'request', 'response', 'forward');
   const ruleFilters = filters.filter((step) => !precedesControls(step));
@@ -41,7 +49,8 @@ export function orderSteps({
   const afterAccess = [...borrowed, ...ruleFilters].some(restricts)
     ? amongGuards({ policyFilters, policySettings, ruleFilters, borrowed })
     : [...policyFilters, ...policySettings, ...ruleFilters];
-  return [...preflight, ...withTrustedFirst(withLimitsSplit([...access, ...afterAccess]))];
+  const all = withTrustedRewritesFirst([...access, ...withLateSteps(afterAccess, phased, borrowed)]);
+  return [...preflight, ...withTrustedFirst(withLimitsSplit(all))];
 }
 
 /** Credentials are removed after the last step that needs them. */

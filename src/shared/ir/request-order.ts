@@ -47,6 +47,9 @@ export type TrustLevel = (typeof TRUST_LEVELS)[number];
  */
 export type ControlRole = 'check' | 'limit' | 'authenticator' | 'router' | 'guard' | 'responder' | 'edit';
 
+/** Where a policy places its filters and rewrites: before the rule's filters, or after its last ExternalAuth. */
+export type Phase = 'Early' | 'Late';
+
 export type RuleStep = RuleControl | RuleFilter | Seal;
 
 export interface RuleControl {
@@ -62,6 +65,8 @@ export interface RuleControl {
   readonly isListed?: boolean;
   /** The rule lists this filter of a policy too, in front of an ExternalAuth. It runs only for the policy. */
   readonly isListedBeforeAuth?: boolean;
+  /** Its policy has chosen its position. It runs once, and no service is called again for its edits. */
+  readonly phase?: Phase;
   /** It runs earlier than its stage says, to precede a step of a less trusted owner. */
   readonly isAdvanced?: boolean;
   /**
@@ -117,7 +122,7 @@ export function orderFilters<F extends Pick<RuleStep, 'type'>>(listed: readonly 
 
 /** The policy rewrites that follow the step at `position`, because they wait for a TricksterFilter. */
 export function rewritesAfter(steps: readonly RuleStep[], position: number): readonly RuleControl[] {
-  return controlsOf(steps.slice(position + 1)).filter(isPolicyRewrite);
+  return controlsOf(steps.slice(position + 1)).filter((one) => isPolicyRewrite(one) && !one.phase);
 }
 
 /** The rewrites of policies that run after the rule's ExternalAuth. */
@@ -169,8 +174,17 @@ export function isTricksterFilter(step: RuleStep): boolean {
   return isControl(step) && step.stage === 'filter';
 }
 
+/** A TricksterFilter of a policy that sets no phase. */
 export function isPolicyFilter(step: RuleStep): boolean {
-  return isControl(step) && isTricksterFilter(step) && step.isListed !== true;
+  return isControl(step) && isTricksterFilter(step) && step.isListed !== true && !step.phase;
+}
+
+export function isPolicyMirror(step: RuleStep): boolean {
+  return isControl(step) && step.stage === 'dispatch' && !restricts(step);
+}
+
+export function isLessTrusted({ owner }: RuleControl, trusted: TrustLevel): boolean {
+  return TRUST_LEVELS.indexOf(owner) < TRUST_LEVELS.indexOf(trusted);
 }
 
 export function isPrecheck(step: RuleStep | undefined): step is RuleControl {

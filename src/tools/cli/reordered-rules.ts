@@ -39,6 +39,7 @@ export function reorderedRules(
 }
 
 function isReordered(steps: readonly RuleStep[]): boolean {
+  if (steps.some((step) => isControl(step) && step.phase)) return false;
   if (steps.some((step) => isControl(step) && step.isAdvanced === true && step.role !== 'limit')) return true;
   if (mirrorsRewrite(steps)) return true;
   const ranks = steps.flatMap((step) => formerRankOf(step) ?? []);

@@ -4,7 +4,6 @@ import type { FilesState } from '../../control-plane/files/files-state.js';
 import { lineOf } from '../../control-plane/files/tracked-object.js';
 import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import { isCredentialName } from '../../shared/ir/credential-names.js';
 import {
   type ExternalAuth,
   type HttpFilter,
@@ -18,8 +17,6 @@ import {
   authenticates,
   controlsOf,
   isControl,
-  isExternalAuth,
-  isPolicyFilter,
   isPolicyRewrite,
   isPrecheck,
   lateRewrites,
@@ -82,15 +79,12 @@ export function orderWarningsOf(configuration: ProxyConfiguration): readonly Ord
   for (const { key, rules } of configuration.routes)
     for (const rule of rules) {
       for (const message of [
-        ...policyEdits(rule, controlOf),
+        ...listedTwice(rule, controlOf),
         ...unverifiedIdentities(rule, controlOf),
         ...responsesBeforeLogin(rule, controlOf),
       ])
         warn(routeId(key), `spec.rules[${rule.index}]`, message);
-      for (const [severity, message] of [
-        ...editsBeforeGuards(rule, controlOf),
-        ...furtherCalls(rule, controlOf, configuration),
-      ])
+      for (const [severity, message] of editsBeforeGuards(rule, controlOf))
         warn(routeId(key), `spec.rules[${rule.index}]`, message, severity);
     }
   for (const id of listenerSetsBeforeFilters(configuration))
@@ -102,53 +96,13 @@ export function orderWarningsOf(configuration: ProxyConfiguration): readonly Ord
   return [...warnings.values()];
 }
 
-function policyEdits(rule: HttpRule, controlOf: ControlOf): readonly string[] {
-  const steps = stepsOf(rule);
-  return [...controlsOf(steps).filter((one) => one.isListedBeforeAuth), ...lateRewrites(steps)].flatMap(
-    (step) => {
-      const control = controlOf(step.key);
-      if (!control || !editsRequests(step, rule, controlOf)) return [];
-      return isTricksterFilter(step)
-        ? `lists ${titleOf(control)} before ExternalAuth, but a policy names it too, so ExternalAuth first checks the request without its edits. Attach it only once`
-        : `has ExternalAuth check the client's request and then the result of the ${titleOf(control)}, which waits for a TricksterFilter. The service must allow both, so removing a prefix can deny every user. Make the edits in the rule's filters instead, before or after ExternalAuth`;
-    },
-  );
-}
-
-/** The TricksterFilters of policies, cache policies and snippets whose edits can cause another call of ExternalAuth. */
-function furtherCalls(
-  rule: HttpRule,
-  controlOf: ControlOf,
-  { policies }: ProxyConfiguration,
-): readonly Finding[] {
-  const steps = stepsOf(rule);
-  const ofFilters = controlsOf(steps.some(isExternalAuth) ? steps : []).flatMap((step) => {
-    const filter = isPolicyFilter(step) && requestFilter(step, controlOf);
-    if (!filter) return [];
-    const login =
-      step.owner === 'route' && mayServeContent(filter) ? ". The filter's own responses need the login" : '';
-    return `${titleOf(filter)} changes what the service receives${login}`;
-  });
-  const ofCaches = rule.backends.flatMap(({ filters, policy = rule.policy }) =>
-    [...rule.filters, ...filters]
-      .filter((filter) => filter.type === 'external-auth')
-      .flatMap((service) =>
-        (policies.find(({ key }) => key === policy)?.requestHeaders ?? [])
-          .map(({ name }) => name.toLowerCase())
-          .filter((name) => receivesHeader(service, name) && !isCredentialName(name))
-          .map((name) => `a cache policy changes ${name}`),
-      ),
-  );
-  const snippets = steps.some(isExternalAuth) ? snippetsOf(rule, controlOf) : [];
-  const ofSnippets =
-    someField(snippets, (field, value) => field === 'proxyPass' && value !== undefined) &&
-    someField(snippets, isProxyHeaders)
-      ? ['proxy_set_header beside proxy_pass changes what the service receives']
+function listedTwice(rule: HttpRule, controlOf: ControlOf): readonly string[] {
+  return controlsOf(stepsOf(rule)).flatMap((step) => {
+    const control = step.isListedBeforeAuth === true ? controlOf(step.key) : undefined;
+    return control
+      ? `lists ${titleOf(control)} before ExternalAuth, but a policy names it too, so ExternalAuth first checks the request without its edits. Attach it only once`
       : [];
-  return [...ofFilters, ...ofCaches, ...ofSnippets].map((cause) => [
-    'note',
-    `needs ExternalAuth to allow a second request if ${cause}. The backend then gets the identity of that call. Credentials, such as keys and tokens, stay the client's. To choose what it checks, use the rule's filters, before or after ExternalAuth`,
-  ]);
+  });
 }
 
 /** A precheck runs a filter ahead of an authentication service that would otherwise protect its responses. */
@@ -173,7 +127,7 @@ function editsBeforeGuards(rule: HttpRule, controlOf: ControlOf): readonly Findi
     path.flatMap((guard, position) =>
       path.slice(0, position).flatMap((step): readonly Finding[] => {
         if (guard.type === 'external-auth')
-          return step.type === 'control' && isPolicyRewrite(step)
+          return step.type === 'control' && isPolicyRewrite(step) && !step.phase
             ? rewriteBefore(step, guard, rule, controlOf)
             : beforeService(step, guard, controlOf);
         const filter = listedFilter(guard, controlOf);
@@ -283,11 +237,6 @@ function mayServeContent(filter: FilterControl): boolean {
   return responsesOf(filter) > (filter.code.match(/\bstatus:\s*[45]\d\d\b/g)?.length ?? 0);
 }
 
-function editsRequests({ key }: RuleControl, rule: HttpRule, controlOf: ControlOf): boolean {
-  if (key !== PROXY_HEADERS) return controlOf(key)?.type !== 'snippet-backend';
-  return someField(snippetsOf(rule, controlOf), isProxyHeaders);
-}
-
 function unverifiedIdentities(rule: HttpRule, controlOf: ControlOf): readonly string[] {
   const steps = stepsOf(rule);
   const messages: string[] = [];
@@ -300,7 +249,9 @@ function unverifiedIdentities(rule: HttpRule, controlOf: ControlOf): readonly st
     messages.push(
       "mirrors requests before the gRPC ExternalAuth of a backendRef, so the mirror gets the client's own identity headers. Move ExternalAuth to the rule",
     );
-  const isLate = lateRewrites(steps).some(({ key }) => key === PROXY_HEADERS);
+  const isLate = [...lateRewrites(steps), ...controlsOf(steps).filter(({ phase }) => phase === 'Late')].some(
+    ({ key }) => key === PROXY_HEADERS,
+  );
   const names = [...(isLate ? [] : ofRule), ...ofBackends].flatMap((one) => one.allowedResponseHeaders);
   const snippets = names.length === 0 ? [] : snippetsOf(rule, controlOf);
   for (const name of names) {
@@ -336,10 +287,6 @@ function snippetsOf({ accessControls = [] }: HttpRule, controlOf: ControlOf): re
     const control = controlOf(key);
     return control?.type === 'snippets' ? withServerBlocks(control, controlOf) : [];
   });
-}
-
-function isProxyHeaders(field: string, value: unknown): boolean {
-  return field === 'proxyHeaders' && Array.isArray(value) && value.length > 0;
 }
 
 /** A gRPC service may set any header. */

@@ -40,7 +40,7 @@ export function stepTitles(
       : [];
     const details = (
       isControl(step)
-        ? [OWNERS[step.owner], step.counts && COUNTS[step.counts], step.precheck && 'precheck']
+        ? [OWNERS[step.owner], step.phase, step.counts && COUNTS[step.counts], step.precheck && 'precheck']
         : [
             location,
             edits.length > 0 &&
@@ -57,7 +57,7 @@ export function stepReference(steps: readonly RuleStep[]): string | undefined {
   const concernsService =
     first >= 0 &&
     (steps.some(isPolicyFilter) ||
-      steps.slice(0, last).some(isTricksterFilter) ||
+      controlsOf(steps.slice(0, last)).some((step) => isTricksterFilter(step) && !step.phase) ||
       rewritesAfter(steps, first).length > 0);
   return concernsService || steps.some(isPrecheck) ? 'docs/reference/step-order.md' : undefined;
 }

@@ -271,7 +271,16 @@ export class Behaviors {
           const isInert = step.counts === 'identified' || (step.role === 'edit' && step.stage === 'access');
           if (isInert || step.precheck) return [];
           const listing = listingOf(step, path.slice(position));
-          return [{ name, digest: digest + listing, protects, isReadOnly, listing }];
+          return [
+            {
+              name,
+              digest: digest + listing,
+              protects,
+              isReadOnly,
+              listing,
+              hasPhase: step.phase !== undefined,
+            },
+          ];
         }
         const protects = isAuthorization(step);
         if (!protects && !isRequestModifier(step)) return [];
@@ -328,6 +337,7 @@ function cachedBackends(
 
 /** How a TricksterFilter is attached decides whether a later ExternalAuth sees its edits. */
 function listingOf(step: RuleControl, later: readonly (RuleControl | HttpFilter)[]): string {
+  if (step.phase) return `in the phase ${step.phase}`;
   if (step.isListedBeforeAuth === true) return 'in a policy, and also lists it before ExternalAuth';
   return step.isListed === true && later.some(({ type }) => type === 'external-auth')
     ? 'as an ExtensionRef, so ExternalAuth sees its edits'

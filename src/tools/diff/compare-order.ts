@@ -8,6 +8,7 @@ export interface OrderedStep {
   readonly isReadOnly: boolean;
   /** How a TricksterFilter is attached, if that matters to ExternalAuth. */
   readonly listing?: string;
+  readonly hasPhase?: boolean;
 }
 
 type Order = readonly OrderedStep[];
@@ -43,8 +44,8 @@ function swapsOf(before: Order, after: Order): readonly string[] {
   });
   const relisted = kept
     .filter(({ former, listing }) => before[former]?.listing !== listing)
-    .map(({ name, listing = '' }) =>
-      listing === '' ? `no longer lists ${name} before ExternalAuth` : `now has ${name} ${listing}`,
+    .map(({ name, former, listing = '' }) =>
+      listing === '' ? lostListing(name, before[former]) : `now has ${name} ${listing}`,
     );
   const swapped = kept.flatMap((first, index) =>
     kept
@@ -57,4 +58,10 @@ function swapsOf(before: Order, after: Order): readonly string[] {
 
 function interact(a: OrderedStep, b: OrderedStep): boolean {
   return (a.protects || b.protects) && !(a.isReadOnly && b.isReadOnly);
+}
+
+function lostListing(name: string, former: OrderedStep | undefined): string {
+  return former?.hasPhase === true
+    ? `no longer has a phase for ${name}`
+    : `no longer lists ${name} before ExternalAuth`;
 }

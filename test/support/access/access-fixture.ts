@@ -93,9 +93,9 @@ export class AccessFixture {
   }
 
   /** A ListenerSet for the host `NAME.test`, and a route of the same name. */
-  listenerSet(name: string, filters?: object): void {
+  listenerSet(name: string, filters?: object, rule: object = {}): void {
     this.#listenerSets.set(name, filters);
-    const rules = [{ backendRefs: [{ name: 'app', port: 80 }] }];
+    const rules = [{ backendRefs: [{ name: 'app', port: 80 }], ...rule }];
     this.#add(`${GATEWAY_API}/v1`, 'HTTPRoute', name, {
       spec: { parentRefs: [{ kind: 'ListenerSet', name }], rules },
     });

@@ -11,6 +11,8 @@ const DEFINITIONS: readonly ControlDefinition[] = CONTROLS;
 
 /** These steps only register work that happens later: on the way to the backend, or on the response. */
 const DEFERRED = new Set(['waf', 'errorPages', 'responseRewriter']);
+/** They share a row with the rule's filters. */
+const AMONG_FILTERS = new Set(['Early', 'Late', 'answer']);
 
 const FILTER_TYPES: Readonly<Record<string, string>> = {
   cors: 'CORS',
@@ -23,7 +25,7 @@ const FILTER_TYPES: Readonly<Record<string, string>> = {
 const backendRef = { name: 'web', port: 80 };
 const POLICY = {
   requestRewriter: [['header', 'set', 'X-Team', 'shop']],
-  answer: { status: 200 },
+  phase: 'Early',
   mirror: { backendRef },
   filters: [{ name: 'one' }],
   authentication: { basic: { usersFrom: { name: 'users' } } },
@@ -61,9 +63,9 @@ describe(`the order of steps in ${PAGE}`, function () {
   this.timeout(30_000);
 
   const section = sectionOf(PAGE, "The order of a request's steps");
-  const table = section.match(/^\|.*/gm)?.join('\n') ?? '';
+  const table = section.match(/^\| \d.*/gm)?.join('\n') ?? '';
   const documented = Array.from(table.matchAll(/`(\w+)`/g), ([, name = '']) => name).filter(
-    (name) => !DEFERRED.has(name),
+    (name) => !DEFERRED.has(name) && !AMONG_FILTERS.has(name),
   );
 
   it('names every control of a policy', () => {

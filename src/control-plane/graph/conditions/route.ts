@@ -48,6 +48,10 @@ export const routeConditions = {
   unsupportedProtocol: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'UnsupportedProtocol', problem),
 
+  /** A warning: a step of a rule runs twice, because no policy has chosen its phase. */
+  implicitStepOrder: (problem: string): Condition =>
+    condition('ImplicitStepOrder', 'True', 'PhaseNotSet', problem),
+
   /** The message must start with `Dropped Rule` (RouteConditionPartiallyInvalid). */
   partiallyInvalid: (
     reason: 'UnsupportedValue' | 'IncompatibleFilters' | 'PolicyNotApplied',

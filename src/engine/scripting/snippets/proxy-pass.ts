@@ -35,17 +35,13 @@ export class ProxyPassControl {
       });
       return RESPONDED;
     }
+    const step = { run: () => failingClosed(exchange, () => address(pass, selection)) };
     exchange.otherBackend = {
       weight: 1,
       upstream,
       refusal: undefined,
       policy: undefined,
-      requestSteps: [
-        reauthorizing(
-          { run: () => failingClosed(exchange, () => address(pass, selection)) },
-          selection.state.namespace,
-        ),
-      ],
+      requestSteps: [this.#control.isLate ? step : reauthorizing(step, selection.state.namespace)],
       responseSteps: [],
     };
     return CONTINUE;

@@ -100,6 +100,12 @@ export class SnippetRun {
       this.states.push(state);
     }
     state.readTarget();
+    // An earlier snippet of the namespace has left its copy of the headers, which an Early step has edited since.
+    const { history, request } = this.exchange;
+    if (history && history.earlyUndos !== state.earlyEdits) {
+      if (history.earlyUndos.length > 0) state.requestFields = request.fields;
+      state.earlyEdits = history.earlyUndos;
+    }
     return state;
   }
 
@@ -131,6 +137,8 @@ export class SnippetState implements VariableSources {
   ownPath: string | undefined = undefined;
   ownQuery: string | undefined = undefined;
   requestFields: Fields;
+  /** Identifies the edits of Early steps that `requestFields` includes. */
+  earlyEdits: unknown = undefined;
   isAdmitted = false;
   response: VariableSources['response'] = undefined;
   maps: readonly VariableMap[] = [];

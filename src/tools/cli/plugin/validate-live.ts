@@ -23,6 +23,7 @@ import { hostRecordIn, hostRecordLocation } from '../../../control-plane/status/
 import { managersOfAnnotation } from '../../../control-plane/status/service-requests.js';
 import { objectKey } from '../../../control-plane/status/status-key.js';
 import { translate } from '../../../control-plane/translation/translate.js';
+import { isWarning } from '../../../control-plane/planning/condition-state.js';
 import type { Translation } from '../../../control-plane/translation/translation.js';
 import { readControls } from '../../../options/access-controls/configured-controls.js';
 import type { Options } from '../../../options/options.js';
@@ -95,6 +96,7 @@ export async function compareWithLive(
   const notes: string[] = [];
   for (const { id, field, message, severity } of orderWarningsOf(next.configuration))
     (severity === 'note' ? notes : warnings).push(`${id.replace('/', ' ')}: ${field} ${message}`);
+  warnings.push(...implicitOrders(next));
   const isFine = losses.length === 0 && (flags.strict !== true || warnings.length === 0);
   return {
     text: print(
@@ -104,6 +106,16 @@ export async function compareWithLive(
     ),
     exitCode: isFine ? EXIT.fine : EXIT.input,
   };
+}
+
+function implicitOrders({ statuses }: Translation): ReadonlySet<string> {
+  return new Set(
+    statuses.flatMap(({ object: { kind, namespace, name }, status }) =>
+      (status.shape === 'route' ? status.parents : [])
+        .flatMap(({ conditions }) => conditions.filter(isWarning))
+        .map(({ message }) => `${kind} ${namespace}/${name}: ${message}`),
+    ),
+  );
 }
 
 /** From the first pod that has a configuration. */

@@ -70,13 +70,13 @@ describe('steps that see other data than expected', () => {
   for (const [name, warning, ...objects] of [
     [
       'a rewriter that waits',
-      'result of the request rewriter',
+      'called again after requestRewriter',
       route(AUTH),
       policy(`${REWRITER}, ${FILTERS}`),
     ],
     [
       'proxy_set_header that waits',
-      'result of the proxy_set_header',
+      'called again after proxy_set_header',
       route(`${SCRIPT}, ${AUTH}`),
       policy(snippet('proxy_set_header X-User "";')),
     ],
@@ -136,6 +136,20 @@ describe('steps that see other data than expected', () => {
       policy('filters: [{name: g}]', 'kind: Gateway, name: web').replace('name: p', 'name: q'),
       policy(`authentication: {service: {backendRef: {${APP}}}}`),
     ],
+    [
+      'a filter without a phase',
+      'In the spec of TricksterTrafficPolicy default/p, set "phase: Early"',
+      route(AUTH),
+      policy(FILTERS),
+    ],
+    [
+      'a precheck',
+      'runs twice, first as a precheck',
+      route(''),
+      policy(FILTERS, 'kind: Gateway, name: web').replace('name: p', 'name: q'),
+      policy(snippet('return 204;')),
+    ],
+    ['a listed filter before the service', 'List it after ExternalAuth', route(`${SCRIPT}, ${AUTH}`)],
     ['a mirror before a gRPC service', 'the mirror gets', route(MIRROR, GRPC)],
     [
       "a ListenerSet's service",
@@ -152,7 +166,7 @@ describe('steps that see other data than expected', () => {
 
   it('validate only notes that a common order can open access', () => {
     for (const objects of [
-      ...[REWRITE, OTHER].map((first) => [route(`${first}, ${AUTH}`), BLOCKER]),
+      [route(`${REWRITE}, ${AUTH}`)],
       [route(AUTH), policy('requestRewriter: [[path, replace, /admin/, /]]')],
     ]) {
       const { text, exitCode } = validate(objects);
@@ -161,36 +175,36 @@ describe('steps that see other data than expected', () => {
     }
   });
 
-  it('validate notes the policies that can cause a second call of ExternalAuth', () => {
+  it('validate warns about the headers of a cache policy that the service receives', () => {
     const { text, exitCode } = validate([
       route(AUTH.replace('http: {', 'http: {allowedHeaders: [X-Key, X-Tenant], ')),
-      other('return new Response("link");'),
-      policy('filters: [{name: g}]'),
       object(
         'TricksterCachePolicy',
         'c',
         'targetRefs: [{kind: HTTPRoute, name: shop}], requestHeaders: {X-Key: a, X-Tag: b, X-Tenant: c}',
       ),
     ]);
-    expect(text).to.match(/second request if TricksterFilter default.g .* need the login/);
-    expect(text)
-      .to.contain('a cache policy changes x-tenant')
-      .and.not.match(/x-tag|x-key/);
-    expect(exitCode, text).to.equal(0);
+    expect(text).to.contain('cache policy changes x-key, x-tenant, so').and.contain('RequestHeaderModifier');
+    expect(exitCode, text).to.equal(1);
   });
 
-  it('validate notes that the headers for proxy_pass can cause a second call', () => {
-    const location = 'location /a { proxy_set_header X-Tenant a; proxy_pass http://shop.default.svc; }';
-    const { text } = validate([route(AUTH), policy(`nginx: {serverSnippets: [{snippet: '${location}'}]}`)]);
-    expect(text).to.match(/note: .*second request if proxy_set_header beside proxy_pass/);
+  it('validate warns about the headers for proxy_pass, unless their policy is Late', () => {
+    const location = 'location /a { proxy_set_header X-Tenant a; proxy_pass http://app.default.svc; }';
+    const nginx = `nginx: {serverSnippets: [{snippet: '${location}'}]}`;
+    expect(validate([route(AUTH), policy(nginx)]).text).to.match(
+      /warning: .*proxy_set_header beside proxy_pass/,
+    );
+    expect(validate([route(AUTH), policy(`phase: Late, ${nginx}`)]).text).not.to.contain('warning');
   });
 
   it('validate accepts the unambiguous forms', () => {
     for (const objects of [
       [route(AUTH), policy(REWRITER)],
-      [route(`${SCRIPT}, ${AUTH}, ${TAG}, ${MIRROR}`)],
-      [route(`${AUTH}, ${SCRIPT}`), policy(FILTERS)],
-      [route(AUTH), policy(`${snippet('more_set_headers "X-A: 1";')}, ${FILTERS}`)],
+      [route(`${AUTH}, ${SCRIPT}, ${TAG}, ${MIRROR}`)],
+      ...['Early', 'Late'].map((phase) => [
+        route(AUTH),
+        policy(`phase: ${phase}, ${snippet('proxy_set_header X-A 1;')}, ${FILTERS}, ${REWRITER}`),
+      ]),
       [route(MIRROR, AUTH)],
       [route(AUTH), policy(snippet('proxy_set_header Authorization $http_authorization;'))],
       [

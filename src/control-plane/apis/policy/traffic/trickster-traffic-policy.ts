@@ -60,6 +60,13 @@ const redirects = Type.Optional(
   ),
 );
 
+const phase = Type.Optional(
+  oneOf(['Early', 'Late'], {
+    description:
+      "When the policy's filters, requestRewriter and proxy_set_header run. Early runs them before the rule's filters, so ExternalAuth checks their edits. Late runs them after the rule's last ExternalAuth, so they see its identity.",
+  }),
+);
+
 const TARGETS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);
 
@@ -72,6 +79,7 @@ const routeSettings = {
   compression,
   redirects,
   telemetry,
+  phase,
 };
 
 const has = Object.keys({ ...accessControls, ...routeSettings }).map((name) => `has(self.${name})`);

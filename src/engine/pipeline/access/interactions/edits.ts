@@ -6,6 +6,7 @@ import {
   changedHeaders,
   copyHeaders,
   hasSameValues,
+  removals,
   restore,
   type Snapshot,
   snapshotOf,
@@ -82,6 +83,18 @@ export function recording(
     history.isListedStep = false;
     history.written = [...history.written, ...written];
     history.edits = [{ before, after: snapshotOf(exchange.request), policyOwner }, ...history.edits];
+  });
+}
+
+/** If a snippet sends the request to another rule, the step runs again there, and needs what it has deleted. */
+export function undoneOnReroute(step: RequestStep): RequestStep {
+  return comparing(step, (exchange, before) => {
+    const [history, after] = [historyOf(exchange), snapshotOf(exchange.request)];
+    const undo = (request: Snapshot): void => {
+      revertHeaders(request.fields, { before, after }, () => false);
+      restore(request, removals(before, after));
+    };
+    history.earlyUndos = [undo, ...history.earlyUndos];
   });
 }
 

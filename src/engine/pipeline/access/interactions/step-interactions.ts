@@ -2,7 +2,7 @@
  * Wraps the steps that must see another request than the one at their position (docs/reference/step-order.md). The steps
  * of an ordinary rule are returned as they are.
  */
-import type { ExternalAuth, HttpFilter } from '../../../../shared/ir/http-filter.js';
+import { type ExternalAuth, type HttpFilter, receivesHeader } from '../../../../shared/ir/http-filter.js';
 import {
   controlsOf,
   isBefore,
@@ -28,7 +28,14 @@ import { listsHeader, maySetHeader } from '../identity-headers.js';
 import { keepingUrlOf } from '../trust-steps.js';
 import { firstRequest } from './authorized-request.js';
 import { type LaterService, watching, withdrawEarlyIdentity, withIdentity } from './early-identity.js';
-import { continuing, keepingEditsOf, recording, replacedHeaders, withoutFilterEdits } from './edits.js';
+import {
+  continuing,
+  keepingEditsOf,
+  recording,
+  replacedHeaders,
+  undoneOnReroute,
+  withoutFilterEdits,
+} from './edits.js';
 import {
   concealing,
   isBuiltInGuard,
@@ -80,10 +87,25 @@ export class StepInteractions {
 
   #control(step: RuleControl, position: number): readonly RequestStep[] {
     if (step.precheck) return this.#precheck(position);
+    if (step.phase) return [this.#inPhase(step, position, this.#slotOf(step.key))];
     if (isTricksterFilter(step)) return this.#tricksterFilter(step, position);
     if (step.role === 'limit') return [this.#limit(step, position)];
     const slot = this.#slotOf(step.key);
     return [isBefore(step, 'request') ? this.#keepingUrl(step, slot) : this.#rewrite(step, position, slot)];
+  }
+
+  /** The step runs once on the request as it is. A filter is only denied the credentials and unverified identities. */
+  #inPhase(step: RuleControl, position: number, run: RequestStep): RequestStep {
+    const mayReroute = controlsOf(this.#steps.slice(position)).some(
+      (one) => one.role === 'router' && isBefore(one, 'filter'),
+    );
+    const own = this.#keepingUrl(step, mayReroute ? undoneOnReroute(run) : run);
+    if (!isTricksterFilter(step)) return this.#recorded(step, position, own);
+    // A Late filter expects the identity, so it fails closed if only a backendRef's service would provide that.
+    const watched = step.phase === 'Late' && this.#rule.ofBackends.length > 0 ? watching(own) : own;
+    const isUnverified = (service: ExternalAuth, name: string): boolean =>
+      listsHeader(service, name) && !receivesHeader(service, name);
+    return this.#recorded(step, position, this.#concealed(position, watched, isUnverified));
   }
 
   #ruleFilter(step: RuleFilter, position: number): readonly RequestStep[] {
@@ -196,6 +218,7 @@ export class StepInteractions {
   }
 
   #rewrite(step: RuleControl, position: number, run: RequestStep): RequestStep {
+    if (step.phase) return this.#inPhase(step, position, run);
     return this.#filtersIn(this.#steps.slice(0, position)).reduce(
       (inner, filter) => keepingEditsOf(filter, inner),
       this.#keepingUrl(step, run),
@@ -231,12 +254,12 @@ export class StepInteractions {
     return recording(run, owner, this.#filtersIn([step]).flatMap(replacedHeaders));
   }
 
-  #concealed(position: number, run: RequestStep): RequestStep {
+  #concealed(position: number, run: RequestStep, isHidden = listsHeader): RequestStep {
     const [services, isUnsealed] = [this.#pendingServices(position), this.#isUnsealed(position)];
     if (!isUnsealed && services.length === 0) return run;
     return concealing(
       run,
-      (name) => (isUnsealed && this.#isSetByControl(name)) || services.some((one) => listsHeader(one, name)),
+      (name) => (isUnsealed && this.#isSetByControl(name)) || services.some((one) => isHidden(one, name)),
     );
   }
 

@@ -1,5 +1,5 @@
 import { exceptHeader, exceptWritten, restore, type Snapshot, type Withheld } from './request-edits.js';
-import type { Fields } from '../message/fields.js';
+import type { FieldList, Fields } from '../message/fields.js';
 import { CREDENTIAL_HEADERS } from '../message/identity-fields.js';
 import type { TrustLevel } from '../../../../shared/ir/request-order.js';
 
@@ -52,6 +52,10 @@ export class StepHistory {
   prechecked: Withheld | undefined = undefined;
   /** During the filters' regular steps, the part of it that no filter has written again. */
   unchecked: Withheld | undefined = undefined;
+  /** The client's values of identity headers, which only the authentication service that returns them may get. */
+  claims: FieldList | undefined = undefined;
+  /** They undo the edits of Early steps. Latest first. */
+  earlyUndos: readonly ((request: Snapshot) => void)[] = [];
   /** Latest first. */
   edits: readonly Edit[] = [];
   /** The headers that the rule's own filters have set or removed. A comparison would miss an equal value. */
@@ -72,9 +76,11 @@ export class StepHistory {
       this.unchecked = exceptWritten(this.unchecked, before, after);
   }
 
-  /** The filters run again in the next rule, and need the key that their precheck has removed. */
+  /** The filters run again in the next rule, and need the key that their precheck or Early run has removed. */
   leaveRule(request: Snapshot): void {
     if (this.prechecked) restore(request, this.prechecked);
+    for (const undo of this.earlyUndos) undo(request);
+    this.earlyUndos = [];
   }
 }
 
