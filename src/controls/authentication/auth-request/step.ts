@@ -112,13 +112,14 @@ export class ServiceAuthenticator implements Authenticator {
           (name) => !this.#responseFields.has(name.toLowerCase()),
         ),
       ],
+      this.#responseHeaders,
     );
     this.strip = options.credentials && stripperOf(options.credentials, this.identityFields);
   }
 
   async authenticate(exchange: SnippetExchange): Promise<Verdict> {
     const { snippet, key } = this.#options;
-    const run = snippet && new AuthSnippetRun(snippet, key, exchange);
+    const run = snippet && new AuthSnippetRun(snippet, key, exchange, this.#claimsOf(exchange));
     const outcome =
       run?.status === undefined ? await this.#responseFor(exchange, run) : decidedBySnippet(run.status);
     if (exchange.closed) return CLIENT_LEFT;
@@ -132,7 +133,7 @@ export class ServiceAuthenticator implements Authenticator {
   ): AuthOutcome | Promise<AuthOutcome> {
     const { memory, now } = this.#options;
     if (!memory) return this.#callService(exchange, run);
-    const key = requestKey(memory.key, exchange);
+    const key = requestKey(memory.key, exchange, this.#claimsOf(exchange));
     return (
       this.#known.get(key, now()) ??
       this.#pending.get(key)?.then((outcome) =>
@@ -193,6 +194,9 @@ export class ServiceAuthenticator implements Authenticator {
       const isReported = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name, exchange);
       if (isReported && (allowed?.has(name) ?? true)) fields.add(name, value);
     });
+    this.#claimsOf(exchange)?.forEach((name, value) => {
+      if (!request.fields.has(name) && (allowed?.has(name) ?? true)) fields.add(name, value);
+    });
     // The names that services for nginx and for Traefik read.
     // The service decides about the host that selected the backend. A proxy may pass on a forged `X-Forwarded-Host`.
     fields.set('x-original-url', `${client.scheme}://${exchange.originalAuthority}${exchange.originalPath}`);
@@ -208,10 +212,17 @@ export class ServiceAuthenticator implements Authenticator {
     return fields;
   }
 
-  /**
-   * Headers that only the service may set must not reach it from the client, unless they carry the client's
-   * credentials.
-   */
+  /** The client's values of the headers that this service returns. They were removed from the request for all other steps. */
+  #claimsOf({ history }: SnippetExchange): FieldList | undefined {
+    if (!history?.claims) return undefined;
+    const claims = new FieldList();
+    history.claims.forEach((name, value) => {
+      if (this.#responseFields.has(name)) claims.add(name, value);
+    });
+    return claims;
+  }
+
+  /** An unverified identity header that is still in the request was left there for another authenticator. */
   #isClaim(name: string, { caller }: SnippetExchange): boolean {
     return (
       this.#responseFields.has(name) &&
@@ -300,8 +311,14 @@ interface RequestPart {
 }
 
 /** Returns the same key for all requests that have these parts in common. The key reveals nothing about them. */
-function requestKey(parts: readonly RequestPart[], exchange: SnippetExchange): string {
-  return hash('sha256', JSON.stringify(parts.map((part) => valueOf(part, exchange))), 'base64');
+function requestKey(
+  parts: readonly RequestPart[],
+  exchange: SnippetExchange,
+  claims: FieldList | undefined,
+): string {
+  // The service may decide by the claims, which a key that was written without them would not tell apart.
+  const values = [...parts.map((part) => valueOf(part, exchange)), claims?.toFlat() ?? []];
+  return hash('sha256', JSON.stringify(values), 'base64');
 }
 
 function valueOf({ type, name }: RequestPart, { request, client, originalPath }: SnippetExchange): unknown {

@@ -4,6 +4,8 @@ import {
   authenticates,
   controlsOf,
   isControl,
+  isLessTrusted,
+  isTricksterFilter,
   orderResponseSteps,
   restricts,
   stepsOf,
@@ -59,6 +61,9 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
     slot: slots.slotOf(step.key),
     owner: step.owner,
     position: removalPosition(steps.slice(0, steps.indexOf(step)), step.owner),
+    keepsClaims: !controls.some(
+      (one) => (isTricksterFilter(one) || one.phase === 'Early') && isLessTrusted(step, one.owner),
+    ),
   }));
   const authenticators = sources.map(({ slot }) => slot);
   const skipped = Object.keys(trustLevels)

@@ -11,6 +11,8 @@ import {
 } from '../../../shared/ir/request-order.js';
 import type { StepExchange } from '../exchange/exchange.js';
 import { removeEverySpelling, withHyphens } from '../exchange/message/field-spellings.js';
+import { historyOf } from '../exchange/client/step-history.js';
+import { FieldList } from '../exchange/message/fields.js';
 import { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { CompiledControl } from './compiled-control.js';
 import { isForwardingHeader } from '../exchange/client/resolve-client.js';
@@ -21,6 +23,8 @@ export interface IdentitySource {
   readonly owner: TrustLevel;
   /** The step before which its headers are removed. Default: the first. */
   readonly position?: number;
+  /** Its service may get the client's values of its headers, because no more trusted step can delete them. */
+  readonly keepsClaims?: boolean;
 }
 
 /**
@@ -72,11 +76,14 @@ export function identityRemoval(
   if (!all.some(({ position = 0 }) => position === at)) return undefined;
   let controls: readonly unknown[] = [];
   let names: readonly string[] = [];
+  let claimed: readonly string[] = [];
   const isReplaced = ({ slot }: IdentitySource, index: number): boolean => slot.control !== controls[index];
-  return ({ request, caller }) => {
+  return (exchange) => {
+    const { request, caller } = exchange;
     if (all.some(isReplaced)) {
       const removed = namesDueBy(all, at - 1);
       names = namesDueBy(all, at).filter((name) => !removed.includes(name));
+      claimed = names.filter((name) => isForOwnService(all, name));
       controls = all.map(({ slot }) => slot.control);
     }
     for (const name of names) {
@@ -84,9 +91,21 @@ export function identityRemoval(
       const isVerified = caller?.identity.some(
         (text, index) => index % 2 === 0 && withHyphens(text) === name,
       );
-      if (isVerified !== true) removeEverySpelling(request.fields, name);
+      if (isVerified === true) continue;
+      // A rewrite may have led here from a rule with other authenticators.
+      if (!claimed.includes(name)) exchange.history?.claims?.remove(name);
+      else
+        for (const value of request.fields.getAll(name))
+          (historyOf(exchange).claims ??= new FieldList()).add(name, value);
+      removeEverySpelling(request.fields, name);
     }
   };
+}
+
+/** A service could mistake the client's value for the result of another authenticator that sets the same header. */
+function isForOwnService(sources: readonly IdentitySource[], name: string): boolean {
+  const [only, other] = sources.filter(({ slot }) => slot.control?.identityFields?.has(name));
+  return !other && only?.keepsClaims === true && only.slot.control?.identityFields?.isReturned(name) === true;
 }
 
 /** Credentials stay for their authenticator, and so do the forwarding headers, which the gateway has checked itself. */

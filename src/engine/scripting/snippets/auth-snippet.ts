@@ -1,6 +1,7 @@
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { Block, BlockSettings } from '../../../shared/ir/snippet.js';
 import type { SnippetExchange } from '../../pipeline/exchange/exchange.js';
+import type { FieldList, Fields } from '../../pipeline/exchange/message/fields.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { editHeaders, setProxyHeaders, isEditable } from './header-edits.js';
 import { SnippetRun, type SnippetState, type Selection } from './snippet-state.js';
@@ -16,12 +17,18 @@ export class AuthSnippetRun {
   readonly #settings: BlockSettings;
   readonly #state: SnippetState;
   readonly #selection: Selection | undefined;
+  readonly #claims: FieldList | undefined;
 
-  /** @param key the key of the authentication control */
-  constructor(block: Block, key: string, exchange: SnippetExchange) {
+  /**
+   * @param key the key of the authentication control
+   * @param claims the client's values of the headers that the service returns
+   */
+  constructor(block: Block, key: string, exchange: SnippetExchange, claims?: FieldList) {
     const state = SnippetRun.of(exchange).stateOf(key);
+    this.#state = state;
+    this.#claims = claims;
     const { uri, args } = state;
-    const { reply, settings } = cpuMeter.run(exchange, () => new StatementRunner(block, state).run());
+    const { reply, settings } = this.#withClaims(() => new StatementRunner(block, state).run());
     // The snippet is about the authentication request, not the one to the backend.
     Object.assign(state, { uri, args });
     // `/public%2F..%2Fadmin` looks exempt, but a decoding backend serves `/admin`. The service decides about such a path.
@@ -29,17 +36,28 @@ export class AuthSnippetRun {
     const status = reply && (reply.status >= 300 || isExemptionSafe) ? reply.status : undefined;
     this.status = status ?? (settings.isClosed === true ? 503 : undefined);
     this.#settings = settings;
-    this.#state = state;
     this.#selection = state.run.selected.get(`snippets${key.slice(key.indexOf('/'))}`);
   }
 
   editRequest(request: RequestHead): void {
     const { inputHeaders = [], proxyHeaders = [], proxyTarget } = this.#settings;
-    cpuMeter.run(this.#state.exchange, () => {
+    this.#withClaims(() => {
       if (proxyTarget) request.path = toTargetText(this.#state.expand(proxyTarget));
       editHeaders(request.fields, inputHeaders, this.#state);
       setProxyHeaders(request, proxyHeaders, this.#state);
     });
+  }
+
+  /** Other snippets of the namespace share the state, and must not see the claims. */
+  #withClaims<T>(run: () => T): T {
+    const state = this.#state;
+    const { requestFields } = state;
+    state.requestFields = withClaims(requestFields, this.#claims);
+    try {
+      return cpuMeter.run(state.exchange, run);
+    } finally {
+      state.requestFields = requestFields;
+    }
   }
 
   exportVariables(response: ServiceResponse): void {
@@ -54,6 +72,16 @@ export class AuthSnippetRun {
   identity(names: readonly string[]): readonly string[] {
     return this.#selection && names.length > 0 ? expandIdentity(names, this.#selection) : [];
   }
+}
+
+/** The headers as an authentication service sees them. */
+function withClaims(fields: Fields, claims: FieldList | undefined): Fields {
+  if (!claims) return fields;
+  const all = fields.toList();
+  claims.forEach((name, value) => {
+    if (!fields.has(name)) all.add(name, value);
+  });
+  return all;
 }
 
 /** Applies `auth_request_set` to the response of a service. */

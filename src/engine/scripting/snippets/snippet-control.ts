@@ -192,6 +192,14 @@ export class SnippetControl {
     const { fields } = exchange.request;
     state.requestFields = fields;
     if (settings.inputHeaders) editHeaders(fields, settings.inputHeaders, state);
+    // An authentication service must not get the client's value of a header that the snippet has cleared or replaced.
+    const claims = exchange.history?.claims;
+    if (claims && settings.inputHeaders)
+      editHeaders(
+        claims,
+        settings.inputHeaders.map((edit) => ({ ...edit, value: [] })),
+        state,
+      );
     state.requestFields = fields.toList();
     return CONTINUE;
   }

@@ -13,18 +13,35 @@ export class IdentityFields {
   /** In lower case, with hyphens. */
   readonly names: readonly string[];
   readonly #credentials: readonly string[];
+  readonly #returned: readonly string[];
 
-  /** @param credentials the headers of the client that the authenticator has to verify, besides the standard ones. */
-  constructor(names: readonly string[], credentials: readonly string[] = []) {
+  /**
+   * @param credentials the headers of the client that the authenticator has to verify, besides the standard ones.
+   * @param returned the headers that an authentication service returns.
+   */
+  constructor(
+    names: readonly string[],
+    credentials: readonly string[] = [],
+    returned: readonly string[] = [],
+  ) {
     this.names = [...new Set(names.map(normalize))];
     this.#credentials = credentials.map(normalize);
+    this.#returned = returned.map(normalize);
   }
 
   static joined(all: readonly IdentityFields[]): IdentityFields {
     return new IdentityFields(
       all.flatMap(({ names }) => names),
       all.flatMap((fields) => fields.#credentials),
+      all
+        .flatMap((fields) => fields.#returned)
+        .filter((name) => all.filter((one) => one.has(name)).length === 1),
     );
+  }
+
+  /** Whether only one authentication service sets the header. That service gets the client's value, as in nginx. */
+  isReturned(name: string): boolean {
+    return this.#returned.includes(name);
   }
 
   /** Whether the client's value has to stay until the authenticator has run. */
