@@ -120,7 +120,7 @@ export class Http2DownstreamConnection extends Http2Connection<
 
   /** Closes at the end of a shutdown. */
   close(): void {
-    if (this.streams.size > 0 || !this.writer.idle) this.abort('shutdown-timeout');
+    if (this.streams.size > 0 || this.writer.isBlocked) this.abort('shutdown-timeout');
     else this.destroy();
   }
 

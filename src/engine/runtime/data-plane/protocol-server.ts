@@ -108,7 +108,7 @@ export class ProtocolServer implements ProtocolServers {
 
   close(): void {
     this.#http1.close();
-    for (const connection of [...this.#http2.keys()]) connection.destroy();
+    for (const connection of [...this.#http2.keys()]) connection.close();
   }
 }
 

@@ -128,6 +128,13 @@ describe('the timers of an HTTP/2 client', () => {
     expect(causes).to.deep.equal(['connection-drained']);
   });
 
+  it('report the requests that a shutdown cuts off', () => {
+    const [idle, busy] = [connect(), connect()];
+    receive(busy.socket, request(1, false));
+    for (const { connection } of [idle, busy]) connection.close();
+    expect(causes).to.deep.equal(['shutdown-timeout']);
+  });
+
   it('give each header block its own time', async () => {
     const { pass, socket } = connect();
     let id = 1;
