@@ -87,7 +87,7 @@ export interface ExchangeObserver {
   /** The configuration has a result that its author may not expect. */
   onRuleWarning?(rule: RuleInfo, detail: string, fix: string): void;
   /** A request that a codec refused before there was an exchange: malformed, too large, too slow. */
-  onRequestRefused(context: DownstreamContext, status: number, problem: string, cause?: RefusalId): void;
+  onRequestRefused(context: DownstreamContext, status: number, problem: string, cause: RefusalId): void;
 }
 
 /** Whether the gateway has authenticated the request, or passes the caller's identity to the backend. */

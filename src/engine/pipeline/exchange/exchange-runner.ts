@@ -14,5 +14,5 @@ export interface ExchangeRunner {
    */
   begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange;
   /** Counts and logs a request that the codec refused before an exchange existed. `detail` adds to the cause's text. */
-  reject(context: DownstreamContext, cause: RefusalId | number, detail?: string): void;
+  reject(context: DownstreamContext, cause: RefusalId, detail?: string): void;
 }

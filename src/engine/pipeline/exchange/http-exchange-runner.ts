@@ -32,14 +32,14 @@ export class HttpExchangeRunner implements ExchangeRunner, BackgroundFetcher {
     return exchange;
   }
 
-  reject(context: DownstreamContext, cause: RefusalId | number, detail = ''): void {
-    const { observer } = this.#services;
-    if (typeof cause === 'number') {
-      observer.onRequestRefused(context, cause, detail);
-      return;
-    }
+  reject(context: DownstreamContext, cause: RefusalId, detail = ''): void {
     reportCause(cause, context, detail);
-    observer.onRequestRefused(context, statusOfCause(cause), detail || CAUSES[cause].text, cause);
+    this.#services.observer.onRequestRefused(
+      context,
+      statusOfCause(cause),
+      detail || CAUSES[cause].text,
+      cause,
+    );
   }
 
   fetch(like: Exchange, head: RequestHead, tap: ResponseTap, body: Buffer = NO_BODY): void {

@@ -5,7 +5,7 @@ import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js'
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 
 export interface Rejection {
-  readonly cause?: RefusalId | undefined;
+  readonly cause: RefusalId;
   readonly status: number;
   readonly detail: string;
 }

@@ -21,6 +21,11 @@ export interface AccessLog {
 /** The row of a name that the main thread assigned none. Nothing is counted for it. */
 const NO_ROW = -1;
 
+/** 499 is what many proxies log if the client has disconnected before a response. */
+function countedStatusOf({ grpc, status }: ExchangeRecord): number {
+  return grpc?.httpStatus ?? (status === 0 ? 499 : status);
+}
+
 /** Counts every exchange in shared memory, and hands it to the access log when there is one. */
 export class TrafficObserver implements ExchangeObserver {
   readonly #counters: TrafficCounters;
@@ -76,7 +81,7 @@ export class TrafficObserver implements ExchangeObserver {
     return this.#lastRow;
   }
 
-  onRequestRefused(context: DownstreamContext, status: number, detail: string, cause?: RefusalId): void {
+  onRequestRefused(context: DownstreamContext, status: number, detail: string, cause: RefusalId): void {
     const bytes = this.#bytes;
     bytes.received = 0;
     bytes.sent = 0;
@@ -107,8 +112,7 @@ export class TrafficObserver implements ExchangeObserver {
   }
 
   onExchangeEnd(record: ExchangeRecord): void {
-    // If the client disconnected before a response, log the status that many proxies use for that.
-    const status = record.grpc?.httpStatus ?? (record.status === 0 ? 499 : record.status);
+    const status = countedStatusOf(record);
     // A codec reports the cause of an abort itself, once for all requests of the connection.
     if (record.cause !== undefined && record.termination !== 'client')
       this.#counters.countCause(record.cause);

@@ -98,18 +98,15 @@ export class ClientResponse implements Carrier {
     exchange.credentials?.seal();
     if (exchange.rule && error === 'proxy_configuration_error')
       exchange.services.observer.onMisconfigured?.(exchange.rule, failure);
-    const isChecked = exchange.checks?.refusal === failure;
     const pageCause = {
       status,
       isUnavailable: this.isUnavailable,
       isBlocked: exchange.checks?.refusal !== undefined,
     };
     const isCall = isGrpc(exchange.request);
-    // A 413 names the setting to change, and a check writes its refusal for the client. Other details are only logged.
     const page: ErrorResponse = isCall
       ? { head: grpcResponse(status, detail), body: EMPTY }
-      : (exchange.errorPages?.pageFor(pageCause) ??
-        gatewayResponse(status, status === 413 || isChecked ? detail : ''));
+      : this.#pageOf(failure, pageCause);
     const send = ({ head, body }: ErrorResponse): void => {
       if (exchange.closed || this.responded) return;
       for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
@@ -121,6 +118,13 @@ export class ClientResponse implements Carrier {
     };
     if (page.service) this.#awaitPage(page, pageCause, send);
     else send(page);
+  }
+
+  /** A 413 names the setting to change, and a check writes its refusal for the client. Other details are only logged. */
+  #pageOf(failure: Failure, cause: PageCause): ErrorResponse {
+    const { errorPages, checks } = this.#exchange;
+    const isPublic = failure.status === 413 || checks?.refusal === failure;
+    return errorPages?.pageFor(cause) ?? gatewayResponse(failure.status, isPublic ? failure.detail : '');
   }
 
   /**

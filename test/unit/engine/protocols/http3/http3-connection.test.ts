@@ -64,7 +64,7 @@ class Fixture {
   readonly seen: Seen[] = [];
   readonly rejected: number[] = [];
   readonly connection = new Http3Connection(this.quic, CONTEXT, {
-    reject: (_, cause) => this.rejected.push(typeof cause === 'number' ? cause : statusOfCause(cause)),
+    reject: (_, cause) => this.rejected.push(statusOfCause(cause)),
     begin: (stream, head, first) => {
       const seen: Seen = {
         stream,
