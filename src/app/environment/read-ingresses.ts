@@ -1,5 +1,6 @@
 import { catchError, EMPTY, firstValueFrom } from 'rxjs';
 
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { EMPTY_CLUSTER, type ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { DEFINITIONS, type Kind } from '../../control-plane/apis/kinds.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
@@ -122,7 +123,7 @@ async function readNamed<K extends Kind>(
   const refused: string[] = [];
   const found = await Promise.all(
     [...new Set(keys)].map(async (key) => {
-      const [namespace = '', name = ''] = key.split('/');
+      const { namespace, name } = parseNamespacedName(key);
       try {
         return [await client.get(objectPath(servedKind(kind), { namespace, name }))];
       } catch (error) {

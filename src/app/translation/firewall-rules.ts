@@ -1,4 +1,5 @@
 /** The parts of `validate` and `version` that need ModSecurity. */
+import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import { ingressOfRoute } from '../../control-plane/apis/ingress/implied-names.js';
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
@@ -48,7 +49,7 @@ function locate(
   { objects }: Pick<FilesState, 'objects'>,
   file: string,
 ): Omit<FileProblem, 'severity' | 'message'> {
-  const [, namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = parseObjectKey(key);
   const ingress = ingressOfRoute(name)?.name;
   const [id, path] =
     ingress === undefined

@@ -2,6 +2,7 @@
  * Decides which changes are translated while the view of the cluster is incomplete. Watches are independent, so a route
  * can arrive while its older policy cannot, and the deletion of a policy while that of its route cannot.
  */
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
@@ -121,7 +122,8 @@ function scopeOf(
 ): IsBlocked {
   if (namespaces.has(undefined)) return () => true;
   // Without their defaults, Ingresses would be served without the restrictions in them.
-  const lacksDefaults = namespaces.has(nginxConfigMap?.split('/')[0]);
+  const lacksDefaults =
+    nginxConfigMap !== undefined && namespaces.has(parseNamespacedName(nginxConfigMap).namespace);
   const isAffected: IsBlocked = (object) =>
     (lacksDefaults && object.kind === 'Ingress') ||
     (served ? dependsOn(namespaces, object, [served, observed]) : belongsTo(namespaces, object));

@@ -1,4 +1,5 @@
 /** Which objects a gap in some namespaces affects. A restriction can come from any link between a route and its class. */
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { someField } from '../../shared/util/some-field.js';
 import type { ClusterSnapshot } from './cluster-snapshot.js';
 import { parentRefsOf, usesDefaultGateways } from './gateway/default-gateways.js';
@@ -73,7 +74,9 @@ export function cutOffHosts(
     [object, ...ancestorsOf(object, view)].some((one) =>
       one.kind === 'GatewayClass' || one.kind === 'IngressClass'
         ? refersTo(unread, one)
-        : parentsOf(one, view).some(([, key]) => key.includes('/') && unread.has(key.split('/')[0])),
+        : parentsOf(one, view).some(
+            ([, key]) => key.includes('/') && unread.has(parseNamespacedName(key).namespace),
+          ),
     );
   const hosts = [admitted, observed].flatMap((view) =>
     HOST_KINDS.flatMap((kind) =>

@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Secret } from '../apis/core/secret.js';
 import type { ListenerSet } from '../apis/gateway/index.js';
@@ -67,7 +68,7 @@ export function grantForDefault(
   { metadata, spec }: ListenerSet,
   key: string | undefined,
 ): ReferenceGrant | undefined {
-  const [namespace = '', name = ''] = key?.split('/') ?? [];
+  const { namespace, name } = parseNamespacedName(key ?? '');
   const isUsed = spec.listeners.some(({ tls }) =>
     tls?.certificateRefs?.some((ref) => ref.namespace === namespace && ref.name === name),
   );

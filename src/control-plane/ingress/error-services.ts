@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { Service } from '../apis/core/service.js';
 import { chunksOf } from '../../shared/util/collections/collections.js';
 import type { ErrorService, IngressFeatures } from './annotations/ingress-features.js';
@@ -27,7 +28,7 @@ function withPages(
   { key, statuses, replacesBackends }: ErrorService,
   services: Services,
 ): IngressFeatures {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = parseNamespacedName(key);
   const port = portOf(services.get(key));
   if (port === undefined) {
     const problem = {

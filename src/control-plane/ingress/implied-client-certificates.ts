@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { Gateway } from '../apis/gateway/index.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
@@ -32,10 +33,7 @@ export function authoritiesOf(ofClass: readonly ServedIngress[]): readonly Autho
       caFrom ? [`${ingress.metadata.namespace}/${caFrom.name}`] : [],
     ),
   );
-  return [...new Set(keys)].sort().map((key) => {
-    const [namespace = '', name = ''] = key.split('/');
-    return { namespace, name };
-  });
+  return [...new Set(keys)].sort().map(parseNamespacedName);
 }
 
 /** The port requests a certificate from every client but requires none. The policies of each Ingress verify it. */

@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { Gateway, GatewayClass, Listener, ListenerSet } from '../apis/gateway/index.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Ingress } from '../apis/ingress/index.js';
@@ -242,6 +243,6 @@ export function impliedListenerSet(
 }
 
 function toSecretRef(secret: string) {
-  const [name = '', namespace] = secret.split('/').reverse();
-  return { group: '', kind: 'Secret', name, ...(namespace !== undefined && { namespace }) };
+  const { namespace, name } = parseNamespacedName(secret);
+  return { group: '', kind: 'Secret', name, ...(namespace !== '' && { namespace }) };
 }

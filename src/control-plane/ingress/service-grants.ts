@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { impliedName } from '../apis/ingress/implied-names.js';
@@ -10,7 +11,8 @@ export function serviceGrants({ ingress: { metadata }, features }: ServedIngress
     features.grantedAuthService,
     ...(features.grantedServices ?? []),
   ].flatMap((key): readonly ReferenceGrant[] => {
-    const [namespace = metadata.namespace, name = ''] = key?.split('/') ?? [];
+    if (key === undefined) return [];
+    const { namespace, name } = parseNamespacedName(key);
     if (namespace === metadata.namespace) return [];
     return [
       {

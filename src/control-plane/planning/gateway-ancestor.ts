@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Condition } from '../apis/meta.js';
 import type { AncestorStatus } from './status-plan.js';
@@ -8,7 +9,7 @@ export function gatewayAncestor(
   controllerName: string,
   conditions: readonly Condition[],
 ): AncestorStatus {
-  const [namespace = '', name = ''] = gateway.split('/');
+  const { namespace, name } = parseNamespacedName(gateway);
   return {
     ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
     controllerName,

@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { GatewayClass } from '../apis/gateway/gateway-class.js';
 import { GATEWAY_NAMESPACE } from '../apis/ingress/implied-names.js';
@@ -74,7 +75,7 @@ function parametersOf(
 
 /** The Gateway of Ingresses stands for their class. */
 function ownerOf(gateway: string): Omit<ObjectRef, 'uid'> {
-  const [namespace = '', name = ''] = gateway.split('/');
+  const { namespace, name } = parseNamespacedName(gateway);
   return namespace === GATEWAY_NAMESPACE
     ? { kind: 'IngressClass', namespace: '', name }
     : { kind: 'Gateway', namespace, name };

@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Condition } from '../apis/meta.js';
 import { DELETED_ROUTE, describeGaps, gapOf, isReported, type SourceGap } from '../apis/source-gaps.js';
@@ -50,7 +51,7 @@ function unknownObjectIn(message: string, gaps: readonly SourceGap[]): string | 
   const absent = absentObjectOf(message);
   if (!absent) return unknownGrantsIn(message, gaps);
   const { kind, key, context } = absent;
-  const [namespace = '', name = ''] = key.includes('/') ? key.split('/') : ['', key];
+  const { namespace, name } = parseNamespacedName(key);
   const gap = gapOf({ gaps }, { kind, namespace, name });
   return gap && `${context}${kind} ${key} is unknown, because its source is ${gap.state}`;
 }

@@ -1,3 +1,4 @@
+import { parseObjectKey, splitRouteKey } from '../../shared/formats/object-keys.js';
 import { ingressOfRoute } from '../apis/ingress/implied-names.js';
 import type { Condition } from '../apis/meta.js';
 import type { ParentReference } from '../apis/object-ref.js';
@@ -42,14 +43,14 @@ function hasPolicy(
   { kind, namespace = '', name, sectionName }: ParentReference,
 ): boolean {
   const object = `${kind}/${namespace}/${name}`;
-  const [ownRoute, gateway] = route.split('@');
+  const { route: ownRoute, gateway } = splitRouteKey(route);
   switch (kind) {
     case 'Gateway':
-      return `${String(gateway)}/`.startsWith(`${object}/`);
+      return `${gateway}/`.startsWith(`${object}/`);
     case 'HTTPRoute':
       return ownRoute === object && (sectionName === undefined || sectionName === ruleName);
     case 'Ingress': {
-      const [, ownNamespace, ownName = ''] = ownRoute?.split('/') ?? [];
+      const { namespace: ownNamespace, name: ownName } = parseObjectKey(route);
       return ownNamespace === namespace && ingressOfRoute(ownName)?.name === name;
     }
     default:

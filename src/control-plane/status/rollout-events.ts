@@ -1,4 +1,5 @@
-import { backendNameOf, type Upstream } from '../../shared/ir/upstream.js';
+import { parseObjectKey } from '../../shared/formats/object-keys.js';
+import { type Upstream } from '../../shared/ir/upstream.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
@@ -36,7 +37,7 @@ export class RolloutEvents {
     // A version that returns and leaves again is reported again.
     if (versions.some((version) => !before.includes(version))) this.#events.delete(key);
     const gone = before.filter((version) => !versions.includes(version));
-    const [kind, namespace = '', name = ''] = backendNameOf(key).split('/');
+    const { kind, namespace, name } = parseObjectKey(key);
     const service = kind === 'Service' ? services.get(`${namespace}/${name}`) : undefined;
     if (gone.length === 0 || !service) return;
     const message = `Cached responses of ${describe(gone)} are stale, except immutable ones. The Service now runs ${describe(versions)}`;

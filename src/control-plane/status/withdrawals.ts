@@ -1,5 +1,6 @@
 /** What becomes of the status of an object that this controller no longer manages. It would mislead readers forever. */
 
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { dependsOn } from '../apis/gap-scope.js';
 import type { ObjectRef } from '../apis/object-ref.js';
@@ -81,7 +82,7 @@ export function withdrawListeners(
     condition(type, 'Unknown', 'Pending', `Gateway ${parent} does not exist`),
   );
   const withdrawal = toWithdrawal(key, observed, { shape: 'listenerset', conditions, listeners: [] });
-  return { ...withdrawal, requires: { status: observed.status, absentGateway: nameOf(parent) } };
+  return { ...withdrawal, requires: { status: observed.status, absentGateway: parseNamespacedName(parent) } };
 }
 
 function toWithdrawal(
@@ -89,10 +90,5 @@ function toWithdrawal(
   { uid, generation }: ObservedStatus,
   status: DesiredStatus,
 ): Withdrawal {
-  return { object: { kind, ...nameOf(key), uid }, generation, status };
-}
-
-function nameOf(key: string): Pick<ObjectRef, 'namespace' | 'name'> {
-  const slash = key.indexOf('/');
-  return { namespace: slash < 0 ? '' : key.slice(0, slash), name: key.slice(slash + 1) };
+  return { object: { kind, ...parseNamespacedName(key), uid }, generation, status };
 }

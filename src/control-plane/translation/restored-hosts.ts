@@ -1,4 +1,5 @@
 /** During a restore, no other namespace serves a recorded hostname whose routes are not back yet, for example by a wildcard. */
+import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import type { VirtualHost } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -67,7 +68,7 @@ function reservationsOf({ hosts }: Graph): readonly Reservation[] {
 
 function withRoutesOf(namespaces: readonly string[], host: VirtualHost): VirtualHost {
   const kept = (keys: readonly string[]): readonly string[] =>
-    keys.filter((key) => namespaces.includes(key.split('/')[1] ?? ''));
+    keys.filter((key) => namespaces.includes(parseObjectKey(key).namespace));
   return {
     ...host,
     routes: kept(host.routes),

@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { parseSize } from '../../shared/util/text/size.js';
 import { isImplied } from '../../control-plane/apis/ingress/implied-names.js';
 import { size } from '../../control-plane/apis/policy/cache-policy-parts.js';
@@ -26,8 +27,7 @@ export const bodyLimit = defineControl({
     build: ({ maxSize = '' }, { id }) => {
       const maxBytes = parseSize(maxSize);
       if (maxBytes === undefined) return [];
-      const [namespace = '', name = ''] = id.split('/');
-      const setting = isImplied({ namespace, name }) && { setting: 'proxy-body-size' };
+      const setting = isImplied(parseNamespacedName(id)) && { setting: 'proxy-body-size' };
       return [{ key: `body-limit/${id}`, type: 'body-limit', maxBytes, ...setting }];
     },
   }),

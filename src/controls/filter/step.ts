@@ -1,6 +1,7 @@
 /** Runs a TricksterFilter at the three points of an exchange. Every failure closes the request. */
 import { hash } from 'node:crypto';
 
+import { parseObjectKey, splitRouteKey } from '../../shared/formats/object-keys.js';
 import { failureOf } from '../../engine/pipeline/exchange/contracts/failure.js';
 import type {
   CompiledControl,
@@ -82,7 +83,7 @@ class Filter implements CompiledControl {
     this.#services = services.filters;
     this.#controlOf = services.control;
     this.#id = key.slice(key.indexOf('/') + 1);
-    this.#namespace = this.#id.slice(0, this.#id.indexOf('/'));
+    this.#namespace = parseObjectKey(key).namespace;
     const content = JSON.stringify([key, code, parameters, secrets]);
     this.#version = hash('sha256', content, 'base64url').slice(0, VERSION_LENGTH);
     this.#sandbox = new Sandbox(control, this.#log);
@@ -183,7 +184,7 @@ class Filter implements CompiledControl {
       (isMoved || path === pathOf(originalPath)
         ? undefined
         : ruleWithNewGuards(exchange, originalPath, pathOf(originalPath) + after.slice(path.length)));
-    if (other) return `rule ${other.index} of ${other.route.split('@', 1).join()}`;
+    if (other) return `rule ${other.index} of ${splitRouteKey(other.route).route}`;
     const isOtherLocation = () =>
       rule?.guards?.names.some((name) => this.#controlOf(name)?.guardsNewPath?.(exchange));
     return isMoved && withUrl(exchange, after, isOtherLocation) ? 'another location of a snippet' : undefined;

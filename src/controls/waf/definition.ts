@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { isImplied } from '../../control-plane/apis/ingress/implied-names.js';
 import { size } from '../../control-plane/apis/policy/cache-policy-parts.js';
 import { problemWhen } from '../../control-plane/apis/rules/rule.js';
@@ -335,7 +336,7 @@ export const waf = defineControl({
     problems: specProblems,
     resolve: resolveWaf,
     build: (settings, { id, name }) => {
-      const [namespace = '', object = ''] = id.split('/');
+      const { namespace, name: object } = parseNamespacedName(id);
       const isFromAnnotations = isImplied({ namespace, name: object }) || undefined;
       return [toWaf(`waf/${id}`, `${namespace}/${name}`, { ...settings, isFromAnnotations })];
     },

@@ -1,6 +1,7 @@
 /** Writes the settings of a firewall as ModSecurity rules. They run between the Core Rule Set's setup and its rules. */
 import { hash } from 'node:crypto';
 
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { PlainControl } from '../../engine/pipeline/access/compiled-control.js';
 import { MAX_RULE_ID } from '../../shared/formats/seclang/restrict-rules.js';
 import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
@@ -63,7 +64,7 @@ const LAST_RULE_ID = 2_100_000_000;
 
 /** Undefined for a firewall of the configuration file. */
 export function namespaceOf({ key, name }: Pick<Waf, 'key' | 'name'>): string | undefined {
-  return key === name ? undefined : name.slice(0, name.indexOf('/'));
+  return key === name ? undefined : parseNamespacedName(name).namespace;
 }
 
 export function ruleSourceOf(control: PlainControl<Waf>): RuleSource {

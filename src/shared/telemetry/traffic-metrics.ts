@@ -1,5 +1,6 @@
 import { Histogram, type Registry } from 'prom-client';
 
+import { splitRouteKey } from '../formats/object-keys.js';
 import { GRPC_CODES } from '../formats/http/grpc-status.js';
 import { CAUSE_IDS } from '../causes/causes.js';
 import { DURATION_BUCKETS } from './duration-buckets.js';
@@ -172,8 +173,8 @@ const byBackend = (backend: string): Labels => ({ backend });
 
 /** `HTTPRoute/shop/cart@Gateway/infra/edge`: a route is counted for each Gateway that serves it. */
 function byRoute(name: string): Labels {
-  const [route = '', gateway = ''] = name.split('@Gateway/');
-  return { route, gateway };
+  const { route, gateway } = splitRouteKey(name);
+  return { route, gateway: gateway.slice('Gateway/'.length) };
 }
 
 function cacheSeries(name: string, row: number, source: TrafficSource): Series[] {

@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 
+import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import type { ProviderName } from '../../shared/ir/cache-policy.js';
 import {
   ANALYTICS_COOKIES,
@@ -63,7 +64,7 @@ export function seriesPolicy(
 }
 
 function policyText(route: string, fields: object): string {
-  const [kind, namespace, name = ''] = route.split('/');
+  const { kind, namespace, name } = parseObjectKey(route);
   return stringify({
     apiVersion: 'trickstercache.org/v1alpha1',
     kind: 'TricksterCachePolicy',

@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { parseObject } from '../../control-plane/apis/validate.js';
 import { isRecord } from '../../shared/util/is-record.js';
@@ -154,7 +155,7 @@ function inventClass(name: string, controllerName: string, parameters: object | 
 }
 
 function metadataOf(key: string) {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = parseNamespacedName(key);
   return { namespace, name, ...invented(key) };
 }
 

@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
 
+import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
 import { isBad, isSharingNote } from '../../control-plane/planning/condition-state.js';
 import { OperatorError } from '../../shared/util/errors.js';
@@ -137,10 +138,10 @@ function isSelected(
   kind: string | undefined,
   { allNamespaces, namespace }: StatusOptions,
 ): boolean {
-  const [ownKind, ownNamespace, name] = id.split('/');
+  const { kind: ownKind, namespace: ownNamespace } = parseObjectKey(id);
   if (kind !== undefined && ownKind !== kind) return false;
   return (
-    allNamespaces === true || namespace === undefined || name === undefined || ownNamespace === namespace
+    allNamespaces === true || namespace === undefined || ownNamespace === '' || ownNamespace === namespace
   );
 }
 

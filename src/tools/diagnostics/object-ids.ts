@@ -1,4 +1,5 @@
 /** Turns the internal keys of the configuration into the ids of the objects that users wrote. */
+import { parseObjectKey, splitRouteKey } from '../../shared/formats/object-keys.js';
 import {
   GATEWAY_NAMESPACE,
   ingressOfRoute,
@@ -14,8 +15,8 @@ export function objectId({ kind, namespace, name }: Pick<ObjectRef, 'kind' | 'na
 
 /** `HTTPRoute/shop/cart@Gateway/infra/edge` → `HTTPRoute/shop/cart`. A route made from an Ingress gets the id of the Ingress. */
 export function routeId(key: string): string {
-  const [route = ''] = key.split('@');
-  const [, namespace = '', name = ''] = route.split('/');
+  const { route } = splitRouteKey(key);
+  const { namespace, name } = parseObjectKey(route);
   const ingress = ingressOfRoute(name);
   return ingress ? `Ingress/${namespace}/${ingress.name}` : route;
 }
@@ -41,7 +42,7 @@ export function backendId(upstream: string): string {
 
 /** `Gateway/infra/edge/https` → `Gateway infra/edge, listener https`. Other text is unchanged. */
 export function listenerName(key: string): string {
-  const [kind = '', namespace = '', name = '', listener] = key.split('/');
+  const { kind, namespace, name, section: listener } = parseObjectKey(key);
   if (listener === undefined || (kind !== 'Gateway' && kind !== 'ListenerSet')) return key;
   if (namespace === GATEWAY_NAMESPACE || shownName(name) !== name) return `IngressClass ${shownName(name)}`;
   return `${kind} ${namespace}/${name}, listener ${listener}`;

@@ -1,3 +1,4 @@
+import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { selectedTargets } from '../../control-plane/graph/policies/selected-targets.js';
 import type { ObjectSummary, PolicyView } from '../management/api/routes.js';
@@ -53,7 +54,7 @@ export class PolicyIndex {
 
   /** `backend` is `Service/namespace/name/port`. */
   ofBackend(backend: string): readonly PolicyView[] {
-    const [, namespace = '', name = '', port] = backend.split('/');
+    const { namespace, name, section: port } = parseObjectKey(backend);
     const service = `Service/${namespace}/${name}`;
     const named = this.#services
       .get(`${namespace}/${name}`)

@@ -1,3 +1,4 @@
+import { splitRouteKey } from '../../shared/formats/object-keys.js';
 import { titleOf } from '../../controls/definitions.js';
 import { type Closure, closureOf } from '../../controls/ip-acl/config.js';
 import type { HttpMatch, HttpRoute, HttpRule, VirtualHost, WeightedBackend } from '../../shared/ir/http.js';
@@ -202,7 +203,7 @@ export class RouteIndex {
   }
 
   #rulePolicies({ key }: HttpRoute, { name, accessControls = [] }: HttpRule): readonly PolicyView[] {
-    const [id, [, gateway = '']] = [routeId(key), key.split('@')];
+    const [id, { gateway }] = [routeId(key), splitRouteKey(key)];
     const isIngress = id.startsWith('Ingress/');
     return [
       ...accessControls

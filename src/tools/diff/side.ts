@@ -1,3 +1,4 @@
+import { withoutSection } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import {
   type Candidate,
@@ -59,6 +60,6 @@ function pathKey({ source: { match } }: Candidate<HttpRule>): string {
 
 /** Behind a Service of its own, a Gateway's port in the pod is arbitrary, and the Gateway stands for the address. */
 function socketName({ protocol, address, port, publicPort, servers }: Listener): string {
-  const owner = servers[0]?.listeners[0]?.split('/').slice(0, 3).join('/') ?? '';
+  const owner = withoutSection(servers[0]?.listeners[0] ?? '');
   return publicPort === undefined ? `${protocol} ${address} ${port}` : `${protocol} ${owner} ${publicPort}`;
 }

@@ -1,5 +1,6 @@
 /** Which clients can reach a Gateway, as far as its manifests tell. */
 
+import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { Service } from '../../apis/core/service.js';
 import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
@@ -100,6 +101,6 @@ export function findSharedAddresses({
 }
 
 function describeGateway(id: string): string {
-  const [namespace, name = ''] = id.split('/');
+  const { namespace, name } = parseNamespacedName(id);
   return namespace === GATEWAY_NAMESPACE ? `the Ingresses of class ${name}` : `Gateway ${id}`;
 }

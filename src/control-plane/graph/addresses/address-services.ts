@@ -1,5 +1,6 @@
 /** Recognizes the Services that provide the addresses of Gateways. All releases have named and marked them this way. */
 
+import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import type { Service } from '../../apis/core/index.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
@@ -13,7 +14,7 @@ export const GATEWAY_ANNOTATION = 'trickstercache.org/address-of';
 
 /** Unique for each Gateway in the cluster, because all these Services share one namespace. */
 export function serviceNameOf(gateway: string): string {
-  const [, name = ''] = gateway.split('/');
+  const { name } = parseNamespacedName(gateway);
   const readable = name.replaceAll(/[^a-z0-9-]/g, '-').slice(0, 30);
   return `${PREFIX}${trimEnd(readable, '-')}-${fingerprint(gateway).slice(0, 10)}`;
 }

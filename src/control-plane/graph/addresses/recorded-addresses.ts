@@ -1,4 +1,5 @@
 /** Decides how long the record of hostnames keeps a pool address for its Gateway or Ingress class. */
+import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { GATEWAY_NAMESPACE, shownName } from '../../apis/ingress/implied-names.js';
 import type { HostRecord } from '../conflicts/host-record.js';
@@ -33,7 +34,7 @@ function releasesReservation({ refused, parameters, requestedAddresses }: Gatewa
 
 /** Whether an owner that is not in the graph may still exist: its class or Ingresses are missing, or it cannot be read. */
 function mayReturn(id: string, cluster: ClusterSnapshot, unread: readonly string[]): boolean {
-  const [namespace = '', name = ''] = id.split('/');
+  const { namespace, name } = parseNamespacedName(id);
   if (namespace === GATEWAY_NAMESPACE) return unread.length > 0 || cluster.IngressClass.has(shownName(name));
   const gateway = cluster.Gateway.get(id);
   return gateway ? !cluster.GatewayClass.has(gateway.spec.gatewayClassName) : unread.includes(namespace);

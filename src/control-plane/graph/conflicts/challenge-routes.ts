@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { CHALLENGE_PREFIX, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { RouteNode } from '../nodes/route.js';
@@ -75,11 +76,10 @@ export function trustedByHttps(
   listener: ListenerNode,
   hostname: string,
 ): readonly string[] {
-  const [ofGateway = ''] = listener.gateway.split('/');
   return [
     route.namespace,
     listener.owner.namespace,
-    ofGateway,
+    parseNamespacedName(listener.gateway).namespace,
     ...(route.solverNamespaces ?? []),
     ...certificateNamespaces(listener, hostname),
   ];

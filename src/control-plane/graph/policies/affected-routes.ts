@@ -1,3 +1,4 @@
+import { withoutSection } from '../../../shared/formats/object-keys.js';
 import {
   changedKeys,
   listDifference,
@@ -164,8 +165,4 @@ class RoutesByTarget {
 function objectsOf(route: RouteNode): readonly string[] {
   const services = targetsOfRoute(route).map(({ namespace, service }) => `Service/${namespace}/${service}`);
   return [...services, ...targetKeysOf(route)].map(withoutSection).filter((object) => object !== route.key);
-}
-
-function withoutSection(target: string): string {
-  return target.split('/', 3).join('/');
 }

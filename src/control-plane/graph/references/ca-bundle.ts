@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { CERTIFICATES_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
 import { describeAbsent } from './absence.js';
@@ -12,7 +13,7 @@ export function readCaBundle(
   { group, kind, key }: { readonly group: string; readonly kind: string; readonly key: string },
   scope: Scope,
 ): CaBundle {
-  if (isTrustBundle({ group, kind })) return readTrustBundle(key.slice(key.indexOf('/') + 1), scope);
+  if (isTrustBundle({ group, kind })) return readTrustBundle(parseNamespacedName(key).name, scope);
   const { lookup, libraries } = scope;
   if (group !== '' || (kind !== 'ConfigMap' && kind !== 'Secret')) {
     const message = `${kind} of group "${group}" is not supported for CA certificates; use a core ConfigMap or Secret, or a ClusterTrustBundle`;

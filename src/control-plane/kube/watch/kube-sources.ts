@@ -16,6 +16,7 @@ import {
   type SchedulerLike,
 } from 'rxjs';
 
+import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import type { Secret } from '../../apis/core/secret.js';
 import { isGatewayApi, KINDS, type Kind, type KindDescription, DEFINITIONS } from '../../apis/kinds.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
@@ -243,7 +244,7 @@ export class KubeSources {
     served: ServedKind,
     key: string,
   ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
-    const [namespace = '', name = ''] = key.split('/');
+    const { namespace, name } = parseNamespacedName(key);
     const target = { path: collectionPath(served, namespace), fieldSelector: `metadata.name=${name}` };
     return this.#reflect(kind, target, { namespace, name });
   }

@@ -15,6 +15,7 @@ import {
   type Observable,
 } from 'rxjs';
 
+import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import type { Secret } from '../../apis/core/secret.js';
 import { JoinedMaps } from '../../../shared/util/collections/joined-maps.js';
 import type { Selection } from '../client/kube-client.js';
@@ -67,7 +68,7 @@ export class SecretSource {
   open(watches: SecretWatches): Observable<Secrets> {
     const tls$ = watches.all(TLS).pipe(shareReplay({ bufferSize: 1, refCount: true }));
     const isReadable = (key: string): boolean =>
-      SECRET_KEY.test(key) && watches.isWatched(key.slice(0, key.indexOf('/')));
+      SECRET_KEY.test(key) && watches.isWatched(parseNamespacedName(key).namespace);
     const keys$ = combineLatest([this.#wanted$, tls$]).pipe(
       map(([wanted, tls]) => new Set([...wanted].filter((key) => !tls.has(key) && isReadable(key)))),
       distinctUntilChanged((a, b) => a.size === b.size && [...a].every((key) => b.has(key))),

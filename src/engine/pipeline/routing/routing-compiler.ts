@@ -1,3 +1,4 @@
+import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import type { HttpRoute, HttpRule, VirtualHost, ListenerFilters } from '../../../shared/ir/http.js';
 import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
@@ -152,7 +153,7 @@ export class RoutingCompiler<R> {
       trustLevels,
       listenerLevel,
     };
-    const [, namespace = '', name = ''] = listener.split('/');
+    const { namespace, name } = parseObjectKey(listener);
     return this.#compileRule(rule, {
       key: listener,
       kind: 'HTTPRoute',

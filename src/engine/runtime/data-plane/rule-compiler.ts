@@ -1,3 +1,4 @@
+import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../../pipeline/exchange/exchange.js';
@@ -207,7 +208,8 @@ function compileBackend(
   const filters = compileFilters(backend.filters, services);
   const headers = policy ? compilePolicyHeaders(policy) : NO_FILTERS;
   // A Service's policy is in the namespace of the Service.
-  const owner = own && backend.upstream?.split('/')[1];
+  const owner =
+    own && backend.upstream !== undefined ? parseObjectKey(backend.upstream).namespace : undefined;
   return {
     weight: backend.weight,
     ...destinationOf(backend, services),

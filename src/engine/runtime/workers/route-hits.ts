@@ -1,3 +1,4 @@
+import { splitRouteKey } from '../../../shared/formats/object-keys.js';
 import type { RouteHits } from '../../../shared/ir/cache-survey.js';
 import { CACHE_HITS, CACHE_STATUSES } from '../../../shared/telemetry/traffic-counters.js';
 import type { TrafficSource } from '../../../shared/telemetry/traffic-metrics.js';
@@ -8,7 +9,7 @@ import type { TrafficSource } from '../../../shared/telemetry/traffic-metrics.js
 export function routeHitsOf(source: TrafficSource): readonly RouteHits[] {
   const routes = new Map<string, { requests: number; hits: number }>();
   for (const [name, row] of source.rows('routes')) {
-    const [route = ''] = name.split('@');
+    const { route } = splitRouteKey(name);
     const sum = routes.get(route) ?? { requests: 0, hits: 0 };
     routes.set(route, sum);
     for (const status of CACHE_STATUSES) {

@@ -2,6 +2,7 @@
  * Lists what a configuration serves, by the objects that users wrote. `validate --cluster` also passes it the
  * `/trickster/config` of an earlier release, so it may read only fields that every release prints.
  */
+import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import { isImplied } from '../../../control-plane/apis/ingress/implied-names.js';
 import type { HttpRule, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Server } from '../../../shared/ir/listener.js';
@@ -78,7 +79,7 @@ function withRefusals(
 
 function ofListeners({ listeners }: Server, socket: string): readonly ServedPart[] {
   return listeners.flatMap((key) => {
-    const [kind = '', namespace = '', name = '', listener = ''] = key.split('/');
+    const { kind, namespace, name, section: listener = '' } = parseObjectKey(key);
     if (isImplied({ namespace, name })) return [];
     return [{ subject: `${kind} ${namespace}/${name}`, part: `listener ${listener} on ${socket}` }];
   });

@@ -1,0 +1,42 @@
+/** The one parser of the strings that identify objects. Kubernetes names contain no `/`, `@` or `~`. */
+
+export interface NamespacedName {
+  /** `''` for a cluster-scoped object. */
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface ObjectKey extends NamespacedName {
+  readonly kind: string;
+  /** The listener, rule or port, if the key names a part of the object. */
+  readonly section: string | undefined;
+}
+
+/** Reads `namespace/name`, or `name`. */
+export function parseNamespacedName(key: string): NamespacedName {
+  const slash = key.indexOf('/');
+  return { namespace: slash < 0 ? '' : key.slice(0, slash), name: key.slice(slash + 1) };
+}
+
+/**
+ * Reads `Kind/namespace/name[/section]`, or `Kind/name`. The Gateway after the `@` of a route and the settings after the
+ * `~` of an upstream are ignored.
+ */
+export function parseObjectKey(key: string): ObjectKey {
+  const [object = ''] = key.split(/[@~]/, 1);
+  const [kind = '', first = '', name, section] = object.split('/');
+  return name === undefined
+    ? { kind, namespace: '', name: first, section }
+    : { kind, namespace: first, name, section };
+}
+
+/** Splits `HTTPRoute/shop/cart@Gateway/infra/edge` into two object keys. `gateway` is `''` if there is none. */
+export function splitRouteKey(key: string): { readonly route: string; readonly gateway: string } {
+  const [route = '', gateway = ''] = key.split('@');
+  return { route, gateway };
+}
+
+/** `Gateway/infra/edge/https` → `Gateway/infra/edge` */
+export function withoutSection(key: string): string {
+  return key.split('/', 3).join('/');
+}
