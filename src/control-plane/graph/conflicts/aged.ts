@@ -1,6 +1,6 @@
 /** The precedence of conflicting objects: the older wins, then the first in `namespace/name` order. */
 export interface Aged {
-  /** Ms since 1970; `LEAVING` for what is being deleted. */
+  /** The creation time in ms since 1970. An object that is being deleted counts as the newest: see `createdAtOf`. */
   readonly createdAt: number;
   /** `namespace/name`. */
   readonly id: string;

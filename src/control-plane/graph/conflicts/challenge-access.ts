@@ -25,7 +25,7 @@ interface ChallengeInput {
   readonly ownership: Pick<OwnershipRounds, 'refusalsOf' | 'lostListeners'>;
 }
 
-/** A listener that has a hostname, by itself or through a route. */
+/** A listener that serves a hostname. `route` is set if the hostname comes from a route, and not from the listener itself. */
 interface Holder {
   readonly listener: ListenerNode;
   readonly route?: RouteNode;
@@ -38,7 +38,7 @@ interface Index {
   readonly addresses: ReadonlyMap<string, string>;
 }
 
-/** For one pass. */
+/** Created anew for each pass. Its index of all routes is built only if a solver has been refused a hostname. */
 export class ChallengeAccess {
   readonly #input: ChallengeInput;
   #index: Index | undefined;
@@ -47,7 +47,7 @@ export class ChallengeAccess {
     this.#input = input;
   }
 
-  /** The refusals of host ownership that stand for a solver. */
+  /** The hostnames that a solver route does not get: those that any route would be refused, unless their owner trusts it. */
   refusalsOf(solver: RouteNode): readonly HostRefusal[] {
     const refusals = this.#input.ownership.refusalsOf(solver);
     if (refusals.length === 0) return refusals;
@@ -82,6 +82,7 @@ export class ChallengeAccess {
     ];
   }
 
+  /** Whether the owners of the hostname let this namespace respond to its challenges. */
   #isTrusted(namespace: string, listener: ListenerNode | undefined, hostname: string): boolean {
     const { holders, addresses } = (this.#index ??= indexHolders(this.#input));
     const address = listener && addresses.get(listener.key);
@@ -93,7 +94,12 @@ export class ChallengeAccess {
   }
 }
 
-/** @param levels the holders of the hostname and of each wildcard above it, most specific first */
+/**
+ * The namespaces that could get a certificate for the hostname anyway: those that serve it over HTTP, those that serve it
+ * over HTTPS behind a redirect, and those that hold the certificates of their HTTPS listeners.
+ *
+ * @param levels the holders of the hostname and of each wildcard above it, most specific first
+ */
 function trustedNamespaces(
   levels: readonly (readonly Holder[])[],
   hostname: string,
@@ -152,7 +158,7 @@ function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index 
   const ofRoutes = routes.flatMap((route) => {
     if (servesChallenges(route) || route.wildcardKind === 'pattern') return [];
     const refusals = ownership.refusalsOf(route);
-    // On a listener that is not served, routes have not been compared with each other.
+    // Conflicts are resolved only on served listeners, so a route on another one is not known to own its hostnames.
     const attached = route.parents
       .flatMap((parent) => parent.attached)
       .filter(({ listener }) => listener.servable && addresses.has(listener.key));

@@ -87,7 +87,7 @@ export function trustedByHttps(
 
 /**
  * The namespace of the Secret that a listener presents for a host. A wildcard listener with the certificates of several
- * namespaces does not say which one that is.
+ * namespaces gives none, because it is unknown which of them has the certificate for this host.
  */
 export function certificateNamespaces(
   { owner, tls, hostname }: ListenerNode,

@@ -27,9 +27,10 @@ type Hosts<C extends HostClaim> = Map<string, ClaimedHost<C>>;
  * 443 also affects those hostnames on port 80. No others are revisited.
  */
 export class HostClaims<C extends HostClaim> {
-  /** By port and address. */
+  /** By socket, which is written as `port address`. */
   readonly #sockets = new Map<string, Hosts<C>>();
   readonly #refusals = new Map<C, ClaimRefusal>();
+  /** The hostnames that need a new decision, by socket. */
   readonly #touched = new Map<string, Set<string>>();
 
   add(claim: C): void {
@@ -41,16 +42,16 @@ export class HostClaims<C extends HostClaim> {
     this.#refusals.delete(claim);
   }
 
-  /** Why a claim fails, as it was settled last. */
+  /** Why a claim was refused by the last call of {@link settle}. Undefined if it was granted. */
   refusalOf(claim: C): ClaimRefusal | undefined {
     return this.#refusals.get(claim);
   }
 
-  /** Settles the claims that changed since the last call. Returns those whose refusal changed. */
+  /** Grants or refuses the claims to every hostname that has changed since the last call. Returns those with a new result. */
   settle(): readonly C[] {
     const changed: C[] = [];
     for (const [socket, touched] of this.#touched)
-      if (portOf(socket) === HTTPS_PORT) this.#touchPlain(withPort(socket, HTTP_PORT), touched);
+      if (portOf(socket) === HTTPS_PORT) this.#markHttpHosts(withPort(socket, HTTP_PORT), touched);
     // Port 80 last, because it depends on port 443.
     const rank = (socket: string): number => Number(portOf(socket) === HTTP_PORT);
     for (const [socket, touched] of [...this.#touched].sort(([a], [b]) => rank(a) - rank(b)))
@@ -64,19 +65,20 @@ export class HostClaims<C extends HostClaim> {
     const secure = portOf(socket) === HTTP_PORT ? this.#sockets.get(withPort(socket, HTTPS_PORT)) : undefined;
     const decide = (hostname: string): boolean => this.#decide(hostname, { hosts, secure }, changed);
     /** The wildcards whose owner changed. */
-    const moved = new Set<string>();
-    const isConcerned = (hostname: string): boolean =>
-      touched.has(hostname) || (moved.size > 0 && wildcardsAbove(hostname).some((one) => moved.has(one)));
+    const newlyOwned = new Set<string>();
+    const needsDecision = (hostname: string): boolean =>
+      touched.has(hostname) ||
+      (newlyOwned.size > 0 && wildcardsAbove(hostname).some((one) => newlyOwned.has(one)));
     const wildcards = [...touched].some(isWildcard) ? [...hosts.keys()].filter(isWildcard) : [];
     // Broader wildcards first, because they affect those below.
     for (const wildcard of wildcards.sort((a, b) => a.length - b.length))
-      if (isConcerned(wildcard) && decide(wildcard)) moved.add(wildcard);
-    for (const hostname of moved.size > 0 ? hosts.keys() : touched)
-      if (!isWildcard(hostname) && isConcerned(hostname)) decide(hostname);
+      if (needsDecision(wildcard) && decide(wildcard)) newlyOwned.add(wildcard);
+    for (const hostname of newlyOwned.size > 0 ? hosts.keys() : touched)
+      if (!isWildcard(hostname) && needsDecision(hostname)) decide(hostname);
   }
 
   /** Marks the hostnames on port 80 that changes on port 443 can affect. */
-  #touchPlain(socket: string, secure: ReadonlySet<string>): void {
+  #markHttpHosts(socket: string, secure: ReadonlySet<string>): void {
     const hosts = this.#sockets.get(socket);
     if (!hosts) return;
     for (const hostname of [...secure].some(isWildcard) ? hosts.keys() : secure)
@@ -98,7 +100,7 @@ export class HostClaims<C extends HostClaim> {
     return host;
   }
 
-  /** Returns whether the owner changed for the hostnames below. */
+  /** Decides all claims to one hostname, in order of precedence. Returns whether its owner changed, which affects the hostnames below it. */
   #decide(
     hostname: string,
     { hosts, secure }: { readonly hosts: Hosts<C>; readonly secure: Hosts<C> | undefined },
@@ -116,7 +118,7 @@ export class HostClaims<C extends HostClaim> {
       const ofPort = refuse(claim, host.owner, above);
       const refusal = ofHttps ? { ...ofHttps, ...ofPort } : ofPort;
       if (!refusal) host.owner = ownerAfter(host.owner, claim);
-      if (this.#keep(claim, refusal)) changed.push(claim);
+      if (this.#storeResult(claim, refusal)) changed.push(claim);
     }
     return !isSameOwner(before, host.owner);
   }
@@ -138,8 +140,8 @@ export class HostClaims<C extends HostClaim> {
     return [];
   }
 
-  /** Returns whether the refusal changed. */
-  #keep(claim: C, refusal: ClaimRefusal | undefined): boolean {
+  /** Stores the result of a claim, and returns whether it changed. */
+  #storeResult(claim: C, refusal: ClaimRefusal | undefined): boolean {
     const before = this.#refusals.get(claim);
     if (before?.message === refusal?.message && before?.isFinal === refusal?.isFinal) return false;
     if (refusal) this.#refusals.set(claim, refusal);

@@ -11,31 +11,34 @@ import { UNRECORDED } from './host-record.js';
  */
 export interface HostClaim {
   readonly port: number;
-  /** `''` is the shared one; Ingresses of a class may have another. */
+  /** `''` is the shared address. The Ingresses of a class may have an address of their own. */
   readonly address: string;
   readonly hostname: string;
-  /** Namespace of the Gateway or ListenerSet; Ingresses have one for all, so they share hosts with no Gateway. */
+  /** The namespace of the Gateway or ListenerSet. All Ingresses have `GATEWAY_NAMESPACE`, so none shares a host with a Gateway. */
   readonly gatewayNamespace: string;
   /** Namespace of the routes that serve the hostname; absent while only a listener claims it. */
   readonly routeNamespace?: string;
   /**
-   * The hostname within which the Gateway decides which routes serve, because its owner claimed it earlier.
-   * `''` if none.
+   * The hostname of the route's listener, or `''`. The Gateway's owner has delegated the names within it to the attached
+   * routes, so a route's wildcard that covers the whole listener does not block them.
    */
   readonly delegatedBelow: string;
   /** Whether routes of several namespaces may serve a hostname together. */
   readonly mayShare: boolean;
-  /** Serves beside the owner and never becomes the owner, so a later claim finds the hostname free. */
+  /** An ACME solver or a host pattern. It serves beside the owner and never becomes the owner, so it blocks no later claim. */
   readonly isGuest?: boolean;
   /** A wildcard that does not block the hostnames below it. */
   readonly yields?: boolean;
-  /** Of a route on port 443: the namespaces that may serve the hostname on port 80. On port 80: those that it adds. */
+  /**
+   * For a route on port 443, the namespaces that may serve the hostname on port 80. For a route on port 80, the namespaces
+   * that its annotation allows to respond to ACME challenges.
+   */
   readonly trusts?: readonly string[];
-  /** A route on port 80 that could respond to an ACME challenge, in a class that isolates namespaces. */
+  /** Set for a route on port 80 that could respond to an ACME challenge. It must be in `trusts` of the HTTPS routes. */
   readonly needsTrust?: boolean;
   /** Its position in the record of hostnames, which takes precedence over its age. Absent: not recorded. */
   readonly rank?: number;
-  /** The namespace that has the hostname according to the record, if it is unknown whether it still does. */
+  /** The namespace that owns the hostname according to the record, and whose objects cannot be read now. It keeps the hostname. */
   readonly unreadOwner?: string | undefined;
   readonly createdAt: number;
   /** Breaks ties between claims of the same age. */
@@ -49,11 +52,13 @@ export interface ClaimRefusal {
   readonly reason: 'HostnameConflict' | 'NotAllowedByListeners';
   readonly message: string;
   readonly problem?: ProblemCase;
+  /** The refusal also applies to an ACME solver that the owner on the same port trusts. */
   readonly isFinal?: boolean;
 }
 
-/** The owner of a hostname, with the claims that established it. These claims do not affect older ones. */
+/** The owner of a hostname, with the claims that established it. They block only claims of lower precedence. */
 export interface Owner {
+  /** The first granted claim, of a listener or a route. It determines the namespace of the Gateway. */
   readonly first: HostClaim;
   /** The claim that determines the namespace of the routes. */
   readonly routes: HostClaim | undefined;
@@ -152,7 +157,7 @@ export function refusalByWildcard(
   const { delegatedBelow, gatewayNamespace, routeNamespace, mayShare } = claim;
   const isDelegated = delegatedBelow !== '' && coversHostname(wildcard, delegatedBelow);
   if (isDelegated || owner.first.yields === true || byPrecedence(owner.first, claim) > 0) return undefined;
-  const known = routesSeenBy(owner, claim);
+  const known = earlierRouteNamespace(owner, claim);
   const isKeptOut =
     owner.first.gatewayNamespace === gatewayNamespace
       ? routeNamespace !== undefined && known !== undefined && known !== routeNamespace && !mayShare
@@ -166,15 +171,15 @@ export function refusalByWildcard(
 }
 
 /** Namespace of the routes that had the hostname before the claim. */
-function routesSeenBy({ routes }: Owner, claim: HostClaim): string | undefined {
+function earlierRouteNamespace({ routes }: Owner, claim: HostClaim): string | undefined {
   return routes && byPrecedence(routes, claim) < 0 ? routes.routeNamespace : undefined;
 }
 
 function tenantOf(owner: Owner, claim: HostClaim): string | undefined {
-  return tenant(owner.first.gatewayNamespace, routesSeenBy(owner, claim));
+  return tenant(owner.first.gatewayNamespace, earlierRouteNamespace(owner, claim));
 }
 
-/** The identity of an owner towards other claims. An Ingress has no Gateway of another tenant behind it. */
+/** The namespace that counts as the owner: that of the Gateway or, because an Ingress has no Gateway, that of the Ingress. */
 function tenant(gatewayNamespace: string, routeNamespace: string | undefined): string | undefined {
   return gatewayNamespace === GATEWAY_NAMESPACE ? routeNamespace : gatewayNamespace;
 }

@@ -17,9 +17,9 @@ import type { HostClaim } from './host-owner.js';
 import type { ServedUse } from './host-ranks.js';
 import { HostRecord, type HostRole, type HostUse } from './host-record.js';
 
-/** The listeners of each Gateway and port. Only the most specific one serves a host. */
+/** Listener isolation of the Gateway API: of the listeners of one Gateway and port, only the most specific one serves a host. */
 class Isolation {
-  /** Their keys by Gateway, port and hostname. */
+  /** Listener keys by Gateway, port and hostname. */
   readonly #listeners = new Links();
 
   add(listener: ListenerNode): void {
@@ -38,7 +38,7 @@ class Isolation {
     );
   }
 
-  /** The keys of the listeners that it may shadow. */
+  /** The keys of the listeners on the same Gateway and port whose hostname covers that of this one. It may shadow them. */
   above(listener: ListenerNode): readonly string[] {
     return hostnameChain(listener.hostname).flatMap((one) => [
       ...this.#listeners.of(portKeyOf(listener, one)),
@@ -56,7 +56,7 @@ function portKeyOf(listener: ListenerNode, hostname = listener.hostname): string
  */
 export interface SharedListener {
   readonly listener: ListenerNode;
-  /** `''` is the shared one. */
+  /** `''` is the shared address. */
   readonly address: string;
   /** A class parameter that lifts the restrictions between route namespaces. */
   readonly crossNamespacePaths: boolean;
@@ -79,7 +79,7 @@ export class HostOwnership {
   readonly #ofListeners = new Map<string, Claim>();
   readonly #claims = new HostClaims<Claim>();
   readonly #ofRoutes = new Map<string, readonly Claim[]>();
-  /** By listener key: what is wrong with it. */
+  /** Why a listener has lost its hostname, by listener key. */
   readonly #lost = new Map<string, string>();
 
   get lostListeners(): ReadonlyMap<string, string> {
@@ -93,8 +93,8 @@ export class HostOwnership {
     { removed, added }: ListDifference<RouteNode>,
     record: HostRecord,
   ): ReadonlySet<string> {
-    const reranked = this.#followRecord(record);
-    const concerned = this.#watchListeners(listeners);
+    const reranked = this.#updateRanks(record);
+    const concerned = this.#updateListeners(listeners);
     const moved = concerned.size === 0 ? [] : routes.filter((route) => isAttachedTo(concerned, route));
     for (const { key } of removed) this.#replaceClaims(key, []);
     for (const route of new Set([...added, ...moved]))
@@ -119,7 +119,7 @@ export class HostOwnership {
   }
 
   /** Returns the keys of the routes whose claims have another rank now. */
-  #followRecord(record: HostRecord): readonly string[] {
+  #updateRanks(record: HostRecord): readonly string[] {
     if (record === this.#record) return [];
     this.#record = record;
     const isOutdated = (claim: Claim): boolean =>
@@ -145,19 +145,22 @@ export class HostOwnership {
   }
 
   /** Returns the keys of the listeners whose routes may have changed claims. */
-  #watchListeners(listeners: SharedListeners): ReadonlySet<string> {
+  #updateListeners(listeners: SharedListeners): ReadonlySet<string> {
     const before = this.#listeners;
     if (listeners === before) return new Set();
     this.#listeners = listeners;
-    const [gone, come] = [missingFrom(listeners, before), missingFrom(before, listeners)];
-    for (const { listener } of gone) {
+    const [removedListeners, addedListeners] = [
+      missingFrom(listeners, before),
+      missingFrom(before, listeners),
+    ];
+    for (const { listener } of removedListeners) {
       const claim = this.#ofListeners.get(listener.key);
       if (claim) this.#claims.remove(claim);
       this.#ofListeners.delete(listener.key);
       this.#lost.delete(listener.key);
       this.#isolation.remove(listener);
     }
-    for (const member of come) {
+    for (const member of addedListeners) {
       this.#isolation.add(member.listener);
       if (member.listener.hostname === '') continue;
       const claim = this.#ranked(claimOfListener(member));
@@ -165,7 +168,10 @@ export class HostOwnership {
       this.#claims.add(claim);
     }
     return new Set(
-      [...gone, ...come].flatMap(({ listener }) => [listener.key, ...this.#isolation.above(listener)]),
+      [...removedListeners, ...addedListeners].flatMap(({ listener }) => [
+        listener.key,
+        ...this.#isolation.above(listener),
+      ]),
     );
   }
 
@@ -225,10 +231,10 @@ function isAttachedTo(listeners: ReadonlySet<string>, { parents }: RouteNode): b
   return parents.some(({ attached }) => attached.some(({ listener }) => listeners.has(listener.key)));
 }
 
-const NOBODY: readonly string[] = [];
+const NO_NAMESPACES: readonly string[] = [];
 
-/** Among claims of the same age, those of Ingresses come first. */
-const FIRST = '-';
+/** The first character of a claim's id sorts claims of the same age: Ingresses, then listeners (`0`), then routes (`1`). */
+const INGRESS_RANK = '-';
 
 function gatewayNamespaceOf({ owner }: ListenerNode): string {
   return isImplied(owner) ? GATEWAY_NAMESPACE : owner.namespace;
@@ -255,7 +261,7 @@ function claimOfListener({ listener, address, crossNamespacePaths }: SharedListe
     yields: listener.wildcardKind !== undefined,
     mayShare: crossNamespacePaths,
     createdAt,
-    id: `${isOfIngresses ? FIRST : '0'}/${namespace}/${name}/${listener.name}`, // Gateways before routes
+    id: `${isOfIngresses ? INGRESS_RANK : '0'}/${namespace}/${name}/${listener.name}`,
     position: kind === 'Gateway' ? 0 : 1,
     listener: listener.key,
   };
@@ -284,14 +290,14 @@ function claimOfRoute(
     trusts:
       listener.port === HTTPS_PORT
         ? trustedByHttps(route, listener, hostname)
-        : (route.solverNamespaces ?? NOBODY),
+        : (route.solverNamespaces ?? NO_NAMESPACES),
     needsTrust:
       listener.port === HTTP_PORT &&
       listener.protocol === 'http' &&
       !crossNamespacePaths &&
       mayRespondToChallenges(route),
     createdAt: route.createdAt,
-    id: `${isImplied(route) ? FIRST : '1'}/${route.id}/${route.kind}`,
+    id: `${isImplied(route) ? INGRESS_RANK : '1'}/${route.id}/${route.kind}`,
     position,
     listener: listener.key,
     route: route.key,

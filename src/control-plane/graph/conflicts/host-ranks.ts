@@ -1,8 +1,9 @@
 /**
- * Decides the ranks of the next record of hostnames. They store the order that is in force, so no later edit changes it:
+ * Decides the ranks of the next record of hostnames. A *use* is one namespace serving one hostname on one port, and the use
+ * with the lower rank wins a conflict. Ranks store the order that is in force, so no later edit of an object changes it:
  * - Recorded uses keep their order, and new ones follow by age.
  * - Two namespaces never share a rank, because age would decide between them again.
- * - A detached use loses its rank once its return would take a hostname from another namespace.
+ * - A use whose route is no longer attached keeps its rank only until another namespace serves a hostname that it would take back.
  */
 
 import { compareText } from '../../../shared/util/collections/collections.js';
@@ -17,9 +18,9 @@ export type ServedUse = HostUse & Aged & Pick<HostClaim, 'needsTrust'>;
 
 /** What is known about a recorded use that is not served. */
 export interface IdleUse {
-  /** Only a fault keeps it from being served, so it gets the hostname back. Otherwise it is detached. */
+  /** Only a fault keeps the use from being served, so it gets its hostname back afterwards. False if its route is not attached. */
   readonly isSuspended: boolean;
-  /** Of its oldest object. Absent if its namespace cannot be read. */
+  /** The creation time of its oldest object. Absent if its namespace cannot be read. */
   readonly createdAt?: number | undefined;
 }
 
@@ -44,16 +45,17 @@ export function rankHostUses(
     if (!known || compareAge(claim, known) < 0) active.set(key, claim);
     return claim;
   });
-  let exposed: ReadonlyMap<string, readonly RankedUse[]> | undefined;
+  let displaceable: ReadonlyMap<string, readonly RankedUse[]> | undefined;
   const keep = (use: RankedUse | undefined): Candidate | undefined => {
     const idle = use && idleOf(use);
     if (!idle) return undefined;
-    if (!idle.isSuspended && wouldDisplace(use, (exposed ??= byPrevailingUse(claims)))) return undefined;
+    if (!idle.isSuspended && wouldDisplace(use, (displaceable ??= indexByCoveringHost(claims))))
+      return undefined;
     return { ...use, createdAt: idle.createdAt ?? assumedAgeOf(use), id: keyOfUse(use) };
   };
   const kept = [...record.uses].flatMap(([key, use]) => {
     if (active.has(key)) return [];
-    // A rank that ends passes to the other role, if that has only inherited it so far.
+    // A namespace's listener and routes share a rank until both are recorded. If the recorded one goes, the other takes the rank.
     const heir = otherRoleOf(use);
     const isRanked = active.has(keyOfUse(heir)) || record.uses.has(keyOfUse(heir));
     return keep(record.find(use)) ?? (isRanked ? undefined : keep(record.find(heir))) ?? [];
@@ -66,7 +68,7 @@ function otherRoleOf(use: HostUse): HostUse {
 }
 
 /** Indexes each served hostname under itself and the wildcards that cover it, since an older claim of those would displace it. */
-function byPrevailingUse(served: readonly Candidate[]): ReadonlyMap<string, readonly RankedUse[]> {
+function indexByCoveringHost(served: readonly Candidate[]): ReadonlyMap<string, readonly RankedUse[]> {
   const index = new Map<string, RankedUse[]>();
   for (const use of served) {
     const hostnames = hostnameChain(use.hostname).filter((one) => one !== '' || one === use.hostname);
@@ -82,12 +84,15 @@ function byPrevailingUse(served: readonly Candidate[]): ReadonlyMap<string, read
   return index;
 }
 
-function wouldDisplace(use: RankedUse, exposed: ReadonlyMap<string, readonly RankedUse[]>): boolean {
-  const others = exposed.get(hostAt(use)) ?? [];
+function wouldDisplace(use: RankedUse, displaceable: ReadonlyMap<string, readonly RankedUse[]>): boolean {
+  const others = displaceable.get(hostAt(use)) ?? [];
   return others.some(({ namespace, rank }) => namespace !== use.namespace && rank >= use.rank);
 }
 
-/** Uses of one rank were served together. They still can be if wildcards come last, and broader ones after narrower. */
+/**
+ * A stand-in for an unknown creation time. Uses with the same rank were served side by side, and an older wildcard would
+ * now block the names below it. So wildcards count as newest, and broader ones as newer than narrower ones.
+ */
 function assumedAgeOf({ hostname }: HostUse): number {
   return hostname.startsWith('*.') ? Number.MAX_SAFE_INTEGER - hostname.length : 0;
 }

@@ -27,7 +27,7 @@ export interface HostUse {
   readonly role: HostRole;
   readonly hostname: string;
   readonly port: number;
-  /** `''` is the shared one. */
+  /** `''` is the shared address. */
   readonly address: string;
   /** A use that never owns the hostname gives no precedence to one that does. */
   readonly isGuest?: boolean;
@@ -39,7 +39,7 @@ export interface RankedUse extends HostUse {
   readonly batch: number;
 }
 
-/** After every recorded use. */
+/** The rank of a use that is not in the record. It loses to every recorded use. */
 export const UNRECORDED = Number.MAX_SAFE_INTEGER;
 
 export const HOST_RECORD_NAME = 'trickster-gateway-hostnames';
@@ -68,12 +68,12 @@ export class HostRecord {
   /** The namespaces whose objects are unknown, so that only this record tells which hostnames they have. */
   readonly unread: readonly string[];
   readonly poolAddresses: ReadonlyMap<string, readonly string[]>;
-  /** As `namespace hostname`: what objects of other namespaces name that cannot be served without the unread ones. */
+  /** The hostnames, as `namespace hostname`, of readable objects that cannot be served because they depend on an unread namespace. */
   readonly cutOff: ReadonlySet<string>;
   /** By {@link keyOfUse}. */
   readonly uses: ReadonlyMap<string, RankedUse>;
   readonly #below = new Map<HostRole, ReadonlyMap<string, readonly RankedUse[]>>();
-  /** Those that are unread, or have objects that are cut off or not restored yet. */
+  /** The namespaces that are unread, or have objects that are cut off or not restored yet. */
   readonly #uncertain: readonly string[];
 
   constructor(text: string, unread: readonly string[] = [], cutOff: readonly string[] = []) {
@@ -147,7 +147,7 @@ export class HostRecord {
     );
   }
 
-  /** The uses of other namespaces in the same role and place, of the hostname or one below it. */
+  /** The uses of other namespaces with the same role, address and port, of the hostname or one below it. */
   #rivalsOf(use: HostUse): readonly RankedUse[] {
     const index = this.#below.get(use.role) ?? byCoveringHost(this.uses, use.role);
     this.#below.set(use.role, index);
@@ -206,7 +206,7 @@ export function printHostRecord(
   return short.slice(0, short.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
 }
 
-/** Uses that differ only in their place share a line. */
+/** Uses that differ only in their address or port share a line. */
 function toLines(
   uses: readonly RankedUse[],
   order: 'rank' | 'batch',

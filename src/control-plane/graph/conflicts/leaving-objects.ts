@@ -35,15 +35,15 @@ export class LeavingObjects {
   /** When the deletion of a namespace began, by its name. */
   #leaving: ReadonlyMap<string, string> = new Map();
 
-  /** The cluster itself while no namespace is being deleted. */
+  /** Gives the objects of terminating namespaces a `deletionTimestamp`. Returns the same snapshot if there are none. */
   mark(cluster: ClusterSnapshot): ClusterSnapshot {
-    if (cluster.Namespace !== this.#namespaces) this.#look(cluster.Namespace);
+    if (cluster.Namespace !== this.#namespaces) this.#findTerminating(cluster.Namespace);
     if (this.#leaving.size === 0) return cluster;
     const marked = CLAIMING_KINDS.map((kind) => [kind, this.#markKind(kind, cluster[kind])]);
     return { ...cluster, ...Object.fromEntries(marked) } as ClusterSnapshot;
   }
 
-  #look(namespaces: ReadonlyMap<string, Namespace>): void {
+  #findTerminating(namespaces: ReadonlyMap<string, Namespace>): void {
     this.#namespaces = namespaces;
     const leaving = new Map<string, string>();
     for (const [name, { metadata }] of namespaces) {

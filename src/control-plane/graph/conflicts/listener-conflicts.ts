@@ -55,14 +55,20 @@ export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap
     const other = onPort.find(({ protocol }) => protocol !== first?.protocol);
     for (const listener of onPort) {
       const { protocol, hostname, key, port } = listener;
-      const foreign = protocol === first?.protocol ? other : first;
-      const twin = byHostname.get(`${protocol ?? ''} ${hostname}`)?.find((one) => one !== listener);
-      // The message names the first of them.
-      const competitor = (foreign ?? twin) && onPort.find((one) => one === foreign || one === twin);
+      const withOtherProtocol = protocol === first?.protocol ? other : first;
+      const withSameHostname = byHostname
+        .get(`${protocol ?? ''} ${hostname}`)
+        ?.find((one) => one !== listener);
+      // If the listener conflicts in both ways, the message names the competitor that is listed first.
+      const competitor =
+        (withOtherProtocol ?? withSameHostname) &&
+        onPort.find((one) => one === withOtherProtocol || one === withSameHostname);
       if (competitor)
         verdicts.set(
           key,
-          competitor === twin ? sameHostname(listener, competitor) : otherProtocol(port, competitor),
+          competitor === withSameHostname
+            ? sameHostname(listener, competitor)
+            : otherProtocol(port, competitor),
         );
     }
   }
@@ -114,7 +120,7 @@ function alreadyUsed(listener: ListenerNode, holder: ListenerNode): Verdict {
   return hostnameConflict(`${describeLocation(listener)} is already used by ${nameOf(holder)}`);
 }
 
-/** A listener of a protocol that is not served takes part in nothing. */
+/** A listener with an unsupported protocol or an unavailable port is rejected anyway, and conflicts with no other. */
 function canConflict(listener: ListenerNode): boolean {
   return listener.protocol !== undefined && listener.notAccepted?.reason !== 'PortUnavailable';
 }
@@ -162,7 +168,7 @@ export class PortClaims {
     return same && !canShare(same, listener) ? alreadyUsed(listener, same) : undefined;
   }
 
-  /** Claims for a listener that is not refused. */
+  /** Reserves the port and hostname of a listener for which `refuse` has found no conflict. */
   admit(listener: ListenerNode): void {
     if (listener.protocol === undefined || listener.notAccepted) return;
     const holder = this.#ports.get(portKeyOf(listener));
@@ -197,8 +203,8 @@ interface PortHolder {
 }
 
 /**
- * Whether listeners of different Gateways on one address may have the same hostname: without a hostname they claim
- * nothing by themselves, with one they must be of one namespace. TLS must end the same way for both.
+ * Whether two listeners on one address and port may have the same hostname. Listeners without a hostname always may, and
+ * others only within one namespace. Both must terminate TLS with the same settings, because they share the handshake.
  */
 function canShare(older: ListenerNode, newer: ListenerNode): boolean {
   // Regular expressions of several namespaces can match different names below one wildcard.
@@ -207,14 +213,14 @@ function canShare(older: ListenerNode, newer: ListenerNode): boolean {
       [older, newer].some(({ wildcardKind }) => wildcardKind === 'pattern') &&
       older.tls !== undefined &&
       newer.tls !== undefined &&
-      sameTlsEnd(older.tls, newer.tls)
+      hasSameTermination(older.tls, newer.tls)
     );
   if (older.protocol === 'tcp' || older.protocol === 'udp') return false;
   if (older.hostname !== '' && older.owner.namespace !== newer.owner.namespace) return false;
-  return older.tls === undefined || newer.tls === undefined || sameTlsEnd(older.tls, newer.tls);
+  return older.tls === undefined || newer.tls === undefined || hasSameTermination(older.tls, newer.tls);
 }
 
-function sameTlsEnd(a: TerminationSpec, b: TerminationSpec): boolean {
+function hasSameTermination(a: TerminationSpec, b: TerminationSpec): boolean {
   return (
     a.mode === 'terminate' &&
     b.mode === 'terminate' &&

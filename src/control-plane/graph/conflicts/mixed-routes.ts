@@ -6,16 +6,16 @@ import type { List } from '../../../shared/util/collections/list.js';
 import { addCount } from '../../../shared/util/collections/collections.js';
 
 interface MixedRoutesRules {
-  /** Which hostnames a route has lost already. */
+  /** Whether the route has already lost this hostname to another namespace. */
   readonly refused: (route: RouteNode, listener: string, hostname: string) => boolean;
   /** Whether the class of the listener's Gateway allows both kinds (`allow_mixed_routes`). */
   readonly mayMix: (listener: string) => boolean;
 }
 
-/** By key of the route. */
+/** The hostnames that routes lose to the other kind, by route key. */
 type Losers = ReadonlyMap<string, readonly HostRefusal[]>;
 
-const NOBODY: Losers = new Map();
+const NO_LOSERS: Losers = new Map();
 
 /**
  * "If a Route (A) of type HTTPRoute or GRPCRoute is attached to a Listener and that listener already has another
@@ -23,16 +23,16 @@ const NOBODY: Losers = new Map();
  * implementation MUST accept exactly one of these two routes": the older (GRPCRouteSpec.Hostnames).
  */
 export class MixedRoutes {
-  /** How many GRPCRoutes want a hostname, by listener. */
+  /** The number of attached GRPCRoutes, by listener key and hostname. */
   readonly #grpcHosts = new Map<string, Map<string, number>>();
-  /** By listener. */
+  /** By listener key. */
   readonly #losers = new Map<string, Losers>();
 
   /**
-   * Takes up what changed; gives the keys of routes for which something else holds than before. Nobody is looked at while the
-   * changed routes of a listener have no host in common with a GRPCRoute.
+   * Applies the changes, and returns the keys of the routes whose result may have changed. The routes of a listener are compared
+   * only if a changed one is a GRPCRoute, or shares a host with one.
    *
-   * @param decided routes that did not change themselves, and lost or got a hostname
+   * @param decided unchanged routes that have lost or gained a hostname through host ownership
    */
   follow(
     routes: List<RouteNode>,
@@ -41,14 +41,14 @@ export class MixedRoutes {
     rules: MixedRoutesRules,
   ): ReadonlySet<string> {
     const changed = [...removed, ...added, ...decided];
-    const touched = new Set(changed.flatMap((route) => this.#listenersMixedBy(route)));
+    const touched = new Set(changed.flatMap((route) => this.#listenersAtRisk(route)));
     for (const route of removed) this.#count(route, -1);
     for (const route of added) this.#count(route, 1);
-    for (const route of changed) for (const key of this.#listenersMixedBy(route)) touched.add(key);
+    for (const route of changed) for (const key of this.#listenersAtRisk(route)) touched.add(key);
     return touched.size === 0 ? new Set() : this.#compare(touched, routes, rules);
   }
 
-  /** On all listeners. */
+  /** The hostnames that a route loses to the other kind, on all of its listeners. */
   refusalsOf(route: RouteNode): readonly HostRefusal[] {
     if (this.#losers.size === 0) return [];
     const listeners = new Set(attachedOf(route).map(({ listener }) => listener.key));
@@ -66,15 +66,15 @@ export class MixedRoutes {
   }
 
   /**
-   * The listeners at which the route may conflict with a route of the other kind, or is of the rarer kind
-   * itself.
+   * The keys of the listeners at which the route may conflict with the other kind. Only the hostnames of GRPCRoutes are
+   * indexed, because there are few, so every listener of a GRPCRoute counts.
    */
-  #listenersMixedBy(route: RouteNode): readonly string[] {
-    const isRarer = route.kind === 'GRPCRoute';
-    if (!isRarer && (route.kind !== 'HTTPRoute' || this.#grpcHosts.size === 0)) return [];
+  #listenersAtRisk(route: RouteNode): readonly string[] {
+    const isGrpc = route.kind === 'GRPCRoute';
+    if (!isGrpc && (route.kind !== 'HTTPRoute' || this.#grpcHosts.size === 0)) return [];
     return attachedOf(route).flatMap(({ listener, hostnames }) => {
       const hosts = this.#grpcHosts.get(listener.key) ?? new Map<string, number>();
-      const isMixed = isRarer || hostnames.some((hostname) => meets(hostname, hosts) !== undefined);
+      const isMixed = isGrpc || hostnames.some((hostname) => findOverlapping(hostname, hosts) !== undefined);
       return isMixed ? [listener.key] : [];
     });
   }
@@ -87,8 +87,10 @@ export class MixedRoutes {
     const changed = new Set<string>();
     const members = this.#membersOf(listeners, routes);
     for (const listener of listeners) {
-      const before = this.#losers.get(listener) ?? NOBODY;
-      const losers = mayMix(listener) ? NOBODY : findLosers(listener, members.get(listener) ?? [], refused);
+      const before = this.#losers.get(listener) ?? NO_LOSERS;
+      const losers = mayMix(listener)
+        ? NO_LOSERS
+        : findLosers(listener, members.get(listener) ?? [], refused);
       for (const key of [...before.keys(), ...losers.keys()]) changed.add(key);
       if (losers.size > 0) this.#losers.set(listener, losers);
       else this.#losers.delete(listener);
@@ -96,7 +98,7 @@ export class MixedRoutes {
     return changed;
   }
 
-  /** Only of listeners that have routes of both kinds. */
+  /** The HTTPRoutes and GRPCRoutes of each of these listeners that has a GRPCRoute. */
   #membersOf(
     listeners: ReadonlySet<string>,
     routes: List<RouteNode>,
@@ -133,7 +135,7 @@ function findLosers(
   for (const { route, kind, hostnames } of [...members].sort((a, b) => compareAge(a.route, b.route))) {
     const wanted = hostnames.filter((hostname) => !refused(route, listener, hostname));
     const other = held[kind === 'HTTPRoute' ? 'GRPCRoute' : 'HTTPRoute'];
-    const holder = firstOf(wanted, (hostname) => meets(hostname, other));
+    const holder = firstOf(wanted, (hostname) => findOverlapping(hostname, other));
     if (holder) {
       // The route is accepted or not as a whole.
       const message = `is already served by ${holder.kind} ${holder.id}; set allow_mixed_routes: true in the GatewayClass parameters to serve both route kinds`;
@@ -152,7 +154,7 @@ function attachedOf({ parents }: RouteNode) {
 }
 
 /** The value for a hostname that overlaps with the given one. */
-function meets<V>(hostname: string, known: ReadonlyMap<string, V>): V | undefined {
+function findOverlapping<V>(hostname: string, known: ReadonlyMap<string, V>): V | undefined {
   const above = firstOf(hostnameChain(hostname), (one) => known.get(one));
   if (above !== undefined || (hostname !== '' && !hostname.startsWith('*.'))) return above;
   return firstOf(known, ([one, value]) => (coversHostname(hostname, one) ? value : undefined));

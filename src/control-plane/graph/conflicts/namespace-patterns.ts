@@ -15,7 +15,7 @@ type Kind = 'HTTPRoute' | 'GRPCRoute' | 'TricksterTrafficPolicy';
 /** `id` is the key of {@link patternKeyOf}. */
 interface Usage extends Aged {
   readonly size: number;
-  /** Each of these counts once, for the oldest object that has it. */
+  /** Patterns that several objects share, such as those of one snippet. Each set counts only for the oldest object that has it. */
   readonly shared: readonly { readonly size: number }[];
 }
 
@@ -37,7 +37,7 @@ export class NamespacePatterns {
     this.#context = context;
   }
 
-  /** The message for each such object. Only objects that changed are checked. */
+  /** The error message for each object over the limit, by {@link patternKeyOf}. Only objects that changed are checked. */
   overflows({ HTTPRoute, GRPCRoute, TricksterTrafficPolicy }: ClusterSnapshot): ReadonlyMap<string, string> {
     const last = this.#last;
     const touched = new Set([

@@ -45,7 +45,7 @@ export class OwnershipRounds {
     }
   }
 
-  /** The hostnames that a route does not get. What attaches to a listener that lost is not served there. */
+  /** The hostnames that a route does not get. They include all of its hostnames on a listener that has lost its own. */
   refusalsOf({ key, parents }: RouteNode): readonly HostRefusal[] {
     const refusals = this.#rounds.at(-1)?.refusalsOf(key) ?? [];
     if (this.#lost.size === 0) return refusals;

@@ -7,7 +7,7 @@ export function compareAge(a: Aged, b: Aged): number {
   return a.createdAt - b.createdAt || compareText(a.id, b.id);
 }
 
-/** The older owner first; of one owner in the order of their names. */
+/** Sorts by the age of the Gateway or ListenerSet, and the listeners of one object by name. */
 export function compareListeners(a: ListenerNode, b: ListenerNode): number {
   return compareAge(agedOf(a), agedOf(b));
 }

@@ -20,16 +20,16 @@ import { compareAge } from './precedence.js';
 export interface ListenerResolution {
   readonly gateways: readonly GatewayNode[];
   readonly listenerSets: readonly ListenerSetNode[];
-  /** By listener key: those that lost. */
+  /** Why a listener has lost a conflict, by listener key. */
   readonly verdicts: ReadonlyMap<string, Verdict>;
-  /** By ListenerSet: only those whose listeners count. */
+  /** The ids of the ListenerSets that their Gateway allows, and whose Gateway is accepted. */
   readonly joined: ReadonlySet<string>;
   /** The Gateways that are refused their address. They take no port or hostname from others. */
   readonly withheld: ReadonlySet<string>;
   readonly record: HostRecord;
 }
 
-/** What is decided before listeners are compared. */
+/** The results of address assignment, which comes before the comparison of listeners. */
 interface ListenerConstraints extends Pick<ListenerResolution, 'withheld' | 'record'> {
   readonly dedicatedPorts: DedicatedPorts;
 }
@@ -87,8 +87,8 @@ function namedListeners(
 }
 
 /**
- * The address of a Gateway, if its hostnames have owners: `''` for the shared one. That also applies to Ingresses on
- * another address, because the owner of that address has not specified which tenants may serve there.
+ * The address of a Gateway, if its hostnames have owners: `''` for the shared address. A Gateway with its own address
+ * chooses its tenants with `allowedRoutes`. An Ingress class has no such field, so its hostnames have owners on any address.
  */
 export function ownedAddressOf({ id, ref, refused, parameters }: GatewayNode): string | undefined {
   if (refused) return undefined;
@@ -124,7 +124,7 @@ function isAccepted(condition: Condition): boolean {
   return condition.status === 'True';
 }
 
-/** Names of the listeners that are not valid, and whether any is. */
+/** The names of the invalid listeners, and whether at least one listener is valid. */
 function validity(listeners: readonly ListenerNode[], verdicts: Verdicts) {
   const invalid = listeners.filter((one) => one.notAccepted !== undefined || verdicts.has(one.key));
   return { invalid: invalid.map(({ name }) => name), someValid: invalid.length < listeners.length };

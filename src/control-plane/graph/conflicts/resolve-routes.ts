@@ -24,7 +24,7 @@ export interface RouteResolution {
 
 const NONE: readonly HostRefusal[] = [];
 
-/** What follows from the listeners alone. */
+/** What is derived from the listeners alone. It is reused while they are unchanged. */
 interface ListenerConflicts {
   readonly resolution: ListenerResolution;
   readonly shared: SharedListeners;
@@ -68,7 +68,11 @@ export class RouteResolver {
     for (const key of this.#solvers) if (!changes.has(key)) changes.set(key, this.#resolved.get(key)?.route);
     const challenges = new ChallengeAccess({ routes, resolution, ownership: this.#ownership });
 
-    this.#sorted = updateSorted(this.#sorted, this.#renew(changes, challenges), ({ route }) => route.key);
+    this.#sorted = updateSorted(
+      this.#sorted,
+      this.#resolveChanged(changes, challenges),
+      ({ route }) => route.key,
+    );
     return {
       routes: this.#sorted,
       verdicts: this.#mergeVerdicts(resolution.verdicts),
@@ -87,12 +91,14 @@ export class RouteResolver {
     const isSame =
       before === listenerConflicts || sameItems([...(before?.mixing ?? [])], [...listenerConflicts.mixing]);
     this.#listenerConflicts = listenerConflicts;
-    const wanting = withoutSameWants(difference);
-    const decided = [...this.#ownership.follow(listenerConflicts.shared, routes, wanting, resolution.record)];
+    const claimChanges = withChangedClaims(difference);
+    const decided = [
+      ...this.#ownership.follow(listenerConflicts.shared, routes, claimChanges, resolution.record),
+    ];
     if (!isSame) this.#mixed = new MixedRoutes();
     const mixed = this.#mixed.follow(
       routes,
-      isSame ? wanting : { removed: [], added: [...routes] },
+      isSame ? claimChanges : { removed: [], added: [...routes] },
       decided.flatMap((key) => this.#resolved.get(key)?.route ?? []),
       {
         refused: (route, listener, hostname) =>
@@ -105,14 +111,14 @@ export class RouteResolver {
     return isSame ? [...decided, ...mixed] : routes.map(({ key }) => key);
   }
 
-  #renew(
+  #resolveChanged(
     changes: ReadonlyMap<string, RouteNode | undefined>,
     challenges: ChallengeAccess,
   ): Map<string, ResolvedRoute | undefined> {
     const renewed = new Map<string, ResolvedRoute | undefined>();
     for (const [key, route] of changes) {
       const before = this.#resolved.get(key);
-      const after = route && this.#renewRoute(route, before, challenges);
+      const after = route && this.#resolveOne(route, before, challenges);
       if (after === before) continue;
       renewed.set(key, after);
       if (after) this.#resolved.set(key, after);
@@ -121,7 +127,7 @@ export class RouteResolver {
     return renewed;
   }
 
-  #renewRoute(
+  #resolveOne(
     route: RouteNode,
     before: ResolvedRoute | undefined,
     challenges: ChallengeAccess,
@@ -148,10 +154,10 @@ export class RouteResolver {
 }
 
 /**
- * The rules matter only for whether a route can serve ACME challenges. A route with unchanged claims needs no
- * comparison.
+ * Leaves out the edited routes that still claim the same hostnames, because their conflicts cannot have changed. The rules of
+ * a route affect its claims only through whether it can serve ACME challenges.
  */
-function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDifference<RouteNode> {
+function withChangedClaims({ removed, added }: ListDifference<RouteNode>): ListDifference<RouteNode> {
   const before = new Map(removed.map((route) => [route.key, route]));
   const same = new Set(
     added.flatMap((is) => {
