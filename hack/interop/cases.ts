@@ -40,6 +40,14 @@ export const SHORT_CASES = named({
     rounds: 4,
     call: { deadlineMs: 300, upload: 20 },
   },
+  // Jetty closes a connection on which more than 128 streams are reset in a second.
+  'resets-at-jetty': {
+    client: 'go/h2',
+    backend: 'java/h2c',
+    parallel: 80,
+    rounds: 4,
+    call: { deadlineMs: 200, stallMs: 1000 },
+  },
   'early-response-to-requests': {
     client: 'python/https',
     backend: 'node/http',
@@ -52,26 +60,29 @@ export const LONG_CASES = named({
     client: 'node/grpc',
     backend: 'go/grpc',
     mayTimeOut: true,
+    quietMs: 1000,
     call: { upload: 2 * MB, stallMs: 80_000 },
   },
   'paused-download-h2': {
     client: 'chromium/h2',
     backend: 'go/http',
     mayTimeOut: true,
-    quietMs: 90_000,
-    call: { size: 100 * MB, readPauseMs: 85_000 },
+    quietMs: 100_000,
+    call: { size: 100 * MB, readPauseMs: 80_000 },
   },
   'paused-download-h3': {
     client: 'go/h3',
     backend: 'go/h2c',
     mayTimeOut: true,
-    call: { size: 50 * MB, readPauseMs: 85_000 },
+    quietMs: 100_000,
+    call: { size: 50 * MB, readPauseMs: 80_000 },
   },
   'paused-grpc-reader': {
     client: 'go/grpcs',
     backend: 'go/grpc',
     mayTimeOut: true,
-    call: { size: 50 * MB, readPauseMs: 85_000 },
+    quietMs: 100_000,
+    call: { size: 50 * MB, readPauseMs: 80_000 },
   },
   // The client's window holds the whole body, so it sends nothing for minutes.
   'slow-link-large-window': {
@@ -96,9 +107,8 @@ export const LONG_CASES = named({
   },
   'early-response-h1': {
     client: 'java/https',
-    backend: 'go/http',
-    bytesPerSecond: 2 * MB,
-    call: { upload: 24 * MB, sized: 1, earlyAfter: 1, status: 403 },
+    backend: 'node/http',
+    call: { upload: 24 * MB, uploadGapMs: 30, sized: 1, earlyAfter: 1, status: 403 },
   },
   'early-response-h2': {
     client: 'java/h2',
@@ -110,7 +120,8 @@ export const LONG_CASES = named({
     client: 'go/h2',
     backend: 'node/h2c',
     freeze: { ms: 25_000 },
-    parallel: 2,
+    parallel: 4,
+    staggerMs: 2500,
     call: { upload: 500 },
   },
   'long-poll': { client: 'python/https', backend: 'python/http', call: { delayMs: 50_000 } },
@@ -123,7 +134,7 @@ export const LONG_CASES = named({
     client: 'python/grpcs',
     backend: 'python/grpc',
     quietMs: 130_000,
-    call: { size: 2, chunk: 1, gapMs: 130_000 },
+    call: { size: 2, chunk: 1, gapMs: 115_000 },
   },
   // Like a map that drops the tiles which it no longer shows.
   'steady-cancellations-h2': {

@@ -36,7 +36,7 @@ const seconds = setting('DURATION', 0);
 const jobs = isLong ? LONG_CASES.length : Math.max(1, setting('JOBS', 3));
 const only = (process.env['ONLY'] ?? '').split(/[\s,]+/).filter(Boolean);
 const checkout = process.env['CHECKOUT'] ?? '';
-const limitMs = isLong ? 300_000 : 90_000;
+const limitMs = isLong ? 400_000 : 90_000;
 
 function selected(id: string): Scenario {
   if (!isLong && /^\d+$/.test(id)) return generateScenario(seed, Number(id));

@@ -24,6 +24,8 @@ export interface Scenario {
   readonly parallel?: number;
   readonly rounds?: number;
   readonly roundGapMs?: number;
+  /** The time between the starts of parallel calls. */
+  readonly staggerMs?: number;
   /** The proxy compresses the response. */
   readonly compress?: boolean;
   /** Limits the client's bandwidth in each direction. Over QUIC, the link loses 1 % of the datagrams instead. */
@@ -34,7 +36,7 @@ export interface Scenario {
   readonly restart?: boolean;
   /** The call exceeds a documented timeout, so only the bystanders are judged. */
   readonly mayTimeOut?: boolean;
-  /** The bystanders are silent for this long. */
+  /** The bystanders make no calls meanwhile, and their streams have an event only this often. */
   readonly quietMs?: number;
 }
 
@@ -129,7 +131,7 @@ const BEHAVIORS: Readonly<Record<string, (choice: Choice) => Behavior>> = {
     const uploadChunk = dice.pick(20, 16_384, 65_536);
     const upload = uploadChunk * (uploadChunk === 20 ? 10_000 : between(dice, 20, 150));
     const uploadGapMs = uploadChunk === 20 ? 0 : dice.pick(0, 5);
-    const earlyAfter = dice.pick(1, upload / 10);
+    const earlyAfter = dice.pick(1, Math.round(upload / 10));
     return { rounds: 2, call: { upload, uploadChunk, uploadGapMs, earlyAfter, status: refusal(choice) } };
   },
   errors(choice) {

@@ -11,6 +11,7 @@ export interface Link {
 }
 
 const SEGMENT_MS = 20;
+const CATCH_UP_MS = 100;
 
 /** Relays to `target` with a limited bandwidth for each connection and direction. Over QUIC, it loses datagrams. */
 export async function startSlowLink(target: Endpoint, bytesPerSecond: number): Promise<Link> {
@@ -40,11 +41,14 @@ export async function startSlowLink(target: Endpoint, bytesPerSecond: number): P
 
 function relaySlowly(from: Socket, to: Socket, segment: number): void {
   const relay = async (): Promise<void> => {
+    let freeAt = 0;
     for await (const chunk of from.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
       for (let offset = 0; offset < chunk.length; offset += segment) {
         const bytes = chunk.subarray(offset, offset + segment);
         await new Promise((resolve) => to.write(bytes, resolve));
-        await pause(Math.round((SEGMENT_MS * bytes.length) / segment));
+        // The link catches up on timers that were a little late, so that a busy machine does not slow it down.
+        freeAt = Math.max(freeAt, performance.now() - CATCH_UP_MS) + (SEGMENT_MS * bytes.length) / segment;
+        await pause(freeAt - performance.now());
       }
     }
     to.end();

@@ -97,16 +97,27 @@ class Trial {
   }
 
   async #act(session: Session): Promise<void> {
-    const { call, parallel = 1, rounds = 1, roundGapMs = 0, freeze, restart } = this.#scenario;
+    const {
+      call,
+      parallel = 1,
+      rounds = 1,
+      roundGapMs = 0,
+      staggerMs,
+      compress,
+      freeze,
+      restart,
+    } = this.#scenario;
     const { backend } = this.#stage;
     if (freeze) backend.signal('SIGSTOP');
     const thawed = pause(freeze?.ms ?? 0).then(() => {
       if (freeze?.ms !== undefined && this.#phase !== 'closed') backend.signal('SIGCONT');
     });
     for (let round = 0; round < rounds; round++) {
-      const calls = Array.from({ length: parallel }, () =>
-        this.#start(session, call, this.#scenario.compress),
-      );
+      const calls: RunningCall[] = [];
+      while (calls.length < parallel) {
+        calls.push(this.#start(session, call, compress));
+        await pause(staggerMs ?? 0);
+      }
       const restarted =
         restart && Promise.all(calls.map(({ started }) => started)).then(() => backend.restart());
       const [faults] = await Promise.all([Promise.all(calls.map(({ fault }) => fault)), restarted]);
