@@ -53,6 +53,11 @@ const LIMITS: WatchLimits = {
   quietMs: QUIET_MS,
 };
 
+function isBetter(one: Http2UpstreamConnection, other: Http2UpstreamConnection): boolean {
+  const { hasRoom } = one;
+  return hasRoom === other.hasRoom ? one.load < other.load : hasRoom;
+}
+
 /** Requests to one endpoint over a few multiplexed HTTP/2 connections. */
 export class Http2Connector implements EndpointConnector, UpstreamConnectionOwner {
   readonly endpoint: UpstreamEndpoint;
@@ -100,14 +105,14 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   /**
-   * Returns the least loaded connection, or a new one if all are busy. `isFresh` limits the choice to connections
+   * Returns the best connection, or a new one if all are busy. `isFresh` limits the choice to connections
    * opened since one last ended.
    */
   #choose(isFresh: boolean, request?: ConnectLimits): Http2UpstreamConnection {
     let best: Http2UpstreamConnection | undefined;
     for (const connection of this.#usable) {
       if (isFresh && this.#doubtful.includes(connection)) continue;
-      if (best === undefined || connection.load < best.load) best = connection;
+      if (best === undefined || isBetter(connection, best)) best = connection;
     }
     if (best === undefined) return this.#connect(request);
     const isBusy = best.load >= STREAMS_BEFORE_ANOTHER && this.#usable.length < FEW_CONNECTIONS;

@@ -28,8 +28,10 @@ import {
 import { MAX_HEADER_LENGTH } from './header-assembler.js';
 import type { HeaderBlock } from './header-block.js';
 import { Http2Connection } from './http2-connection.js';
+import type { Http2Stream } from './http2-stream.js';
 import { inboundGather } from './inbound-gather.js';
 import { CLIENT_PREFACE } from '../../base/http/preface.js';
+import { RecentResets } from './recent-resets.js';
 import { readResponse, type ResponseTemplate } from './response-head.js';
 import type { PeerSettings } from './settings.js';
 import { SilenceWatch } from './silence-watch.js';
@@ -102,6 +104,7 @@ export class Http2UpstreamConnection
   #unconnected: UpstreamFailure | undefined;
   readonly #watch: ConnectionWatch;
   readonly #silence: SilenceWatch;
+  readonly #resets: RecentResets;
 
   constructor(transport: Connection, owner: UpstreamConnectionOwner, options: UpstreamConnectionOptions) {
     super(transport, undefined);
@@ -109,6 +112,7 @@ export class Http2UpstreamConnection
     this.#secure = options.secure;
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
     this.#silence = new SilenceWatch(this, options.wheel);
+    this.#resets = new RecentResets(options.wheel.now);
     if (options.maxStreams !== undefined) this.peer.maxConcurrentStreams = Math.max(options.maxStreams, 1);
     transport.handler = this;
     backendConnections.add(this);
@@ -135,8 +139,9 @@ export class Http2UpstreamConnection
     return streams.some((stream) => stream.pausedInput) || (streams.length > 0 && isMoving(this.transport));
   }
 
+  /** A stream that was reset keeps its place for a while, so a backend sees no more resets than it allows streams. */
   get hasRoom(): boolean {
-    return this.streams.size + this.#waiting.length < this.#maxStreams;
+    return this.streams.size + this.#waiting.length + this.#resets.count < this.#maxStreams;
   }
 
   get #maxStreams(): number {
@@ -239,6 +244,11 @@ export class Http2UpstreamConnection
       const next = this.#waiting.shift();
       if (next && !next.stream.gone) this.#start(next.stream, next.head);
     }
+  }
+
+  override reset(stream: Http2Stream, code: number): void {
+    this.#resets.add();
+    super.reset(stream, code);
   }
 
   /** Opens no more streams and closes after the last. */

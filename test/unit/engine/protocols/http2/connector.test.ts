@@ -8,6 +8,7 @@ import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { WRITTEN } from '../../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../../support/engine/fake-connection.js';
 import { ONLY_CONNECTING } from '../../../../support/engine/connecting-transport.js';
+import { UpstreamRecorder } from '../../../../support/engine/upstream-recorder.js';
 
 const SETTINGS = '\0\0\0\x04\0\0\0\0\0';
 const PING = '\0\0\x08\x06\0\0\0\0\0';
@@ -65,6 +66,57 @@ describe('Http2Connector', () => {
     // Nobody responds any more.
     await pass(60);
     expect(transport.calls).to.include('destroy');
+  });
+
+  describe('when clients cancel requests', () => {
+    const TEN_STREAMS = '\0\0\x06\x04\0\0\0\0\0\0\x03\0\0\0\x0a';
+    const RST_STREAM = '\0\0\x04\x03\0';
+
+    /** Cancels one request at each of the times, and returns the number of resets on each connection. */
+    async function resetsAt(times: readonly number[], maxConnections = 256): Promise<number[]> {
+      let now = 0;
+      const transports: FakeConnection[] = [];
+      const connect = (): FakeConnection => {
+        const transport = new FakeConnection();
+        transports.push(transport);
+        queueMicrotask(() => {
+          transport.handler.onConnect();
+          transport.receive(TEN_STREAMS);
+        });
+        return transport;
+      };
+      const connector = new Http2Connector({
+        transport: { ...ONLY_CONNECTING, connect },
+        endpoint: { address: '127.0.0.1', port: 1 },
+        connectTimeoutMs: 1000,
+        wheel: new TimerWheel(20, () => now),
+        counters: new Float64Array(16),
+        maxConnections,
+      });
+      for (now of times) {
+        const { stream } = new UpstreamRecorder(connector);
+        await nextTurn();
+        stream.abort();
+      }
+      await nextTurn();
+      const resets = transports.map(({ text }) => text.split(RST_STREAM).length - 1);
+      connector.close();
+      return resets;
+    }
+
+    const repeated = (count: number, time: number): number[] => Array.from({ length: count }, () => time);
+
+    it('resets no more streams on a connection in 30 s than the backend allows at once', async () => {
+      expect(await resetsAt([0, ...repeated(9, 29_000), ...repeated(15, 31_000)])).to.deep.equal([10, 10, 5]);
+    });
+
+    it('uses the connection again afterwards', async () => {
+      expect(await resetsAt([...repeated(10, 0), ...repeated(10, 60_000)])).to.deep.equal([20]);
+    });
+
+    it('delays no request for that at the limit of connections', async () => {
+      expect(await resetsAt(repeated(25, 0), 1)).to.deep.equal([25]);
+    });
   });
 
   for (const isAlive of [true, false]) {
