@@ -8,6 +8,7 @@ function named(cases: Readonly<Record<string, Omit<Scenario, 'id' | 'behavior'>>
 }
 
 export const SHORT_CASES = named({
+  'largest-bodies': { client: 'go/h2', backend: 'go/http', call: { upload: 100 * MB, size: 100 * MB } },
   // Go returns flow-control credit for every 4 KiB that the application reads.
   'window-updates-of-backend': {
     client: 'curl/http',
@@ -68,21 +69,21 @@ export const LONG_CASES = named({
     backend: 'go/http',
     mayTimeOut: true,
     quietMs: 100_000,
-    call: { size: 100 * MB, readPauseMs: 80_000 },
+    call: { size: 30 * MB, readPauseMs: 80_000 },
   },
   'paused-download-h3': {
     client: 'go/h3',
     backend: 'go/h2c',
     mayTimeOut: true,
     quietMs: 100_000,
-    call: { size: 50 * MB, readPauseMs: 80_000 },
+    call: { size: 30 * MB, readPauseMs: 80_000 },
   },
   'paused-grpc-reader': {
     client: 'go/grpcs',
     backend: 'go/grpc',
     mayTimeOut: true,
     quietMs: 100_000,
-    call: { size: 50 * MB, readPauseMs: 80_000 },
+    call: { size: 30 * MB, readPauseMs: 80_000 },
   },
   // The client's window holds the whole body, so it sends nothing for minutes.
   'slow-link-large-window': {

@@ -97,37 +97,35 @@ class Trial {
   }
 
   async #act(session: Session): Promise<void> {
-    const {
-      call,
-      parallel = 1,
-      rounds = 1,
-      roundGapMs = 0,
-      staggerMs,
-      compress,
-      freeze,
-      restart,
-    } = this.#scenario;
+    const { rounds = 1, roundGapMs = 0, freeze, mayTimeOut } = this.#scenario;
     const { backend } = this.#stage;
     if (freeze) backend.signal('SIGSTOP');
     const thawed = pause(freeze?.ms ?? 0).then(() => {
       if (freeze?.ms !== undefined && this.#phase !== 'closed') backend.signal('SIGCONT');
     });
     for (let round = 0; round < rounds; round++) {
-      const calls: RunningCall[] = [];
-      while (calls.length < parallel) {
-        calls.push(this.#start(session, call, compress));
-        await pause(staggerMs ?? 0);
-      }
-      const restarted =
-        restart && Promise.all(calls.map(({ started }) => started)).then(() => backend.restart());
-      const [faults] = await Promise.all([Promise.all(calls.map(({ fault }) => fault)), restarted]);
-      const fault = faults.find(Boolean);
-      if (fault !== undefined && !this.#scenario.mayTimeOut) throw new Error(`the call: ${fault}`);
+      const fault = await this.#round(session);
+      if (fault !== undefined && !mayTimeOut) throw new Error(`the call: ${fault}`);
       await pause(roundGapMs);
       this.#enter('the calls');
     }
     await thawed;
     backend.signal('SIGCONT');
+  }
+
+  /** Returns the first fault of the parallel calls. */
+  async #round(session: Session): Promise<string | undefined> {
+    const { call, parallel = 1, staggerMs = 0, compress, restart } = this.#scenario;
+    const calls: RunningCall[] = [];
+    while (calls.length < parallel) {
+      calls.push(this.#start(session, call, compress));
+      await pause(staggerMs);
+    }
+    if (restart) {
+      await Promise.all(calls.map(({ started, fault }) => Promise.race([started, fault])));
+      await this.#stage.backend.restart();
+    }
+    return (await Promise.all(calls.map(({ fault }) => fault))).find(Boolean);
   }
 
   /**
