@@ -136,7 +136,7 @@ const INVALID_RESPONSES = {
   'response-headers-too-large': {
     ...INVALID_RESPONSE,
     text: 'the response headers are too large',
-    fix: 'They must fit into one read buffer, and have at most 256 lines. Set fewer or smaller cookies.',
+    fix: 'The limits are 128 KiB and 256 lines. Set fewer or smaller cookies.',
   },
   'response-length-invalid': {
     ...INVALID_RESPONSE,

@@ -22,6 +22,8 @@ const LATER_MINOR = /(?<= HTTP\/1\.)[2-9]$/;
 const OTHER_VERSION = /^HTTP\/(?:1\.[2-9]|[02-9](?:\.\d?)?)/;
 /** The reason phrase is not forwarded. It ends at a CR, which stays refused. */
 const REASON = /(?<=^HTTP\/1\.[01] \d{3} )[^\r]+/;
+/** Enough of a status line to recognize another protocol. */
+const STATUS_BYTES = 32;
 const LENGTH_LINE = /^content-length:/i;
 const PADDED_LENGTH = /^(content-length:)[ \t]*0+(?=\d)/i;
 const CHUNKED_LINE = /^transfer-encoding:[ \t]*chunked[ \t]*$/i;
@@ -29,10 +31,10 @@ const NO_CODING_LINE = /^transfer-encoding:[ \t]*(?:identity[ \t]*)?$/i;
 
 /** Accepts LF as the end of a line, several spaces in the request line, `HTTP/1.2`, and a length with leading zeros. */
 export function regularRequestHead(buffer: Buffer, start: number, end: number): RegularForm {
-  const { lines, behind } = linesOf(buffer, start, end);
-  const [first = '', ...fields] = lines;
+  const { text, behind } = sectionOf(buffer, start, end);
+  const [first = '', ...fields] = text.split(LINE_END);
   const requestLine = first
-    .replaceAll(/ +/g, ' ')
+    .replaceAll(/ {2,}/g, ' ')
     .replace(/(?<= HTTP\/\d\.\d) $/, '')
     .replace(LATER_MINOR, '1');
   return formOf([requestLine, ...fields.map((line) => line.replace(PADDED_LENGTH, '$1 '))], behind);
@@ -45,32 +47,36 @@ export function regularRequestHead(buffer: Buffer, start: number, end: number): 
 export function regularResponseHead(buffer: Buffer, start: number, end: number): RegularForm {
   let at = start;
   while (at < end && (buffer[at] === 0x0d || buffer[at] === 0x0a)) at++;
-  const { lines, behind } = linesOf(buffer, at, end);
-  const [first = '', ...fields] = lines;
+  const { text, behind } = sectionOf(buffer, at, end);
+  // A later line can change the meaning of an earlier one, so until all have arrived only the status is judged.
+  const [first = '', ...fields] =
+    behind === undefined ? text.slice(0, STATUS_BYTES).split(/[\r\n]/, 1) : text.split(LINE_END);
   const statusLine = first
     .replaceAll(/[ \t]+/g, ' ')
     .replace(OTHER_VERSION, 'HTTP/1.1')
     .replace(REASON, '');
-  // A later line can change the meaning of an earlier one, so headers are judged only when all have arrived.
-  return formOf([statusLine, ...(behind === undefined ? [] : withOneFraming(regularFields(fields)))], behind);
+  return formOf([statusLine, ...withOneFraming(regularFields(fields))], behind);
 }
 
 /** Accepts LF as the end of a line, folded lines, and a space before a colon. */
 export function regularResponseTrailers(buffer: Buffer): RegularForm {
-  const { lines, behind } = linesOf(buffer, 0, buffer.length);
-  return formOf(behind === undefined ? [] : regularFields(lines.filter((line) => line !== '')), behind);
+  const { text, behind } = sectionOf(buffer, 0, buffer.length);
+  return formOf(behind === undefined || text === '' ? [] : regularFields(text.split(LINE_END)), behind);
 }
 
-/** The lines before the empty one. If that has not arrived, the last line is incomplete. */
-function linesOf(
+/** The text before the empty line, or all of it if that line has not arrived. */
+function sectionOf(
   buffer: Buffer,
   start: number,
   end: number,
-): Pick<RegularForm, 'behind'> & { lines: string[] } {
-  const text = buffer.toString('latin1', start, end);
-  const empty = EMPTY_LINE.exec(text);
-  const lines = text.slice(0, empty?.index).replace(/\r$/, '').split(LINE_END);
-  return { lines, behind: empty ? start + empty.index + empty[0].length : undefined };
+): Pick<RegularForm, 'behind'> & { text: string } {
+  const received = buffer.toString('latin1', start, end);
+  const empty = EMPTY_LINE.exec(received);
+  const text = received.slice(0, empty?.index);
+  return {
+    text: text.endsWith('\r') ? text.slice(0, -1) : text,
+    behind: empty ? start + empty.index + empty[0].length : undefined,
+  };
 }
 
 function formOf(lines: readonly string[], behind: number | undefined): RegularForm {

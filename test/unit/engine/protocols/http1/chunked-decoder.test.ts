@@ -80,6 +80,14 @@ describe('ChunkedDecoder', () => {
     });
   }
 
+  it('names too many extensions or trailers as the cause', () => {
+    for (const text of ['1;' + 'a'.repeat(20_000), '0\r\n' + 'X:\r\n'.repeat(101)]) {
+      const decoder = new ChunkedDecoder('request');
+      expect(decoder.decode(Buffer.from(text), 0, text.length)).to.equal(-1);
+      expect(decoder.problem).to.equal('chunk-metadata-too-large');
+    }
+  });
+
   it('leaves what follows, and takes only harmless trailers', () => {
     const text =
       '3\r\nabc\r\n0\r\nX-Sum: 1\r\nContent-Length: 5\r\nTransfer-Encoding: x\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\n';
