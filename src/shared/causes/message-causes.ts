@@ -156,7 +156,7 @@ const INVALID_RESPONSES = {
   'response-interim-too-many': {
     ...INVALID_RESPONSE,
     text: 'the backend sent more than 32 interim responses',
-    fix: 'The limit ends a response that never comes. Send fewer 1xx responses.',
+    fix: 'The limit ends an endless wait for the final response. Send fewer 1xx responses.',
   },
   'response-upgrade-unrequested': {
     ...INVALID_RESPONSE,
