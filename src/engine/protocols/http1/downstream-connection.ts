@@ -199,7 +199,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     const isUploading = this.#requests.phase === LINGERING && this.#hasRead && --this.#lingerPeriods > 0;
     this.#hasRead = false;
     const leftMs = isUploading ? LINGER_PERIOD_MS : timeouts.writeMs - stalledMsOf(this.#transport);
-    if (leftMs > 0) wheel.arm(this, isWriting ? leftMs : LINGER_PERIOD_MS);
+    if (leftMs > 0) wheel.arm(this, isWriting || isUploading ? leftMs : timeouts.lingerMs);
     return leftMs > 0;
   }
 

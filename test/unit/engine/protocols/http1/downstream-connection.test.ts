@@ -27,7 +27,7 @@ describe('the timers of an HTTP/1.1 client', () => {
   }
 
   for (const [status, seconds, isSending] of [
-    [307, 5, false],
+    [307, 15, false],
     [307, 300, true],
     [413, 30, true],
   ] as const) {
