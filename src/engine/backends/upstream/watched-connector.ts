@@ -119,6 +119,10 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     return this.#stream?.isSending ?? false;
   }
 
+  stalledMs(): number {
+    return this.#stream?.stalledMs?.() ?? Infinity;
+  }
+
   get isAbortLossy(): boolean {
     return this.#stream?.isAbortLossy ?? false;
   }

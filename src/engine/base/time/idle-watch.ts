@@ -4,6 +4,8 @@ import { Timer, type TimerWheel } from './timer-wheel.js';
 export interface Carrier {
   /** Counts its traffic, in any unit. A change indicates activity. */
   readonly carried: number;
+  /** See `SocketProgress.stalledMs`. Bytes that the kernel still delivers are traffic too. */
+  stalledMs?(): number;
   /** Called when there was no traffic for the whole timeout. */
   onIdle(): void;
 }
@@ -39,7 +41,10 @@ export class IdleWatch extends Timer {
     const { carried } = this.#carrier;
     this.#quietLooks = carried === this.#carried ? this.#quietLooks + 1 : 0;
     this.#carried = carried;
-    if (this.#quietLooks === IDLE_CHECKS) this.#carrier.onIdle();
+    const isIdle =
+      this.#quietLooks >= IDLE_CHECKS &&
+      (this.#carrier.stalledMs?.() ?? Infinity) >= IDLE_CHECKS * this.#periodMs;
+    if (isIdle) this.#carrier.onIdle();
     else this.#wheel.arm(this, this.#periodMs);
   }
 }

@@ -170,13 +170,13 @@ export class ConnectionWatch extends Timer implements Evictable {
     for (const stream of connection.streams.values()) {
       if (stream.gone || !stream.hasOutput) continue;
       // With a window of its own, the stream only waits for its turn.
-      stream.stalledMs = hasSent && stream.sendWindow > 0 ? 0 : stream.stalledMs + this.#periodMs;
-      if (stream.stalledMs <= this.#periodMs) continue;
+      stream.windowWaitMs = hasSent && stream.sendWindow > 0 ? 0 : stream.windowWaitMs + this.#periodMs;
+      if (stream.windowWaitMs <= this.#periodMs) continue;
       // The peer cannot grant more before it has got what the kernel still holds.
       socketMs ??= connection.socketStalledMs();
-      stream.stalledMs = Math.min(stream.stalledMs, socketMs);
-      if (stream.stalledMs <= stallMs) continue;
-      stream.stalledMs = 0;
+      stream.windowWaitMs = Math.min(stream.windowWaitMs, socketMs);
+      if (stream.windowWaitMs <= stallMs) continue;
+      stream.windowWaitMs = 0;
       connection.onStalled(stream);
     }
   }

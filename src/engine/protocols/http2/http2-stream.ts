@@ -57,7 +57,7 @@ export abstract class Http2Stream {
   /** In the connection's queue of streams that may send. */
   queued = false;
   /** How long the pending output has waited for window, as far as the connection's watch has seen. */
-  stalledMs = 0;
+  windowWaitMs = 0;
   /** The message length that content-length declares, or -1 if absent, and the length received (RFC 9113 §8.1.1). */
   expectedLength = -1;
   receivedLength = 0;
@@ -184,7 +184,7 @@ export abstract class Http2Stream {
       writer.data(this.id, length, last);
       if (length > 0) writer.payload(this.#out, this.#outStart, this.#outStart + length);
       this.#outStart += length;
-      this.stalledMs = 0;
+      this.windowWaitMs = 0;
       this.sendWindow -= length;
       host.sendWindow -= length;
       host.onDataSent(length, length === left);

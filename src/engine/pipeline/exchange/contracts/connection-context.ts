@@ -3,6 +3,7 @@ import type { ListenerSettings } from '../../../../shared/ir/listener.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Handshake } from './handshake.js';
 import { FieldBlock, type Fields } from '../message/fields.js';
+import { stalledMsOf } from '../../../transport/tcp-info.js';
 import type { Connection, PeerCertificate } from '../../../transport/transport.js';
 
 /**
@@ -24,7 +25,7 @@ export interface ConnectionContextInit {
   readonly trusted: boolean;
   readonly forwarded: ForwardedForm;
   /** The source of the client certificate, which is read on demand. */
-  readonly connection?: Pick<Connection, 'peerCertificate'>;
+  readonly connection?: Pick<Connection, 'peerCertificate' | 'progress'>;
   readonly offersHttp3?: DownstreamContext['offersHttp3'];
 }
 
@@ -43,7 +44,7 @@ export class ConnectionContext implements DownstreamContext {
   readonly isClientVerified: boolean;
   readonly offersHttp3: DownstreamContext['offersHttp3'];
   logins: DownstreamContext['logins'] = undefined;
-  readonly #connection: Pick<Connection, 'peerCertificate'> | undefined;
+  readonly #connection: Pick<Connection, 'peerCertificate' | 'progress'> | undefined;
   readonly #form: ForwardedForm;
   #lastAuthority: string | undefined = undefined;
   #lastBlock: FieldBlock | undefined = undefined;
@@ -67,6 +68,10 @@ export class ConnectionContext implements DownstreamContext {
 
   get clientCertificate(): PeerCertificate | undefined {
     return this.secure ? this.#connection?.peerCertificate() : undefined;
+  }
+
+  stalledMs(): number {
+    return stalledMsOf(this.#connection);
   }
 
   addForwarded(fields: Fields, authority: string): void {

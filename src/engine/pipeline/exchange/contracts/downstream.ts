@@ -36,6 +36,8 @@ export interface DownstreamContext {
   readonly offersHttp3?: (() => boolean) | undefined;
   /** Set once the client has sent NTLM or Negotiate credentials to a backend. */
   logins?: ConnectionLogins | undefined;
+  /** See `SocketProgress.stalledMs`. */
+  stalledMs?(): number;
   /** Adds `X-Forwarded-*` or `Forwarded` to a request to this authority. */
   addForwarded(fields: Fields, authority: string): void;
 }

@@ -92,6 +92,8 @@ export interface UpstreamStream {
    * direction.
    */
   sendData(chunk: BodyChunk): WriteOutcome;
+  /** See `SocketProgress.stalledMs`. Absent if the request shares its socket with others. */
+  stalledMs?(): number;
   /** Ends the request. */
   sendTrailers(fields: Fields): void;
   /** Resumes reading after the handler has consumed a `PENDING` chunk. */

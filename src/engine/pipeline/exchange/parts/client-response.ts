@@ -372,6 +372,10 @@ export class ClientResponse implements Carrier {
     return exchange.requestBytes + exchange.responseBytes + (this.#paced?.sent ?? 0) + received + sent;
   }
 
+  stalledMs(): number {
+    return this.#exchange.context.stalledMs?.() ?? Infinity;
+  }
+
   onIdle(): void {
     const cause = 'stream-idle-timeout';
     this.breakOff({ cause, status: 504, detail: CAUSES[cause].text }, 'timeout');

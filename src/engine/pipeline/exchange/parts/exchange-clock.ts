@@ -1,14 +1,18 @@
 import { type Carrier, IdleWatch } from '../../../base/time/idle-watch.js';
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import type { RuleEntry, StepExchange } from '../exchange.js';
+import type { UpstreamStream } from '../contracts/upstream.js';
 import { grpcTimeoutOf } from '../message/grpc-timeout.js';
 import { isGrpc } from '../responses/grpc-response.js';
 
 const SLOWEST_BYTES_PER_MS = 64;
+/** A backend's host takes a body of this size at once, whether or not the backend reads it. */
+const SOCKET_BYTES = 65_536;
 
 interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend' | 'startedAt'> {
-  readonly body: { readonly done: boolean };
+  readonly body: { readonly done: boolean; readonly bytes: number };
   readonly fetch: {
+    readonly stream: Pick<UpstreamStream, 'stalledMs'> | undefined;
     requestTimedOut(): void;
     attemptTimedOut(detail: string): void;
   };
@@ -27,6 +31,8 @@ export class ExchangeClock extends Timer {
   #restartedAt = 0;
   /** The request is a gRPC call, whose caller sets the deadline. */
   #mayBeQuiet = false;
+  /** The body was still on its way to the backend when the response head was last due. */
+  #wasUploading = false;
   #idleWatch: IdleWatch | undefined = undefined;
   readonly #exchange: TimedExchange;
   readonly #wheel: TimerWheel;
@@ -92,8 +98,7 @@ export class ExchangeClock extends Timer {
 
   /** Called when the backend stops accepting the request body. */
   awaitDrain(): void {
-    const { backend, rule } = this.#exchange;
-    const ms = backend?.upstream?.sendTimeoutMs ?? rule?.sendTimeoutMs ?? 0;
+    const ms = this.#sendMs();
     if (ms === 0) return;
     const now = performance.now();
     this.#drain = now + ms;
@@ -129,16 +134,34 @@ export class ExchangeClock extends Timer {
 
   override expire(): void {
     const now = this.#wheel.now();
-    const { fetch, body } = this.#exchange;
+    const { fetch } = this.#exchange;
     if (isDue(this.#request, now)) {
       fetch.requestTimedOut();
       return;
     }
-    if (isDue(this.#head, now) && !body.done) this.#head = now + this.#headMs();
+    if (isDue(this.#head, now) && this.#awaitsBody()) this.#head = now + this.#headMs();
+    if (isDue(this.#drain, now)) this.#drain = now + Math.max(this.#sendMs() - this.#stalledMs(), 0);
     const detail = this.#lateness(now);
     if (detail !== undefined) this.endAttempt();
     this.#arm(now);
     if (detail !== undefined) fetch.attemptTimedOut(detail);
+  }
+
+  /** The wait for the response head begins when the kernel has delivered the body, which a slow backend delays by minutes. */
+  #awaitsBody(): boolean {
+    const { done, bytes } = this.#exchange.body;
+    const wasUploading = this.#wasUploading;
+    this.#wasUploading = bytes > SOCKET_BYTES && this.#stalledMs() < this.#headMs() / 2;
+    return !done || wasUploading || this.#wasUploading;
+  }
+
+  #stalledMs(): number {
+    return this.#exchange.fetch.stream?.stalledMs?.() ?? Infinity;
+  }
+
+  #sendMs(): number {
+    const { backend, rule } = this.#exchange;
+    return backend?.upstream?.sendTimeoutMs ?? rule?.sendTimeoutMs ?? 0;
   }
 
   #lateness(now: number): string | undefined {
