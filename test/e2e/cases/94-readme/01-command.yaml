@@ -1,6 +1,6 @@
 # Installs the gateway anew, by the commands of the manual, in a cluster that has no load balancers, like kind.
 commands:
-  - run: kubectl delete -k "$REPOSITORY/config/default" && kubectl wait namespace/shop --for=delete
+  - run: kubectl delete -k "$REPOSITORY/config/default" && kubectl delete namespace shop --ignore-not-found
     timeout: 120
   - run: kubectl apply -f "$REPOSITORY/test/e2e/cases/94-readme/no-load-balancers.yaml"
   - run: k create service loadbalancer probe --tcp 80 --dry-run=server -o yaml
