@@ -6,6 +6,7 @@
  * wrong with an object, never how it is served. Unchanged nodes are the same objects as in the previous pass.
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { hasSeveralInstallations } from '../apis/installations.js';
 import type { Kind } from '../apis/kinds.js';
 import { lacksPodPorts, unreadNamespaces } from '../apis/source-gaps.js';
 import type { FilterCompilations } from '../../shared/ir/filter-program.js';
@@ -155,6 +156,7 @@ export class GraphBuilder {
       backends: sortedValues(tables.backends),
       filters: sortedValues(tables.filters),
       hosts: { record, served: () => servedHosts(resolution, routes) },
+      hasOtherInstallations: hasSeveralInstallations(cluster),
       nearMisses,
     };
   }

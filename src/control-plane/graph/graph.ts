@@ -35,6 +35,8 @@ export interface Graph {
   readonly policies: Policies;
   /** The record that ranked the claims to hostnames, and the uses that result. `served` visits every route. */
   readonly hosts: { readonly record: HostRecord; readonly served: () => readonly ServedUse[] };
+  /** What this installation does not serve may be served by another one. */
+  readonly hasOtherInstallations: boolean;
   readonly nearMisses: readonly NearMiss[];
   readonly unappliedPolicies: readonly UnappliedPolicy[];
 }

@@ -42,6 +42,14 @@ interface TrafficRows extends ReachRows {
   readonly loginConflicts: string;
 }
 
+interface InstallationRows {
+  /** Has the key `others` if the cluster has further installations of this gateway. */
+  readonly installations: true;
+}
+
+const OTHERS: ReadonlyMap<string, true> = new Map([['others', true]]);
+const NO_OTHERS: ReadonlyMap<string, true> = new Map();
+
 interface PlannedPolicy {
   readonly status: PlannedStatus;
   readonly events: readonly PlannedEvent[];
@@ -56,12 +64,22 @@ interface PlannedPolicies {
 export class PolicyStatusPlanner {
   readonly #controllerName: string;
   readonly #stable = new StableValues<PlannedPolicy>();
-  readonly #cache = new DerivedMap<CacheReachRows, AttachedPolicy<CachePolicyNode>, PlannedPolicy>(
-    (policy, reach) => planPolicy(policy.node, cachePolicyAncestors(policy, reach, this.#controllerName)),
+  readonly #cache = new DerivedMap<
+    CacheReachRows & InstallationRows,
+    AttachedPolicy<CachePolicyNode>,
+    PlannedPolicy
+  >((policy, reach) =>
+    planPolicy(policy.node, ownEntries(cachePolicyAncestors(policy, reach, this.#controllerName), reach)),
   );
-  readonly #traffic = new DerivedMap<TrafficRows, AttachedPolicy<TricksterTrafficNode>, PlannedPolicy>(
-    (policy, reach) =>
-      planPolicy(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName)),
+  readonly #traffic = new DerivedMap<
+    TrafficRows & InstallationRows,
+    AttachedPolicy<TricksterTrafficNode>,
+    PlannedPolicy
+  >((policy, reach) =>
+    planPolicy(
+      policy.node,
+      ownEntries(tricksterTrafficAncestors(policy, reach, this.#controllerName), reach),
+    ),
   );
   readonly #reachedBackends = new JoinedMaps<true>();
   readonly #lists = {
@@ -78,7 +96,7 @@ export class PolicyStatusPlanner {
 
   /** One for each kind. `calledTargets` are the Services and ports that the gateway itself sends requests to. */
   plan(
-    { policies, backends: xbackends }: Graph,
+    { policies, backends: xbackends, hasOtherInstallations }: Graph,
     calledTargets: readonly string[],
   ): readonly PlannedPolicies[] {
     const { cache, cacheReach, tricksterTraffic: traffic } = policies;
@@ -87,16 +105,18 @@ export class PolicyStatusPlanner {
       policies.backends.reached,
       new Map(called.map((key) => [key, true])),
     );
+    const installations = hasOtherInstallations ? OTHERS : NO_OTHERS;
     const planned = [
       this.#lists.tls.of(this.#planTls(policies)),
       this.#lists.cache.of(
-        this.#cache.of(cache.policies, { ...cacheReach, backends, byTarget: cache.byTarget }),
+        this.#cache.of(cache.policies, { ...cacheReach, backends, byTarget: cache.byTarget, installations }),
       ),
       this.#lists.traffic.of(
         this.#traffic.of(traffic.policies, {
           reached: traffic.reached,
           backends,
           loginConflicts: traffic.loginConflicts,
+          installations,
         }),
       ),
       this.#lists.backends.of(this.#planBackends(xbackends, policies)),
@@ -147,6 +167,15 @@ export class PolicyStatusPlanner {
   ): readonly [string, PlannedPolicy] {
     return [node.id, this.#stable.keep(`${node.ref.kind}/${node.id}`, planPolicy(node, ancestors))];
   }
+}
+
+/** A target that this installation does not serve is no mistake if another one may serve it. */
+function ownEntries(
+  entries: readonly AncestorStatus[],
+  rows: Lookup<InstallationRows>,
+): readonly AncestorStatus[] {
+  if (!rows.find('installations', 'others')) return entries;
+  return entries.filter(({ conditions }) => conditions.every(({ reason }) => reason !== 'NotClaimed'));
 }
 
 function planPolicy(

@@ -38,12 +38,10 @@ commands:
       kubectl -n shop wait cachepurge/all --for=condition=Complete --timeout=30s
       kubectl -n shop get cachepurge all -o jsonpath='{.status.conditions[0].message}'
     expect: ['1 stored response removed in 1 replica']
-  # Only the second installation has an entry in the route. Both have one in the policy, and nobody rewrites them.
+  # The statuses are those of the second installation alone, and nobody rewrites them.
   - run: |
-      kubectl -n shop get httproute shop -o jsonpath='{..controllerName}' | grep -x trickstercache.org/shop
-      kubectl -n shop get trickstercachepolicy shop-cache \
-        -o jsonpath='{range .status.ancestors[*]}{.controllerName} {.conditions[?(@.type=="Effective")].status}{"\n"}{end}'
-    expect: ['trickstercache.org/shop True', 'trickstercache.org/gateway-controller False']
+      kubectl -n shop get httproute,trickstercachepolicy -o jsonpath='{..controllerName}' |
+        grep -x 'trickstercache.org/shop trickstercache.org/shop'
     retry: true
   - run: |
       versions() { kubectl -n shop get gatewayclasses,gateways,httproutes,trickstercachepolicies -o jsonpath='{.items[*].metadata.resourceVersion}'; }

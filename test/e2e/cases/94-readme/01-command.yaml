@@ -17,7 +17,8 @@ commands:
     expect: [AddressNotAssigned]
   - run: kubectl label namespace shop pod-security.kubernetes.io/enforce=restricted --warnings-as-errors
   # The fix that `status` suggests.
-  - run: request "http://$(replicas | head -n 1):8484/trickster/problems" --body 'change its type to NodePort'
+  - run: kubectl trickster status -n shop
+    expect: [NodePort]
   - run: |
       eval "$(printed docs/getting-started/install.md 'Without a load balancer')"
       kubectl -n shop wait --for=condition=Programmed gateway/shop
