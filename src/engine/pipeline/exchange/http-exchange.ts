@@ -259,7 +259,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   }
 
   divert(source: ResponseSource): void {
-    this.fetch.isSwallowed = true;
+    this.fetch.swallow();
     this.response.source = source;
   }
 
@@ -269,7 +269,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   }
 
   separateFetch(): void {
-    this.fetch.isSeparate = true;
+    this.fetch.separate();
   }
 
   abandonFetch(): void {

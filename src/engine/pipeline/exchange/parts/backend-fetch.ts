@@ -46,14 +46,22 @@ const LARGE_BODY_BYTES = 64 * 1024;
 /** Passed down within one call, never kept. */
 const scratch = new BodyChunk();
 
+/**
+ * | State | Meaning | Left for |
+ * | --- | --- | --- |
+ * | `unsent` | No attempt has been made since `begin`. | `sent` |
+ * | `sent` | An attempt was made. Its response passes through the tap to the client. | any other |
+ * | `sending` | Like `sent`, but a body that is too large for a retry is kept, until a connection has taken it. | `sent` |
+ * | `swallowed` | The response is for the tap alone. The cache may then fetch again. | `unsent`, `sent` |
+ * | `separating` | During `ResponseTap.onHead`, after `Exchange.separateFetch`. | `separate` |
+ * | `separate` | Like `swallowed`, but the fetch outlives the client's response. | `unsent`, `sent` |
+ */
+type FetchState = 'unsent' | 'sent' | 'sending' | 'swallowed' | 'separating' | 'separate';
+
 /** Sends the request of an exchange to the backend, and passes the response through the tap to the client. */
 export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler {
   /** The attempt in progress. */
   stream: UpstreamStream | undefined = undefined;
-  /** The response of the backend is for the tap alone. */
-  isSwallowed = false;
-  /** See `Exchange.separateFetch`. */
-  isSeparate = false;
   /** Set if the backend's queue has turned the request away. */
   shed: Unavailable | undefined = undefined;
   readonly #exchange: ExchangeState;
@@ -62,11 +70,9 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   #place: Place | undefined = undefined;
   /** Undefined until a backend that follows rollouts has responded with 404. */
   #search: VersionSearch | undefined = undefined;
-  /** The body is too large for a retry, and is kept only because no connection has taken it yet. */
-  #keepsUnsent = false;
+  #state: FetchState = 'unsent';
   /** The stream was given a large body at once. It is kept until it is sent, so that the budget covers the stream's copy. */
   #isSendingWhole = false;
-  #isRepeat = false;
   /** The attempt that outlives the exchange to keep its slot. */
   #orphan: { readonly stream: UpstreamStream; readonly timer: Pause } | undefined = undefined;
 
@@ -81,6 +87,22 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return this.#response.responded || this.isSwallowed;
   }
 
+  get isSwallowed(): boolean {
+    return this.#state === 'swallowed' || this.#state === 'separate';
+  }
+
+  get isSeparate(): boolean {
+    return this.#state === 'separating' || this.#state === 'separate';
+  }
+
+  swallow(): void {
+    this.#state = this.isSeparate ? 'separate' : 'swallowed';
+  }
+
+  separate(): void {
+    this.#state = this.isSwallowed ? 'separate' : 'separating';
+  }
+
   get isOnOtherVersion(): boolean {
     return this.#search?.isOnOtherVersion === true;
   }
@@ -91,7 +113,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   begin(): void {
     if (this.stream || this.#attempts.isWaiting) return;
     const exchange = this.#exchange;
-    this.isSwallowed = this.isSeparate = this.#isRepeat = false;
+    this.#state = 'unsent';
     if (this.#search) [exchange.backend, this.#search] = [this.#search.backend, undefined];
     const target = exchange.backend?.upstream;
     if (target?.hasQueue === true) this.#joinQueue(target);
@@ -101,7 +123,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   beginElsewhere(): boolean {
     this.#abortStream();
-    this.isSwallowed = this.isSeparate = false;
+    if (this.#state !== 'unsent') this.#state = 'sent';
     return !this.#exchange.closed && this.#attempts.follow('failover');
   }
 
@@ -132,7 +154,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     if (this.#place) {
       // The cache may have responded during the wait.
-      if (this.#response.responded && !this.#isRepeat) {
+      if (this.#response.responded && this.#state === 'unsent') {
         this.release();
         return;
       }
@@ -173,8 +195,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     const now = exchange.now();
     reachability?.requested(now);
-    if (this.#isRepeat) exchange.count(UPSTREAM_RETRIES_TOTAL, 1);
-    this.#isRepeat = true;
+    if (this.#state === 'unsent') this.#state = 'sent';
+    else exchange.count(UPSTREAM_RETRIES_TOTAL, 1);
     if (exchange.attempts++ === 0) exchange.backend?.retryBudget?.recordRequest();
     exchange.endpoint = endpoint;
     exchange.upstreamStartedAt = now;
@@ -193,13 +215,14 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (mayReplay(body, { policy: this.retryPolicy, method: request.method, reused: stream.reused }))
       return true;
     // A connection that is being opened pauses the client, which bounds the body.
-    this.#keepsUnsent = body.bytes > 0 && (stream.isConnecting === true || this.#isSendingWhole);
-    return this.#keepsUnsent;
+    const isKept = body.bytes > 0 && (stream.isConnecting === true || this.#isSendingWhole);
+    if (this.#state === 'sent' || this.#state === 'sending') this.#state = isKept ? 'sending' : 'sent';
+    return isKept;
   }
 
   #forgetSent(): void {
-    if (!this.#keepsUnsent || this.stream?.isConnecting === true) return;
-    this.#keepsUnsent = false;
+    if (this.#state !== 'sending' || this.stream?.isConnecting === true) return;
+    this.#state = 'sent';
     this.#exchange.body.forget();
   }
 
@@ -412,7 +435,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   #swallows(head: ResponseHead, chunk: BodyChunk): boolean {
     const exchange = this.#exchange;
-    this.isSwallowed = exchange.tap?.onHead(exchange, head) === SWALLOW;
+    if (exchange.tap?.onHead(exchange, head) === SWALLOW) this.swallow();
+    else this.#state = 'sent';
     if (chunk.length > 0) exchange.tap?.onData(chunk);
     return this.isSwallowed;
   }
