@@ -1,3 +1,4 @@
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { withoutAuthentication, withoutCredentials } from '../../controls/authentication/definition.js';
 import type { ControlDefinition, PolicyContext, ServiceSettings } from '../../controls/control-definition.js';
 import {
@@ -286,7 +287,7 @@ export function toPolicyControls(
 ): readonly AccessControl[] {
   const context: PolicyContext = {
     id,
-    name: shownName(id.slice(id.indexOf('/') + 1)),
+    name: shownName(parseNamespacedName(id).name),
     settings,
     keepsPath,
     upstreamOf: (target: BackendTarget) => upstreams.errorPages(target),

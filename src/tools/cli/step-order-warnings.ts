@@ -1,4 +1,5 @@
 /** Warns where the order of steps gives an authorization service, a backend or a mirror other data than users expect. */
+import { withoutSection } from '../../shared/formats/object-keys.js';
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { lineOf } from '../../control-plane/files/tracked-object.js';
@@ -277,7 +278,7 @@ function listenerSetsBeforeFilters({ virtualHosts, routes }: ProxyConfiguration)
       ? listenerFilters.listener
           .split(',')
           .filter((key) => key.startsWith('ListenerSet/'))
-          .map((key) => key.slice(0, key.lastIndexOf('/')))
+          .map(withoutSection)
       : [],
   );
 }

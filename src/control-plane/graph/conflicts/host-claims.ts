@@ -100,7 +100,7 @@ export class HostClaims<C extends HostClaim> {
     return host;
   }
 
-  /** Decides all claims to one hostname, in order of precedence. Returns whether its owner changed, which affects the hostnames below it. */
+  /** Decides all claims to one hostname. Returns whether its owner changed, which affects the hostnames below it. */
   #decide(
     hostname: string,
     { hosts, secure }: { readonly hosts: Hosts<C>; readonly secure: Hosts<C> | undefined },
