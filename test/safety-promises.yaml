@@ -149,9 +149,12 @@ guides/tls.md:
 guides/tracing.md:
   spans that never reached it: []
 guides/troubleshooting.md:
-  Rules that fail closed: []
-  unsupported field or value and fails closed:
+  Rules and Ingresses that fail closed: []
+  invalid reference or policy, and fails closed:
     - responds with 500 and never falls through
+  so the Ingress fails closed:
+    - is an error for status and for validate exactly if its requests fail
+  a response that never comes: []
   which is never updated: []
 guides/waf.md:
   Values of requests are never shown:
