@@ -1,5 +1,6 @@
 import { recordOfRejected } from './rejected-request.js';
-import type { CausePeer } from '../../../shared/causes/report-cause.js';
+import { MESSAGE_CAUSES } from '../../../shared/causes/message-causes.js';
+import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
 import { CAUSES, type CauseId, type RefusalId } from '../../../shared/causes/causes.js';
 import type { Failure } from '../../pipeline/exchange/contracts/failure.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
@@ -114,8 +115,7 @@ export class TrafficObserver implements ExchangeObserver {
   onExchangeEnd(record: ExchangeRecord): void {
     const status = countedStatusOf(record);
     // A codec reports the cause of an abort itself, once for all requests of the connection.
-    if (record.cause !== undefined && record.termination !== 'client')
-      this.#counters.countCause(record.cause);
+    if (record.cause !== undefined && record.termination !== 'client') this.#countCause(record.cause, record);
     const bytes = this.#bytes;
     bytes.received = record.request.bytes + record.requestBytes;
     bytes.sent = record.responseBytes;
@@ -128,6 +128,12 @@ export class TrafficObserver implements ExchangeObserver {
     if (this.#accessLog && record.rule?.isUnlogged !== true) this.#accessLog.write(record);
     if (record.trace) this.#tracing.add(record);
     if (this.#tail.isActive) this.#tail.add(record, status);
+  }
+
+  /** An invalid response is logged like an invalid request, so that its cause can be found without an access log. */
+  #countCause(cause: CauseId, { endpoint }: ExchangeRecord): void {
+    if (cause in MESSAGE_CAUSES) reportCause(cause, { remoteAddress: endpoint?.address });
+    else this.#counters.countCause(cause);
   }
 
   /** Counts by route, and by backend if one was used. */
