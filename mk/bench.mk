@@ -14,6 +14,10 @@ bench-dashboard: build ## the work of Prometheus for a whole dashboard, with and
 bench-guard: build ## fail when CPU time per request has grown; SCENARIOS=…
 	@npx --no-install tsx hack/bench/guard.ts $(SCENARIOS)
 
+.PHONY: bench-downloads
+bench-downloads: build ## kernel memory of slow downloads, and speed with delay; DOWNLOADS=1000 BASELINE=DIST
+	@unshare --net sh -c 'ip link set lo up && $(NODE) --import ./hack/register-typescript.mjs hack/bench/slow-downloads.ts'
+
 .PHONY: bench-engine
 bench-engine: install ## JavaScript of one request, without a kernel; TARGETS=…
 	@npx --no-install tsx hack/bench/engine-cost.ts $(TARGETS)

@@ -1,4 +1,4 @@
-/** What the kernel knows about the peer of a TCP socket. Each function costs one system call. */
+/** What the kernel knows about the peer of a TCP socket, and the options that depend on it, for every transport. */
 import { loadSystemCalls, type SystemCalls } from './epoll/system-calls.js';
 import type { Connection, SocketProgress } from './transport.js';
 
@@ -12,8 +12,9 @@ const LAST_DATA_RECEIVED = 52;
 const LAST_ACK_RECEIVED = 56;
 const SEGMENTS_IN = 140;
 const UNSENT_BYTES = 144;
+const MIN_ROUND_TRIP_MICROS = 148;
 
-const info = Buffer.alloc(UNSENT_BYTES + 4);
+const info = Buffer.alloc(MIN_ROUND_TRIP_MICROS + 4);
 /** Null if the system calls are unavailable. */
 let system: SystemCalls | null | undefined;
 
@@ -45,6 +46,20 @@ export function progressOf(fd: number): SocketProgress | undefined {
  */
 export function stalledMsOf(connection: Pick<Connection, 'progress'> | undefined): number {
   return connection?.progress?.()?.stalledMs ?? Infinity;
+}
+
+/** Fixes the size of the receive buffer, unless the round trip is longer than `maxMicros`. Returns whether it did. */
+export function limitReceiveBuffer(fd: number, bytes: number, maxMicros: number): boolean {
+  const micros = read(fd) ? info.readUInt32LE(MIN_ROUND_TRIP_MICROS) : 0;
+  if (micros === 0 || micros > maxMicros) return false;
+  // Only automatic tuning would raise the window above its initial size.
+  system?.setOption(fd, 'TCP_WINDOW_CLAMP', 2 * bytes);
+  return system?.setOption(fd, 'SO_RCVBUF', bytes) === 0;
+}
+
+/** Lets the kernel tune the receive buffer again. That needs Linux 5.14. */
+export function releaseReceiveBuffer(fd: number): boolean {
+  return fd >= 0 && system?.setOption(fd, 'SO_BUF_LOCK', 0) === 0;
 }
 
 function read(fd: number): boolean {

@@ -20,6 +20,7 @@ import {
   type WriteOutcome,
 } from '../../transport/transport.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { ReceiveLimit } from '../../transport/receive-limit.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import type { RawResponseHead } from './raw-heads.js';
@@ -74,6 +75,7 @@ export class Http1UpstreamConnection
   readonly #request: RequestWriter;
   readonly #response: ResponseReader;
   #transport: Connection | undefined;
+  #receiveLimit: ReceiveLimit | undefined;
   #state = CONNECTING;
   #handler: UpstreamHandler | undefined;
   #namespace: string | undefined;
@@ -250,6 +252,7 @@ export class Http1UpstreamConnection
   onConnect(): void {
     if (this.#state !== CONNECTING) return;
     this.#state = CONNECTED;
+    this.#receiveLimit = ReceiveLimit.apply(this.#transport);
     this.#owner.reachability?.succeeded();
     this.#owner.reachability?.endConnecting();
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
@@ -286,11 +289,14 @@ export class Http1UpstreamConnection
     const { head, chunk } = this.#worker;
     switch (this.#response.read(length, handler)) {
       case HEAD:
+        this.#receiveLimit?.restart();
         if (this.#response.phase === TUNNEL) this.#request.beginTunnel();
         this.#deliver(head, chunk);
         this.#worker.expireHead();
         return;
       case BODY:
+        if (this.#receiveLimit?.liftsAfter(length, this.#worker.wheel.elapsedMs))
+          this.#response.keeps = false;
         this.#deliver(undefined, chunk);
         return;
       case MALFORMED:

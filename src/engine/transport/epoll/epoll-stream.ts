@@ -312,7 +312,7 @@ export abstract class EpollStream
       if (status !== 0) this.fail(status);
       if (status !== 0 || span.length === 0) return status === 0 ? WRITTEN : FAILED;
       this.#awaitRoom([]);
-      this.reactor.marks.set(this, this.#burstBytes);
+      this.reactor.marks.onFileWaits(this, this.#burstBytes);
       this.#burstBytes = 0;
     }
     this.#owesDrain = true;
@@ -395,7 +395,7 @@ export abstract class EpollStream
 
   #drain(): void {
     if (this.writeFault) return;
-    this.reactor.marks.clear(this);
+    if (this.isClient) this.reactor.marks.onRoom(this);
     if (this.#queue !== undefined) this.#sendAll(this.#queue);
     if (this.#queue !== undefined || this.isClosed) return;
     if (this.#owesDrain) {

@@ -1,52 +1,87 @@
 import type { SystemCalls } from './system-calls.js';
 
+/**
+ * The unsent bytes that the kernel accepts for a client. Bytes in flight do not count, so a distant client is not slowed.
+ * By default the kernel would accept 4 MiB, and charge them to the container.
+ */
+export const UNSENT_BYTES = 256 * 1024;
+/** Zero stands for the system's `tcp_notsent_lowat`, which is usually unlimited. */
+const SYSTEM_MARK = 0;
 /** The kernel reports room once less than half of this is unsent. That is enough for 400 µs at 10 Gbit/s. */
-const MARK_BYTES = 1024 * 1024;
-/** Zero stands for the system's `tcp_notsent_lowat`. */
-const DEFAULT_MARK = 0;
-/** The longest time that a mark is set, and so the longest delay in noticing the progress of a slow client. */
-const MARKED_MS = 250;
+const FILE_MARK_BYTES = 1024 * 1024;
+const PERIOD_MS = 500;
+/** Between two waits a client takes half the mark or more, so this is at least 130 Mbit/s. */
+const WAITS_TO_LIFT = 64;
+/** Without the mark it takes a third of the send buffer, so this is about the same speed. */
+const WAITS_TO_STAY = 4;
 
 export interface MarkedSocket {
   /** Negative after the socket is closed. */
   readonly fd: number;
 }
 
+interface Waits {
+  /** In the current period. */
+  count: number;
+  isLifted: boolean;
+  hasFileMark: boolean;
+}
+
 /**
- * Sockets that wait for room during a download. By default, the kernel wakes the worker as soon as a third of the send buffer is
- * free. With `TCP_NOTSENT_LOWAT` it waits until the buffer is nearly empty, which halves the wake-ups. The option also limits
- * writes, so it is set only while the socket waits.
+ * Manages `TCP_NOTSENT_LOWAT` of the client sockets that have to wait for room. They inherit {@link UNSENT_BYTES} from their
+ * listener. The mark costs wake-ups, so it is lifted for as long as a client proves to be fast.
  */
 export class LowWaterMarks {
-  readonly #system: SystemCalls;
-  /** At most one entry for each connection of the last {@link MARKED_MS}. */
-  readonly #sockets = new Set<MarkedSocket>();
+  readonly #system: Pick<SystemCalls, 'setOption'>;
+  /** At most one entry for each connection that has waited in this period or the last. */
+  readonly #sockets = new Map<MarkedSocket, Waits>();
   #isScheduled = false;
 
-  constructor(system: SystemCalls) {
+  constructor(system: Pick<SystemCalls, 'setOption'>) {
     this.#system = system;
   }
 
+  /** Called when a socket that had to wait has room again. */
+  onRoom(socket: MarkedSocket): void {
+    let waits = this.#sockets.get(socket);
+    if (!waits) this.#sockets.set(socket, (waits = { count: 0, isLifted: false, hasFileMark: false }));
+    const lifts = ++waits.count >= WAITS_TO_LIFT && !waits.isLifted;
+    if (lifts || waits.hasFileMark) this.#set(socket, SYSTEM_MARK);
+    waits.isLifted ||= lifts;
+    waits.hasFileMark = false;
+    this.#schedule();
+  }
+
   /**
-   * `burstBytes` is what the socket has accepted since it last had to wait. After a short burst, the mark gains nothing. It may
-   * even exceed the system's own, so that the kernel would report room at once, in an endless loop.
+   * Without a mark, the kernel wakes the worker as soon as a third of the send buffer is free. A mark while a file waits
+   * halves the wake-ups. `burstBytes` is what the socket has accepted since it last had to wait. After a short burst, the
+   * mark may exceed the system's own, so that the kernel would report room at once, in an endless loop.
    */
-  set(socket: MarkedSocket, burstBytes: number): void {
-    if (burstBytes < MARK_BYTES) return;
-    if (this.#system.setOption(socket.fd, 'TCP_NOTSENT_LOWAT', MARK_BYTES) !== 0) return;
-    this.#sockets.add(socket);
-    if (!this.#isScheduled) setTimeout(this.#clearAll, MARKED_MS).unref();
+  onFileWaits(socket: MarkedSocket, burstBytes: number): void {
+    const waits = burstBytes < FILE_MARK_BYTES ? undefined : this.#sockets.get(socket);
+    if (!waits?.isLifted) return;
+    this.#set(socket, FILE_MARK_BYTES);
+    waits.hasFileMark = true;
+  }
+
+  #set({ fd }: MarkedSocket, bytes: number): void {
+    if (fd >= 0) this.#system.setOption(fd, 'TCP_NOTSENT_LOWAT', bytes);
+  }
+
+  #schedule(): void {
+    if (!this.#isScheduled) setTimeout(this.#endPeriod, PERIOD_MS).unref();
     this.#isScheduled = true;
   }
 
-  /** If the socket has room without the mark, the kernel reports that at once. */
-  clear(socket: MarkedSocket): void {
-    if (this.#sockets.size > 0 && this.#sockets.delete(socket) && socket.fd >= 0)
-      this.#system.setOption(socket.fd, 'TCP_NOTSENT_LOWAT', DEFAULT_MARK);
-  }
-
-  readonly #clearAll = (): void => {
+  readonly #endPeriod = (): void => {
     this.#isScheduled = false;
-    for (const socket of this.#sockets) this.clear(socket);
+    for (const [socket, waits] of this.#sockets) {
+      if (waits.isLifted && waits.count >= WAITS_TO_STAY) waits.count = 0;
+      else {
+        if (waits.isLifted) this.#set(socket, UNSENT_BYTES);
+        this.#sockets.delete(socket);
+      }
+    }
+    if (this.#sockets.size > 0) this.#schedule();
   };
 }

@@ -117,12 +117,16 @@ export class HandleConnection extends HandledConnection implements Connection, H
     else this.#raw.setKeepAlive(true, idleSeconds, intervalSeconds, probes);
   }
 
+  get fd(): number {
+    return this.closed ? -1 : (this.#raw.fd ?? -1);
+  }
+
   progress(): SocketProgress | undefined {
-    return this.closed ? undefined : progressOf(this.#raw.fd ?? -1);
+    return progressOf(this.fd);
   }
 
   probePeer(): boolean {
-    return this.closed || probePeer(this.#raw.fd ?? -1);
+    return probePeer(this.fd);
   }
 
   get localAddress(): string {

@@ -4,103 +4,92 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-transport.js';
-import { LowWaterMarks } from '../../../../src/engine/transport/epoll/low-water-marks.js';
-import { loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
+import { LowWaterMarks, UNSENT_BYTES } from '../../../../src/engine/transport/epoll/low-water-marks.js';
 import { pattern, TransportBench } from '../../../support/transport-probe.js';
 import { until } from '../../../support/until.js';
 import { describeWithEpoll } from '../../../support/transports.js';
+import { loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
 
 const MIB = 1024 * 1024;
 
-describeWithEpoll('low-water marks during downloads', () => {
-  const body = pattern(24 * MIB);
-  let folder: string;
-  let file: number;
-  let bench: TransportBench;
+describe('low-water marks', () => {
   /** The values that were set, in order. */
-  let marks: number[];
-  /** Stands in for the sysctl `tcp_notsent_lowat`, which a test cannot change. */
-  let systemMark: number;
+  let values: number[];
+  let marks: LowWaterMarks;
+  let socket: { fd: number };
 
-  before(() => {
-    folder = mkdtempSync(join(tmpdir(), 'low-water-marks-'));
-    writeFileSync(join(folder, 'body'), body);
-    file = openSync(join(folder, 'body'), 'r');
+  beforeEach(() => {
+    const own: number[] = (values = []);
+    marks = new LowWaterMarks({ setOption: (_fd, _option, value) => own.push(value) && 0 });
+    socket = { fd: 7 };
   });
 
-  after(() => {
-    closeSync(file);
+  function wait(times: number): void {
+    for (let count = 0; count < times; count++) marks.onRoom(socket);
+  }
+
+  it('stay for a client that takes little, however much the socket has accepted at once', () => {
+    wait(20);
+    marks.onFileWaits(socket, 4 * MIB);
+    expect(values).to.eql([]);
+  });
+
+  it('are lifted while a client is fast, and return when it slows down', async () => {
+    wait(100);
+    expect(values).to.eql([0]);
+    await until(() => values.length > 1);
+    expect(values).to.eql([0, UNSENT_BYTES]);
+  });
+
+  it('are raised for a fast client while a file waits, but not after a short burst, which would spin', () => {
+    wait(100);
+    marks.onFileWaits(socket, 16 * 1024);
+    wait(1);
+    marks.onFileWaits(socket, 2 * MIB);
+    wait(1);
+    expect(values).to.eql([0, MIB, 0]);
+  });
+
+  it('leave a closed socket alone, because its descriptor may have been reused', () => {
+    socket.fd = -1;
+    wait(100);
+    expect(values).to.eql([]);
+  });
+});
+
+describeWithEpoll('a download to a client that does not read', () => {
+  const body = pattern(24 * MIB);
+  let bench: TransportBench;
+  let folder: string;
+
+  before(() => {
+    bench = new TransportBench((report) => new EpollTransport(report));
+    folder = mkdtempSync(join(tmpdir(), 'low-water-marks-'));
+  });
+
+  after(async () => {
+    await bench.close();
     rmSync(folder, { recursive: true });
   });
 
-  beforeEach(() => {
-    bench = new TransportBench((report) => new EpollTransport(report));
-    marks = [];
-    systemMark = 1024 * MIB;
-    const system = loadSystemCalls();
-    const setOption = system.setOption.bind(system);
-    system.setOption = (fd, option, value) => {
-      if (option !== 'TCP_NOTSENT_LOWAT') return setOption(fd, option, value);
-      marks.push(value);
-      return setOption(fd, option, value || systemMark);
-    };
-  });
-
-  afterEach(async () => {
-    Reflect.deleteProperty(loadSystemCalls(), 'setOption');
-    await bench.close();
-  });
-
-  /** Starts a download to a client that does not read yet. */
-  async function startDownload() {
+  it('leaves little in the kernel, and completes when the client goes on', async () => {
+    writeFileSync(join(folder, 'body'), body);
     const { acceptor, next } = await bench.serve(() => undefined);
     const client = bench.connect(acceptor.port, Buffer.alloc(256 * 1024));
     client.connection.pause();
     const server = await next();
-    loadSystemCalls().setOption(Number(Reflect.get(server.connection, 'fd')), 'TCP_NOTSENT_LOWAT', 0);
-    marks.length = 0;
-    const span = { fd: file, offset: 0, length: body.length };
+    const span = { fd: openSync(join(folder, 'body'), 'r'), offset: 0, length: body.length };
     server.on.drain = () => {
       if (span.length > 0) server.connection.sendFile?.(span);
     };
     server.on.drain();
-    const finish = async (): Promise<void> => {
-      client.connection.resume();
-      await client.until(() => client.bytesReceived === body.length, 'the whole body');
-      expect(client.received.equals(body)).to.equal(true);
-    };
-    return { server, finish };
-  }
-
-  it('sets the mark only while the socket waits', async () => {
-    const { finish } = await startDownload();
-    await finish();
-    expect(marks.join(' ')).to.match(/^(?:1048576 0 ?)+$/);
-  });
-
-  it('clears the mark of a client that stops reading, so that its slow progress still resets the send timeout', async () => {
-    const { finish } = await startDownload();
-    await until(() => marks.at(-1) === 0);
-    expect(marks[0]).to.equal(MIB);
-    await finish();
-  });
-
-  it('does not spin if the system has a lower mark of its own', async () => {
-    systemMark = 16 * 1024;
-    const { server, finish } = await startDownload();
     await sleep(100);
-    expect(server.drains).to.be.below(20);
-    await finish();
-  });
-
-  it('leaves a closed socket alone, because its descriptor may have been reused', () => {
-    const socket = { fd: 1_000_000 };
-    const calls: number[] = [];
-    loadSystemCalls().setOption = (fd) => calls.push(fd) && 0;
-    const lowWaterMarks = new LowWaterMarks(loadSystemCalls());
-    lowWaterMarks.set(socket, MIB);
-    socket.fd = -1;
-    lowWaterMarks.clear(socket);
-    expect(calls).to.deep.equal([1_000_000]);
+    const info = Buffer.alloc(148);
+    loadSystemCalls().readTcpInfo(server.connection.fd ?? -1, info);
+    expect(info.readUInt32LE(144), 'tcpi_notsent_bytes').to.be.within(1, 2 * UNSENT_BYTES);
+    client.connection.resume();
+    await client.until(() => client.bytesReceived === body.length, 'the whole body');
+    expect(client.received.equals(body)).to.equal(true);
+    closeSync(span.fd);
   });
 });
