@@ -16,7 +16,7 @@ export function defaultCacheBytes({ memoryBytes }: ProcessLimits): number {
   return Math.min(MAX_CACHE_BYTES, Math.floor(memoryBytes / 4));
 }
 
-/** What the workers and the cache leave is a quarter of the memory. Half of that is for garbage that awaits collection. */
+/** The workers and the cache leave at least a quarter of the memory. Half of that is for garbage and socket buffers. */
 export function defaultBudgetBytes({ memoryBytes }: ProcessLimits): number {
   return Math.min(MAX_BUDGET_BYTES, Math.floor(memoryBytes / 8));
 }

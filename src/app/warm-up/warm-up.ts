@@ -55,6 +55,7 @@ async function serve(
     share: new SharedCaches(CACHES, 1).shareOf(0),
     endpoints: undefined,
     sessions: undefined,
+    readMemory: undefined,
   });
   try {
     const ports = await moveToLoopback(site, origin.port);

@@ -2,6 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 
+import { cgroupDirectory, readContainerMemory } from '../../shared/util/process/container-memory.js';
 import { createLog } from '../../shared/telemetry/logger.js';
 import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import { releaseCompileCache } from '../../shared/util/process/compile-cache.js';
@@ -61,6 +62,7 @@ const { maxQueueDelayMs = 0 } = options;
 const overload = maxQueueDelayMs > 0 ? transport.overload : undefined;
 if (overload) overload.limitMs = maxQueueDelayMs;
 const bus = new BusNode();
+const cgroup = cgroupDirectory();
 const init: DataPlaneInit = {
   controls: CONTROL_REGISTRY,
   transport,
@@ -74,6 +76,7 @@ const init: DataPlaneInit = {
   endpoints: new EndpointTable(endpoints, share.thread),
   sessions,
   descriptorLimit: data.descriptorLimit,
+  readMemory: cgroup === undefined ? undefined : () => readContainerMemory(cgroup),
 };
 const dataPlane = new DataPlane(init);
 

@@ -102,6 +102,12 @@ export const CONNECTION_CAUSES = {
     text: 'the namespace uses more than its share of open files',
     fix: 'Raise the limit of open files, or find the backend of this namespace that does not respond.',
   },
+  'memory-limit': {
+    status: 503,
+    error: 'connection_limit_reached',
+    text: 'the buffers of running transfers have brought the container close to its memory limit',
+    fix: 'Raise the memory limit, add replicas, or make the cache smaller. Each slow download takes about 1 MiB.',
+  },
   'shutdown-timeout': {
     text: 'the connection was still in use when the time for draining ended',
     fix: 'Raise `shutdown_drain_timeout` and the termination grace period of the pod, or let the client reconnect.',

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
+import type { DataPlaneInit } from '../../../src/engine/runtime/data-plane/data-plane-init.js';
 import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import type { Options } from '../../../src/options/options.js';
@@ -120,7 +121,7 @@ export class FixtureGateway {
   }
 
   /** Replaces the process with a data plane in this thread, whose state a test can read and change. */
-  async moveToThisThread(): Promise<DataPlane> {
+  async moveToThisThread(init: Partial<DataPlaneInit> = {}): Promise<DataPlane> {
     await until(() => this.#served.configuration !== EMPTY_CONFIGURATION);
     const { options, configuration } = this.#served;
     await this.#process.stop(AbortSignal.abort());
@@ -134,6 +135,7 @@ export class FixtureGateway {
       counters: new TrafficCounters(),
       logger: createLogger('silent'),
       bus: new BusNode(),
+      ...init,
     });
     this.#dataPlane = dataPlane;
     await dataPlane.prepare(1, [configurationDelta(EMPTY_CONFIGURATION, configuration)], []);

@@ -2,6 +2,7 @@ import type { Counters } from '../../../shared/telemetry/engine-counters.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ExchangeObserver } from './exchange-record.js';
 import type { ResponseCache } from './contracts/response-cache.js';
+import type { Throttle } from './contracts/throttle.js';
 import type { Router } from './contracts/router.js';
 import type { BackendQueues } from './queue/backend-queues.js';
 import type { Exchange } from './exchange.js';
@@ -14,8 +15,8 @@ export interface ExchangeServices {
    * begins.
    */
   readonly router: Router;
-  /** The namespaces whose new requests get 503. Undefined while there are none. */
-  throttled?: ReadonlySet<string> | undefined;
+  /** Selects the namespaces whose new requests get 503. Undefined while there are none. */
+  throttle?: Throttle | undefined;
   /** Undefined if no request is refused because of overload. */
   readonly shedder?: LoadShedder | undefined;
   /** The responses to ACME challenges, by path. Undefined while there are none. */

@@ -5,6 +5,7 @@ import { IdleWatch, type Carrier } from '../../base/time/idle-watch.js';
 import { Timer } from '../../base/time/timer-wheel.js';
 import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
 import { Attempts, type Sender } from '../../pipeline/exchange/attempts/attempts.js';
+import type { Shortage } from '../../pipeline/exchange/contracts/throttle.js';
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../../backends/upstream/balanced-upstream.js';
 import { RECEIVED, SENT, type ForwardedBytes } from '../../transport/forwarder.js';
@@ -35,8 +36,8 @@ export interface RelayInit {
   readonly idleMs: number;
   /** If undefined, the client is rejected. */
   readonly upstream: BalancedUpstream<StreamEndpoint> | undefined;
-  /** The namespace of the backend holds too many open files. */
-  readonly isThrottled?: boolean;
+  /** Set if the namespace of the backend is throttled. */
+  readonly shortage?: Shortage | undefined;
   readonly onOver: (relay: Relay) => void;
 }
 
@@ -81,8 +82,8 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
 
   start(): void {
     this.#client.connection.pause();
-    const { upstream, isThrottled } = this.#init;
-    if (isThrottled) this.close('open-files-share');
+    const { upstream, shortage } = this.#init;
+    if (shortage) this.close(shortage === 'memory' ? 'memory-limit' : 'open-files-share');
     else if (!upstream || this.#attempts.begin(upstream)) this.close('tcp-no-backend');
   }
 

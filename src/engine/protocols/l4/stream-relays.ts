@@ -5,6 +5,7 @@
  * bytes in both directions, including half-closes, resets and backpressure. It must not inspect the bytes.
  */
 import type { Listener } from '../../../shared/ir/listener.js';
+import type { Throttle } from '../../pipeline/exchange/contracts/throttle.js';
 import type { Connection } from '../../transport/transport.js';
 import type { RelayServices } from './relay-services.js';
 import { Relay, type Arrival } from './relay.js';
@@ -17,8 +18,8 @@ export class StreamRelays {
   readonly #services: RelayServices;
   /** Maps each relay to the namespace of its backend. */
   readonly #relays = new Map<Relay, string | undefined>();
-  /** New connections to backends of these namespaces are closed. */
-  throttled: ReadonlySet<string> = new Set();
+  /** New connections to the backends of a throttled namespace are closed. */
+  throttle: Throttle | undefined = undefined;
 
   constructor(services: RelayServices) {
     this.#services = services;
@@ -44,7 +45,7 @@ export class StreamRelays {
   ): void {
     const key = destination?.next(arrival.ends.source.address);
     const namespace = key?.split('/', 2)[1];
-    const isThrottled = this.throttled.has(namespace ?? '');
+    const shortage = this.throttle?.(namespace ?? '');
     const upstream = key === undefined ? undefined : this.#services.upstreams.get(key);
     const onOver = (over: Relay): void => {
       this.#relays.delete(over);
@@ -52,7 +53,7 @@ export class StreamRelays {
     const idleMs = settings.streamIdleTimeoutMs;
     const relay = new Relay(
       this.#services,
-      { listener, idleMs, upstream, isThrottled, onOver },
+      { listener, idleMs, upstream, shortage, onOver },
       connection,
       arrival,
     );

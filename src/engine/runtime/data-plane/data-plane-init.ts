@@ -7,6 +7,7 @@ import type { EndpointTable } from '../../backends/upstream/endpoint-table.js';
 import type { Overload } from '../../transport/overload.js';
 import type { Transport } from '../../transport/transport.js';
 import type { DataPlaneOptions } from './data-plane-options.js';
+import type { MemoryGuardOptions } from './memory-guard.js';
 import type {
   ControlServices,
   ControlTypes,
@@ -34,6 +35,8 @@ export interface DataPlaneInit {
   readonly endpoints?: EndpointTable | undefined;
   /** The descriptor limit of the process. If absent, there is no limit. */
   readonly descriptorLimit?: number;
+  /** Reads the memory of the container. If absent, there is no limit. */
+  readonly readMemory?: MemoryGuardOptions['read'] | undefined;
   /** See `SessionTable`. */
   readonly sessions?: SharedArrayBuffer | undefined;
 }

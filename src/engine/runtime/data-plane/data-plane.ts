@@ -15,6 +15,7 @@ import { AccessLogWriter } from '../../observability/access-log/access-log-write
 import type { CacheAdministration } from '../../cache/admin/cache-administration.js';
 import type { TierConnection } from '../../cache/tiers/tier-protocol.js';
 import { useGeoContents } from '../../pipeline/exchange/client/client-location.js';
+import type { Throttle } from '../../pipeline/exchange/contracts/throttle.js';
 import type { StreamCounts } from '../../protocols/l4/relay-services.js';
 import { ConnectionAcceptor, type ConnectionCounts } from '../listeners/connection-acceptor.js';
 import { ListenerManager } from '../listeners/listener-manager.js';
@@ -38,6 +39,7 @@ import { HttpPlane } from './http-plane.js';
 import { Http3Plane } from './http3-plane.js';
 import { HTTP3_UNAVAILABLE } from './http3-problems.js';
 import { ListenerRuntimes } from './listener-runtimes.js';
+import { MemoryGuard, type NamespaceTest } from './memory-guard.js';
 import { TICKET_KEYS } from './process-keys.js';
 import { RequestTail } from './request-tail.js';
 import { Revisions } from './revisions.js';
@@ -64,7 +66,10 @@ export class DataPlane {
   readonly #revisions: Revisions;
   readonly #levels: NodeJS.Timeout;
   readonly #unwatchCauses: () => void;
+  readonly #memoryGuard: MemoryGuard;
   #guard: DescriptorGuard | undefined;
+  #shortOfFiles: ReadonlySet<string> = new Set();
+  #isShortOfMemory: NamespaceTest | undefined;
 
   constructor(given: DataPlaneInit) {
     const init = this.#guardDescriptors(given);
@@ -88,6 +93,7 @@ export class DataPlane {
       wheel: this.#wheel,
       buffers: new BufferPool(),
       contexts,
+      runtime: (listener: string) => this.#revisions.runtimeOf(listener),
       endpoints: new EndpointStates(init.endpoints),
       counts: connectionCounts([counters, ...(init.peers ?? [])], this.#observer),
     };
@@ -96,7 +102,6 @@ export class DataPlane {
       caches: this.#caches,
       observer: this.#observer,
       tracing: this.#tracing,
-      runtime: (listener) => this.#revisions.runtimeOf(listener),
       descriptors: (init.descriptorLimit ?? Infinity) / workersOf(init),
     });
     this.#streams = new StreamPlane({
@@ -104,7 +109,6 @@ export class DataPlane {
       backends,
       transport,
       counters: counters.cells,
-      runtime: (listener) => this.#revisions.runtimeOf(listener),
       reusePort: options.reusePort,
       onFault: (listener, error) => {
         logger.warn({ listener, err: error }, 'UDP socket failed');
@@ -112,18 +116,8 @@ export class DataPlane {
     });
     this.#http3 = this.#createHttp3(shared.counts);
     this.#listeners = this.#createListeners(shared.counts);
-    const runtimes = new ListenerRuntimes({
-      contexts,
-      onFault: (server, problem) => {
-        logger.warn({ server, problem }, 'certificates cannot be used');
-      },
-    });
-    this.#revisions = new Revisions({
-      http: this.#http,
-      streams: this.#streams,
-      runtimes,
-      listeners: { update: (listeners) => this.#http3.update(listeners, this.#listeners) },
-    });
+    this.#revisions = this.#createRevisions(contexts);
+    this.#memoryGuard = this.#guardMemory(init);
     this.#wheel.start();
     this.#levels = setInterval(() => {
       this.#publishLevels();
@@ -149,8 +143,19 @@ export class DataPlane {
 
   /** Rejects the new requests and connections of these namespaces, until the next call. */
   throttle(namespaces: ReadonlySet<string>): void {
-    this.#http.throttle(namespaces);
-    this.#streams.throttle(namespaces);
+    this.#shortOfFiles = namespaces;
+    this.#applyThrottle();
+  }
+
+  #applyThrottle(): void {
+    const [files, isShortOfMemory] = [this.#shortOfFiles, this.#isShortOfMemory];
+    const shortageOf: Throttle = (namespace) => {
+      if (isShortOfMemory?.(namespace)) return 'memory';
+      return files.has(namespace) ? 'open-files' : undefined;
+    };
+    const throttle = isShortOfMemory || files.size > 0 ? shortageOf : undefined;
+    this.#http.throttle(throttle);
+    this.#streams.throttle(throttle);
   }
 
   connectTier(cache: string, connection: TierConnection): void {
@@ -199,6 +204,7 @@ export class DataPlane {
   async close(): Promise<void> {
     clearInterval(this.#levels);
     this.#guard?.close();
+    this.#memoryGuard.close();
     await this.#listeners.close();
     this.#http3.close();
     this.#streams.close();
@@ -219,11 +225,7 @@ export class DataPlane {
       counters,
       holders: {
         closeIdle: (count) => evictIdle(this.#wheel, count),
-        heldByNamespace: () => {
-          const held = this.#http.protocols.descriptorsByNamespace();
-          this.#streams.countDescriptors(held);
-          return held;
-        },
+        heldByNamespace: () => this.#heldByNamespace(),
         abortRequests: (namespace, count) => {
           this.#http.protocols.abortRequests(namespace, count);
         },
@@ -234,6 +236,38 @@ export class DataPlane {
     });
     this.#guard = guard;
     return { ...init, transport: new GuardedTransport(transport, (descriptor) => guard.admits(descriptor)) };
+  }
+
+  #guardMemory({ readMemory: read = () => undefined }: DataPlaneInit): MemoryGuard {
+    return new MemoryGuard({
+      read,
+      heldByNamespace: () => this.#heldByNamespace(),
+      refuse: (isRefused) => {
+        this.#isShortOfMemory = isRefused;
+        this.#applyThrottle();
+      },
+    });
+  }
+
+  #heldByNamespace(): ReadonlyMap<string, number> {
+    const held = this.#http.protocols.descriptorsByNamespace();
+    this.#streams.countDescriptors(held);
+    return held;
+  }
+
+  #createRevisions(contexts: SecureContexts): Revisions {
+    const runtimes = new ListenerRuntimes({
+      contexts,
+      onFault: (server, problem) => {
+        this.#init.logger.warn({ server, problem }, 'certificates cannot be used');
+      },
+    });
+    return new Revisions({
+      http: this.#http,
+      streams: this.#streams,
+      runtimes,
+      listeners: { update: (listeners) => this.#http3.update(listeners, this.#listeners) },
+    });
   }
 
   #createHttp3(counts: ConnectionCounts): Http3Plane {

@@ -3,6 +3,7 @@ import type { Upstream } from '../../../shared/ir/upstream.js';
 import type { Steps } from '../../../shared/util/async/steps.js';
 import { AccessControls } from '../../pipeline/access/access-controls.js';
 import type { ResponseCache } from '../../pipeline/exchange/contracts/response-cache.js';
+import type { Throttle } from '../../pipeline/exchange/contracts/throttle.js';
 import type { ExchangeServices } from '../../pipeline/exchange/exchange-services.js';
 import type { RuleEntry } from '../../pipeline/exchange/exchange.js';
 import { LoadShedder } from '../../pipeline/exchange/load-shedder.js';
@@ -120,10 +121,9 @@ export class HttpPlane {
     this.#upstreams.update({ upserts: upserts.filter(isHttp), removals }, certificates);
   }
 
-  /** New requests of these namespaces get 503, until the next call. */
-  throttle(namespaces: ReadonlySet<string>): void {
-    if (this.#exchangeServices)
-      this.#exchangeServices.throttled = namespaces.size > 0 ? namespaces : undefined;
+  /** New requests of the throttled namespaces get 503, until the next call. */
+  throttle(throttle: Throttle | undefined): void {
+    if (this.#exchangeServices) this.#exchangeServices.throttle = throttle;
   }
 
   async close(): Promise<void> {

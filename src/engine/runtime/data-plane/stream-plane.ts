@@ -5,6 +5,7 @@ import { DatagramListener, type DatagramServices } from '../../protocols/l4/data
 import type { RelayServices } from '../../protocols/l4/relay-services.js';
 import { StreamEndpoints, type StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 import { StreamRelays } from '../../protocols/l4/stream-relays.js';
+import type { Throttle } from '../../pipeline/exchange/contracts/throttle.js';
 import type { RelayServer } from '../listeners/connection-acceptor.js';
 import type { EndpointStates } from '../../backends/upstream/endpoint-states.js';
 import { type UpstreamChanges, UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
@@ -54,8 +55,8 @@ export class StreamPlane implements RelayServer {
     this.#relays.countDescriptors(held);
   }
 
-  throttle(namespaces: ReadonlySet<string>): void {
-    this.#relays.throttled = namespaces;
+  throttle(throttle: Throttle | undefined): void {
+    this.#relays.throttle = throttle;
   }
 
   openDatagrams(listener: Listener): Promise<DatagramListener> {

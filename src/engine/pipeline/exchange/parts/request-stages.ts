@@ -20,6 +20,7 @@ const BACKEND_STEPS = 1;
 /** The cache was consulted, or does not apply. */
 const ADMITTED = 2;
 
+const SHORTAGE_CAUSES = { 'open-files': 'namespace-throttled', memory: 'memory-limit' } as const;
 const RETRY_SOON = { fields: ['retry-after', '1'] };
 
 interface RoutedExchange extends ExchangeState {
@@ -182,11 +183,11 @@ export class RequestStages {
   /** Returns false if the request was refused. */
   #isAdmitted({ rule, next }: RouteEntry): boolean {
     const exchange = this.#exchange;
+    // The filters of a listener serve the routes of every namespace.
+    const shortage = next ? undefined : exchange.services.throttle?.(rule.namespace);
     if (rule.refusal)
       exchange.refuse('invalid-configuration', rule.refusal.reason, { status: rule.refusal.status });
-    // The filters of a listener serve the routes of every namespace.
-    else if (exchange.services.throttled?.has(rule.namespace) === true && !next)
-      exchange.refuse('namespace-throttled');
+    else if (shortage) exchange.refuse(SHORTAGE_CAUSES[shortage]);
     else if (!next && exchange.services.shedder?.refuses(rule.namespace) === true)
       exchange.refuse('overloaded', undefined, RETRY_SOON);
     else if (exchange.cdnLoop !== '' && isLooping(exchange.cdnLoop)) exchange.refuse('route-loop');

@@ -104,7 +104,11 @@ describe('StreamRelays', () => {
         services.upstreams.apply([streamUpstream(KEY, [1])], new Map());
       },
     ],
-    ['open-files-share', () => (relays.throttled = new Set(['ns']))],
+    [
+      'open-files-share',
+      () => (relays.throttle = (namespace) => (namespace === 'ns' ? 'open-files' : undefined)),
+    ],
+    ['memory-limit', () => (relays.throttle = () => 'memory')],
   ] as const) {
     it(`resets a new connection with the cause ${cause}`, async () => {
       arrange();
