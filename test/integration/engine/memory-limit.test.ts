@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { watchCauses } from '../../../src/shared/causes/report-cause.js';
+import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.js';
 import { cgroupDirectory, readContainerMemory } from '../../../src/shared/util/process/container-memory.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
@@ -23,6 +23,7 @@ describe('a container close to its memory limit', () => {
   });
   let directory: string;
   let gateway: FixtureGateway;
+  const counters = new TrafficCounters();
   let reads = 0;
 
   const site = (namespace: string): string => `
@@ -69,6 +70,7 @@ spec: {gatewayClassName: trickster, listeners: [{name: http, port: ${http}, prot
       {},
     );
     await gateway.moveToThisThread({
+      counters,
       readMemory: () => {
         reads++;
         return readContainerMemory(directory);
@@ -85,11 +87,8 @@ spec: {gatewayClassName: trickster, listeners: [{name: http, port: ${http}, prot
   it('refuses the namespace with the downloads first and then all, but ends no download', async () => {
     const downloads = Array.from({ length: 10 }, () => send('files', '/download'));
     await until(() => held.length === downloads.length);
-    const causes: string[] = [];
-    const stopWatching = watchCauses((cause) => causes.push(cause));
     expect(await statusesAt(800, 1050)).to.eql([503, 200]);
-    stopWatching();
-    expect(causes).to.eql(['memory-limit']);
+    expect(counters.readCause('memory-limit')).to.equal(1);
     expect(await statusesAt(800, 1200)).to.eql([503, 503]);
     expect(await statusesAt(800, 900)).to.eql([200, 200]);
     for (const response of held) response.end();
