@@ -119,6 +119,7 @@ export class Http3Connection implements QuicHandler, RequestHost {
   }
 
   onClose(): void {
+    this.context.logins?.close();
     this.#isClosed = true;
     for (const request of this.#requests) request.onConnectionLost(this.#cause);
   }
