@@ -150,7 +150,7 @@ interface Options {
   readonly upstream?: undefined;
   readonly tap?: Tap;
   readonly rule?: Partial<RuleEntry>;
-  readonly services?: Pick<ExchangeServices, 'shedder' | 'throttled'>;
+  readonly services?: Pick<ExchangeServices, 'shedder' | 'throttle'>;
 }
 
 const NO_STEPS = { requestSteps: [], responseSteps: [] };

@@ -52,7 +52,7 @@ describe('the cause of an exchange', () => {
   });
 
   it('names a namespace with too many open files', () => {
-    const one = exchangeBetween({ services: { throttled: new Set(['ns']) } });
+    const one = exchangeBetween({ services: { throttle: () => 'open-files' as const } });
     expect(outcomeOf(one)).to.deep.equal(['namespace-throttled', 503, 'proxy_internal_response']);
   });
 
