@@ -1,5 +1,6 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { mayBuffer } from '../../pipeline/exchange/body/buffering.js';
+import { copyFitting } from '../../transport/copy-bytes.js';
 
 const BLOCK_BYTES = 64 * 1024;
 const EMPTY = Buffer.alloc(0);
@@ -29,7 +30,7 @@ export class ResponseBuffer {
     for (let at = 0; at < bytes.length;) {
       const last = this.#blocks.at(-1);
       const block = last && this.#filled < BLOCK_BYTES ? last : this.#addBlock();
-      const copied = bytes.copy(block, this.#filled, at);
+      const copied = copyFitting(bytes, block, this.#filled, at);
       this.#filled += copied;
       at += copied;
     }

@@ -1,4 +1,5 @@
 /** The control message that names the local address of a datagram: `IP_PKTINFO` or `IPV6_PKTINFO` (RFC 3542 section 6). */
+import { copyBytes } from '../copy-bytes.js';
 import { ADDRESS_BYTES, decodeAddress, encodeAddress, familyOf } from './socket-addresses.js';
 import { AF_INET, AF_INET6, CONTROL_BYTES, type SystemCalls } from './system-calls.js';
 
@@ -23,7 +24,7 @@ export function decodePacketInfo(system: SystemCalls, control: Buffer): string |
   if (!form) return undefined;
   const encoded = Buffer.alloc(ADDRESS_BYTES);
   encoded.writeUInt16LE(form.family);
-  control.copy(encoded, form.hostAt, form.at, form.at + form.bytes);
+  copyBytes(control, encoded, form.hostAt, form.at, form.at + form.bytes);
   recent.control.set(control);
   return (recent.address = decodeAddress(system, encoded).address);
 }
@@ -37,6 +38,6 @@ export function encodePacketInfo(system: SystemCalls, address: string): Buffer |
   control.writeUInt32LE(form.length);
   control.writeInt32LE(form.level, LEVEL_AT);
   control.writeInt32LE(form.type, TYPE_AT);
-  encoded.copy(control, form.at, form.hostAt, form.hostAt + form.bytes);
+  copyBytes(encoded, control, form.at, form.hostAt, form.hostAt + form.bytes);
   return control;
 }
