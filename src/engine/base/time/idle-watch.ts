@@ -5,7 +5,7 @@ export interface Carrier {
   /** Counts its traffic, in any unit. A change indicates activity. */
   readonly carried: number;
   /** See `SocketProgress.stalledMs`. Bytes that the kernel still delivers are traffic too. */
-  stalledMs?(): number;
+  stalledMs(): number;
   /** Called when there was no traffic for the whole timeout. */
   onIdle(): void;
 }
@@ -42,8 +42,7 @@ export class IdleWatch extends Timer {
     this.#quietLooks = carried === this.#carried ? this.#quietLooks + 1 : 0;
     this.#carried = carried;
     const isIdle =
-      this.#quietLooks >= IDLE_CHECKS &&
-      (this.#carrier.stalledMs?.() ?? Infinity) >= IDLE_CHECKS * this.#periodMs;
+      this.#quietLooks >= IDLE_CHECKS && this.#carrier.stalledMs() >= IDLE_CHECKS * this.#periodMs;
     if (isIdle) this.#carrier.onIdle();
     else this.#wheel.arm(this, this.#periodMs);
   }

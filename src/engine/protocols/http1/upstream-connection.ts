@@ -1,5 +1,7 @@
 import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
 import { CAUSES } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
+import { stalledMsOf } from '../../transport/tcp-info.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
@@ -35,7 +37,7 @@ import {
   ResponseReader,
   TUNNEL,
 } from './response-reader.js';
-import { type Evictable, IDLE_GRACE_MS } from '../../base/time/idle-connections.js';
+import { type Evictable, IDLE_GRACE_MS, isMoving } from '../../base/time/idle-connections.js';
 import {
   type BackendConnection,
   backendConnections,
@@ -53,7 +55,7 @@ const CLOSED = 2;
  * so busy connections keep theirs.
  */
 const WARM_MS = 2_000;
-/** How long a backend may take to accept the last bytes of a tunnel, in ms. */
+/** How long a backend may accept none of the last bytes of a tunnel, in ms. */
 const FLUSH_MS = 60_000;
 /** A connection that has delivered nothing for this long may be dead, if its client gives up. */
 const SILENT_MS = 1_000;
@@ -139,6 +141,14 @@ export class Http1UpstreamConnection
     return this.#handler ? this.#namespace : undefined;
   }
 
+  get isTransferring(): boolean {
+    return this.#borrowed || ((this.#response.begun || !this.#request.done) && isMoving(this.#transport));
+  }
+
+  stalledMs(): number {
+    return stalledMsOf(this.#transport);
+  }
+
   shed(): void {
     this.#failWith(SHED);
   }
@@ -185,7 +195,7 @@ export class Http1UpstreamConnection
 
   /** Closes an idle connection, or marks a busy one to be closed after its response. */
   retire(): void {
-    if (this.#isIdle()) this.#destroy();
+    if (this.#isIdle()) this.#closeUnused();
     else this.#response.keeps = false;
   }
 
@@ -283,6 +293,7 @@ export class Http1UpstreamConnection
       // Unsolicited bytes would be read as the response to another client's next request. They are usually a
       // 408.
       this.#worker.count(counter.UPSTREAM_POISONED_TOTAL, 1);
+      reportCause('backend-unsolicited-data', { remoteAddress: this.endpoint.address });
       this.#drop();
       return;
     }
@@ -349,7 +360,7 @@ export class Http1UpstreamConnection
 
   /** Called when the idle timeout expires, the time until a probe, or the time for the last bytes of a tunnel. */
   override expire(): void {
-    if (this.#state === CLOSED) this.#transport?.reset();
+    if (this.#state === CLOSED) this.#checkFlush();
     else if (this.#handler && !this.#response.begun) {
       this.#probe();
       return;
@@ -357,7 +368,22 @@ export class Http1UpstreamConnection
     if (!this.#isIdle()) return;
     this.#owner.onKept(this.idleMs);
     if (this.#coldMs > 0) this.#cool();
-    else this.#destroy();
+    else this.#closeUnused();
+  }
+
+  #closeUnused(): void {
+    reportCause('backend-connection-unused');
+    this.#destroy();
+  }
+
+  #checkFlush(): void {
+    const leftMs = FLUSH_MS - this.stalledMs();
+    if (leftMs > 0) {
+      this.#worker.wheel.arm(this, leftMs);
+      return;
+    }
+    reportCause('send-timeout', { remoteAddress: this.endpoint.address });
+    this.#transport?.reset();
   }
 
   #probe(): void {

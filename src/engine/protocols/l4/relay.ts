@@ -115,10 +115,6 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     if (client.ended) upstream.connection.end();
     else if (isTaken) client.connection.resume();
     upstream.connection.resume();
-    this.#watchIdleness();
-  }
-
-  #watchIdleness(): void {
     const { idleMs } = this.#init;
     if (idleMs > 0) this.#idleWatch = new IdleWatch(this, this.#services.wheel, idleMs);
   }
@@ -133,10 +129,12 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     return this.#client.chunks + (this.#upstream?.chunks ?? 0);
   }
 
+  stalledMs(): number {
+    return Math.min(stalledMsOf(this.#client.connection), stalledMsOf(this.#upstream?.connection));
+  }
+
   onIdle(): void {
-    const stalledMs = Math.min(stalledMsOf(this.#client.connection), stalledMsOf(this.#upstream?.connection));
-    if (stalledMs < this.#init.idleMs) this.#watchIdleness();
-    else this.close('tcp-idle-timeout');
+    this.close('tcp-idle-timeout');
   }
 
   /** Half-close: the end of one direction is passed on, and the other goes on until it ends. */

@@ -13,6 +13,7 @@ import {
   type WriteOutcome,
 } from '../../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../../support/engine/fake-connection.js';
+import { reportedCauses } from '../../../../support/reported-causes.js';
 import { ONLY_CONNECTING } from '../../../../support/engine/connecting-transport.js';
 
 /** Records what it receives and responds as configured. */
@@ -283,6 +284,21 @@ describe('Http1UpstreamConnection', () => {
     expect(pool).to.deep.equal(['gone']);
   });
 
+  it('is a transfer in progress while its response moves, or waits for a slow client', () => {
+    const { socket, connection, handler } = setUp();
+    socket.kernel = { stalledMs: Infinity, quietMs: 0 };
+    expect(connection.isTransferring, 'before the response').to.equal(false);
+    socket.receive(`${OK}content-length: 9\r\n\r\na`);
+    expect(connection.isTransferring, 'moving').to.equal(true);
+    socket.kernel = { stalledMs: Infinity, quietMs: 5_000 };
+    expect(connection.isTransferring, 'quiet').to.equal(false);
+    handler.outcome = PENDING;
+    socket.receive('b');
+    expect(connection.isTransferring, 'held up').to.equal(true);
+  });
+
+  const causes = reportedCauses();
+
   it('closes when bytes come while it is idle, or the backend ends it', () => {
     const poisoned = setUp();
     poisoned.socket.receive(`${OK}content-length: 0\r\n\r\n`);
@@ -294,6 +310,7 @@ describe('Http1UpstreamConnection', () => {
     closed.socket.receive(`${OK}content-length: 0\r\n\r\n`);
     closed.connection.onClose(undefined);
     for (const { pool } of [poisoned, ended, closed]) expect(pool).to.deep.equal(['idle', 'dropped', 'gone']);
+    expect(causes).to.deep.equal(['backend-unsolicited-data']);
   });
 
   it('gives its buffer back when it is idle, then closes', () => {
