@@ -8,6 +8,7 @@
  */
 import { constants } from 'node:os';
 import type Koffi from 'koffi';
+import { copyFitting } from '../copy-bytes.js';
 import { loadKoffi } from '../load-koffi.js';
 import type { FileSpan } from '../transport.js';
 
@@ -247,8 +248,8 @@ export class SystemCalls {
     const { view } = this.#message;
     control.fill(0);
     const length = this.#result(this.#c.recvmsg(fd, this.#messageOf(buffer, peer, control), 0));
-    view.copy(peer, 0, MESSAGE.nameBytes);
-    view.copy(control, 0, MESSAGE.controlBytes);
+    copyFitting(view, peer, 0, MESSAGE.nameBytes);
+    copyFitting(view, control, 0, MESSAGE.controlBytes);
     return length;
   }
 
