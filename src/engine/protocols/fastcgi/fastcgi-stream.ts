@@ -2,6 +2,7 @@ import { statusOfCause } from '../../../shared/causes/causes.js';
 import { reportCause } from '../../../shared/causes/report-cause.js';
 import type { FastCgi, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
+import { isMoving } from '../../base/time/idle-connections.js';
 import { connectFailureOf, connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
 import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
 import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
@@ -109,6 +110,11 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   /** False while a chunked body is collected, because the exchange would keep a second copy of it. */
   get isConnecting(): boolean {
     return this.#connection !== undefined && !this.#isConnected;
+  }
+
+  get isTransferring(): boolean {
+    const hasBody = this.#response.isBegun || !this.#request.isEnded;
+    return this.#isPaused || (hasBody && isMoving(this.#connection));
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {
