@@ -49,6 +49,14 @@ export const SHORT_CASES = named({
     rounds: 4,
     call: { deadlineMs: 200, stallMs: 1000 },
   },
+  // nginx sends GOAWAY after 1,000 requests, and discards those that are in transit.
+  'uploads-across-goaway': {
+    client: 'go/h2',
+    backend: 'nginx/h2',
+    parallel: 60,
+    rounds: 20,
+    call: { upload: 30_000, sized: 1 },
+  },
   'early-response-to-requests': {
     client: 'python/https',
     backend: 'node/http',

@@ -19,7 +19,7 @@ import { generateScenario, type Scenario } from './scenarios.js';
 import { BACKENDS, transportOf } from './stacks.js';
 import { runTrial } from './trial.js';
 
-const GENERATED_BY_DEFAULT = 96;
+const GENERATED_BY_DEFAULT = 85;
 /** A control must succeed each time, because some failures depend on timing through every proxy. */
 const CONTROL_RUNS = 3;
 

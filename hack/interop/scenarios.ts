@@ -109,6 +109,12 @@ const BEHAVIORS: Readonly<Record<string, (choice: Choice) => Behavior>> = {
     };
     return { parallel: concurrency(choice), rounds: 3, call };
   },
+  'more calls than streams'(choice) {
+    // These clients queue their calls at the stream limit, or open another connection.
+    const isPatient = isGrpc(choice.client) || stackOf(choice.client) === 'go';
+    const parallel = concurrency(choice) * (isPatient ? 4 : 1);
+    return { parallel, rounds: 4, call: { upload: choice.dice.pick(0, 500, 30_000) } };
+  },
   'slow reader': ({ dice }) => ({
     call: { size: between(dice, 300_000, MB), buffer: 16_384, readGapMs: 20 },
   }),
