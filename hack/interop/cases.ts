@@ -51,11 +51,11 @@ export const SHORT_CASES = named({
   },
   // nginx sends GOAWAY after 1,000 requests, and discards those that are in transit.
   'uploads-across-goaway': {
-    client: 'go/h2',
+    client: 'go/http',
     backend: 'nginx/h2',
-    parallel: 60,
-    rounds: 20,
-    call: { upload: 30_000, sized: 1 },
+    parallel: 40,
+    rounds: 26,
+    call: { upload: 100_000, sized: 1 },
   },
   'early-response-to-requests': {
     client: 'python/https',

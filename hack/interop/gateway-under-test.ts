@@ -20,6 +20,13 @@ const ABUSE_COUNTERS = [
 
 type Ports = Readonly<Record<'http' | 'https' | 'grpc' | 'grpcs', number>>;
 
+interface Setup {
+  readonly backends: readonly Backend[];
+  /** The `dist` directory of another checkout. */
+  readonly build: string | undefined;
+  readonly testsTimeouts: boolean;
+}
+
 export class GatewayUnderTest {
   readonly process: Gateway;
   readonly #ports: Ports;
@@ -30,8 +37,7 @@ export class GatewayUnderTest {
     this.#ports = ports;
   }
 
-  /** `build` is the `dist` directory of another checkout. */
-  static async start(run: TestRun, backends: readonly Backend[], build?: string): Promise<GatewayUnderTest> {
+  static async start(run: TestRun, { backends, build, testsTimeouts }: Setup): Promise<GatewayUnderTest> {
     const gateway = await Gateway.create(run);
     const { http, https } = gateway.ports;
     const ports = { http, https, grpc: await freePort(), grpcs: await freePort() };
@@ -43,8 +49,12 @@ export class GatewayUnderTest {
       route('HTTPRoute', 'shop', {}),
       ...backends.flatMap(objectsOf),
     ];
-    // With one worker, all clients share the connections to a backend. A busy machine must not cause load shedding.
-    const configuration = { engine: { workers: 1, ...NO_LOAD_SHEDDING } };
+    const configuration = {
+      // With one worker, all clients share the connections to a backend. A busy machine must not cause load shedding.
+      engine: { workers: 1, ...NO_LOAD_SHEDDING },
+      // Nor must it cause a timeout in a client's handshake, unless timeouts are the subject.
+      listeners: { default: testsTimeouts ? {} : { read_header_timeout: '60s' } },
+    };
     await gateway.start({ objects, configuration, build });
     return new GatewayUnderTest(gateway, ports);
   }

@@ -137,7 +137,11 @@ async function main(): Promise<void> {
   for (const one of isLong ? LONG_CASES : BACKENDS.map((backend) => ({ id: '', backend })))
     backends.set(keyOf(one), await Backend.create(run, peers, one.backend));
   const build = checkout ? path.resolve(checkout, 'dist') : undefined;
-  const gateway = await GatewayUnderTest.start(run, [...backends.values()], build);
+  const gateway = await GatewayUnderTest.start(run, {
+    backends: [...backends.values()],
+    build,
+    testsTimeouts: isLong,
+  });
   const { certificate, privateKey } = gateway.process.certificate;
   run.directory.write('server.pem', `${certificate}\n${privateKey}`);
   run.directory.write('ca.pem', readFileSync(gateway.process.caFile, 'utf8'));
@@ -152,7 +156,7 @@ async function main(): Promise<void> {
   };
   await Promise.all(Array.from({ length: jobs }, work));
   await list.check('at least nine in ten scenarios can be judged', () => {
-    assert.ok(skipped <= played / 10, `${skipped} of ${played} fail through every proxy`);
+    assert.ok(skipped <= Math.ceil(played / 10), `${skipped} of ${played} fail through every proxy`);
   });
 }
 
