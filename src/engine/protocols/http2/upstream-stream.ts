@@ -3,6 +3,8 @@ import type { CauseId } from '../../../shared/causes/causes.js';
 import type { FieldList, Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
+import { mayBuffer } from '../../pipeline/exchange/body/buffering.js';
 import type {
   OutboundRequest,
   UpstreamFailure,
@@ -10,8 +12,9 @@ import type {
   UpstreamStream,
 } from '../../pipeline/exchange/contracts/upstream.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { WIDE_READ_BYTES } from '../../transport/buffer-pool.js';
 import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';
-import { CANCEL, REFUSED_STREAM } from './frame.js';
+import { CANCEL, DEFAULT_WINDOW, REFUSED_STREAM } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import type { ResponseTemplate } from './response-head.js';
 import type { Lease } from '../../transport/pool.js';
@@ -30,8 +33,13 @@ export interface UpstreamStreamInit {
   readonly reused: boolean;
 }
 
-/** The size up to which a request that the backend has not processed can be replayed, and the number of replays. */
-const MAX_REPLAYED = 16_384;
+/**
+ * A backend returns no credit for a stream that it has not processed. With the usual window, such a stream therefore
+ * holds one window and the chunk that waits, however large the upload is.
+ */
+const MAX_REPLAYED = DEFAULT_WINDOW + 1 + WIDE_READ_BYTES;
+/** A body of this size is replayed even without room in the memory budget. */
+const ALWAYS_REPLAYED = 16_384;
 const MAX_RESTARTS = 2;
 
 /** RFC 6455 §1.3. */
@@ -46,9 +54,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   readonly #handler: UpstreamHandler;
   /** A restart can come after the client has left, when its codec would reuse the head. */
   readonly #head: Lease<RequestHead>;
-  /** Copies of all data sent so far. Undefined once that exceeds the replay limit. */
-  #sent: Buffer[] | undefined;
-  #sentLength = 0;
+  readonly #namespace: string | undefined;
+  /** A copy of all data sent so far, while the request can be replayed. */
+  #sent: BodyStore | undefined;
+  #isReplayable = true;
   #sentLast = false;
   #sentTrailers: Fields | undefined;
   #restarts = 0;
@@ -76,6 +85,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.reused = init.reused;
     const { head, chunk } = request;
     this.#head = head.lease();
+    this.#namespace = request.namespace;
     this.#isHead = head.method === 'HEAD';
     this.#upgrade = head.upgrade;
     this.#webSocketKey = head.upgrade === 'websocket' ? (head.fields.get('sec-websocket-key') ?? '') : '';
@@ -121,24 +131,22 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   /** Keeps a copy of the sent data for replay, as long as it is small. */
   #record(chunk: BodyChunk): void {
     this.#sentLast = chunk.last;
-    if (this.#sentLength > MAX_REPLAYED) return;
-    const { length } = chunk;
-    if (length === 0) return;
-    this.#sentLength += length;
-    if (this.#sentLength > MAX_REPLAYED) {
-      this.#sent = undefined;
-      return;
-    }
-    const copy = Buffer.allocUnsafe(length);
-    chunk.copyTo(copy, 0);
-    if (this.#sent) this.#sent.push(copy);
-    else this.#sent = [copy];
+    if (!this.#isReplayable || chunk.length === 0) return;
+    const bytes = (this.#sent?.bytes ?? 0) + chunk.length;
+    const fits = bytes <= ALWAYS_REPLAYED || (bytes <= MAX_REPLAYED && mayBuffer(bytes, this.#namespace));
+    if (!fits || !(this.#sent ??= new BodyStore('request-body', this.#namespace)).add(chunk))
+      this.#endReplay();
+  }
+
+  #endReplay(): void {
+    this.#isReplayable = false;
+    this.#sent?.release();
   }
 
   /** Sends everything again, on another connection; {@link start} follows. */
   replayOn(host: StreamHost): void {
     this.renew(host);
-    const bytes = Buffer.concat(this.#sent ?? []);
+    const bytes = this.#sent?.join() ?? Buffer.alloc(0);
     if (bytes.length > 0 || (this.#sentLast && !this.#endsWithHead)) {
       this.send(new BodyChunk().set(bytes, 0, bytes.length, this.#sentLast));
     }
@@ -147,8 +155,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   /** RFC 9113 §8.7: any request that the backend has not processed may be sent again. */
   #mayRestart(): boolean {
-    if (this.#over || this.#hasHead || this.#upgrade !== '') return false;
-    return this.#sentLength <= MAX_REPLAYED && this.#restarts++ < MAX_RESTARTS;
+    return this.#isReplayable && this.#upgrade === '' && this.#restarts++ < MAX_RESTARTS;
   }
 
   /** Called once the stream has its identifier. Writes the head and any queued data. */
@@ -182,8 +189,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   onHead(template: ResponseTemplate, fields: FieldList): boolean {
     const { status, contentLength } = template;
     this.#hasHead = true;
-    this.#sent = undefined;
-    this.#sentLength = Infinity;
+    this.#endReplay();
     if (this.#upgrade !== '' && status === 200) {
       this.#isTunnel = true;
       if (this.#webSocketKey !== '') fields.set('sec-websocket-accept', acceptKey(this.#webSocketKey));
@@ -268,6 +274,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #finish(): void {
     if (this.#over) return;
     this.#over = true;
+    this.#endReplay();
     this.#head.end();
     this.#owner.onStreamOver(this);
   }

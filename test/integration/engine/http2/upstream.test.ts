@@ -10,6 +10,7 @@ import { FRESH } from '../../../../src/engine/pipeline/exchange/contracts/upstre
 import * as frame from '../../../../src/engine/protocols/http2/frame.js';
 import { PENDING } from '../../../../src/engine/transport/transport.js';
 import { TestAuthority } from '../../../support/certificates.js';
+import { memoryBudget } from '../../../../src/shared/util/memory-budget.js';
 import { Http2Bench, portOf } from '../../../support/engine/http2-bench.js';
 import { frameOf, RawPeer, settingsOf, uint32 } from '../../../support/engine/raw-http2.js';
 import { UpstreamRecorder } from '../../../support/engine/upstream-recorder.js';
@@ -178,6 +179,25 @@ describe('HTTP/2 backend connection', () => {
     await Promise.all([first.over(), second.over()]);
     expect([first.status, second.status]).to.deep.equal([200, 201]);
     await until(() => peer.closed);
+  });
+
+  it('sends an upload again that had filled its window when GOAWAY excluded it', async () => {
+    const body = Buffer.from(Array.from({ length: 50_000 }, (_, i) => i).join());
+    const call = new UpstreamRecorder(connector, POST);
+    const peer = await requests(1);
+    call.send(body.subarray(0, 60_000));
+    call.send(body.subarray(60_000, 120_000));
+    expect(memoryBudget.usedBytes('request-body')).to.be.above(0);
+    const drains = call.drains;
+    peer.send(frameOf(frame.GOAWAY, 0, 0, Buffer.concat([uint32(0), uint32(0)])));
+    const other = await requests(1, 1);
+    for (const id of [0, 1]) other.send(frameOf(frame.WINDOW_UPDATE, 0, id, uint32(body.length)));
+    await until(() => call.drains > drains);
+    call.send(body.subarray(120_000), true);
+    expect((await other.body(1)).equals(body)).to.equal(true);
+    other.send(other.headers(1, [':status', '201']));
+    expect((await call.over()).status).to.equal(201);
+    expect(memoryBudget.usedBytes('request-body')).to.equal(0);
   });
 
   it('reports how a connection ended: early, truncated, not made', async () => {
