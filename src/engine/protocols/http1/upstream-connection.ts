@@ -214,7 +214,10 @@ export class Http1UpstreamConnection
   sendData(chunk: BodyChunk): WriteOutcome {
     const outcome = this.#request.data(chunk);
     if (outcome === PENDING) this.#owesDrain = true;
-    if (this.#response.phase === TUNNEL && chunk.last) this.#endTunnelOutput();
+    if (this.#response.phase === TUNNEL && chunk.last) {
+      this.#transport?.end();
+      this.#closeTunnel();
+    }
     return outcome;
   }
 
@@ -367,8 +370,11 @@ export class Http1UpstreamConnection
     }
     if (!this.#isIdle()) return;
     this.#owner.onKept(this.idleMs);
-    if (this.#coldMs > 0) this.#cool();
-    else this.#closeUnused();
+    if (this.#coldMs > 0) {
+      this.#worker.wheel.arm(this, this.#coldMs);
+      this.#coldMs = 0;
+      this.#response.giveBuffer();
+    } else this.#closeUnused();
   }
 
   #closeUnused(): void {
@@ -378,12 +384,11 @@ export class Http1UpstreamConnection
 
   #checkFlush(): void {
     const leftMs = FLUSH_MS - this.stalledMs();
-    if (leftMs > 0) {
-      this.#worker.wheel.arm(this, leftMs);
-      return;
+    if (leftMs > 0) this.#worker.wheel.arm(this, leftMs);
+    else {
+      reportCause('send-timeout', { remoteAddress: this.endpoint.address });
+      this.#transport?.reset();
     }
-    reportCause('send-timeout', { remoteAddress: this.endpoint.address });
-    this.#transport?.reset();
   }
 
   #probe(): void {
@@ -396,12 +401,6 @@ export class Http1UpstreamConnection
   #drop(): void {
     this.#owner.onDropped(this.idleMs);
     this.#destroy();
-  }
-
-  #cool(): void {
-    this.#worker.wheel.arm(this, this.#coldMs);
-    this.#coldMs = 0;
-    this.#response.giveBuffer();
   }
 
   // — the response —
@@ -457,11 +456,6 @@ export class Http1UpstreamConnection
   }
 
   // — ends —
-
-  #endTunnelOutput(): void {
-    this.#transport?.end();
-    this.#closeTunnel();
-  }
 
   /** Closes after both directions have ended. Pending writes are sent first. */
   #closeTunnel(): void {

@@ -144,13 +144,16 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
 
   sideClosed(side: RelaySide, error: TransportError | undefined): void {
     const other = this.#otherOf(side);
-    if (this.#established && error?.code === 'ETIMEDOUT')
-      this.#report('peer-unreachable', side === this.#client ? '' : 'the backend');
+    if (this.#established && error) this.#reportLoss(side, error);
     if (side !== this.#client && !this.#established) this.#connectFailed(error);
     else if (!other || other.closed) this.#finish();
     else if (!this.#established) other.connection.destroy();
     // After both FINs each connection closes by itself, once it has sent everything.
     else if (error !== undefined || !side.ended || !other.ended) other.connection.reset();
+  }
+
+  #reportLoss(side: RelaySide, { code }: TransportError): void {
+    if (code === 'ETIMEDOUT') this.#report('peer-unreachable', side === this.#client ? '' : 'the backend');
   }
 
   onEndpointGone(): void {
@@ -194,7 +197,11 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     this.#leaveEndpoint();
     this.#upstream = undefined;
     if (this.#client.closed) this.#finish();
-    else if (!this.#attempts.repeatAfter(NOT_CONNECTED)) this.close('tcp-connect-failed', error?.code);
+    else this.#tryNext(error);
+  }
+
+  #tryNext(error: TransportError | undefined): void {
+    if (!this.#attempts.repeatAfter(NOT_CONNECTED)) this.close('tcp-connect-failed', error?.code);
   }
 
   #recordConnection(problem: string | undefined): void {
