@@ -154,7 +154,6 @@ guides/troubleshooting.md:
     - responds with 500 and never falls through
   so the Ingress fails closed:
     - is an error for status and for validate exactly if its requests fail
-  a response that never comes: []
   which is never updated: []
 guides/waf.md:
   Values of requests are never shown:
