@@ -4,6 +4,7 @@
  * It takes client connections, with the bytes already read and their listener's destination. It relays the
  * bytes in both directions, including half-closes, resets and backpressure. It must not inspect the bytes.
  */
+import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import type { Listener } from '../../../shared/ir/listener.js';
 import type { Throttle } from '../../pipeline/exchange/contracts/throttle.js';
 import type { Connection } from '../../transport/transport.js';
@@ -44,7 +45,7 @@ export class StreamRelays {
     arrival: Arrival,
   ): void {
     const key = destination?.next(arrival.ends.source.address);
-    const namespace = key?.split('/', 2)[1];
+    const namespace = key === undefined ? undefined : parseObjectKey(key).namespace;
     const shortage = this.throttle?.(namespace ?? '');
     const upstream = key === undefined ? undefined : this.#services.upstreams.get(key);
     const onOver = (over: Relay): void => {
