@@ -285,6 +285,11 @@ export const REQUEST_CAUSES = {
     text: 'the time series query exceeds a limit of its policy',
     fix: 'Shorten the range, or raise the limit that the response names.',
   },
+  'purge-invalid': {
+    status: 400,
+    text: 'the purge request is invalid',
+    fix: 'The response names the problem.',
+  },
   'purge-denied': {
     status: 403,
     text: 'the client has neither an address nor a token of invalidation.purgeRequests',

@@ -161,6 +161,12 @@ const CASES: Partial<Record<CauseId, Case>> = {
     path: '/api/v1/query_range?query=up&start=1700000040&end=1700003640&step=60',
     gets: 400,
   },
+  'purge-invalid': {
+    cache: { ...CACHE, invalidation: { purgeRequests: { allowFrom: ['127.0.0.1'] } } },
+    method: 'PURGE',
+    body: 'a',
+    gets: 400,
+  },
   'purge-denied': {
     cache: { ...CACHE, invalidation: { purgeRequests: { allowFrom: ['192.0.2.1'] } } },
     method: 'PURGE',

@@ -159,7 +159,8 @@ describe('buffering between slow clients and backends', function () {
       sent.destroy();
     }
     expect(statuses).to.eql([411, 503]);
-    expect(causes).to.include.members(['fastcgi-length-required', 'fastcgi-memory-budget']);
+    for (const cause of ['fastcgi-length-required', 'fastcgi-memory-budget'] as const)
+      await until(() => fixture.counters.readCause(cause) === 1);
   });
 
   it('frees the FastCGI process before the client reads', async () => {

@@ -160,7 +160,12 @@ function respond(exchange: Exchange, status: number, result: object): void {
     'content-length',
     String(body.length),
   ];
-  exchange.sendResponse(new PlainResponseHead(status, new FieldList(fields), body.length), body);
+  exchange.sendResponse(
+    new PlainResponseHead(status, new FieldList(fields), body.length),
+    body,
+    false,
+    status === 400 ? 'purge-invalid' : undefined,
+  );
 }
 
 export function isPurgeMethod(method: string): method is 'PURGE' | 'BAN' {

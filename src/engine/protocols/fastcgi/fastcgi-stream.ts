@@ -254,7 +254,8 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     // The handler is never called back from within its own call.
     queueMicrotask(() => {
       if (!this.#handler) return;
-      reportCause(refusal, this.#request.sender?.context);
+      const { sender } = this.#request;
+      if (sender) sender.cause = refusal;
       this.#onPart({ ...gatewayResponse(statusOfCause(refusal)), isLast: true });
     });
   }

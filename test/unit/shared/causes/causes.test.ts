@@ -22,6 +22,10 @@ describe('the table of causes', () => {
   it('has no cause that the code never gives', () => {
     expect(absentFrom('src/{engine,controls,app}/**/*.ts')).to.deep.equal([]);
   });
+
+  it('has no cause that no test names', () => {
+    expect(absentFrom('test/{unit,integration}/**/*.test.ts')).to.deep.equal([]);
+  });
 });
 
 describe('CauseLog', () => {

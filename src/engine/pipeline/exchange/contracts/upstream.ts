@@ -48,6 +48,8 @@ export interface RequestSender {
   readonly backend?: { readonly upstream?: { readonly key: string } | undefined } | undefined;
   readonly client: Client;
   readonly context: DownstreamContext;
+  /** Set by a connector that refuses the request with a response of its own. */
+  cause?: CauseId | undefined;
 }
 
 /** One attempt. The object may be reused by its owner after `open` returned. */
