@@ -5,7 +5,7 @@ import { TRICKSTER_GROUP } from './groups.js';
 export function hasSeveralInstallations({ GatewayClass, IngressClass }: ClusterSnapshot): boolean {
   const controllers = [
     ...[...GatewayClass.values()].map(({ spec }) => spec.controllerName),
-    ...[...IngressClass.values()].map(({ spec }) => spec.controller ?? ''),
+    ...[...IngressClass.values()].map(({ spec }) => spec.controller),
   ];
   return new Set(controllers.filter((name) => name.startsWith(`${TRICKSTER_GROUP}/`))).size > 1;
 }

@@ -184,14 +184,18 @@ class ReflectorRun<T extends KubernetesObject> {
 
     if (isStatus(error, 404)) onMissing?.();
     if (isStatus(error, 410)) this.#relist('expired');
-    // The position in the stream and the lost events are both unknown.
-    else if (!(error instanceof KubeApiError)) this.#relist('broken');
-    // etcd may be restored during an outage, and then reuses its versions for other changes.
-    else if (this.#isWatching && !this.#wasOpened && isUnreached(error.status)) this.#relist('broken');
+    else if (this.#hasLostPosition(error)) this.#relist('broken');
     // A role that allows list but not watch still gets the changes, by polling.
     if (isStatus(error, 403) || (mayBeMissing && isStatus(error, 404))) this.#relist('resync');
     const due$ = this.#pauses.afterFailure(error);
     return isStatus(error, 403) ? race(due$, this.#whenGranted()) : due$;
+  }
+
+  #hasLostPosition(error: unknown): boolean {
+    // After a broken stream, the position in it and the lost events are both unknown.
+    if (!(error instanceof KubeApiError)) return true;
+    // etcd may be restored during an outage, and then reuses its versions for other changes.
+    return this.#isWatching && !this.#wasOpened && isUnreached(error.status);
   }
 
   #reportFailure(error: unknown): void {

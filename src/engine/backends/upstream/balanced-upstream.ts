@@ -125,8 +125,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
       this.#byAddress.clear();
     }
     this.endpointWaitMs = endpointWaitMsOf(state);
-    const { externalName } = state.upstream;
-    this.#rebuild(state, externalName !== undefined && externalName === before.upstream.externalName);
+    this.#rebuild(state, isSameExternalName(before, state));
   }
 
   choose(
@@ -168,7 +167,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     this.#byAddress.clear();
   }
 
-  #rebuild({ upstream, tls, fault }: UpstreamState, isSameName = false): void {
+  #rebuild({ upstream, tls, fault }: UpstreamState, isChangeOfDns?: boolean): void {
     this.#unavailable = unavailabilityOf(upstream, fault);
     const gone = new Map(this.#byAddress);
     const connectors: C[] = [];
@@ -196,7 +195,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
       if (this.#byAddress.get(address) === connector) this.#byAddress.delete(address);
       this.#releaseState(connector);
     }
-    this.#retireOrUnlist(gone.values(), isSameName && !upstream.refusal && fault === undefined);
+    this.#retireOrUnlist(gone.values(), isChangeOfDns === true);
     this.endpointCount = connectors.length;
     if (this.#watched) this.#watched.replace(watched);
     else this.#divide(connectors, upstream);
@@ -288,4 +287,15 @@ function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavai
 
 function endpointWaitMsOf({ upstream: { concurrency, refusal }, fault }: UpstreamState): number {
   return concurrency?.waitsForEndpoints && !refusal && fault === undefined ? concurrency.queueTimeoutMs : 0;
+}
+
+/** Whether endpoints that are gone have only left the DNS response of an ExternalName Service that is still usable. */
+function isSameExternalName(before: UpstreamState, { upstream, fault }: UpstreamState): boolean {
+  const { externalName, refusal } = upstream;
+  return (
+    externalName !== undefined &&
+    externalName === before.upstream.externalName &&
+    !refusal &&
+    fault === undefined
+  );
 }
