@@ -25,6 +25,7 @@ import {
   stepsOf,
   type TrustLevel,
 } from '../../shared/ir/request-order.js';
+import { someField } from '../../shared/util/some-field.js';
 import { parseSize } from '../../shared/util/text/size.js';
 import { GATEWAY_NAMESPACE, shownName } from '../apis/ingress/implied-names.js';
 import type { TrafficSettings } from '../graph/policies/trickster-traffic/traffic-settings.js';
@@ -35,7 +36,7 @@ import { toServiceAddress } from './service-address.js';
 import type { UpstreamNames, UpstreamRequest } from './upstream-request.js';
 import { FILTERS_DISABLED } from '../graph/conditions/trickster-filter.js';
 import type { FilterNode } from '../graph/nodes/http-rule.js';
-import { type AttachedControl, implicitSteps } from './implicit-order.js';
+import { type AttachedControl, implicitSteps, setsProxyHeaders } from './implicit-order.js';
 import { filterTypesOf } from './filters.js';
 import { orderSteps } from '../../shared/ir/order-steps.js';
 
@@ -162,10 +163,10 @@ function phaseOf(
   policies: readonly TricksterTrafficNode[],
 ): Phase | undefined {
   if (type === 'filter' || type === 'rewriter') return phase;
-  return type === 'snippet-proxy-headers' &&
-    policies.every(({ settings }) => !settings.nginx?.program || settings.phase === phase)
-    ? phase
-    : undefined;
+  if (type !== 'snippet-proxy-headers') return undefined;
+  const setters = policies.filter(({ settings }) => someField(settings.nginx, setsProxyHeaders));
+  const phases = new Set(setters.map(({ settings }) => settings.phase));
+  return phases.size === 1 ? [...phases][0] : undefined;
 }
 
 function withSteps(

@@ -55,7 +55,7 @@ export function implicitSteps(rule: HttpRule, attached: readonly AttachedControl
       return [`ExternalAuth is called again if ${title} edits the request. ${addTo(policy)} ${CHOICE}`];
     return steps.filter(isPrecheck).some(({ key }) => key === step.key)
       ? [
-          `${title} runs twice, first as a precheck. ${addTo(policy)} "phase: Early" to run it before all steps of less trusted owners, or "phase: Late" to give it their identity without guarding against them`,
+          `${title} runs twice, first as a precheck. ${addTo(policy)} "phase: Early" to run it before all steps of less trusted owners, whose guards then see its edits instead of the client's URL and headers, or "phase: Late" to give it their identity without guarding against them`,
         ]
       : [];
   };
@@ -110,9 +110,9 @@ function atRule({ index }: HttpRule, messages: readonly string[]): readonly stri
   return messages.map((message) => `spec.rules[${index}]: ${message}`);
 }
 
-type FieldTest = (field: string, value: unknown) => boolean;
+export type FieldTest = (field: string, value: unknown) => boolean;
 
-const setsProxyHeaders: FieldTest = (field, value) =>
+export const setsProxyHeaders: FieldTest = (field, value) =>
   field === 'proxyHeaders' && Array.isArray(value) && value.length > 0;
 const hasProxyPass: FieldTest = (field, value) => field === 'proxyPass' && value !== undefined;
 

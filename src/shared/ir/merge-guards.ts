@@ -62,8 +62,8 @@ export function mergeGuards(
     borrowed: added.filter(isBorrowed),
     skipsAuthenticator: Object.keys(trustLevels).length > 0,
   });
-  if (postponesRewrite(steps, others)) return undefined;
-  return { ...rule, steps, filters, trustLevels, accessControls: [...keys] };
+  const merged = { ...rule, steps, filters, trustLevels, accessControls: [...keys] };
+  return postponesRewrite(steps, others) || addsEarlyEdit(merged, rule, others) ? undefined : merged;
 }
 
 /** Whether a TricksterFilter among `steps` moves a rewrite behind an ExternalAuth that it precedes in its own rule. */
@@ -72,6 +72,25 @@ function postponesRewrite(steps: readonly RuleStep[], others: readonly HttpRule[
   return others.flatMap(pathsOf).some((path) => {
     const auth = path.findLastIndex(({ type }) => type === 'external-auth');
     return path.slice(0, Math.max(auth, 0)).some((step) => step.type === 'control' && late.has(step.key));
+  });
+}
+
+/** Whether an added guard follows an Early step that does not precede it in its own rule, and so checks another request. */
+function addsEarlyEdit(merged: HttpRule, rule: HttpRule, others: readonly HttpRule[]): boolean {
+  const identify = (step: RuleControl | HttpFilter) => (step.type === 'control' ? step.key : step);
+  const [order = []] = pathsOf({ ...merged, backends: [] });
+  return others.flatMap(pathsOf).some((path) => {
+    const own = path.map(identify);
+    return path.some((guard, position) => {
+      if (guard.type === 'control' && rule.accessControls?.includes(guard.key)) return false;
+      const index = order.map(identify).indexOf(identify(guard));
+      return order
+        .slice(0, Math.max(index, 0))
+        .some(
+          (step) =>
+            step.type === 'control' && step.phase === 'Early' && !own.slice(0, position).includes(step.key),
+        );
+    });
   });
 }
 

@@ -2,9 +2,9 @@
 import {
   isControl,
   isExternalAuth,
-  isLessTrusted,
   isPolicyFilter,
   isPolicyMirror,
+  restricts,
   type RuleControl,
   type RuleStep,
   TRUST_LEVELS,
@@ -18,10 +18,11 @@ export function withEarlySteps(
   access: readonly RuleControl[],
   phased: readonly RuleControl[],
 ): readonly RuleControl[] {
-  if (phased.length === 0) return access;
   const early = phased.filter(({ phase }) => phase === 'Early');
   const ofOwners = [...access, ...early.filter(({ stage }) => stage !== 'forward')];
-  return [...byTrust(ofOwners), ...early.filter(({ stage }) => stage === 'forward')];
+  // The snippets of other owners wait for the route's built-in checks, and a route's phase must not change that.
+  const isSorted = ofOwners.some(({ phase, owner }) => phase && owner !== 'route');
+  return [...(isSorted ? byTrust(ofOwners) : ofOwners), ...early.filter(({ stage }) => stage === 'forward')];
 }
 
 /**
@@ -49,18 +50,14 @@ export function withLateSteps(
   ];
 }
 
-/** A phase does not take a rewrite past the rewrites and request rules of a more trusted owner, which may deny the request. */
-export function withTrustedRewritesFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
+/** A phase does not take a rewrite past the request rules of the class, which may deny the request. */
+export function withClassRulesFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
   const isRewrite = (step: RuleStep): step is RuleControl => isControl(step) && step.stage === 'request';
-  const ordered: RuleStep[] = [];
-  for (const step of steps) {
-    const position =
-      isRewrite(step) && !step.phase
-        ? ordered.findIndex((one) => isRewrite(one) && one.phase && isLessTrusted(one, step.owner))
-        : -1;
-    ordered.splice(position < 0 ? ordered.length : position, 0, step);
-  }
-  return ordered;
+  const position = steps.findIndex((step) => isRewrite(step) && step.phase);
+  const rest = position < 0 ? [] : steps.slice(position);
+  const ofClass = rest.filter((step) => isRewrite(step) && step.owner === 'operator');
+  if (!ofClass.some(restricts)) return steps;
+  return [...steps.slice(0, position), ...ofClass, ...rest.filter((step) => !ofClass.includes(step))];
 }
 
 function byTrust(controls: readonly RuleControl[]): readonly RuleControl[] {

@@ -1,5 +1,5 @@
 import { amongGuards, withLimitsSplit, withTrustedFirst } from './order-exceptions.js';
-import { withEarlySteps, withLateSteps, withTrustedRewritesFirst } from './order-phases.js';
+import { withClassRulesFirst, withEarlySteps, withLateSteps } from './order-phases.js';
 import {
   authenticates,
   isControl,
@@ -49,8 +49,8 @@ export function orderSteps({
   const afterAccess = [...borrowed, ...ruleFilters].some(restricts)
     ? amongGuards({ policyFilters, policySettings, ruleFilters, borrowed })
     : [...policyFilters, ...policySettings, ...ruleFilters];
-  const all = withTrustedRewritesFirst([...access, ...withLateSteps(afterAccess, phased, borrowed)]);
-  return [...preflight, ...withTrustedFirst(withLimitsSplit(all))];
+  const all = [...access, ...withLateSteps(afterAccess, phased, borrowed)];
+  return [...preflight, ...withClassRulesFirst(withTrustedFirst(withLimitsSplit(all)))];
 }
 
 /** Credentials are removed after the last step that needs them. */

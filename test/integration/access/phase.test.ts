@@ -46,8 +46,12 @@ describe('generated rules whose policies set phase', function () {
   /** The table of the manual, from top to bottom. */
   function tableOf({ owners, listed }: Rule): readonly Step[] {
     const end = listed.findLastIndex(({ kind }) => kind === 'service') + 1;
+    const [set, route] = owners as [Owner, Owner];
+    // A snippet waits for the built-in checks of the route's policies without a snippet.
+    const waits = set.Early.length === 0 && !route.access.some(({ kind }) => kind === 'snippet');
     return [
-      ...owners.flatMap(({ access, Early }) => [...access, ...Early]),
+      ...(waits ? [...route.access, ...set.access] : [...set.access, ...set.Early, ...route.access]),
+      ...route.Early,
       ...listed.slice(0, end),
       ...owners.flatMap(({ Late }) => Late),
       ...listed.slice(end),
@@ -157,7 +161,7 @@ describe('The phase of a policy', function () {
     project: `headers.set('x-project-key', url.searchParams.get('id') ?? 'own');`,
     preflight: `if (method === 'OPTIONS') return new Response(null, { status: 204 });`,
     key: `if (!headers.has('x-org')) return new Response('', { status: 418 }); headers.delete('x-org');`,
-    guard: `if (url.pathname === '/admin') return new Response('', { status: 418 });`,
+    guard: `if (url.pathname.startsWith('/admin')) return new Response('', { status: 418 });`,
   };
   const PHASES = { early: 'Early', late: 'Late', unset: undefined };
   const fixture = new AccessFixture();
@@ -203,10 +207,30 @@ describe('The phase of a policy', function () {
         authentication: { basic: BASIC },
       });
       fixture.listenerSet(guarded, undefined, { filters: [AUTH] });
-      fixture.traffic(guarded, { ...onSet(guarded), filters: [{ name: 'guard' }] });
+      fixture.traffic(guarded, {
+        ...onSet(guarded),
+        filters: [{ name: 'guard' }],
+        requestRewriter: [['path', 'replace', '/admin', '/v1/admin']],
+      });
       fixture.traffic(guarded, { phase, requestRewriter: [['path', 'set', '/public']] });
       fixture.route(snippet, [{ filters: [AUTH] }]);
       fixture.traffic(snippet, { phase, nginx: { locationSnippet: 'proxy_set_header X-Org "";' } });
+      fixture.route(`escaped-${suffix}`, [{}, { name: 'admin', matches: [{ path: { value: '/admin' } }] }]);
+      fixture.traffic(`escaped-${suffix}`, {
+        phase,
+        requestRewriter: [['path', 'replace', '/admin', '/v1/admin']],
+      });
+      fixture.traffic(`escaped-${suffix}/admin`, { phase, filters: [{ name: 'guard' }] });
+      fixture.listenerSet(`forged-${suffix}`);
+      fixture.traffic(`forged-${suffix}`, {
+        ...onSet(`forged-${suffix}`),
+        nginx: { locationSnippet: 'return 200 $http_x_user;' },
+      });
+      fixture.traffic(`forged-${suffix}`, {
+        phase,
+        authentication: { basic: { ...BASIC, userHeader: 'X-User' } },
+        requestRewriter: [['param', 'delete', 'utm']],
+      });
       fixture.route(answered);
       fixture.traffic(answered, {
         phase,
@@ -224,16 +248,23 @@ describe('The phase of a policy', function () {
         rules: [{ filters: [AUTH], backendRefs: [{ name: 'app', port: 80 }] }],
       },
     });
-    fixture.traffic('moved', { ...onSet('moved'), phase: 'Early', filters: [{ name: 'key' }] });
-    fixture.traffic('moved', { nginx: { locationSnippet: 'rewrite ^/old /new last;' } });
+    fixture.traffic('moved', {
+      ...onSet('moved'),
+      phase: 'Early',
+      filters: [{ name: 'key' }],
+      requestRewriter: [['path', 'replace', '/a', '/v1/a']],
+    });
+    fixture.traffic('moved', { nginx: { locationSnippet: 'rewrite ^/old(.*) /new$1 last;' } });
     await fixture.start(1, { defaults: { filters: true } });
   });
 
   after(() => fixture.stop());
 
-  it('gives an Early filter its key again in the rule to which a snippet sends the request', async () => {
-    const request = { host: 'moved.test', path: '/old' };
-    expect((await fixture.send({ ...request, headers: { 'x-org': 'acme' } })).body).to.equal('/new personal');
+  it('gives an Early filter its key again, and repeats no rewrite, in the rule to which a snippet sends the request', async () => {
+    const request = { host: 'moved.test', path: '/old/a' };
+    expect((await fixture.send({ ...request, headers: { 'x-org': 'acme' } })).body).to.equal(
+      '/new/v1/a personal',
+    );
     expect((await fixture.send(request)).status).to.equal(418);
   });
 
@@ -274,6 +305,19 @@ describe('The phase of a policy', function () {
 
   it("does not take a route's rewrite past a more trusted filter without a phase", async () => {
     expect(await outcomes('guarded', '/admin')).to.deep.equal(Array(3).fill('418, 0 calls'));
+  });
+
+  it("does not let an escaped path pass another rule's guard with its own rule's edits", async () => {
+    expect(await outcomes('escaped', '/admin%2Fx')).to.deep.equal([
+      '400, 0 calls',
+      '418, 0 calls',
+      '418, 0 calls',
+    ]);
+  });
+
+  it("of a route does not move a more trusted snippet before the route's login", async () => {
+    const headers = { ...passwordOf('ann'), 'x-user': 'root' };
+    expect(await outcomes('forged', '/', { headers })).to.deep.equal(Array(3).fill('ann, 0 calls'));
   });
 
   it('does not let a direct response skip a filter', async () => {

@@ -62,7 +62,7 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
     owner: step.owner,
     position: removalPosition(steps.slice(0, steps.indexOf(step)), step.owner),
     keepsClaims: !controls.some(
-      (one) => (isTricksterFilter(one) || one.phase === 'Early') && isLessTrusted(step, one.owner),
+      (one) => (one.phase ? one.phase === 'Early' : isTricksterFilter(one)) && isLessTrusted(step, one.owner),
     ),
   }));
   const authenticators = sources.map(({ slot }) => slot);

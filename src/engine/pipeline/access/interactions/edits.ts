@@ -86,7 +86,19 @@ export function recording(
   });
 }
 
-/** If a snippet sends the request to another rule, the step runs again there, and needs what it has deleted. */
+/** A rewrite does not run again in the rule to which a snippet sends its result. */
+export function onceFor(key: string, step: RequestStep): RequestStep {
+  return {
+    run: (exchange) => {
+      // Nothing is undone, but later snippets must notice the edit.
+      const history = historyOf(exchange);
+      history.earlyUndos = [() => undefined, ...history.earlyUndos];
+      return exchange.isFirstPass(key) ? step.run(exchange) : CONTINUE;
+    },
+  };
+}
+
+/** If a snippet sends the request to another rule, a filter runs again there, and needs what it has deleted. */
 export function undoneOnReroute(step: RequestStep): RequestStep {
   return comparing(step, (exchange, before) => {
     const [history, after] = [historyOf(exchange), snapshotOf(exchange.request)];
