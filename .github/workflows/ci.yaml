@@ -28,7 +28,13 @@ jobs:
         with: { fetch-depth: 0, path: gateway, persist-credentials: false }
       - if: env.PARTS == 'all'
         uses: actions/checkout@v7
-        with: { repository: http-tests/cache-tests, path: cache-tests, persist-credentials: false }
+        with:
+          {
+            repository: http-tests/cache-tests,
+            ref: b55b8bda3dbb8c927c04e85bd8d496a8caa3e4ba,
+            path: cache-tests,
+            persist-credentials: false,
+          }
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache-dependency-path: gateway/hack/*/go.sum }
       - uses: azure/setup-kubectl@v4
