@@ -23,7 +23,7 @@ export class SimulatedCache {
   #freeBytes: number;
 
   constructor(capacityBytes: number) {
-    const ghosts = new Set<string>();
+    const ghosts = new Map<string, Fifo<Entry>>();
     this.#freeBytes = capacityBytes;
     this.#lists = {
       small: new Queue(),
@@ -32,10 +32,12 @@ export class SimulatedCache {
       setUses: (entry, uses) => {
         entry.uses = uses;
       },
-      isGhost: ({ key }) => ghosts.delete(key),
-      addGhost: ({ key }) => {
-        ghosts.add(key);
+      sizeOf: ({ bytes }) => bytes,
+      ghostOf: ({ key }) => ghosts.get(key),
+      addGhost: ({ key }, from) => {
+        ghosts.set(key, from);
       },
+      extraSize: 0,
     };
   }
 

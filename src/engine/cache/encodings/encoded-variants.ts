@@ -48,7 +48,7 @@ const CODEC_BYTES: Readonly<Record<VariantCoding, number>> = {
  */
 async function transcode(work: Transcoding): Promise<'stored' | 'skipped' | 'failed'> {
   const { store, source, coding, key, since, describe } = work;
-  const body = store.lease(source);
+  const body = store.hold(source);
   if (!body) return 'skipped';
   const memory = new MemoryLease('compression', source.response.namespace);
   try {

@@ -269,7 +269,7 @@ export class BodyFill implements ProgressHandler {
 
   #bodyOf(stored: StoredObject): StoredBody | undefined {
     const { store } = this.#fetch.request;
-    const bytes = store.lease(stored);
+    const bytes = store.hold(stored);
     const release = (): void => {
       if (bytes) store.release(stored, bytes);
     };

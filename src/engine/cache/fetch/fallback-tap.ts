@@ -64,11 +64,13 @@ export function headTap(
       receivedAtMs: now(),
     };
     const { response, refusal } = renewResponse(request, before, arrival);
-    if (refusal !== undefined && isForOneUser(request, refusal)) return;
     const isCurrent = describes(head, before);
-    if (refusal !== undefined && isAboutRequest(refusal)) {
-      if (!isCurrent && mayRefresh(request, before)) store.remove(stored);
-    } else if (!isCurrent || refusal !== undefined) store.remove(stored);
+    if (refusal !== undefined) {
+      const isOutdated = isAboutRequest(refusal)
+        ? !isCurrent && mayRefresh(request, before)
+        : !isForOneUser(request, refusal);
+      if (isOutdated) store.remove(stored);
+    } else if (!isCurrent) store.remove(stored);
     // Without a validator, nothing has confirmed the stored body.
     else if (!mayValidate(request, before)) return;
     else if (isSliced(stored)) store.replace(stored, slicedDescription(response), since);

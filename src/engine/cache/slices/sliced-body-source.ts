@@ -41,6 +41,8 @@ export class SlicedBodySource implements ResponseSource, SpanReader {
   #unstored: ArrivingSlice | undefined;
   /** The start of the slice that was last looked up in the second tier. */
   #loadedAt = -1;
+  /** The start of the slice that was last read from the store. */
+  #usedAt = -1;
   #awaitsSpan = false;
   #continuation: ResponseSource | undefined;
   #isOver = false;
@@ -113,7 +115,13 @@ export class SlicedBodySource implements ResponseSource, SpanReader {
   #take(offset: number): HeldSlice | undefined {
     if (this.#unstored && contains(this.#unstored, offset)) return this.#unstored;
     this.#retain(undefined);
-    return this.#origins.slices?.lease(offset) ?? this.#spanWith(offset)?.demand(offset);
+    const { slices, span, ownsSpan } = this.#origins;
+    const first = slices?.sliceAt(offset).first ?? 0;
+    // A response uses a slice once, however many chunks it takes, and not at all if it has fetched the slice itself.
+    const isUse = first !== this.#usedAt && !(ownsSpan && span?.includes(offset));
+    const slice = slices?.lease(offset, isUse);
+    if (slice) this.#usedAt = first;
+    return slice ?? this.#spanWith(offset)?.demand(offset);
   }
 
   #spanWith(offset: number): Span | undefined {

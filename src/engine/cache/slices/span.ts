@@ -84,6 +84,11 @@ export class Span implements ResponseTap, ProgressHandler {
     return !this.#isOver && first >= this.position && last <= this.#terms.range.last;
   }
 
+  /** Whether the span has fetched this byte, or will. */
+  includes(offset: number): boolean {
+    return offset >= this.#terms.range.first && offset <= this.#terms.range.last;
+  }
+
   join(reader: SpanReader): void {
     this.#readers.add(reader);
   }

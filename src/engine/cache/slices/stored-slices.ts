@@ -60,10 +60,11 @@ export class StoredSlices {
     return { first, last };
   }
 
-  lease(offset: number): HeldSlice | undefined {
+  /** `isUse`: whether this counts as a use of the slice for eviction. */
+  lease(offset: number, isUse: boolean): HeldSlice | undefined {
     const store = this.#store;
     const object = this.#find(offset);
-    const body = object && store.lease(object);
+    const body = object && (isUse ? store.lease(object) : store.hold(object));
     if (!body) return undefined;
     const release = (): void => {
       store.release(object, body);

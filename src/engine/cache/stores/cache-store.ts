@@ -71,7 +71,9 @@ export interface CacheStore {
    * eviction.
    */
   lease(object: StoredObject): Buffer | undefined;
-  /** Releases a body that `lease` returned. */
+  /** Like `lease`, but no use: for the request that has stored the object, and for the cache's own work. */
+  hold(object: StoredObject): Buffer | undefined;
+  /** Releases a body that `lease` or `hold` returned. */
   release(object: StoredObject, body: Buffer): void;
   readonly statistics: StoreStatistics;
   /** The second tier, which may hold objects that are not in memory. */

@@ -13,38 +13,64 @@ export interface EvictionLists<T> {
   /** The number of uses since the member was added or last skipped by eviction, at most {@link MAX_USES}. */
   usesOf(member: T): number;
   setUses(member: T, uses: number): void;
-  /** Whether the member's key was evicted recently. */
-  isGhost(member: T): boolean;
-  addGhost(member: T): void;
+  sizeOf(member: T): number;
+  /** The queue from which the member's key was evicted, if that was recently. */
+  ghostOf(member: T): Fifo<T> | undefined;
+  addGhost(member: T, from: Fifo<T>): void;
+  /** How much the small queue may hold beyond its least share. */
+  extraSize: number;
 }
 
 export const MAX_USES = 3;
-/** The share of the total size for objects that have not been reused. */
+/** The share of the total size for objects that have not been reused, and how much can be added to it. */
 const SMALL_SHARE = 0.1;
+const MAX_EXTRA_SHARE = 0.3;
 
 /**
  * S3-FIFO (Yang et al., SOSP 2023). New objects enter a small queue and are evicted from it unless they are
  * used meanwhile, so a scan does not evict the working set. A use costs one increment.
+ *
+ * As in ARC, a key that comes back enlarges the queue that evicted it. New content can then replace what was popular before,
+ * whereas a scan changes nothing.
  */
 export function enqueue<T>(lists: EvictionLists<T>, member: T): void {
-  (lists.isGhost(member) ? lists.main : lists.small).push(member);
+  const { small, main } = lists;
+  const ghost = lists.ghostOf(member);
+  (ghost ? main : small).push(member);
+  if (!ghost) return;
+  const extra = lists.extraSize + lists.sizeOf(member) * (ghost === small ? 1 : -1);
+  lists.extraSize = Math.max(0, Math.min(extra, (small.size + main.size) * MAX_EXTRA_SHARE));
 }
 
 /** The next object to evict, already removed from the queues. Undefined if there is none. */
 export function evict<T>(lists: EvictionLists<T>): T | undefined {
   const { small, main } = lists;
   for (;;) {
-    const isSmallFull = small.size > (small.size + main.size) * SMALL_SHARE || main.oldest === undefined;
+    const isSmallFull =
+      small.size > (small.size + main.size) * SMALL_SHARE + lists.extraSize || main.oldest === undefined;
     const queue = isSmallFull && small.oldest !== undefined ? small : main;
     const member = queue.oldest;
-    if (member === undefined) return undefined;
-    queue.remove(member);
-    const uses = lists.usesOf(member);
-    if (uses <= 0) {
-      if (queue === small) lists.addGhost(member);
-      return member;
-    }
-    lists.setUses(member, queue === small ? 0 : uses - 1);
-    main.push(member);
+    if (member === undefined || !isSpared(lists, queue, member)) return member;
   }
+}
+
+/** Like {@link evict}, but only for objects that have not been reused. */
+export function evictUnused<T>(lists: EvictionLists<T>): T | undefined {
+  for (;;) {
+    const member = lists.small.oldest;
+    if (member === undefined || !isSpared(lists, lists.small, member)) return member;
+  }
+}
+
+/** Takes the oldest member from its queue. If it was used, it goes to the end of the main queue. */
+function isSpared<T>(lists: EvictionLists<T>, queue: Fifo<T>, member: T): boolean {
+  queue.remove(member);
+  const uses = lists.usesOf(member);
+  if (uses <= 0) {
+    lists.addGhost(member, queue);
+    return false;
+  }
+  lists.setUses(member, queue === lists.small ? 0 : uses - 1);
+  lists.main.push(member);
+  return true;
 }

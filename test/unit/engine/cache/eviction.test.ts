@@ -1,7 +1,8 @@
 import { expect } from 'chai';
 import type { CacheStore } from '../../../../src/engine/cache/stores/cache-store.js';
 import { cacheKeyOf } from '../../../../src/engine/cache/stores/cache-key.js';
-import { expected, found, store, storedOf } from '../../../support/engine/cache-store-contract.js';
+import { CacheHarness } from '../../../support/engine/cache-harness.js';
+import { bodyOf, expected, found, store, storedOf } from '../../../support/engine/cache-store-contract.js';
 import { privateStore } from '../../../support/engine/private-store.js';
 
 describe('eviction', () => {
@@ -26,6 +27,54 @@ describe('eviction', () => {
     }
     const kept = Array.from({ length: KEPT }, (_, i) => use(target, `hot${i}`)).filter(Boolean);
     expect(kept.length).to.equal(KEPT);
+  });
+
+  for (const isLengthKnown of [true, false])
+    it(`moves popular objects out of the way of large bodies of ${isLengthKnown ? '' : 'un'}known length`, async () => {
+      const target = privateStore({ maxSizeBytes: 4_000_000, maxObjectBytes: 500_000 });
+      const popular = Array.from({ length: 100 }, (_, i) => `hot${i}`);
+      for (const key of popular) {
+        store(target, key, { response: storedOf(key, 10_000, { tags: ['hot'] }), body: key.padEnd(10_000) });
+        store(target, `once-${key}`, { response: storedOf(key, 20_000), body: 'x'.repeat(20_000) });
+        expect(bodyOf(target, target.lookup(cacheKeyOf(key))[0])).to.equal(key.padEnd(10_000));
+      }
+      for (let i = 0; i < 20; i++) {
+        const writer = target.begin(cacheKeyOf(`large${i}`), expected(isLengthKnown ? 400_000 : undefined));
+        for (let part = 0; part < 40; part++) writer?.write(Buffer.alloc(10_000));
+        expect(writer?.commit(storedOf('large', 400_000))?.response.length).to.equal(400_000);
+      }
+      const bodies = popular.map((key) => bodyOf(target, target.lookup(cacheKeyOf(key))[0])?.trimEnd());
+      expect(bodies).to.deep.equal(popular);
+      expect(await target.purge({ by: 'tag', value: 'hot', isSoft: false, atMs: Infinity })).to.equal(100);
+    });
+
+  for (const range of [undefined, 'bytes=0-'])
+    it(`keeps popular pages while files are downloaded once${range ? ', in slices' : ''}`, () => {
+      const cache = privateStore({ maxSizeBytes: 8_000_000, maxObjectBytes: 300_000 });
+      const harness = new CacheHarness({ stores: new Map([['default', cache]]) });
+      const headers = { 'cache-control': 'max-age=60', etag: '"1"' };
+      const pages = Array.from({ length: 20 }, (_, i) => ({ target: `/page${i}` }));
+      for (const page of [...pages, ...pages])
+        harness.sendRequest(page, { headers, body: 'p'.repeat(20_000) });
+      const body = 'x'.repeat(range ? 600_000 : 300_000);
+      const part = { status: 206, headers: { ...headers, 'content-range': 'bytes 0-599999/600000' }, body };
+      for (let i = 0; i < 80; i++) {
+        const request = { target: `/file${i}`, headers: range ? { range } : {} };
+        expect(harness.sendRequest(request, range ? part : { headers, body }).body.length).to.equal(
+          body.length,
+        );
+      }
+      expect(cache.statistics.evictions).to.be.above(40);
+      expect(pages.filter((page) => harness.send(page).ended).length).to.equal(pages.length);
+    });
+
+  it('stores small bodies while stalled large ones have taken their share', () => {
+    const target = privateStore({ maxSizeBytes: 4_000_000, maxObjectBytes: 500_000 });
+    let stalled = 0;
+    while (target.begin(cacheKeyOf(`large${stalled}`), expected(30_000))) stalled++;
+    expect(stalled).to.be.above(50);
+    const pages = Array.from({ length: 10 }, (_, i) => target.begin(cacheKeyOf(`p${i}`), expected(20_000)));
+    expect(pages).not.to.include(undefined);
   });
 
   it('gives a key that comes back a better position', () => {

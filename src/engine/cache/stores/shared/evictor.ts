@@ -1,24 +1,41 @@
-import { evict, type EvictionLists } from '../eviction-order.js';
+/**
+ * Finds room in the slab. The eviction order alone decides which objects leave. Their space is scattered, so the objects
+ * that are in the way of a large body are moved into it. The caller must hold the lock.
+ */
+import { evict, evictUnused, type EvictionLists } from '../eviction-order.js';
+import { LARGE_SHARE } from '../limits.js';
 import type { Region, SlabSpace } from './slab-space.js';
 import type { SlotLeases } from './slot-leases.js';
-import { EVICTIONS, LIVE, STATE_BITS, type StoreMemory } from './store-memory.js';
+import { MAIN_QUEUE } from './slot-queue.js';
+import { EVICTIONS, LIVE, STATE_BITS, type StoreMemory, USED_UNITS } from './store-memory.js';
 
-/** For a growing body above this share of the slab, neighbours are evicted so that it need not be moved. */
-const LARGE_SHARE = 1 / 128;
-/** Evicted objects are scattered. After this many evictions, contiguous room is cleared for a large body. */
-const MAX_EVICTIONS = 64;
+/** Objects are moved only once this share of the slab is free beyond the request, so that they find room elsewhere. */
+const SPARE_SHARE = 1 / 32;
+/** The best place for a body is sought within this many times its size. */
+const SEARCH_FACTOR = 8;
+/** The search for any place ends after this many runs for each unit that is needed. */
 const MAX_LOOKS_BY_UNIT = 4;
+/** How much worse it is to lose an object that was reused than one that was not. */
+const REUSED_WEIGHT = 64;
+/** After this many attempts to move a reused object out of the way, it is evicted. */
+const MAX_ROUNDS = 6;
 /** No room was found. */
 export const NONE = -1;
 
-/** The objects that can be evicted. */
+/** The objects that can be evicted or moved. */
 export interface Removable {
   remove(slot: number): void;
+  /** Copies an object into free space, and returns its former runs, which stay allocated. Empty if it cannot move. */
+  move(slot: number): readonly Region[];
   /** Frees objects that still had readers when they were removed. Returns whether there were any. */
   reap(): boolean;
 }
 
-/** Finds room in the slab, and evicts objects as needed. The caller must hold the lock. */
+/** Consecutive runs of the slab. A free run has the slot 0. */
+type Stretch = readonly Region[];
+
+type Request = Pick<Region, 'units' | 'slot'>;
+
 export class Evictor {
   readonly #memory: StoreMemory;
   readonly #leases: SlotLeases;
@@ -38,81 +55,154 @@ export class Evictor {
     this.#objects = objects;
   }
 
-  /** Allocates a run to the slot and returns its first unit. Evicts objects in eviction order until there is room. */
+  /** Allocates a run to the slot and returns its first unit. */
   take(units: number, slot: number): number {
-    for (let evictions = 0; evictions <= MAX_EVICTIONS; evictions++) {
-      const at = this.#space.take(units, slot);
-      if (at !== NONE) return at;
-      if (!this.#objects.reap() && this.evict() === 0) return NONE;
-    }
-    // The evicted objects were scattered and left no contiguous room.
-    return this.#clear(units) ? this.#space.take(units, slot) : NONE;
+    let at = this.#space.take(units, slot);
+    if (at !== NONE) return at;
+    const fits = (): boolean => (at = this.#space.take(units, slot)) !== NONE;
+    this.#makeRoom({ units, slot }, fits, () => this.#bestStretch(units));
+    return at;
   }
 
-  /**
-   * Extends a run in place. Neighbours are evicted to extend a large run, because moving it would need its size a
-   * second time and evict as much.
-   */
+  /** Extends a run in place. The neighbours of a large one make room, because copying it would need its size a second time. */
   extend(region: Region, more: number): boolean {
-    if (this.#space.extend(region, more)) return true;
-    if (region.units < this.#memory.units * LARGE_SHARE) return false;
-    const end = region.at + region.units;
-    const victims = new Set<number>();
-    for (let at = end; at - end < more;) {
-      if (at >= this.#memory.units) return false;
-      const found = this.#space.lookAt(at);
-      at += 'free' in found ? found.free : this.#sizeAt(at, found.slot);
-      if ('free' in found) continue;
-      if (!this.#isEvictable(found.slot)) return false;
-      victims.add(found.slot);
-    }
-    this.#evictAll(victims);
-    return this.#space.extend(region, more);
+    const fits = (): boolean => this.#space.extend(region, more);
+    if (fits()) return true;
+    const following = (): Stretch | undefined => this.#stretchAt(region.at + region.units, more);
+    if (region.units < this.#memory.units * LARGE_SHARE || !following()) return false;
+    return this.#makeRoom({ units: more, slot: region.slot }, fits, following);
   }
 
   /** Returns the evicted slot, or 0 if none is left. */
   evict(): number {
     const victim = evict(this.#lists) ?? 0;
-    if (victim > 0) {
-      this.#objects.remove(victim);
-      this.#memory.header.add(EVICTIONS, 1);
-    }
+    if (victim > 0) this.#remove(victim);
     return victim;
   }
 
-  /** Evicts the objects that follow the largest free run, until that run has the required size. */
-  #clear(units: number): boolean {
-    let start = this.#space.largest();
-    let at = start;
-    const victims = new Set<number>();
-    for (let looks = 0; at - start < units && looks < MAX_LOOKS_BY_UNIT * units; looks++) {
-      const found = this.#space.lookAt(at);
-      at += 'free' in found ? found.free : this.#sizeAt(at, found.slot);
-      const isBlocked = 'slot' in found && !this.#isEvictable(found.slot);
-      if (isBlocked || (at >= this.#memory.units && at - start < units)) {
-        start = at %= this.#memory.units;
-        victims.clear();
-      } else if ('slot' in found) victims.add(found.slot);
+  /** Evicts until enough is free in total, and then clears a stretch. Returns whether `fits` has succeeded. */
+  #makeRoom(request: Request, fits: () => boolean, choose: () => Stretch | undefined): boolean {
+    const { units: all } = this.#memory;
+    while (this.#objects.reap() || (this.#free < request.units + all * SPARE_SHARE && this.evict() > 0))
+      if (fits()) return true;
+    for (let round = 1; round <= MAX_ROUNDS; round++) {
+      const stretch = choose();
+      if (!stretch) return false;
+      const left = this.#vacate(stretch, request);
+      // The free runs were too small for these. Objects that were not reused go first, wherever they are.
+      const missing = left.reduce((sum, slot) => sum + this.#lists.sizeOf(slot), 0);
+      if (round === MAX_ROUNDS || !this.#evictUnused(round * missing))
+        for (const slot of left) this.#remove(slot);
+      if (fits()) return true;
     }
-    if (at - start < units) return false;
-    this.#evictAll(victims);
-    return true;
+    return false;
   }
 
-  #sizeAt(at: number, slot: number): number {
+  get #free(): number {
+    return this.#memory.units - this.#memory.header.get(USED_UNITS);
+  }
+
+  /** Evicts about this many units from the small queue. Returns whether it has evicted anything. */
+  #evictUnused(units: number): boolean {
+    let evicted = 0;
+    while (evicted < units) {
+      const victim = evictUnused(this.#lists);
+      if (victim === undefined) break;
+      evicted += this.#lists.sizeOf(victim);
+      this.#remove(victim);
+    }
+    return evicted > 0;
+  }
+
+  /** The stretch near the largest free run whose objects are easiest to move. Undefined if all have one that must stay. */
+  #bestStretch(units: number): Stretch | undefined {
+    const runs: Region[] = [];
+    const costs: number[] = [];
+    let best: readonly [cost: number, from: number, to: number] | undefined;
+    let [at, covered, first, size, cost] = [this.#space.largest(), 0, 0, 0, 0];
+    const limit = (): number => (best ? SEARCH_FACTOR * units : Infinity);
+    while (covered < Math.min(limit(), this.#memory.units + units)) {
+      if (runs.length >= MAX_LOOKS_BY_UNIT * units) break;
+      const run = this.#runAt(at);
+      runs.push(run);
+      costs.push(this.#costOf(run));
+      [size, cost, covered] = [size + run.units, cost + (costs.at(-1) ?? 0), covered + run.units];
+      for (; size >= units && cost < Infinity; first++) {
+        if (!best || cost < best[0]) best = [cost, first, runs.length];
+        size -= runs[first]?.units ?? 0;
+        cost -= costs[first] ?? 0;
+      }
+      at = (at + run.units) % this.#memory.units;
+      if (at === 0 || cost === Infinity) [first, size, cost] = [runs.length, 0, 0];
+    }
+    return best && runs.slice(best[1], best[2]);
+  }
+
+  /** Large objects are the ones that find no free run, so the cost grows faster than the size. */
+  #costOf({ slot, units }: Region): number {
+    if (slot === 0) return 0;
+    if (!this.#isMovable(slot)) return Infinity;
+    return units * units * (this.#isReused(slot) ? REUSED_WEIGHT : 1);
+  }
+
+  #stretchAt(start: number, units: number): Stretch | undefined {
+    const runs: Region[] = [];
+    for (let at = start; at < start + units;) {
+      const run = at < this.#memory.units ? this.#runAt(at) : undefined;
+      if (!run || this.#costOf(run) === Infinity) return undefined;
+      runs.push(run);
+      at += run.units;
+    }
+    return runs;
+  }
+
+  /** Frees the first units of a stretch. Returns the reused objects that could not be moved, and are still there. */
+  #vacate(stretch: Stretch, { units, slot: taker }: Request): readonly number[] {
+    const start = stretch[0]?.at ?? 0;
+    // Nothing may move into the stretch, so all of it stays allocated until the end.
+    const held: Region[] = [];
+    for (const { at, slot, units: free } of stretch) {
+      if (slot !== 0) continue;
+      const size = Math.min(free, start + units - at);
+      held.push({ at: this.#space.takeFrom(at, size, taker), units: size, slot: taker });
+    }
+    const rank = ({ slot, units: size }: Region): number =>
+      size + (this.#isReused(slot) ? this.#memory.units : 0);
+    const residents = stretch.filter(({ slot }) => slot !== 0).sort((a, b) => rank(b) - rank(a));
+    const unmoved: number[] = [];
+    for (const slot of new Set(residents.map((run) => run.slot))) {
+      const former = this.#objects.move(slot);
+      if (former.length === 0) unmoved.push(slot);
+      held.push(...former);
+    }
+    for (const { at, units: size } of held) this.#space.give(at, size);
+    const { reused = [], unused = [] } = Object.groupBy(unmoved, (slot) =>
+      this.#isReused(slot) ? 'reused' : 'unused',
+    );
+    for (const slot of unused) this.#remove(slot);
+    return reused;
+  }
+
+  #runAt(at: number): Region {
+    const found = this.#space.lookAt(at);
+    if ('free' in found) return { at, units: found.free, slot: 0 };
     const { bodyAt, bodyUnits, textUnits } = this.#memory;
+    const { slot } = found;
     const isBody = bodyUnits.get(slot) > 0 && bodyAt.get(slot) === at;
-    return isBody ? bodyUnits.get(slot) : textUnits.get(slot);
+    return { at, units: isBody ? bodyUnits.get(slot) : textUnits.get(slot), slot };
   }
 
   /** An object that is being written or read has to stay. */
-  #isEvictable(slot: number): boolean {
+  #isMovable(slot: number): boolean {
     return (this.#memory.stamp.get(slot) & STATE_BITS) === LIVE && !this.#leases.isLeased(slot);
   }
 
-  /** Only after a walk over the slab, because freeing merges runs and rewrites the tags that the walk reads. */
-  #evictAll(slots: ReadonlySet<number>): void {
-    for (const slot of slots) this.#objects.remove(slot);
-    this.#memory.header.add(EVICTIONS, slots.size);
+  #isReused(slot: number): boolean {
+    return this.#memory.queue.get(slot) === MAIN_QUEUE || this.#lists.usesOf(slot) > 0;
+  }
+
+  #remove(slot: number): void {
+    this.#objects.remove(slot);
+    this.#memory.header.add(EVICTIONS, 1);
   }
 }

@@ -125,7 +125,6 @@ export class SharedStore implements CacheStore {
     return this.#bodyOf(object);
   }
 
-  /** Like `lease`, but does not count as a use. */
   hold(object: StoredObject): Buffer | undefined {
     return object instanceof SharedObject && this.#hold(object) ? this.#bodyOf(object) : undefined;
   }

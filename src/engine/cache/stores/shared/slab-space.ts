@@ -27,7 +27,11 @@ export class SlabSpace {
   /** Allocates a run of this size to the slot. Returns its first unit, or -1 if there is no room. */
   take(units: number, slot: number): number {
     const at = this.#find(units);
-    if (at === NONE) return NONE;
+    return at === NONE ? NONE : this.takeFrom(at, units, slot);
+  }
+
+  /** Allocates the beginning of the free run at a unit, and returns that unit. */
+  takeFrom(at: number, units: number, slot: number): number {
     const size = this.#memory.tags.get(at);
     this.#unlist(at, size);
     if (size > units) this.#list(at + units, size - units);

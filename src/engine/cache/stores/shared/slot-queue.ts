@@ -43,7 +43,7 @@ export class SlotQueue implements Fifo<number> {
     if (newest > 0) newer.set(newest, slot);
     else header.set(this.#at + OLDEST, slot);
     header.set(this.#at + NEWEST, slot);
-    header.add(this.#at + SIZE, this.#sizeOf(slot));
+    header.add(this.#at + SIZE, this.sizeOf(slot));
   }
 
   remove(slot: number): void {
@@ -54,7 +54,7 @@ export class SlotQueue implements Fifo<number> {
     if (after > 0) older.set(after, before);
     else header.set(this.#at + NEWEST, before);
     queue.set(slot, 0);
-    header.add(this.#at + SIZE, -this.#sizeOf(slot));
+    header.add(this.#at + SIZE, -this.sizeOf(slot));
   }
 
   after(slot: number): number | undefined {
@@ -66,7 +66,7 @@ export class SlotQueue implements Fifo<number> {
   }
 
   /** The size of a slot does not change while the slot is in a queue. */
-  #sizeOf(slot: number): number {
+  sizeOf(slot: number): number {
     return this.#memory.bodyUnits.get(slot) + this.#memory.textUnits.get(slot);
   }
 }

@@ -1,14 +1,14 @@
-import { enqueue, type EvictionLists } from '../eviction-order.js';
-import { MAX_VARIANTS, PENDING_SHARE } from '../limits.js';
+import { enqueue } from '../eviction-order.js';
+import { LARGE_SHARE, MAX_VARIANTS, PENDING_SHARE, SMALL_PENDING_SHARE } from '../limits.js';
 import type { EncodedDescription } from './description-codec.js';
 import { HashChains } from './hash-chains.js';
 import { NONE, Evictor } from './evictor.js';
-import { SlabSpace } from './slab-space.js';
+import { type Region, SlabSpace } from './slab-space.js';
 import type { SlotLeases } from './slot-leases.js';
+import { SlotLists } from './slot-lists.js';
 import { GONE_QUEUE, MAIN_QUEUE, SlotQueue, SMALL_QUEUE } from './slot-queue.js';
 import { TagChains } from './tag-chains.js';
 import {
-  EVICTIONS,
   FREE,
   FREE_SLOT,
   GONE,
@@ -28,11 +28,6 @@ import { copyBytes } from '../../../transport/copy-bytes.js';
 const MAX_IN_BUCKET = 8 * MAX_VARIANTS;
 /** Allocated with each body, so that its description is stored next to it. */
 const TEXT_UNITS = 8;
-/**
- * An evicted key goes straight to the main queue if it comes back within this many evictions for each stored object. With a
- * longer memory nearly every key of a long tail qualifies, and pushes out more popular ones.
- */
-const GHOST_SHARE = 0.5;
 
 /** The objects of a store in shared memory. The caller must hold the lock. */
 export class StoreIndex {
@@ -40,7 +35,7 @@ export class StoreIndex {
   readonly uris: HashChains;
   readonly tags: TagChains;
   readonly space: SlabSpace;
-  readonly lists: EvictionLists<number> & { readonly small: SlotQueue; readonly main: SlotQueue };
+  readonly lists: SlotLists;
   readonly gone: SlotQueue;
   readonly #memory: StoreMemory;
   readonly #leases: SlotLeases;
@@ -54,25 +49,7 @@ export class StoreIndex {
     this.tags = new TagChains(memory);
     this.space = new SlabSpace(memory);
     this.gone = new SlotQueue(memory, GONE_QUEUE);
-    const { uses, ghosts, ghostTimes, keyHash, header } = memory;
-    const ghostAgeOf = (slot: number): number =>
-      (header.get(EVICTIONS) - ghostTimes.get(ghostOf(slot))) >>> 0;
-    const ghostOf = (slot: number): number => keyHash.get(slot) & (memory.buckets - 1);
-    this.lists = {
-      small: new SlotQueue(memory, SMALL_QUEUE),
-      main: new SlotQueue(memory, MAIN_QUEUE),
-      usesOf: (slot) => uses.get(slot),
-      setUses: (slot, count) => {
-        uses.set(slot, count);
-      },
-      isGhost: (slot) =>
-        ghosts.get(ghostOf(slot)) === keyHash.get(slot) &&
-        ghostAgeOf(slot) <= header.get(OBJECTS) * GHOST_SHARE,
-      addGhost: (slot) => {
-        ghosts.set(ghostOf(slot), keyHash.get(slot));
-        ghostTimes.set(ghostOf(slot), header.get(EVICTIONS));
-      },
-    };
+    this.lists = new SlotLists(memory);
     this.#evictor = new Evictor(memory, leases, { space: this.space, lists: this.lists, objects: this });
   }
 
@@ -80,7 +57,7 @@ export class StoreIndex {
   open(bytes: number, thread: number, textBytes = TEXT_UNITS * UNIT): number {
     const { header, queue } = this.#memory;
     const units = unitsFor(bytes) + unitsFor(textBytes);
-    if (header.get(PENDING_UNITS) + units > this.#memory.units * PENDING_SHARE) return 0;
+    if (!this.#mayBePending(units, 0)) return 0;
     const slot = this.#takeSlot();
     const at = slot > 0 ? this.#evictor.take(units, slot) : NONE;
     if (at === NONE) {
@@ -102,7 +79,7 @@ export class StoreIndex {
   enlarge(slot: number, bytes: number): boolean {
     const { header, bodyAt, bodyUnits, slab } = this.#memory;
     const [before, had, units] = [bodyAt.get(slot), bodyUnits.get(slot), unitsFor(bytes) + TEXT_UNITS];
-    if (header.get(PENDING_UNITS) + units - had > this.#memory.units * PENDING_SHARE) return false;
+    if (!this.#mayBePending(units, had)) return false;
     if (this.#evictor.extend({ at: before, units: had, slot }, units - had)) {
       bodyUnits.set(slot, units);
       header.add(PENDING_UNITS, units - had);
@@ -227,6 +204,32 @@ export class StoreIndex {
     stamp.store(slot, liveStamp);
   }
 
+  /** Copies a live object into free space, unless a thread reads it. Threads that cached it must read it again. */
+  move(slot: number): readonly Region[] {
+    const { stamp, bodyAt, bodyUnits, textAt, textUnits, slab } = this.#memory;
+    const body = { slot, at: bodyAt.get(slot), units: bodyUnits.get(slot) };
+    const text = { slot, at: textAt.get(slot), units: textUnits.get(slot) };
+    const [liveStamp, units] = [stamp.get(slot), body.units + text.units];
+    const at = this.space.take(units, slot);
+    if (at === NONE) return [];
+    this.setState(slot, GONE);
+    if (this.#leases.isLeased(slot)) {
+      stamp.store(slot, liveStamp);
+      this.space.give(at, units);
+      return [];
+    }
+    this.space.cut({ at, units, slot }, body.units, text.units);
+    this.tags.remove(slot);
+    bodyAt.set(slot, at);
+    textAt.set(slot, at + body.units);
+    copyBytes(slab, slab, at * UNIT, body.at * UNIT, (body.at + body.units) * UNIT);
+    copyBytes(slab, slab, (at + body.units) * UNIT, text.at * UNIT, (text.at + text.units) * UNIT);
+    this.tags.add(slot);
+    this.setState(slot, LIVE);
+    this.#recordChange(slot);
+    return [body, text];
+  }
+
   /** Frees objects that still had readers when they were removed. Returns whether there were any. */
   reap(): boolean {
     let isAny = false;
@@ -250,6 +253,13 @@ export class StoreIndex {
 
   stateOf(slot: number): number {
     return this.#memory.stamp.get(slot) & STATE_BITS;
+  }
+
+  /** Whether a body that is being written may grow from `had` to `units`. */
+  #mayBePending(units: number, had: number): boolean {
+    const { header, units: all } = this.#memory;
+    const share = units < all * LARGE_SHARE ? PENDING_SHARE + SMALL_PENDING_SHARE : PENDING_SHARE;
+    return header.get(PENDING_UNITS) + units - had <= all * share;
   }
 
   #recordChange(slot: number): void {

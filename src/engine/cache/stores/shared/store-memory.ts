@@ -41,6 +41,8 @@ export const UNUSED_SLOT = 7;
 export const QUEUES = 8;
 /** The header cell that stores how many cells the leases of a slot occupy, with one bit for each thread. */
 export const LEASE_CELLS = 20;
+/** See `EvictionLists.extraSize`. */
+export const EXTRA_UNITS = 21;
 
 /**
  * A store in one block of shared memory, as large as its budget: first the tables, then the slab that holds
@@ -92,7 +94,7 @@ export class StoreMemory {
   readonly versions: Cells;
   /** The hashes of evicted keys. */
   readonly ghosts: Cells;
-  /** The count of evictions at which each of them was evicted. */
+  /** The count of evictions at which each of them was evicted, and in the lowest bit whether it left the main queue. */
   readonly ghostTimes: Cells;
 
   readonly purges: Cells;
