@@ -13,6 +13,8 @@ import type { CacheStore } from './stores/cache-store.js';
 import type { StoringRules } from './sharing/gate.js';
 import { type StoringUpdate, StoringRecord } from './admin/storing-record.js';
 import { RequesterRules } from './sharing/requester-rules.js';
+import { StoringScope } from './sharing/storing-scope.js';
+import type { FormerKey } from './tiers/lower-tier.js';
 import type { CacheOwner } from '../pipeline/exchange/contracts/cache-directives.js';
 
 /** The caches of the configuration file by name, and the settings that apply to all of them. */
@@ -33,10 +35,11 @@ export interface CacheStores {
 export interface CachePlan {
   /** See `cacheOwnerOf`. */
   readonly owner: string;
-  /** For the records of earlier releases in the second tier. */
-  readonly former:
-    | { readonly owner: string; readonly sharesUrls: boolean | undefined; readonly keys: CacheKeys }
-    | undefined;
+  readonly scope: StoringScope;
+  /** For the records of 0.7.0 in the second tier, if their keys differ. */
+  readonly previousKeys: CacheKeys | undefined;
+  /** For those of earlier releases. */
+  readonly former: (Omit<FormerKey, 'key'> & { readonly keys: CacheKeys }) | undefined;
   readonly policy: CachePolicy;
   readonly requesterRules: RequesterRules;
   readonly upstream: BackendEntry['upstream'];
@@ -90,15 +93,22 @@ export class CachePlans {
     rule: RuleEntry,
     backend: BackendEntry,
     policy: CachePolicy,
-    { current: owner, former, sharesUrls }: CacheOwner,
+    { current: owner, previous, former, sharesUrls }: CacheOwner,
   ): CachePlan {
     const { stores, negativeCaches, tagFields = DEFAULT_TAG_FIELDS } = this.#settings;
     const { onStoring = ignore, entryPointOf = socketOf } = this.#settings;
     const negativeTtls = negativeTtlsOf(negativeCaches, policy);
     return {
       owner,
+      scope: new StoringScope(policy),
+      previousKeys: previous ? new CacheKeys(previous, policy, entryPointOf) : undefined,
       former: former
-        ? { owner: former, sharesUrls, keys: new CacheKeys(former, policy, entryPointOf) }
+        ? {
+            owner: former,
+            successor: previous ?? owner,
+            sharesUrls,
+            keys: new CacheKeys(former, policy, entryPointOf),
+          }
         : undefined,
       policy,
       requesterRules: new RequesterRules(policy, backend.constantHeaders),

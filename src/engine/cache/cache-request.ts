@@ -51,20 +51,20 @@ export function tierAddressOf(
   { exchange, plan, store, uriKey }: CacheRequest,
   { text }: CacheKey,
 ): TierAddress {
-  const address = { key: text, uri: plan.keys.uriOf(exchange) };
+  let rest = text.slice(uriKey.text.length);
+  const previousKey =
+    plan.previousKeys && privateKeyOf(exchange, plan.previousKeys.of(exchange), plan.policy).text + rest;
+  const address = { key: text, uri: plan.keys.uriOf(exchange), previousKey, scope: plan.scope.text };
   if (!plan.former) return address;
   // Earlier releases had the values of headers in their keys, and not digests.
   const inClear = <T>(part: T): T => part;
-  let rest = text.slice(uriKey.text.length);
   const index = rest === '' ? undefined : store.lookup(uriKey)[0]?.response;
   if (index?.status === VARIANT_INDEX_STATUS)
     for (const one of selectorsOf(namesOn(index), exchange.request.fields, inClear))
       rest = rest.replace(keyPart(concealed(one).value ?? ''), () => keyPart(one.value ?? ''));
   const key = privateKeyOf(exchange, plan.former.keys.of(exchange, inClear), plan.policy).text + rest;
-  return {
-    ...address,
-    former: { key, owner: plan.former.owner, successor: plan.owner, sharesUrls: plan.former.sharesUrls },
-  };
+  const { owner, successor, sharesUrls } = plan.former;
+  return { ...address, former: { key, owner, successor, sharesUrls } };
 }
 
 /** A GET without any of these headers can be served by any fresh response. */

@@ -10,7 +10,7 @@ import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../shared/t
 import { SeriesFindings } from '../cache/admin/series-findings.js';
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
 import { type FlightTable, OWN_TABLE } from '../cache/flights/flight-table.js';
-import { permitQuery } from '../cache/sharing/gate.js';
+import { permitQuery } from '../cache/sharing/query-gate.js';
 import type { Exchange } from '../pipeline/exchange/exchange.js';
 import { FieldList } from '../pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../pipeline/exchange/message/heads.js';

@@ -1,13 +1,14 @@
 /**
  * The part of the configuration that is in every cache key: whatever can change the backend's response, or decides whose
- * responses are stored. An entry is therefore found only under a configuration that would have stored it. Lifetimes are
- * left out, because the cache checks them again when it serves an entry. The text is a stored format.
+ * responses are stored. An entry is therefore found only under a configuration that would have stored it. Lifetimes and
+ * the storing scope are left out, because the cache checks them when it serves an entry. The text is a stored format.
  */
 import { digestOf } from '../util/digest.js';
 import type { CachePolicy } from './cache-policy.js';
 import type { HttpMatch, HttpRoute, HttpRule, WeightedBackend } from './http.js';
 import { mayTakeRequests } from './match-precedence.js';
 import type { SnippetProgram } from './snippet.js';
+import { scopeOf } from './storing-scope.js';
 import { backendNameOf } from './upstream.js';
 
 interface Control {
@@ -41,31 +42,55 @@ const COUNTED_FIELDS: Readonly<Record<string, string[]>> = {
 };
 
 export function cacheOwnerOf(cached: CachedBackend, controlOf: ControlOf): string {
+  return ownerOf(cached, controlOf, cached.policy.provider === undefined);
+}
+
+/** The owner in the keys of 0.7.0, which also held the storing scope and the path of every match. */
+export function previousOwnerOf(cached: CachedBackend, controlOf: ControlOf): string {
+  return ownerOf(cached, controlOf, false);
+}
+
+function ownerOf(cached: CachedBackend, controlOf: ControlOf, isReduced: boolean): string {
   const { route, rule, backend, policy, bypassMatches } = cached;
   const controls = (rule.accessControls ?? []).flatMap((key) => digestsOf(controlOf(key), controlOf));
   // The URL in the key implies a match of the path. A control can choose another URL, and series use the rewritten one.
-  const isImplied = controls.length === 0 && !policy.provider && rule.matches.every(isOfPath);
+  const isImplied = controls.length === 0 && !policy.provider && (isReduced || rule.matches.every(isOfPath));
   return digestOf([
     // The routes of an Ingress are numbered by the position of their host, which the key has anyway.
     route.replace(/(:[^:@]+):\d+@/, '$1@'),
-    isImplied ? [] : rule.matches.map(digestOf).sort(),
+    (isImplied ? commonConditionsOf(rule) : undefined) ?? rule.matches.map(digestOf).sort(),
     [...rule.filters, ...backend.filters].filter(({ type }) => !WITHOUT_EFFECT.has(type)),
     controls,
     backendNameOf(backend.upstream ?? ''),
-    ...sharingSettingsOf(policy),
+    ...sharingSettingsOf(policy, scopeOf(isReduced ? {} : policy)),
     ...bypassMatches.map(digestOf).sort(),
   ]);
 }
 
-function sharingSettingsOf(policy: CachePolicy): readonly unknown[] {
+/** What a GET or HEAD must match besides a path. Undefined if that depends on the path. */
+function commonConditionsOf({ matches }: HttpRule): readonly string[] | undefined {
+  const reads = matches.filter(({ method = 'GET' }) => method === 'GET' || method === 'HEAD');
+  if (reads.every(({ headers, queryParams }) => headers.length + queryParams.length === 0)) return [];
+  const conditions = new Set(reads.map(({ headers, queryParams }) => digestOf([headers, queryParams])));
+  return conditions.size === 1 ? [...conditions] : undefined;
+}
+
+function sharingSettingsOf(policy: CachePolicy, scope = scopeOf(policy)): readonly unknown[] {
   return [
     keySettingsOf(policy),
-    [policy.bypassCookies, policy.bypassExceptCookies, policy.bypassHeaders, policy.keyIgnoredHeaders].map(
-      (names) => names ?? [],
-    ),
+    scope.slice(0, 4),
     policy.provider && policy.seriesIgnoredHeaders,
-    [policy.cookiesRequirePublic, policy.storesWithoutCookies].map(Boolean),
+    scope.slice(4),
   ];
+}
+
+/** Whether the other policy shares the responses of the same requests. */
+export function sharesAlike(policy: CachePolicy, other: CachePolicy | undefined): boolean {
+  return (
+    other?.handler === 'proxycache' &&
+    other.maxTtlMs !== 0 &&
+    digestOf(sharingSettingsOf(other)) === digestOf(sharingSettingsOf(policy))
+  );
 }
 
 /**
@@ -77,14 +102,11 @@ export function bypassMatchesOf(
   { rule, backend, policy }: Pick<CachedBackend, 'rule' | 'backend' | 'policy'>,
   policyOf: (key: string) => CachePolicy | undefined,
 ): readonly HttpMatch[] {
-  const sharesAlike = (other: CachePolicy | undefined): boolean =>
-    other?.handler === 'proxycache' &&
-    other.maxTtlMs !== 0 &&
-    digestOf(sharingSettingsOf(other)) === digestOf(sharingSettingsOf(policy));
   const isBypass = (other: HttpRule): boolean =>
     other.backends.some(
       ({ upstream = '', policy: key = other.policy ?? '' }) =>
-        backendNameOf(upstream) === backendNameOf(backend.upstream ?? '') && !sharesAlike(policyOf(key)),
+        backendNameOf(upstream) === backendNameOf(backend.upstream ?? '') &&
+        !sharesAlike(policy, policyOf(key)),
     );
   // Only time series are cached for other methods.
   const selectsClients = ({ headers, method = 'GET' }: HttpMatch): boolean =>

@@ -4,6 +4,7 @@ import type { Change, Comparison, FindingKind } from './finding.js';
 import { changedValues, type Settings } from './settings.js';
 import { compareOrders } from './compare-order.js';
 import { compareSharing } from './compare-sharing.js';
+import { keepsEntries } from './remaining-entries.js';
 
 const NOT_FOUND = 'no route';
 
@@ -134,8 +135,8 @@ function compareCaching(before: Behavior, after: Behavior): readonly Change[] {
   if (wasCached !== isCached)
     return [{ kind: 'caching', message: isCached ? 'is now cached' : 'is no longer cached' }];
   const changes = changeOf('caching', 'changes its cache policy', before.caching, after.caching);
-  const kept = [...after.cacheOwners].filter(([name]) => before.cacheOwners.has(name));
+  const kept = [...after.cached.keys()].filter((name) => before.cached.has(name));
   const isEmptied =
-    isCached && (kept.length === 0 || kept.some(([name, owner]) => before.cacheOwners.get(name) !== owner));
+    isCached && (kept.length === 0 || !kept.every((name) => keepsEntries(before, after, name)));
   return isEmptied ? [...changes, { kind: 'caching', message: 'starts with an empty cache' }] : changes;
 }

@@ -16,7 +16,7 @@ import {
 } from './behavior.js';
 import { changeOf, compareBehavior } from './compare-behavior.js';
 import type { FindingSet } from './finding-set.js';
-import { FINDING_KINDS, type FindingKind } from './finding.js';
+import { type Change, FINDING_KINDS, type FindingKind } from './finding.js';
 import {
   conditionalMatches,
   conditionProbes,
@@ -26,6 +26,7 @@ import {
   type PathProbe,
   pathProbes,
 } from './probes.js';
+import { remainingEntries } from './remaining-entries.js';
 import { digestOf, memoized, type Settings, settingsOf } from './settings.js';
 import type { Side } from './side.js';
 
@@ -218,8 +219,12 @@ function compareRequest(request: Request, pair: readonly [Routing, Routing], fin
     conditions: { method, headers },
   } = request;
   const [before, after] = pair.map(({ server }) => server?.hosts.match(head));
+  const { changes, doubts } = compareBehavior(
+    before && effectOf(pair[0], before, head),
+    after && effectOf(pair[1], after, head),
+  );
   findings.addComparison(
-    compareBehavior(before && effectOf(pair[0], before, head), after && effectOf(pair[1], after, head)),
+    { changes: [...changes, ...(before ? compareEntries(request, pair, [before, after]) : [])], doubts },
     {
       subject,
       paths: [probe.label],
@@ -229,6 +234,28 @@ function compareRequest(request: Request, pair: readonly [Routing, Routing], fin
     },
   );
   return !probe.isOpenEnded || ![before, after].some((found) => found?.pattern);
+}
+
+/** A rule that takes some clients from a cached rule by a header does not remove what they have stored. */
+function compareEntries(
+  request: Request,
+  [former, { server, behaviorOf }]: readonly [Routing, Routing],
+  [before, after]: readonly [Candidate<HttpRule>, Candidate<HttpRule> | undefined],
+): readonly Change[] {
+  const { host, conditions } = request;
+  const behavior = former.behaviorOf(before.rule);
+  if (conditions.method !== 'GET' || behavior.cached.size === 0) return [];
+  const isAsked = (header: string): boolean =>
+    before.source.match.headers.some(({ name }) => name === header);
+  const headers = Object.fromEntries(Object.entries(conditions.headers).filter(([name]) => isAsked(name)));
+  const head = headOf({ ...request, conditions: { ...conditions, headers } });
+  const others = head && server?.hosts.match(head);
+  return remainingEntries({
+    before: behavior,
+    after: after && behaviorOf(after.rule),
+    others: others && behaviorOf(others.rule),
+    hostname: host.subject.includes('*') ? undefined : host.hostname,
+  });
 }
 
 /** Undefined for a path that the gateway refuses before routing. */

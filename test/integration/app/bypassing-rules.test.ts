@@ -112,10 +112,28 @@ describe('a rule is inserted beside a cached rule', () => {
     backend.close();
   });
 
+  it('in another route keeps the cache, and diff prints the purge', () => {
+    const site = siteOf({ name: 'site', isEmptied: false }, false);
+    const members = shopObject('gateway.networking.k8s.io/v1', 'HTTPRoute', 'members', {
+      spec: {
+        parentRefs: [{ name: 'gw' }],
+        hostnames: ['site.test'],
+        rules: [{ matches: [{ path: PATH, headers: SESSION }], backendRefs: [{ name: 'site', port: 80 }] }],
+      },
+    });
+    const purgesOf = (...added: readonly object[]) =>
+      runDiff(manifests(site), manifests([...site, members, ...added])).text.match(
+        /stored responses remain.*/g,
+      );
+    expect(purgesOf()?.join()).to.match(/: trickster-gateway purge --host site\.test$/);
+    expect(purgesOf(policyOf('HTTPRoute', 'members', { handler: 'proxycache' }, 'Cache'))).to.equal(null);
+  });
+
   for (const one of CASES) {
     it(`${one.name}: ${one.isEmptied ? 'empties' : 'keeps'} the cache, as diff predicts`, async () => {
       expect(await pageOf(one.name)).to.equal(one.isEmptied ? 'guest' : 'member');
       const { text } = runDiff(manifests(siteOf(one, false)), manifests(siteOf(one, true)));
+      if (one.isEmptied) expect(text).not.to.contain('responses remain');
       // A new cached rule has an empty cache of its own.
       if (!one.policy) expect(text.includes('starts with an empty cache'), text).to.equal(one.isEmptied);
     });

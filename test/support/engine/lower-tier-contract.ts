@@ -126,6 +126,20 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       expect(await host.backing.read({ key: 'old', uri: uriOf('old') })).to.equal(undefined);
     });
 
+    it('finds a record under the key of 0.7.0, even beside an older one under the current key, until it is removed', async () => {
+      const address = { key: 'new', uri: uriOf('old'), previousKey: 'old', scope: 'settings' };
+      const first = await start();
+      await first.store('new', 'before', { uri: address.uri, arrivedAtMs: Date.now() - 1000 });
+      await first.store('old', 'body');
+      const { host, memory } = await another(first);
+      expect(await host.loadFromTier(address)).to.equal(true);
+      expect(found(memory, 'new').map(({ length, terms }) => [length, terms.scope])).to.deep.equal([
+        [4, 'settings'],
+      ]);
+      await host.remove(address);
+      expect(await host.backing.read({ key: 'old', uri: address.uri })).to.equal(undefined);
+    });
+
     it('gives another process what one has stored, byte by byte', async () => {
       const first = await start();
       const bodies = { empty: '', small: 'x', large: 'y'.repeat(700_000) };

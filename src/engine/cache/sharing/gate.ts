@@ -5,13 +5,11 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
-import { hasConnectionLogin } from '../../pipeline/exchange/client/connection-logins.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
-import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import type { CacheKeys } from '../keys/cache-keys.js';
 import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
-import { isSelected, varyNamesOf } from '../keys/vary.js';
+import { isSelected } from '../keys/vary.js';
 import { type CacheControl, cacheControlOf } from '../semantics/cache-control.js';
 import type { Directives } from '../semantics/directives.js';
 import {
@@ -20,27 +18,25 @@ import {
   priorAge,
   takesDefaultLifetime,
 } from '../semantics/lifetime.js';
-import type { Bypass, ReloadRules, RequestStripper } from '../semantics/request-rules.js';
-import { NO_TERMS, type RequestTerms, requestTermsOf } from '../semantics/request-terms.js';
+import type { Bypass } from '../semantics/request-rules.js';
+import { NO_TERMS, type RequestTerms } from '../semantics/request-terms.js';
 import { type Description, fieldOf } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import type { Consent, Requester } from './requester.js';
 import {
   assess,
-  assessResult,
   consentRefusal,
   isPreconditionError,
   isShared,
   lifetimeUnder,
-  type SentResponse,
   statusTtlOf,
   type StoringRules,
 } from './storability.js';
+import type { StoringScope } from './storing-scope.js';
 import { isOfSibling } from './response-versions.js';
-import { tenantOf } from './tenants.js';
 import { graceMs, isNeverFresh, type StalePolicy, standsInForError, usabilityOf } from './usability.js';
-import type { Grounds, Permit, QueryPermit, ResponseTerms, SharedResult, StoringTerms } from './verdicts.js';
+import type { Grounds, Permit, ResponseTerms, StoringTerms } from './verdicts.js';
 
 export { isShared, type StoringRules };
 
@@ -117,6 +113,7 @@ export function permitStoring(
     isAnonymous: false,
     isCookieless: requester.credential !== 'cookie',
     ...(version && { version }),
+    ...(plan.scope.text && { scope: plan.scope.text }),
   };
   // A response may have expired in a cache behind the gateway.
   const hasLifetime =
@@ -222,6 +219,7 @@ export interface ServingRequest {
   readonly plan: {
     readonly policy: CachePolicy;
     readonly rules: StoringRules;
+    readonly scope: StoringScope;
     readonly upstream?: Pick<UpstreamTarget, 'versions'> | undefined;
     readonly siblings?: readonly Pick<UpstreamTarget, 'key' | 'versions'>[];
   };
@@ -393,7 +391,8 @@ function admissionOf(
   isForError = false,
 ): StalePolicy | undefined {
   const [{ requester, plan }, { terms }] = [request, response];
-  // An earlier release may have stored it before the policy was tightened.
+  if (!plan.scope.includes(terms)) return undefined;
+  // A release before 0.7.0 may have stored it before the policy was tightened.
   if (!terms.isCookieless && excludesCookies(plan.policy) && !parsed(response).directives.has('public'))
     return undefined;
   // A page that was stored for anonymous clients is not what the backend sends to a user, unless it is marked as shared.
@@ -470,85 +469,4 @@ function parsed(response: Description): ArrivedResponse & CacheControl {
 
 function permit(stored: StoredObject, grounds: Grounds): ServePermit {
   return { stored, grounds } as ServePermit;
-}
-
-// — time series —
-
-interface QueryPlan {
-  readonly policy: CachePolicy;
-  readonly bypass: Bypass | undefined;
-  readonly stripper: RequestStripper | undefined;
-  readonly reloads: ReloadRules | undefined;
-  readonly keys: Pick<CacheKeys, 'hiddenPart'>;
-  readonly responseOperations: { apply(fields: Fields): void } | undefined;
-}
-
-/**
- * Permits a database query to share data, or returns why it bypasses the cache. The key holds everything that may
- * identify the client, so credentials need no `public`. It also removes what the policy strips.
- */
-export function permitQuery(exchange: Exchange, plan: QueryPlan): QueryPermit | CacheReason {
-  const { request } = exchange;
-  const bypass = queryBypassOf(exchange, plan.bypass);
-  if (bypass !== undefined) return bypass;
-  // Fetching only the missing points changes the query, which a signature covers.
-  if (signedHeadersOf(request) || plan.stripper?.apply(request) === false) return 'signed';
-  const terms = plan.reloads?.ignores(exchange) === true ? NO_TERMS : requestTermsOf(request.fields);
-  if (terms.noStore) return 'no-store';
-  if (hasConnectionLogin(request.fields)) return 'authorization';
-  const tenant = tenantOf(exchange, plan.policy, plan.keys.hiddenPart(request.fields));
-  return tenant
-    ? ({ tenant, isReload: terms.noCache || terms.maxAgeMs === 0 } as QueryPermit)
-    : 'authorization';
-}
-
-function queryBypassOf(exchange: Exchange, rules: Bypass | undefined): CacheReason | undefined {
-  const bypass = bypassOf(exchange, rules);
-  if (bypass !== undefined) return bypass === 'policy' || bypass === 'filter' ? bypass : 'snippet';
-  // Series are assembled from several responses, so only the plain policy can apply to them.
-  const { isRefresh = false, snippetKey = '', snippet } = exchange.cacheDirectives ?? {};
-  return isRefresh || snippetKey !== '' || snippet?.hasConditions === true ? 'snippet' : undefined;
-}
-
-/** Permits sharing the backend's response to a query, or returns why it is only for its own client. */
-export function permitResult(
-  query: { readonly permit: QueryPermit; readonly plan: QueryPlan },
-  fetch: Exchange,
-  { status, fields }: SentResponse,
-): SharedResult | CacheReason {
-  const {
-    permit: { tenant },
-    plan,
-  } = query;
-  // A background fetch shares the filters of the request that it is made for.
-  const refusal = (fetch.cacheDirectives ?? fetch.filterEffects?.cache)?.refusal;
-  if (refusal !== undefined) return refusal;
-  const changed = fields.toList();
-  plan.responseOperations?.apply(changed);
-  const withheld = assessResult({ status, fields: changed });
-  if (typeof withheld === 'string') return withheld;
-  // Series have no variants, so the key must already hold each selecting header. The cache handles codings itself.
-  const isKeyed = (name: string): boolean => name === 'accept-encoding' || tenant.covers(name);
-  if (plan.policy.vary !== 'ignore' && !varyNamesOf(changed.getAll('vary')).every(isKeyed))
-    return 'series-vary';
-  const shared = fields.toList();
-  for (const name of withheld) shared.remove(name);
-  return { fields: shared } as SharedResult;
-}
-
-/** The terms for storing a result, or a part of it. It is never fresh by the rules of HTTP: the time series cache decides. */
-export function resultTerms(_result: SharedResult, keepMs: number): StoringTerms {
-  const terms: ResponseTerms = {
-    lifetimeMs: 0,
-    alwaysValidate: false,
-    mustRevalidate: false,
-    // The second tier keeps the record for this long.
-    staleWhileRevalidateMs: keepMs,
-    staleIfErrorMs: 0,
-    negative: false,
-    withheld: [],
-    isAnonymous: false,
-    isCookieless: false,
-  };
-  return terms as StoringTerms;
 }

@@ -10,8 +10,6 @@ import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import { roleOf, selectsPart } from './known-headers.js';
 import { hasOwnKey, sharesKey, type RequesterRules } from './requester-rules.js';
 
-export { hasOwnKey };
-
 /** The key for this caller, given the key for anonymous clients. */
 export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, policy: CachePolicy): CacheKey {
   if (!caller || !hasOwnKey(caller, policy)) return key;

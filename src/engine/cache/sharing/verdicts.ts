@@ -34,6 +34,8 @@ export interface ResponseTerms {
   readonly isDeclared?: true;
   /** The response is known to have been fetched without cookies that make a request personal. */
   readonly isCookieless: boolean;
+  /** The settings that decided whose responses were stored: see `storingScopeOf`. */
+  readonly scope?: string;
   /** The version of the application that sent the body, if the policy follows rollouts and the version is known. */
   readonly version?: string;
   /** A soft purge has ended the lifetime, so the response is stale even if the clock is set back. */

@@ -31,7 +31,7 @@ export class StoredSlices {
 
   /** Equal for responses whose slices are interchangeable. */
   get name(): string {
-    return `${this.#key.text}/${versionOf(this.whole)}`;
+    return `${this.#key.text}/${versionOf(this.whole)}${this.#request.plan.scope.text ?? ''}`;
   }
 
   /** Such a response is stored like any other. */
@@ -123,9 +123,10 @@ export class StoredSlices {
     return this.#find(offset) !== undefined;
   }
 
-  /** A user's file may have the same length and validator, and may have been stored while the policy gave it a lifetime. */
+  /** A user's file may have the same length and validator, and may have been stored under another policy. */
   #find(offset: number): StoredObject | undefined {
     const [slice] = this.#store.lookup(this.keyAt(offset));
-    return this.whole.terms.isAnonymous && !slice?.response.terms.isAnonymous ? undefined : slice;
+    if (!slice || !this.#request.plan.scope.includes(slice.response.terms)) return undefined;
+    return this.whole.terms.isAnonymous && !slice.response.terms.isAnonymous ? undefined : slice;
   }
 }

@@ -46,3 +46,7 @@ export class FormerRecords {
 export function inCurrentForm(response: StoredResponse): StoredResponse {
   return { ...response, selectors: response.selectors.map(concealed) };
 }
+
+export function withScope(response: StoredResponse, scope: string | undefined): StoredResponse {
+  return scope === undefined ? response : { ...response, terms: { ...response.terms, scope } };
+}

@@ -8,11 +8,14 @@ export interface TierAddress {
   readonly key: string;
   /** As in `StoredResponse.uri`. */
   readonly uri: string;
-  /** Where a lookup continues if `key` has no record. */
+  /** Where a lookup continues if `key` has no record: under the key of 0.7.0, and then under that of earlier releases. */
+  readonly previousKey?: string | undefined;
   readonly former?: FormerKey | undefined;
+  /** The `ResponseTerms.scope` that those keys imply. */
+  readonly scope?: string | undefined;
 }
 
-/** The key of an object in releases before 0.7.0, with the owner in that key and the current one. */
+/** The key of an object in releases before 0.7.0, with the owner in that key and that of 0.7.0. */
 export interface FormerKey {
   readonly key: string;
   readonly owner: string;

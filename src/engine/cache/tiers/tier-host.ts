@@ -35,7 +35,7 @@ import {
 } from './tier-protocol.js';
 import { PurgeArrivals } from './purge-arrivals.js';
 import { OperationCounts } from './tier-state.js';
-import { FormerRecords, inCurrentForm } from './former-records.js';
+import { FormerRecords, inCurrentForm, withScope } from './former-records.js';
 
 /** A successor may be waiting for the files. */
 const MAX_CLOSING_MS = 5_000;
@@ -68,7 +68,7 @@ export class TierHost {
   readonly #recentKeys = new BoundedMap<readonly string[]>(RECENT_URLS);
   readonly #former: FormerRecords;
   /** The former keys of loaded objects. Their records must not return once the object is removed. */
-  readonly #formerKeys = new BoundedMap<string>(MAX_FORMER_KEYS);
+  readonly #formerKeys = new BoundedMap<readonly string[]>(MAX_FORMER_KEYS);
   readonly #arrivals = new PurgeArrivals();
   readonly #running = new Set<Promise<void>>();
   readonly #queue: WriteQueue;
@@ -153,7 +153,8 @@ export class TierHost {
     if (!found || !response) return false;
     const [known] = this.#memory.peek(cacheKeyOf(address.key));
     if (known && !replaces(address, response, known.response)) return false;
-    if (address.former) this.#formerKeys.set(address.key, address.former.key);
+    const earlierKeys = [address.previousKey, address.former?.key].filter((key) => key !== undefined);
+    if (earlierKeys.length > 0) this.#formerKeys.set(address.key, earlierKeys);
     return this.#load(address, { ...found, response }, since);
   }
 
@@ -186,8 +187,8 @@ export class TierHost {
 
   async remove(address: TierAddress): Promise<void> {
     this.#queue.delete(address);
-    const key = this.#formerKeys.get(address.key);
-    await Promise.all([this.#drop(address), key && this.#drop({ key, uri: address.uri })]);
+    const earlier = (this.#formerKeys.get(address.key) ?? []).map((key) => ({ key, uri: address.uri }));
+    await Promise.all([address, ...earlier].map((one) => this.#drop(one)));
   }
 
   async purge(purge: Purge): Promise<void> {
@@ -241,27 +242,42 @@ export class TierHost {
     if (!keys.includes(key)) this.#recentKeys.set(uri, [key, ...keys].slice(0, RECENT_KEYS));
   }
 
-  async #read({ key, uri, former }: TierAddress): Promise<Found | undefined> {
-    const findFormer = async (): Promise<Found | undefined> => {
-      if (!former) return undefined;
-      const found = await this.#find({ key: former.key, uri });
-      // A claim takes a record, so without a find it is made only if a moved rule could get another's response.
-      if ((found ?? former.sharesUrls) && !(await this.#former.claim(former))) return undefined;
-      return found && { ...found, response: inCurrentForm(found.response), isFormer: true };
-    };
+  async #read(address: TierAddress): Promise<Found | undefined> {
     try {
-      // Redis looks up both keys in one round trip.
-      const [current, other] = await Promise.all([
-        this.#find({ key, uri }),
-        this.#files ? undefined : findFormer(),
+      // Redis looks up all keys in one round trip.
+      const [current, prefetched] = await Promise.all([
+        this.#find({ key: address.key, uri: address.uri }),
+        this.#files ? undefined : this.#findEarlier(address),
       ]);
-      const found = current ?? (this.#files ? await findFormer() : other);
+      // In 0.7.0, the current key belonged to the policy's defaults, so its record may be older than that of this policy.
+      const isCertain = current !== undefined && current.response.terms.scope === address.scope;
+      const earlier = isCertain || !this.#files ? prefetched : await this.#findEarlier(address);
+      const isNewer =
+        earlier && !isCertain && earlier.response.arrivedAtMs > (current?.response.arrivedAtMs ?? -Infinity);
+      const found = isNewer ? earlier : current;
       this.operations.count('get', found ? 'hit' : 'miss', found?.bytes);
       return found;
     } catch {
       this.operations.count('get', 'error');
       return undefined;
     }
+  }
+
+  /** Looks under the keys of earlier releases. */
+  async #findEarlier({ uri, previousKey, former, scope }: TierAddress): Promise<Found | undefined> {
+    const findFormer = async (): Promise<Found | undefined> => {
+      if (!former) return undefined;
+      const found = await this.#find({ key: former.key, uri });
+      // A claim takes a record, so without a find it is made only if a moved rule could get another's response.
+      if ((found ?? former.sharesUrls) && !(await this.#former.claim(former))) return undefined;
+      return found && { ...found, response: inCurrentForm(found.response) };
+    };
+    const [previous, other] = await Promise.all([
+      previousKey === undefined ? undefined : this.#find({ key: previousKey, uri }),
+      findFormer(),
+    ]);
+    const found = previous ?? other;
+    return found && { ...found, response: withScope(found.response, scope), isFormer: true };
   }
 
   async #find(address: TierAddress): Promise<Found | undefined> {

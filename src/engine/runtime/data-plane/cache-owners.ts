@@ -4,6 +4,7 @@ import {
   type ControlOf,
   formerOwnerOf,
   isOfPath,
+  previousOwnerOf,
 } from '../../../shared/ir/cache-owner.js';
 import { keyPart } from '../../cache/keys/cache-keys.js';
 import type { CacheOwner } from '../../pipeline/exchange/contracts/cache-directives.js';
@@ -31,7 +32,7 @@ export class CacheOwners {
     const place = `${route} ${name} ${rule.backends.indexOf(backend)}`;
     if (!this.#takenNames.has(place) && this.#takenNames.size < MAX_FORMER_OWNERS) {
       this.#takenNames.add(place);
-      const id = idOf(cacheOwnerOf(cached, compiled));
+      const id = idOf(previousOwnerOf(cached, compiled));
       if (!this.#formerNames.has(id)) this.#formerNames.set(id, name);
     }
     let known: CacheOwner | undefined;
@@ -41,9 +42,11 @@ export class CacheOwners {
       revision = this.#revision;
       const current = cacheOwnerOf(cached, this.#controlOf);
       if (known?.current === current) return known;
-      const formerName = this.#formerNames.get(idOf(current));
+      const previous = previousOwnerOf(cached, this.#controlOf);
+      const formerName = this.#formerNames.get(idOf(previous));
       return (known = {
         current,
+        previous: previous === current ? undefined : previous,
         sharesUrls: !rule.matches.every(isOfPath),
         former: formerName && formerOwnerOf(cached, formerName).map(keyPart).join(''),
       });

@@ -5,7 +5,7 @@ import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { FilterHook } from '../../../shared/ir/filter-program.js';
 import { backendNameOf } from '../../../shared/ir/upstream.js';
-import { hasOwnKey } from '../../cache/sharing/requester.js';
+import { hasOwnKey } from '../../cache/sharing/requester-rules.js';
 import { isVerifiedHeader } from '../../pipeline/exchange/client/caller.js';
 import { directivesOf } from '../../pipeline/exchange/contracts/cache-directives.js';
 import { isIdentified } from '../../pipeline/exchange/exchange-record.js';

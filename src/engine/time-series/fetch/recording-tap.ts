@@ -3,7 +3,7 @@ import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { ProgressHandler, ProgressWatch } from '../../cache/fetch/progress-watch.js';
 import { FAILED, type FlightOutcome, NO_RESPONSE } from '../../cache/flights/flight-table.js';
-import { permitResult } from '../../cache/sharing/gate.js';
+import { permitResult } from '../../cache/sharing/query-gate.js';
 import type { SharedResult } from '../../cache/sharing/verdicts.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { ResponseTap, Exchange } from '../../pipeline/exchange/exchange.js';

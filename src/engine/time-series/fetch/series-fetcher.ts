@@ -1,5 +1,5 @@
 import { FAILED, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
-import { resultTerms } from '../../cache/sharing/gate.js';
+import { resultTerms } from '../../cache/sharing/query-gate.js';
 import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';

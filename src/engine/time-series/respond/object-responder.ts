@@ -2,7 +2,7 @@ import type { ResultStatus } from '../../cache/cache-result.js';
 import { BypassTap } from '../../cache/fetch/bypass-tap.js';
 import { ALONE, FAILED, type FlightOutcome, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
 import { addResult } from '../../cache/semantics/received-fields.js';
-import { resultTerms } from '../../cache/sharing/gate.js';
+import { resultTerms } from '../../cache/sharing/query-gate.js';
 import { type CacheKey, cacheKeyOf } from '../../cache/stores/cache-key.js';
 import type { StoredObject } from '../../cache/stores/cache-store.js';
 import type { LowerTier } from '../../cache/tiers/lower-tier.js';

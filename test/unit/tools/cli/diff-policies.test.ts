@@ -45,6 +45,8 @@ describe('diff, for policies', () => {
   for (const [after, isEmptied] of [
     ["bypass: {cookies: ['*']}", true],
     ['key: {headers: [a]}', true],
+    ['key: {ignoreHeaders: [a]}', false],
+    ['bypass: {exceptCookies: [a]}', false],
     [TTL, false],
   ] as const)
     it(`says that "${after}" ${isEmptied ? 'empties' : 'keeps'} the cache`, () => {

@@ -54,6 +54,7 @@ const COOKIELESS = 32;
 const VERSIONED = 64;
 const PURGED = 128;
 const DECLARED = 256;
+const SCOPED = 512;
 
 /** The length of what follows a name and a value in a field line. */
 const SEPARATOR_LENGTH = 2;
@@ -123,6 +124,7 @@ function stringsOf(key: CacheKey, response: Omit<StoredResponse, 'length'>): rea
   strings.push(key.text, response.etag, response.lastModified);
   for (const { name, value, line } of response.selectors) strings.push(name, value, line);
   if (response.terms.version !== undefined) strings.push(response.terms.version);
+  if (response.terms.scope !== undefined) strings.push(response.terms.scope);
   for (const name of response.terms.withheld) strings.push(name);
   return strings;
 }
@@ -157,6 +159,7 @@ function writeNumbers(floats: Float64Array, at: number, response: StoredResponse
     (Number(terms.isDeclared === true) * DECLARED) |
     (terms.isPurged ? PURGED : 0) |
     (terms.version === undefined ? 0 : VERSIONED) |
+    (Number(terms.scope !== undefined) * SCOPED) |
     (areWritable(response.fields) ? WRITABLE : 0);
   floats[at + FRAGMENT] = terms.fragment ?? 0;
   floats[at + FIELDS] = response.fields.length;
@@ -244,6 +247,7 @@ export class DescriptionReader {
   #terms(): StoredResponse['terms'] {
     const flags = this.#number(FLAGS);
     const version = (flags & VERSIONED) === 0 ? undefined : this.#string();
+    const scope = (flags & SCOPED) === 0 ? undefined : this.#string();
     const terms: { -readonly [Name in keyof ResponseTerms]: ResponseTerms[Name] } = {
       isAnonymous: (flags & ANONYMOUS) !== 0,
       isCookieless: (flags & COOKIELESS) !== 0,
@@ -257,6 +261,7 @@ export class DescriptionReader {
     };
     if ((flags & DECLARED) !== 0) terms.isDeclared = true;
     if (version !== undefined) terms.version = version;
+    if (scope !== undefined) terms.scope = scope;
     if (this.#number(FRAGMENT) !== 0) terms.fragment = this.#number(FRAGMENT);
     if ((flags & PURGED) !== 0) terms.isPurged = true;
     return restoredTerms(terms);

@@ -117,20 +117,22 @@ export class Evictor {
   /** The stretch near the largest free run whose objects are easiest to move. Undefined if all have one that must stay. */
   #bestStretch(units: number): Stretch | undefined {
     const runs: Region[] = [];
-    const costs: number[] = [];
     let best: readonly [cost: number, from: number, to: number] | undefined;
     let [at, covered, first, size, cost] = [this.#space.largest(), 0, 0, 0, 0];
-    const limit = (): number => (best ? SEARCH_FACTOR * units : Infinity);
-    while (covered < Math.min(limit(), this.#memory.units + units)) {
-      if (runs.length >= MAX_LOOKS_BY_UNIT * units) break;
+    const goesOn = (): boolean =>
+      runs.length < MAX_LOOKS_BY_UNIT * units &&
+      covered < Math.min(best ? SEARCH_FACTOR * units : Infinity, this.#memory.units + units);
+    while (goesOn()) {
       const run = this.#runAt(at);
       runs.push(run);
-      costs.push(this.#costOf(run));
-      [size, cost, covered] = [size + run.units, cost + (costs.at(-1) ?? 0), covered + run.units];
-      for (; size >= units && cost < Infinity; first++) {
+      size += run.units;
+      covered += run.units;
+      cost += this.#costOf(run);
+      while (size >= units && cost < Infinity) {
         if (!best || cost < best[0]) best = [cost, first, runs.length];
-        size -= runs[first]?.units ?? 0;
-        cost -= costs[first] ?? 0;
+        const dropped = runs[first++] ?? run;
+        size -= dropped.units;
+        cost -= this.#weightOf(dropped);
       }
       at = (at + run.units) % this.#memory.units;
       if (at === 0 || cost === Infinity) [first, size, cost] = [runs.length, 0, 0];
@@ -138,10 +140,13 @@ export class Evictor {
     return best && runs.slice(best[1], best[2]);
   }
 
-  /** Large objects are the ones that find no free run, so the cost grows faster than the size. */
-  #costOf({ slot, units }: Region): number {
+  #costOf(run: Region): number {
+    return run.slot === 0 || this.#isMovable(run.slot) ? this.#weightOf(run) : Infinity;
+  }
+
+  /** Large objects are the ones that find no free run, so the weight grows faster than the size. */
+  #weightOf({ slot, units }: Region): number {
     if (slot === 0) return 0;
-    if (!this.#isMovable(slot)) return Infinity;
     return units * units * (this.#isReused(slot) ? REUSED_WEIGHT : 1);
   }
 

@@ -6,7 +6,9 @@ export interface CacheOwner {
   readonly current: string;
   /** The rule matches more than the path, so other rules may serve the same URLs. */
   readonly sharesUrls?: boolean;
-  /** The owner under which earlier releases stored the responses of this configuration. */
+  /** The owner in 0.7.0, if it differs. */
+  readonly previous?: string | undefined;
+  /** The owner under which releases before 0.7.0 stored the responses of this configuration. */
   readonly former?: string | undefined;
 }
 

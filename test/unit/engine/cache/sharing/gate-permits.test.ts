@@ -18,9 +18,12 @@ import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 import { Requester } from '../../../../../src/engine/cache/sharing/requester.js';
+import { StoringScope } from '../../../../../src/engine/cache/sharing/storing-scope.js';
+import { permitQuery, resultTerms } from '../../../../../src/engine/cache/sharing/query-gate.js';
 import { RequesterRules } from '../../../../../src/engine/cache/sharing/requester-rules.js';
 
 const [URI_KEY, VARIANT_KEY] = [cacheKeyOf('page'), cacheKeyOf('variant')];
+const SCOPE = new StoringScope(CACHING_POLICY);
 const RULES = { negativeTtls: new Map<number, number>() };
 const requesterOf = (exchange: Exchange) => new Requester(exchange, new RequesterRules(CACHING_POLICY));
 const ANONYMOUS = requesterOf(new FakeExchange({}));
@@ -75,7 +78,7 @@ function objectOf(fields: FieldList, changes: Partial<StoredResponse> = {}, key 
 }
 
 function requestOf(changes: Partial<gate.ServingRequest> = {}): gate.ServingRequest {
-  const [exchange, plan] = [exchangeOf(), { policy: CACHING_POLICY, rules: RULES }];
+  const [exchange, plan] = [exchangeOf(), { policy: CACHING_POLICY, rules: RULES, scope: SCOPE }];
   return {
     exchange,
     plan,
@@ -90,7 +93,7 @@ function requestOf(changes: Partial<gate.ServingRequest> = {}): gate.ServingRequ
 
 /** The policy has changed since the response was stored, but the key has not. */
 const under = (policy: Partial<CachePolicy>, rules: Partial<gate.StoringRules> = {}) => ({
-  plan: { policy: { ...CACHING_POLICY, ...policy }, rules: { ...RULES, ...rules } },
+  plan: { policy: { ...CACHING_POLICY, ...policy }, rules: { ...RULES, ...rules }, scope: SCOPE },
 });
 
 describe('the permission to store', () => {
@@ -145,7 +148,7 @@ describe('the permission to store', () => {
   });
 
   it('makes the result of a query neither fresh nor anonymous', () => {
-    expect(gate.resultTerms({} as SharedResult, 5)).to.include({
+    expect(resultTerms({} as SharedResult, 5)).to.include({
       lifetimeMs: 0,
       staleWhileRevalidateMs: 5,
       isAnonymous: false,
@@ -301,7 +304,7 @@ describe('the permission to serve', () => {
   for (const [versions, status, control, isCurrent] of rollouts)
     it(`is given ${isCurrent ? 'always' : 'only on errors'} for an old ${status} with "${control}" among the versions ${versions.join()}`, () => {
       const terms = { ...objectOf(headersOf(control)).response.terms, version: 'old' };
-      const plan = { policy: CACHING_POLICY, rules: RULES, upstream: { versions } };
+      const plan = { policy: CACHING_POLICY, rules: RULES, scope: SCOPE, upstream: { versions } };
       expect(groundsOf(objectOf(headersOf(control), { status, terms }), { plan })).to.deep.equal(
         isCurrent ? ALL : ['candidate', 'stale-if-error'],
       );
@@ -310,7 +313,7 @@ describe('the permission to serve', () => {
   it('is given only on errors for the immutable fallback page of an old version', () => {
     const fields = headersOf(`${FRESH}, immutable`, 'content-type', 'text/html');
     const terms = { ...objectOf(fields).response.terms, version: 'old' };
-    const plan = { policy: CACHING_POLICY, rules: RULES, upstream: { versions: ['new'] } };
+    const plan = { policy: CACHING_POLICY, rules: RULES, scope: SCOPE, upstream: { versions: ['new'] } };
     expect(groundsOf(objectOf(fields, { terms }), { plan })).to.deep.equal(['candidate', 'stale-if-error']);
   });
 
@@ -334,7 +337,7 @@ describe('the permission to serve', () => {
 describe('after a rollout', () => {
   const IMMUTABLE = headersOf(`${FRESH}, immutable`);
   const policy = { ...CACHING_POLICY, followsRollouts: true };
-  const plan = { policy, rules: RULES, upstream: { versions: ['new'] } };
+  const plan = { policy, rules: RULES, scope: SCOPE, upstream: { versions: ['new'] } };
   const sentBy = (version: string | undefined, fields: FieldList, changes?: Partial<StoredResponse>) =>
     objectOf(fields, { terms: termsOf(fields, { version }), etag: '"1"', ...changes });
 
@@ -403,7 +406,7 @@ describe('the permission to query', () => {
       reloads: undefined,
       responseOperations: undefined,
     };
-    return gate.permitQuery(exchange, {
+    return permitQuery(exchange, {
       ...unset,
       policy: CACHING_POLICY,
       keys: { hiddenPart: () => '' },

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { CacheKeys } from '../../../../../src/engine/cache/keys/cache-keys.js';
-import { permitQuery, permitResult } from '../../../../../src/engine/cache/sharing/gate.js';
+import { permitQuery, permitResult } from '../../../../../src/engine/cache/sharing/query-gate.js';
 import type { Caller } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
 import { directivesOf } from '../../../../../src/engine/pipeline/exchange/contracts/cache-directives.js';
 import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
