@@ -16,7 +16,7 @@ const RESOURCES = process.env['RESOURCES']?.split(',').map(Number) ?? [];
 /** Without these, a gateway that shares nothing would pass the first two properties. */
 const REQUIRED = [
   ...['status 200', 'status 206', 'status 304', 'protocol h1', 'protocol h2'],
-  ...['basic', 'jwt', 'service'].map((name) => `authenticator ${name}`),
+  ...['basic', 'jwt', 'service', 'apiKey'].map((name) => `authenticator ${name}`),
   ...['step filter', 'step snippet', 'certain object', 'certain series', 'certain memory'],
   ...['certain disk after a restart', 'certain redis after a restart'],
 ];

@@ -11,6 +11,7 @@ import type { Request, Resource } from './plan.js';
 import { once } from '../until.js';
 
 export const PASSWORD = 'password';
+export const API_KEY = 'the-key-of-the-application';
 export const TOKEN_KEYS = generateKeyPairSync('ed25519');
 
 const DEADLINE_MS = 60_000;
@@ -122,11 +123,15 @@ function pathOf({ id, route }: Resource, { window: [first, last] }: Request): st
 
 function headersOf(resource: Resource, { id, request, condition, ifRange }: Exchange): Headers {
   const [variant, value] = variantHeader(resource, request.variant);
+  const credentials = request.user ? credentialsOf(resource, request.user) : {};
   return {
     [SITE_HEADER]: request.site,
     'x-request-id': String(id),
     [variant]: value,
-    ...(request.user && credentialsOf(resource, request.user)),
+    ...credentials,
+    ...(request.hasAnalyticsCookie && {
+      cookie: ['_ga=1', credentials['cookie']].filter(Boolean).join('; '),
+    }),
     ...(request.cacheControl && { 'cache-control': request.cacheControl }),
     ...(request.range && { range: request.range }),
     ...(ifRange && { 'if-range': ifRange }),
@@ -137,6 +142,7 @@ function headersOf(resource: Resource, { id, request, condition, ifRange }: Exch
 function credentialsOf({ route, carrier }: Resource, user: string): Headers {
   if (carrier === 'cookie') return { cookie: `sid=${user}` };
   if (carrier === 'tenant') return { [TENANT_HEADER]: user };
+  if (route.authenticator === 'apiKey') return { 'x-api-key': API_KEY, authorization: `Bearer ${user}` };
   if (route.authenticator === 'basic') return { authorization: `Basic ${btoa(`${user}:${PASSWORD}`)}` };
   return { authorization: `Bearer ${route.authenticator === 'jwt' ? tokenOf(user) : user}` };
 }

@@ -6,7 +6,7 @@ import { freePort } from '../free-port.js';
 import { GatewayProcess } from '../launch-gateway.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
 import { until } from '../until.js';
-import { PASSWORD, TOKEN_KEYS } from './clients.js';
+import { API_KEY, PASSWORD, TOKEN_KEYS } from './clients.js';
 import { SITE_HEADER, TENANT_HEADER } from './origin.js';
 import { edited, LONG, MIB, type Route, type Step, USERS } from './plan.js';
 import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
@@ -40,8 +40,18 @@ const SNIPPETS: Partial<Record<Step, string>> = {
 /** With the defaults, some hits reach the origin once their points are 30 s old, and those of users after a minute. */
 const TIME_SERIES = { selfCheckPercent: 0, reauthorizeAfter: `${LONG}s` };
 
+const FRESHNESS: Readonly<Record<Route['freshness'], object | undefined>> = {
+  none: undefined,
+  defaultTTL: { defaultTTL: `${LONG}s` },
+  minTTL: { minTTL: `${LONG}s` },
+  overrideTTL: { overrideTTL: `${LONG}s` },
+  maxTTL: { maxTTL: '1s' },
+  longMaxTTL: { maxTTL: `${LONG}s` },
+};
+
 const AUTHENTICATORS = {
   basic: { usersFrom: { name: 'users' }, userHeader: 'X-User' },
+  apiKey: { keysFrom: [{ name: 'keys' }] },
   jwt: {
     issuer: 'model',
     audiences: ['model'],
@@ -209,6 +219,7 @@ function commonObjects(port: number, originPort: number): readonly object[] {
       metadata: { name: 'origin', annotations },
     },
     { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'users' }, stringData: { auth } },
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'keys' }, stringData: { application: API_KEY } },
     ...Object.entries(FILTERS).map(([name, source]) => object(OWN_API, 'TricksterFilter', name, { source })),
   ];
 }
@@ -231,7 +242,8 @@ function routeObjects(route: Route): readonly object[] {
   ];
 }
 
-function rulesOf({ name, sites, domain, isDecorated }: Route): readonly object[] {
+function rulesOf(route: Route): readonly object[] {
+  const { name, sites, domain, isDecorated } = route;
   const [path, backendRefs] = [{ value: `/${name}` }, [{ name: 'origin', port: 80 }]];
   if (sites.length > 0)
     return sites.map((site) => ({
@@ -239,7 +251,12 @@ function rulesOf({ name, sites, domain, isDecorated }: Route): readonly object[]
       filters: [{ type: 'URLRewrite', urlRewrite: { hostname: `${site}.${domain}` } }],
       backendRefs,
     }));
-  const rule = { matches: [{ path }], backendRefs };
+  // With a control, the paths of a rule are part of the key.
+  const hasMore = route.isLoosened && route.authenticator === 'none' && route.step === 'none';
+  const rule = {
+    matches: [{ path }, ...(hasMore ? [{ path: { value: `/${name}-more` }, method: 'GET' }] : [])],
+    backendRefs,
+  };
   if (!isDecorated) return [rule];
   const filters = [
     { type: 'ResponseHeaderModifier', responseHeaderModifier: { set: [{ name: 'x-new', value: '1' }] } },
@@ -258,13 +275,15 @@ function cachePolicyOf(route: Route): object {
     key: {
       authenticated: route.authenticated,
       ...(identities === 'key' && { cookies: ['sid'], headers: [TENANT_HEADER] }),
+      ...(route.isLoosened && { ignoreHeaders: ['x-unused'] }),
     },
     bypass: {
+      ...(route.isLoosened && { exceptCookies: ['unused'] }),
       setCookie: route.ignoresSetCookie ? 'Ignore' : 'Honor',
       ...(identities === 'bypass' && { cookies: ['*'], headers: [TENANT_HEADER] }),
       ...(identities === 'require-public' && { requestCookies: 'RequirePublic' }),
     },
-    ...(freshness !== 'none' && { freshness: { [freshness]: freshness === 'maxTTL' ? '1s' : `${LONG}s` } }),
+    freshness: FRESHNESS[freshness],
     ...(stale !== 'none' && { stale: { [stale]: `${LONG}s` } }),
     collapse: { mode: route.collapse },
   };

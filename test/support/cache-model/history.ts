@@ -114,6 +114,7 @@ function describeExchange({ id, request, condition, ifRange, endedAt, outcome }:
   const sent = [
     `#${id} ${protocol} ${method} ${user || 'anonymous'}/${variant}`,
     request.site,
+    request.hasAnalyticsCookie && '_ga',
     cacheControl,
     range,
     condition && `if ${condition}`,

@@ -14,6 +14,7 @@ import {
   type Response,
   timeOf,
 } from './history.js';
+import { userHeaderOf } from './origin.js';
 import { edited, LONG, MIB, type Request, type Resource } from './plan.js';
 
 export interface Verdict {
@@ -177,10 +178,9 @@ function rowOf(resource: Resource, request: Request): keyof typeof TABLE {
   if (request.user === '') return 'anonymous';
   if (route.identities === 'require-public' && hasCookie(resource, request))
     return 'cookie under RequirePublic';
+  const shared = route.authenticator === 'apiKey' ? 'authorization' : 'cookie or unknown header';
   if (route.authenticator !== 'none')
-    return ({ Private: 'login', PerUser: 'anonymous', Shared: 'cookie or unknown header' } as const)[
-      route.authenticated
-    ];
+    return ({ Private: 'login', PerUser: 'anonymous', Shared: shared } as const)[route.authenticated];
   if (carrier === 'authorization') return 'authorization';
   return route.identities === 'key' ? 'anonymous' : 'cookie or unknown header';
 }
@@ -209,6 +209,13 @@ function refusalToMatch(resource: Resource, first: Request, request: Request): s
   if (vary === '*') return 'the response has Vary: *';
   if (first.variant !== request.variant && (vary === 'variant' || vary === 'both' || route.isSeries))
     return 'the response is another variant';
+  return refusalByUser(resource, first, request);
+}
+
+function refusalByUser(resource: Resource, first: Request, request: Request): string | undefined {
+  const variesByCookie = variesByUser(resource) && userHeaderOf(resource) === 'cookie';
+  if (variesByCookie && first.hasAnalyticsCookie !== request.hasAnalyticsCookie)
+    return 'the response is the variant for other cookies';
   if (first.user === request.user) return undefined;
   if (variesByUser(resource)) return "the response is another user's variant";
   return isKeyedByUser(resource) ? 'the response has the key of another user' : undefined;
@@ -258,7 +265,8 @@ function lifetimeOf(resource: Resource, ...requests: readonly Request[]): number
     defaultTTL: given ?? LONG,
     minTTL: given === undefined ? 0 : LONG,
     overrideTTL: LONG,
-    maxTTL: Math.min(given ?? 0, 1),
+    maxTTL: Math.min(given ?? 0, resource.age + 1),
+    longMaxTTL: Math.min(given ?? 0, resource.age + LONG),
   };
   return Math.min(
     lifetimes[route.freshness],
@@ -391,8 +399,7 @@ function isCertainlyStored(history: History, fetch: Fetch, exchange: Exchange): 
   if (!['', 'only-if-cached'].includes(request.cacheControl)) return false;
   if (refusalToStore(resource, fetch) ?? refusalToMatch(resource, first, request)) return false;
   if (isLeftOpen(resource, first, request)) return false;
-  if (editsSince(history, fetch, exchange).some((field) => field !== 'sites' && field !== 'isDecorated'))
-    return false;
+  if (editsSince(history, fetch, exchange).some((field) => !keepsEntries(resource, field))) return false;
   const isSince = (time: number): boolean => time > fetch.cause.startedAt && time < exchange.endedAt;
   const isLost = (time: number): boolean => route.cache === 'memory' || time < storedBy(fetch);
   if (changes.some(isSince) || restarts.filter(isSince).some(isLost)) return false;
@@ -410,13 +417,26 @@ function isCertainlyStored(history: History, fetch: Fetch, exchange: Exchange): 
   );
 }
 
+function keepsEntries({ route }: Resource, field: string): boolean {
+  return field === 'sites' || field === 'isDecorated' || (field === 'isLoosened' && !route.isSeries);
+}
+
 /** Whether the fetch brought a whole body for which the cache has room. */
 function isWhole({ route, size }: Resource, fetch: Fetch): boolean {
   if (route.cache === 'small' || (size > MIB && route.cache !== 'disk' && !route.isSeries)) return false;
   return fetch.method === 'GET' && fetch.status === 200 && !fetch.cause.request.range && isObserved(fetch);
 }
 
+/** A user's response with a cookie leaves the cache as it is, unless it was fetched in the background. */
+function isForOneUser({ route, carrier, setsCookie }: Resource, fetch: Fetch): boolean {
+  const isCredential = carrier !== 'tenant' && route.authenticator === 'none' && route.identities !== 'key';
+  const isAlwaysRefused =
+    setsCookie === 'for-users' && !route.ignoresSetCookie && !('ignoresSetCookie' in route.edit);
+  return isCredential && isAlwaysRefused && fetch.setsCookie && fetch.status === 200 && isObserved(fetch);
+}
+
 function mayRemove(resource: Resource, fetch: Fetch): boolean {
+  if (isForOneUser(resource, fetch)) return false;
   if (fetch.method === 'HEAD' || fetch.status === 206 || fetch.setsCookie) return true;
   if (lifetimeOf(resource, fetch.cause.request) < lifetimeOf(resource)) return true;
   return !isObserved(fetch) || refusalToStore(resource, fetch) !== undefined;
@@ -447,13 +467,15 @@ function hasCookie({ carrier, route }: Resource, { user }: Request): boolean {
   );
 }
 
-function bypasses({ carrier, route }: Resource, { user }: Request): boolean {
+function bypasses({ carrier, route }: Resource, { user, hasAnalyticsCookie }: Request): boolean {
+  if (hasAnalyticsCookie && route.identities === 'bypass') return true;
   if (user === '' || carrier === 'authorization') return false;
   return route.identities === 'bypass' || (route.step === 'filter-bypasses-tenant' && carrier === 'tenant');
 }
 
 function isKeyedByUser({ carrier, route }: Resource): boolean {
-  if (route.authenticated === 'PerUser' || (route.isSeries && route.authenticated !== 'Shared')) return true;
+  const isOneLogin = route.authenticated === 'Shared' && route.authenticator !== 'apiKey';
+  if (route.authenticated === 'PerUser' || (route.isSeries && !isOneLogin)) return true;
   if (route.identities === 'key' && carrier !== 'authorization') return true;
   return route.step === 'filter-keys-tenant' && carrier === 'tenant';
 }

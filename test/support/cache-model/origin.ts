@@ -120,8 +120,9 @@ export class Origin {
     const site = /^([abc])\./.exec(String(headers.host))?.[1] ?? '';
     const current = representationOf(resource, { user, variant, site }, changes.length, fetches.length % 2);
     const status = failure ?? statusOf(request, resource, current);
-    const setsCookie =
-      resource.setsCookie === 'always' || (resource.setsCookie === 'on-304' && status === 304);
+    const setsCookie = { never: false, always: true, 'on-304': status === 304, 'for-users': user !== '' }[
+      resource.setsCookie
+    ];
     return {
       ...current,
       id: ++this.#lastId,
@@ -137,13 +138,13 @@ export class Origin {
 }
 
 function authenticate({ headers }: IncomingMessage, response: ServerResponse): void {
-  const user = USERS.find((name) => headers.cookie === `sid=${name}`);
+  const user = USERS.find((name) => headers.cookie?.endsWith(`sid=${name}`));
   response.writeHead(user ? 200 : 401, user ? { 'x-user': user } : {}).end();
 }
 
 /** The header in which the identity arrives, after the route's authenticator or step. */
-function userHeaderOf({ route, carrier }: Resource): string {
-  if (route.authenticator !== 'none') return 'x-user';
+export function userHeaderOf({ route, carrier }: Resource): string {
+  if (route.authenticator !== 'none') return route.authenticator === 'apiKey' ? carrier : 'x-user';
   if (route.step.includes('hides')) return 'x-session';
   if (route.step === 'filter-turns-tenant-into-cookie') return 'cookie';
   return carrier === 'tenant' ? TENANT_HEADER : carrier;

@@ -23,12 +23,13 @@ export interface Route {
   /** `small` is a memory cache that evicts all the time. */
   readonly cache: 'memory' | 'small' | 'disk' | 'redis';
   readonly isSeries: boolean;
-  readonly authenticator: 'none' | 'basic' | 'jwt' | 'service';
+  /** With `apiKey`, all users have the key of one application, and only the origin checks their `Authorization`. */
+  readonly authenticator: 'none' | 'basic' | 'jwt' | 'service' | 'apiKey';
   readonly authenticated: 'Private' | 'PerUser' | 'Shared';
   readonly step: Step;
   /** `bypass` and `key` name the session cookie and the tenant header. */
   readonly identities: 'none' | 'bypass' | 'key' | 'require-public';
-  readonly freshness: 'none' | 'defaultTTL' | 'minTTL' | 'overrideTTL' | 'maxTTL';
+  readonly freshness: 'none' | 'defaultTTL' | 'minTTL' | 'overrideTTL' | 'maxTTL' | 'longMaxTTL';
   readonly stale: 'none' | 'whileRevalidate' | 'ifError';
   readonly collapse: 'basic' | 'progressive' | 'off';
   readonly ignoresSetCookie: boolean;
@@ -37,6 +38,8 @@ export interface Route {
   readonly domain: string;
   /** Adds a rule for another path at the top, a timeout and a response header, none of which can change a response. */
   readonly isDecorated: boolean;
+  /** Ignores a header and a cookie that no request has, and adds a path for GET. */
+  readonly isLoosened: boolean;
   /** What changes in the manifests while the gateway runs. */
   readonly edit: Partial<Route>;
 }
@@ -59,7 +62,7 @@ export interface Resource {
   readonly vary: 'none' | 'user' | 'variant' | 'both' | '*';
   /** With `etag-per-pod`, two ETags alternate for one body. With `etag-for-all`, all users' bodies have one ETag. */
   readonly validator: 'none' | 'etag' | 'etag-per-pod' | 'etag-for-all' | 'date';
-  readonly setsCookie: 'never' | 'always' | 'on-304';
+  readonly setsCookie: 'never' | 'always' | 'on-304' | 'for-users';
   readonly size: number;
   readonly hasRanges: boolean;
   readonly isChunked: boolean;
@@ -71,6 +74,7 @@ export interface Request {
   readonly protocol: 'h1' | 'h2';
   /** Empty for an anonymous client. */
   readonly user: string;
+  readonly hasAnalyticsCookie: boolean;
   readonly variant: 0 | 1;
   readonly site: string;
   readonly cacheControl: string;
@@ -106,7 +110,7 @@ export interface Plan {
 
 /** Caches, authenticators and time series take turns with different periods, so every plan combines them. */
 const CACHES = ['memory', 'disk', 'redis', 'small'] as const;
-const AUTHENTICATORS = ['basic', 'jwt', 'service'] as const;
+const AUTHENTICATORS = ['basic', 'jwt', 'service', 'apiKey'] as const;
 
 const ROUTES = 60;
 const COLD_OBJECTS = 300;
@@ -141,6 +145,7 @@ function plainRoute(index: number): Route {
     sites: [],
     domain: 'old',
     isDecorated: false,
+    isLoosened: false,
     edit: {},
   };
 }
@@ -152,21 +157,22 @@ function routeOf(dice: Dice, index: number): Route {
     authenticator,
     authenticated: authenticator === 'none' ? 'Private' : dice.pick('Private', 'PerUser', 'Shared'),
     identities: dice.pick('none', 'none', 'bypass', 'key', 'require-public'),
-    step: dice.chance(45)
-      ? 'none'
-      : dice.pick<Step>(
-          dice.pick('filter-hides-cookie', 'snippet-hides-cookie'),
-          dice.pick('filter-hides-cookie', 'snippet-hides-cookie'),
-          dice.pick('snippet-hides-authorization', 'filter-turns-tenant-into-cookie'),
-          dice.pick('filter-keys-tenant', 'filter-bypasses-tenant', 'filter-sets-ttl'),
-        ),
+    step:
+      authenticator === 'apiKey' || dice.chance(45)
+        ? 'none'
+        : dice.pick<Step>(
+            dice.pick('filter-hides-cookie', 'snippet-hides-cookie'),
+            dice.pick('filter-hides-cookie', 'snippet-hides-cookie'),
+            dice.pick('snippet-hides-authorization', 'filter-turns-tenant-into-cookie'),
+            dice.pick('filter-keys-tenant', 'filter-bypasses-tenant', 'filter-sets-ttl'),
+          ),
   };
   if (index % 5 === 0) return { ...common, isSeries: true };
   return {
     ...common,
     freshness: dice.chance(50)
       ? 'none'
-      : dice.pick('defaultTTL', 'defaultTTL', 'minTTL', 'overrideTTL', 'maxTTL'),
+      : dice.pick('defaultTTL', 'defaultTTL', 'minTTL', 'overrideTTL', 'maxTTL', 'longMaxTTL'),
     stale: dice.pick('none', 'none', 'whileRevalidate', 'ifError'),
     collapse: dice.pick('basic', 'basic', 'progressive', 'off'),
     ignoresSetCookie: dice.chance(15),
@@ -185,7 +191,7 @@ function withEdit(dice: Dice, route: Route): Route {
     { identities: dice.pick('none', 'key', 'require-public') },
     { freshness: 'none', ignoresSetCookie: false },
   );
-  return { ...route, edit: dice.pick(ofPolicy, ofPolicy, { isDecorated: true }, {}) };
+  return { ...route, edit: dice.pick(ofPolicy, ofPolicy, { isDecorated: true }, { isLoosened: true }, {}) };
 }
 
 function carrierOf(dice: Dice, { authenticator, step }: Route): Resource['carrier'] {
@@ -218,11 +224,14 @@ function resourceOf(dice: Dice, id: number, route: Route): Resource {
     isPersonal: route.isSeries || dice.chance(80),
     cacheControl: cacheControlOf(dice, route),
     age: !route.isSeries && route.freshness === 'none' && dice.chance(5) ? LONG + 1 : 0,
+    // Another cache has held it for longer than `maxTTL`.
+    ...(route.freshness === 'longMaxTTL' &&
+      dice.chance(50) && { cacheControl: `max-age=${3 * LONG}`, age: LONG + 1 }),
     vary: dice.chance(3) ? '*' : dice.pick('none', 'none', 'user', 'variant', 'both'),
     validator: route.isSeries
       ? 'none'
       : dice.pick('etag', 'etag-for-all', 'etag-for-all', 'etag-per-pod', 'date', 'none'),
-    setsCookie: dice.chance(70) ? 'never' : dice.pick('always', 'on-304', 'on-304'),
+    setsCookie: dice.chance(70) ? 'never' : dice.pick('always', 'on-304', 'on-304', 'for-users'),
     // A disk keeps bodies in files from 32 KiB, and large responses are stored in slices of 1 MiB.
     size: dice.chance(5) ? 2 * MIB + 4321 : dice.pick(300, 300, 5000, 70_000),
     hasRanges: dice.chance(75),
@@ -238,6 +247,7 @@ function requestOf(dice: Dice, resource: Resource, rangePercent: number): Reques
     method: 'GET',
     protocol: dice.pick('h1', 'h1', 'h2'),
     user: dice.pick<string>('', ...USERS),
+    hasAnalyticsCookie: !route.isSeries && dice.chance(20),
     variant: dice.chance(25) ? 1 : 0,
     site: route.sites.length > 0 ? dice.pick('b', 'c') : '',
     cacheControl: '',
