@@ -1,12 +1,13 @@
 #!/bin/sh
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
+# `prepare.sh COMMIT DIRECTORY` builds another release.
 set -eu
-commit=9b78b3002b00ce909814877105125bd1880ab096 # 0.7.0
+commit=${1:-9b78b3002b00ce909814877105125bd1880ab096} # 0.7.0
 cd "$(dirname "$0")/../../.."
-out=build/previous-release
+out=${2:-build/previous-release}
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
 if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
-  echo "The upgrade test builds commit $commit, which this clone does not have. In a shallow clone, run: git fetch --unshallow"
+  echo "This test builds commit $commit, which this clone does not have. In a shallow clone, run: git fetch --unshallow"
   exit 77
 fi
 rm -rf "$out"
