@@ -6,6 +6,7 @@ import { freePort } from '../../test/support/free-port.js';
 import { checkPersonalApi, signIn, startCachedProxy, Visitor } from './support/cached-proxy.js';
 import { installNpm } from './support/packages.js';
 import type { Application } from './support/test-run.js';
+import { checkHitRatio } from './support/visits.js';
 
 const SERVER = `
 const express = require('express');
@@ -43,6 +44,13 @@ export const express: Application = {
     await run.start(process.execPath, [run.directory.write('server.cjs', SERVER)], { port, env });
     const origin = await startCachedProxy(run, port);
 
+    await checkHitRatio(run, {
+      backendPort: port,
+      pages: ['/about', '/assets/app.css', '/plain/app.css'],
+      startGateway: (counted) => startCachedProxy(run, counted),
+      // Express gives only `/assets` a lifetime. The others are revalidated.
+      leastHitRatio: 30,
+    });
     await checkPersonalApi(run, origin);
 
     await run.check('users whose files have equal ETags each get their own', async () => {

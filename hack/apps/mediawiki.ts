@@ -8,6 +8,7 @@ import { fromManual } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
 import { assertHit, assertPrivate, startPhpSite, Visitor, withEndpoints } from './support/php-site.js';
 import type { Application } from './support/test-run.js';
+import { checkHitRatio } from './support/visits.js';
 
 const PASSWORD = 'password-of-the-tests';
 const PAGE = '/index.php?title=Main_Page';
@@ -53,7 +54,12 @@ export const mediawiki: Application = {
     const { http } = await startPhpSite(run, root);
     const own = { 'wiki.example.com': 'localhost', '10.244.0.0/16': '127.0.0.0/8' };
     const objects = fromManual('guides/mediawiki.md', 'Create the route and the policy', own);
-    await gateway.start({ objects: withEndpoints(objects, { mediawiki: [80, http] }) });
+    const startGateway = async (port: number): Promise<string> => {
+      await gateway.start({ objects: withEndpoints(objects, { mediawiki: [80, port] }) });
+      return origin;
+    };
+    await checkHitRatio(run, { backendPort: http, pages: [PAGE], startGateway, leastHitRatio: 50 });
+    await startGateway(http);
 
     const user = new Visitor(origin);
     await run.check('anonymous pages are hits', () => assertHit(origin, PAGE));
@@ -62,6 +68,11 @@ export const mediawiki: Application = {
       assert.match(await callApi(user, 'login', (lgtoken) => ({ ...login, lgtoken })), /Success/);
       for (const path of [PAGE, '/index.php?title=Special:Preferences'])
         await assertPrivate(origin, user, path, '"wgUserName":"Annabel"');
+    });
+    await run.check('scripts are hits for a logged-in user', async () => {
+      const script = '/load.php?lang=en&modules=startup&only=scripts&raw=1&skin=vector';
+      await user.open(script);
+      assert.equal((await user.open(script)).isHit, true);
     });
     await run.check("an edit is visible after MediaWiki's purge", async () => {
       await assertHit(origin, PAGE);

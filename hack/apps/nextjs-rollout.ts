@@ -17,7 +17,7 @@ const VISITS_PER_PHASE = 24;
 const TERMINATING = { ready: false, serving: true, terminating: true };
 
 /** What Kubernetes publishes for a pod of a Deployment. */
-function sliceOf(pod: string, { port }: Build, conditions: object = { ready: true }): Manifest {
+function sliceOf(pod: string, { port }: Pick<Build, 'port'>, conditions: object = { ready: true }): Manifest {
   const metadata = { name: pod, namespace: 'shop', labels: { 'kubernetes.io/service-name': 'nextjs' } };
   return {
     apiVersion: 'discovery.k8s.io/v1',
@@ -38,6 +38,11 @@ function setupWith(...slices: readonly Manifest[]): { readonly objects: readonly
     one.kind === 'HTTPRoute' ? [{ ...one, spec: {} }] : [],
   );
   return { objects: [...detached, ...recipe, ...slices] };
+}
+
+/** Starts a gateway with the recipe in front of one pod, and returns its origin. */
+export async function startRecipe(run: TestRun, port: number): Promise<string> {
+  return (await Gateway.start(run, setupWith(sliceOf('pod', { port })))).url('http');
 }
 
 function scriptsOf({ text }: Page): readonly string[] {

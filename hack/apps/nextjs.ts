@@ -4,10 +4,11 @@ import { symlinkSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
-import { type Build, checkRollout } from './nextjs-rollout.js';
+import { type Build, checkRollout, startRecipe } from './nextjs-rollout.js';
 import { checkPersonalApi, signIn, startCachedProxy, Visitor } from './support/cached-proxy.js';
 import { installNpm } from './support/packages.js';
 import type { Application, TestRun } from './support/test-run.js';
+import { checkHitRatio } from './support/visits.js';
 
 /** Next.js prerenders both pages and gives them `s-maxage=31536000`, although the middleware guards one. */
 const FILES = {
@@ -50,6 +51,12 @@ export const nextjs: Application = {
     const { port } = first;
     const origin = await startCachedProxy(run, port);
 
+    await checkHitRatio(run, {
+      backendPort: port,
+      pages: ['/'],
+      startGateway: (counted) => startRecipe(run, counted),
+      leastHitRatio: 90,
+    });
     await checkPersonalApi(run, origin);
 
     await run.check("a page behind middleware stays closed after a member's visit", async () => {

@@ -8,6 +8,7 @@ import { fromManual } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
 import { assertHit, assertPrivate, startPhpSite, Visitor, withEndpoints } from './support/php-site.js';
 import type { Application, TestRun } from './support/test-run.js';
+import { checkHitRatio } from './support/visits.js';
 
 /** Debian packages no purge plugin. This one sends the request with which Proxy Cache Purge purges a post. */
 const PURGE_PLUGIN = `<?php add_action('save_post', fn($id) =>
@@ -194,6 +195,15 @@ export const wordpress: Application = {
         },
       ),
     };
+    await checkHitRatio(run, {
+      backendPort: http,
+      pages: ['/', '/hello-world/'],
+      startGateway: async (port) => {
+        await gateway.start({ objects: withEndpoints(variants['Over HTTP'], { wordpress: [80, port] }) });
+        return origin;
+      },
+      leastHitRatio: 80,
+    });
     for (const [variant, objects] of Object.entries(variants)) {
       await gateway.start({ objects });
       await checkSite(run, origin, variant);

@@ -6,6 +6,7 @@ import { startApache } from './apache.js';
 import { type Manifest, service } from './manifests.js';
 import { installDebian } from './packages.js';
 import type { TestRun } from './test-run.js';
+import { cookiesOf } from './visits.js';
 
 /** Serves `root`, with `index.php` for every path that is no file. Returns the ports of Apache and of PHP-FPM. */
 export async function startPhpSite(run: TestRun, root: string): Promise<{ http: number; fastCgi: number }> {
@@ -83,7 +84,7 @@ export class Visitor {
 
 export async function assertHit(origin: string, path: string): Promise<Page> {
   await new Visitor(origin).open(path);
-  const page = await new Visitor(origin, { _ga: 'GA1.1.1' }).open(path);
+  const page = await new Visitor(origin, cookiesOf(5)).open(path);
   assert.deepEqual([path, page.status, page.isHit], [path, 200, true]);
   return page;
 }
