@@ -3,6 +3,7 @@
  * requests several times as expensive. A second data plane therefore serves sample traffic on loopback first. It shares
  * the compiled code with the real data plane, but no configuration, cache, counter, log or message.
  */
+import { withoutRoutineCauses } from '../../shared/causes/report-cause.js';
 import { SharedCaches } from '../../engine/cache/stores/shared/shared-caches.js';
 import type { ConfigurationDelta } from '../../engine/runtime/data-plane/configuration-delta.js';
 import type { DataPlaneInit } from '../../engine/runtime/data-plane/data-plane-init.js';
@@ -29,8 +30,10 @@ export async function warmUp(
   const deadline = performance.now() + limitMs;
   let requests = 0;
   for (const rounds of ROUNDS)
-    requests += await serve(real, site, (ports, overload) =>
-      sendSampleTraffic(ports, { rounds, deadline, isNeeded, overload }),
+    requests += await withoutRoutineCauses(() =>
+      serve(real, site, (ports, overload) =>
+        sendSampleTraffic(ports, { rounds, deadline, isNeeded, overload }),
+      ),
     );
   return requests;
 }

@@ -1,4 +1,4 @@
-import type { CauseId } from './causes.js';
+import { CAUSES, type CauseId } from './causes.js';
 
 /** The other end of a connection, as far as it is known. A `DownstreamContext` is one. */
 export interface CausePeer {
@@ -11,6 +11,7 @@ export type CauseListener = (cause: CauseId, peer: CausePeer | undefined, detail
 
 /** Of this thread. */
 const listeners = new Set<CauseListener>();
+let skipsRoutine = false;
 
 /**
  * Reports that the gateway ends a stream or connection on its own initiative. The data plane counts the cause, logs it at
@@ -19,6 +20,7 @@ const listeners = new Set<CauseListener>();
  * @param detail adds to the text of the cause. It must hold no header value or body of the peer.
  */
 export function reportCause(cause: CauseId, peer?: CausePeer, detail = ''): void {
+  if (skipsRoutine && CAUSES[cause].isRoutine) return;
   for (const listener of listeners) listener(cause, peer, detail);
 }
 
@@ -28,4 +30,14 @@ export function watchCauses(listener: CauseListener): () => void {
   return () => {
     listeners.delete(listener);
   };
+}
+
+/** For the warm-up, whose data plane shares this thread: its ordinary closes cannot be told from those of real traffic. */
+export async function withoutRoutineCauses<T>(work: () => Promise<T>): Promise<T> {
+  skipsRoutine = true;
+  try {
+    return await work();
+  } finally {
+    skipsRoutine = false;
+  }
 }

@@ -77,6 +77,7 @@ describe('The warm-up', function () {
       );
     expect(total('trickster_frontend_requests_total')).to.equal(1);
     expect(total('trickster_engine_requests_shed_total')).to.equal(0);
+    expect(metrics.match(/^trickster_failures_total.*/gm) ?? []).to.deep.equal([]);
     expect(total('trickster_cache_usage_objects')).to.equal(0);
     expect(await running.stop()).to.equal(0);
     expect(received).to.deep.equal(['/early']);
