@@ -64,6 +64,8 @@ const bodySize = (dice: Dice): number => (dice.chance(4) ? 100 * MB : between(di
 /** Calls at once. curl needs a process for each, HTTP/1.1 a connection, and Java fails beyond the stream limit. */
 function concurrency({ client, backend }: Choice): number {
   if (stackOf(client) === 'curl') return 4;
+  // Hundreds of Python threads would starve every other scenario in their process.
+  if (stackOf(client) === 'python' || backend === 'python/grpc') return 12;
   const isMultiplexed = transportOf(client).protocol !== 'h1' && transportOf(backend).protocol !== 'h1';
   return isMultiplexed ? 80 : 12;
 }
