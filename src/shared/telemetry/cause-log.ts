@@ -24,8 +24,7 @@ export class CauseLog {
     const { text, isAbuse, isRoutine } = CAUSES[cause];
     const fields = {
       cause,
-      ...(peer?.listener !== undefined && { listener: peer.listener }),
-      ...(peer?.remoteAddress !== undefined && { peer: peer.remoteAddress }),
+      ...fieldsOf(peer),
       ...(detail !== '' && detail !== text && { problem: detail.slice(0, MAX_DETAIL_LENGTH) }),
       ...(recent && recent.suppressed > 0 && { suppressed: recent.suppressed }),
     };
@@ -33,4 +32,11 @@ export class CauseLog {
     else if (isAbuse) this.#logger.warn(fields, text);
     else this.#logger.info(fields, text);
   }
+}
+
+function fieldsOf({ listener, remoteAddress }: CausePeer = {}): object {
+  return {
+    ...(listener !== undefined && { listener }),
+    ...(remoteAddress !== undefined && { peer: remoteAddress }),
+  };
 }
