@@ -46,9 +46,26 @@ spec: {targetRefs: [{group: '', kind: Service, name: database}], provider: prome
   fixture.ingress('split', '{}', { service });
   fixture.ingress('canary', '{canary: true, canary-weight: 50}', { host: 'split.test', service: second });
   fixture.ingress('guarded', 'auth-url: http://second.shop.svc.cluster.local/');
+  /** Backends without any login. `served` has the path and the connection of each request. */
+  const served: (readonly [string | undefined, object])[] = [];
+  const openServer =
+    (name: string): Response =>
+    ({ url, socket }, response) => {
+      served.push([url, socket]);
+      response.writeHead(200, { 'cache-control': 'max-age=60' }).end(name);
+    };
+  const open = fixture.service('open', openServer('open'));
+  fixture.ingress('open-cached', 'handler: proxycache', { service: open, prefix: 'trickstercache.org/' });
+  fixture.ingress('open-split', '{}', { service: open });
+  fixture.ingress('open-canary', '{canary: true, canary-weight: 50}', {
+    host: 'open-split.test',
+    service: fixture.service('other', openServer('other')),
+  });
   const agents: Agent[] = [];
 
-  before(() => fixture.start({ isMigrated: false }));
+  before(() =>
+    fixture.start({ isMigrated: false, listeners: { default: { trusted_proxies: ['127.0.0.1'] } } }),
+  );
   after(() => fixture.stop());
   afterEach('ends with its client connection', async () => {
     for (const agent of agents.splice(0)) agent.destroy();
@@ -102,6 +119,47 @@ spec: {targetRefs: [{group: '', kind: Service, name: database}], provider: prome
       }
     });
   }
+
+  for (const host of ['plain.test', 'cached.test'])
+    it(`stays with its client address on the connection of a trusted proxy: ${host}`, async () => {
+      const proxy = clientOf(host);
+      const send = (address: string, headers = {}) =>
+        proxy('/proxied', { 'x-forwarded-for': address, ...headers });
+      const users = { ann: '203.0.113.1', bob: '203.0.113.2' };
+      for (const address of Object.values(users)) await send(address, { authorization: 'NTLM hello' });
+      for (const [user, address] of Object.entries(users))
+        expect(await send(address, { authorization: `NTLM ${user}` })).to.equal(user);
+      expect([await send('203.0.113.3'), await send(users.ann), await send(users.bob)]).to.eql([
+        401,
+        'ann',
+        'bob',
+      ]);
+    });
+
+  it('closes the oldest of too many logins on one connection', async () => {
+    const proxy = clientOf('plain.test');
+    for (let index = 0; index <= 256; index++)
+      await proxy('/', { 'x-forwarded-for': `2001:db8::${index}`, authorization: 'Negotiate ann' });
+    await until(() => logins.size === 256);
+  });
+
+  it('leaves caching on if the backend ignores the credentials, and keeps that connection from other requests', async () => {
+    const send = clientOf('open-cached.test');
+    served.length = 0;
+    await send('/junk', { authorization: 'Negotiate x' });
+    for (let round = 0; round < 3; round++) await send('/page');
+    await clientOf('open-cached.test')('/stranger');
+    expect(served.map(([url]) => url)).to.eql(['/junk', '/page', '/stranger']);
+    expect(served.filter(([, socket]) => socket === served[0]?.[1])).to.have.length(1);
+  });
+
+  it('leaves the weights in effect if the backend ignores the credentials', async () => {
+    const send = clientOf('open-split.test');
+    await send('/junk', { authorization: 'Negotiate x' });
+    const names = new Set<string | number>();
+    for (let round = 0; round < 40; round++) names.add(await send());
+    expect(names).to.eql(new Set(['open', 'other']));
+  });
 
   it('lets the cache share a response that is marked as public', async () => {
     expect(await (await logIn('cached.test', 'ann'))('/logo')).to.equal('ann');

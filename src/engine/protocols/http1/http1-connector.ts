@@ -60,9 +60,9 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
     const connection = this.#bound?.take(request) ?? this.#take(request.reuse) ?? this.#connect(request);
-    connection.begin(request, handler);
     if (logsInConnection(request.head.fields))
-      (this.#bound ??= new BoundConnections()).bind(connection, request);
+      (this.#bound ??= new BoundConnections()).begin(connection, request, handler);
+    else connection.begin(request, handler);
     return connection;
   }
 

@@ -1,14 +1,21 @@
 /**
  * NTLM and Negotiate authenticate a connection instead of a request (RFC 4559 section 6). A backend connection that has
- * carried such credentials therefore serves only the client connection that sent them, and ends with it.
+ * carried such credentials therefore serves only the client that sent them, and ends with that client's connection. A
+ * client is a connection and an address, because a trusted proxy may send the requests of many clients on one connection.
+ *
+ * Anyone can send such a header. It affects requests without credentials only once the backend has taken part in the login.
  */
 import { randomUUID } from 'node:crypto';
 
 import { FieldNames, type Fields } from '../message/fields.js';
+import type { Client } from './client.js';
 
 const AUTHORIZATION = new FieldNames(['authorization']);
 const CONNECTION_SCHEME = /^(?:ntlm|negotiate)(?:\s|$)/i;
+const CONNECTION_CHALLENGE = /(?:^|,)[ \t]*(?:ntlm|negotiate)(?:[ \t,]|$)/i;
 const MARK = 'connection-login ';
+/** The most backend connections that one client connection keeps. The oldest is closed first. */
+const MAX_CONNECTIONS = 256;
 
 /** Whether a request authenticates the connection that carries it. */
 export function logsInConnection(request: Fields): boolean {
@@ -18,13 +25,25 @@ export function logsInConnection(request: Fields): boolean {
   );
 }
 
+/** Whether the response to such a request shows that the backend uses these schemes. */
+export function confirmsLogin(response: Fields): boolean {
+  return (
+    response.getAll('www-authenticate').some((value) => CONNECTION_CHALLENGE.test(value)) ||
+    response.get('persistent-auth')?.toLowerCase() === 'true'
+  );
+}
+
 /** Whether a request may reach the backend as a user without sending credentials. */
 export function hasConnectionLogin(request: Fields): boolean {
   return request.removedValues('authorization').some((value) => value.startsWith(MARK));
 }
 
-/** A backend connection that belongs to one client connection. */
+/** A backend connection that belongs to one client. */
 export interface BoundConnection {
+  /** `Client.address`. */
+  readonly client: string;
+  /** See `confirmsLogin`. */
+  readonly isConfirmed: boolean;
   /** `UpstreamTarget.key`. */
   readonly upstream: string;
   /** `address:port`. */
@@ -38,13 +57,22 @@ interface WeightedUpstream {
   readonly upstream?: { readonly key: string } | undefined;
 }
 
-/** The backend connections on which one client connection has logged in. */
+interface Requester {
+  readonly client: Pick<Client, 'address'>;
+  readonly request: { readonly fields: Fields };
+}
+
+/** The backend connections on which the clients of one connection have logged in. */
 export class ConnectionLogins {
-  readonly #credential = `${MARK}${randomUUID()}`;
+  readonly #id = randomUUID();
   readonly #connections = new Set<BoundConnection>();
 
   add(connection: BoundConnection): void {
     this.#connections.add(connection);
+    const [oldest] = this.#connections;
+    if (!oldest || this.#connections.size <= MAX_CONNECTIONS) return;
+    this.#connections.delete(oldest);
+    oldest.retire();
   }
 
   delete(connection: BoundConnection): void {
@@ -52,31 +80,42 @@ export class ConnectionLogins {
   }
 
   /** The backend of a rule at which the client has logged in. */
-  backendAmong<T extends WeightedUpstream>(backends: readonly T[]): T | undefined {
+  backendAmong<T extends WeightedUpstream>(backends: readonly T[], requester: Requester): T | undefined {
     return backends.find(
-      ({ weight, upstream }) => weight > 0 && this.#endpointOf(upstream?.key) !== undefined,
+      ({ weight, upstream }) => weight > 0 && this.#endpointOf(requester, upstream?.key) !== undefined,
     );
   }
 
-  #endpointOf(upstream: string | undefined): string | undefined {
-    return [...this.#connections].findLast((connection) => connection.upstream === upstream)?.endpoint;
+  #endpointOf({ client, request }: Requester, upstream: string | undefined): string | undefined {
+    return [...this.#connections].findLast(
+      (connection) =>
+        connection.upstream === upstream &&
+        connection.client === client.address &&
+        (connection.isConfirmed || logsInConnection(request.fields)),
+    )?.endpoint;
   }
 
   /**
    * Returns the endpoint at which the client has logged in to a backend, if it has. The login is then recorded as an
    * `Authorization` value that was removed from the request. The cache applies its rules for credentials to such a
-   * request, and no other request gets a bound connection.
+   * request, and no other request without credentials gets a bound connection.
    */
-  attach(request: Fields, upstream: string | undefined): string | undefined {
-    const endpoint = this.#endpointOf(upstream);
+  attach(requester: Requester, upstream: string | undefined): string | undefined {
+    const endpoint = this.#endpointOf(requester, upstream);
     if (endpoint === undefined) return undefined;
-    request.recordRemovals();
-    request.setRemovedValues('authorization', [...request.removedValues('authorization'), this.#credential]);
+    const { fields } = requester.request;
+    const credential = this.#credentialOf(requester.client.address);
+    fields.recordRemovals();
+    fields.setRemovedValues('authorization', [...fields.removedValues('authorization'), credential]);
     return endpoint;
   }
 
-  isAttached(request: Fields): boolean {
-    return request.removedValues('authorization').includes(this.#credential);
+  isAttached(request: Fields, client: string): boolean {
+    return request.removedValues('authorization').includes(this.#credentialOf(client));
+  }
+
+  #credentialOf(client: string): string {
+    return `${MARK}${this.#id} ${client}`;
   }
 
   /** Called when the client connection has closed. */

@@ -367,7 +367,7 @@ export class RequestStages {
     const backend =
       exchange.filterEffects?.backend ??
       kept?.backend ??
-      exchange.context.logins?.backendAmong(rule.backends.entries) ??
+      exchange.context.logins?.backendAmong(rule.backends.entries, exchange) ??
       rule.backends.next(exchange);
     exchange.preferred = backend === kept?.backend ? kept?.endpoint : undefined;
     return backend;
@@ -379,7 +379,7 @@ export class RequestStages {
     if (!rule) return false;
     const backend = exchange.otherBackend ?? this.#backendOf(rule);
     exchange.backend = backend;
-    const endpoint = exchange.context.logins?.attach(exchange.request.fields, backend?.upstream?.key);
+    const endpoint = exchange.context.logins?.attach(exchange, backend?.upstream?.key);
     if (endpoint !== undefined) exchange.preferred = endpoint;
     this.#mirrors?.copy(exchange.request);
     if (backend && !backend.refusal) return true;
