@@ -1,3 +1,4 @@
+import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { Captures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
 import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
@@ -7,7 +8,7 @@ const VARIABLES: Readonly<Record<string, (exchange: StepExchange) => string>> = 
   client_ip: ({ client }) => client.address,
   host: ({ request }) => request.authority,
   method: ({ request }) => request.method,
-  path: ({ originalPath }) => originalPath,
+  path: ({ originalPath }) => escapeHighBytes(originalPath),
   port: ({ client }) => String(client.port),
   request_id: ({ request }) => request.fields.get('x-request-id') ?? newRequestId(),
   scheme: ({ client }) => client.scheme,

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 
+import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import type { Captures, PathCaptures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
 import {
@@ -100,7 +101,7 @@ function readerOf(
 ): (request: RequestHead) => string | undefined {
   switch (source) {
     case 'url':
-      return ({ scheme, authority, path }) => `${scheme}://${authority}${path}`;
+      return ({ scheme, authority, path }) => `${scheme}://${authority}${escapeHighBytes(path)}`;
     case 'url_no_params':
       return ({ scheme, authority, path, queryStart }) =>
         `${scheme}://${authority}${path.slice(0, queryStart)}`;
@@ -115,7 +116,7 @@ function readerOf(
     case 'path':
       return ({ path, queryStart }) => path.slice(0, queryStart);
     case 'params':
-      return ({ path, queryStart }) => path.slice(queryStart + 1);
+      return ({ path, queryStart }) => escapeHighBytes(path.slice(queryStart + 1));
     case 'param':
       return ({ path, queryStart }) => queryParam(path, name, queryStart + 1);
     case 'header':

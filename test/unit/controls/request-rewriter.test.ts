@@ -74,4 +74,12 @@ describe('RequestRewriter', () => {
       expect(instructionProblem(instruction)).to.be.a('string');
     });
   }
+
+  it('encodes a raw byte of the query once in ${path}', () => {
+    const exchange = new FakeExchange();
+    exchange.request.path = '/s';
+    exchange.originalPath = '/s?q=M\xc3\xbcn';
+    new RequestRewriter({ instructions: [['path', 'expand', '/v2?from=${path}']] }).edit(exchange, () => '');
+    expect(exchange.request.path).to.equal('/v2?from=/s?q=M%C3%BCn');
+  });
 });

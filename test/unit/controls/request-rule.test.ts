@@ -109,4 +109,18 @@ describe('RuleEvaluator', () => {
     expect(exchange.status).to.equal(302);
     expect(exchange.sent['location']).to.equal('https://blog.test/2026?t=a%0d%0ab');
   });
+
+  for (const [source, variable] of [
+    ['url', '$1'],
+    ['params', '$1'],
+    ['param', '$1'],
+    ['params', '${path}'],
+  ] as const)
+    it(`encodes a raw byte of the query once in a redirect to ${variable} of ${source}`, () => {
+      const exchange = new FakeExchange();
+      exchange.request.path = exchange.originalPath = '/s?q=M\xc3\xbcn';
+      const cases = [{ matches: ['(M.*)'], instructions: [], redirectUrl: `/ü/${variable}` }];
+      new RuleEvaluator(ruleOf({ input: { source, name: 'q' }, operation: 'rmatch', cases })).admit(exchange);
+      expect(exchange.sent['location']).to.equal(`/%C3%BC/${variable === '$1' ? '' : '/s?q='}M%C3%BCn`);
+    });
 });
