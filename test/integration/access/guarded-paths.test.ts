@@ -109,6 +109,26 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
     isDirect: fc.boolean(),
   });
 
+  for (const path of [
+    '/p/..;\\admin',
+    '/p/..;a%5cadmin',
+    '/p\\..;/admin',
+    '/;a\\admin',
+    '/p/..;a%2Fb\\admin',
+  ])
+    it(`are guarded if a backslash ends a parameter: ${path}`, async () => {
+      const request = {
+        path,
+        isHttp2: false,
+        isDirect: false,
+        headers: { 'x-forwarded-for': '203.0.113.7' },
+      };
+      for (const guard of PASSABLE)
+        expect((await fixture.send({ ...request, host: `${guard}.test` })).status, guard).to.be.oneOf([
+          400, 401, 403,
+        ]);
+    });
+
   it('never reach a decoding backend, or come from the cache, without passing the guard', async () => {
     let guarded = 0;
     await fc.assert(

@@ -15,7 +15,7 @@ function occursBefore(target: string, text: string, end: number): boolean {
 }
 
 /**
- * The paths that backends may interpret a path as: at most 30, typically two. Backends differ in four ways,
+ * The paths that backends may interpret a path as: at most 40, typically two. Backends differ in four ways,
  * which combine freely. Servlet containers drop `;parameters`, Windows treats `\` as `/`, and most servers
  * merge slashes and resolve dot segments.
  */
@@ -33,7 +33,17 @@ export function hidesParentSegment(path: string): boolean {
 function segmentedReadings(path: string): readonly string[] {
   const decoded = decodedPath(path);
   const paths = distinct([decoded, withoutParameters(decoded), decodedPath(withoutParameters(path))]);
-  return distinct(paths.flatMap((one) => [one, one.replaceAll('\\', '/')]));
+  if (!decoded.includes('\\')) return paths;
+  // A backslash ends a parameter only if the backend converts it first.
+  return distinct([
+    ...paths.flatMap((one) => [one, withSlashes(one)]),
+    withoutParameters(withSlashes(decoded)),
+    decodedPath(withoutParameters(withSlashes(path))),
+  ]);
+}
+
+function withSlashes(path: string): string {
+  return path.replace(/\\|%5c/gi, '/');
 }
 
 /** Decoding these would change what follows: an escape, the query or a fragment. */
