@@ -1,4 +1,5 @@
 /** Finds and removes a token or key in a request. A header's prefix is compared without regard to case, as schemes are. */
+import { trimOws } from '../../shared/formats/http/white-space.js';
 import { cookieOf, withoutCookie } from '../../engine/pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
@@ -30,7 +31,7 @@ export function withoutPrefix(value: string | undefined, prefix: string): string
   const isThere = value.startsWith(prefix) || value.slice(0, length).toLowerCase() === prefix.toLowerCase();
   if (!isThere) return undefined;
   // RFC 6750 section 2.1 allows several spaces after the scheme.
-  return value.charAt(length) === ' ' ? value.slice(length).trimStart() : value.slice(length);
+  return value.charAt(length) === ' ' ? trimOws(value.slice(length)) : value.slice(length);
 }
 
 /** Removes a token from the forwarded request. */

@@ -1,4 +1,5 @@
 /** Presents a request to ModSecurity in the same form, whichever protocol carried it. */
+import { trimOws } from '../../shared/formats/http/white-space.js';
 import type { CheckedRequest, CheckSubject } from '../../engine/pipeline/exchange/backend-checks.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
@@ -46,7 +47,7 @@ export function isCompressedJson({ request: { fields } }: CheckSubject): boolean
 
 /** In lower case, without parameters. */
 export function mediaTypeOf({ request }: CheckSubject): string {
-  return (request.fields.get('content-type') ?? '').split(';', 1).join().trim().toLowerCase();
+  return trimOws((request.fields.get('content-type') ?? '').split(';', 1).join()).toLowerCase();
 }
 
 /** The beginning of a body. ModSecurity reads no field of a multipart body without its final boundary. */

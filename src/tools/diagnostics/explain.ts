@@ -1,3 +1,4 @@
+import { trimOws } from '../../shared/formats/http/white-space.js';
 import { CAUSES, statusOfCause } from '../../shared/causes/causes.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
@@ -52,7 +53,7 @@ export function explainRequest(
   const fields = new FieldList();
   for (const header of headers) {
     const [name = '', ...value] = header.split(':');
-    fields.add(name.trim().toLowerCase(), value.join(':').trim());
+    fields.add(name.trim().toLowerCase(), trimOws(value.join(':')));
   }
   const head = new PlainRequestHead({
     method,

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import type { ServiceResponse } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
 import type { SnippetExchange } from '../../../engine/pipeline/exchange/exchange.js';
-import { cookieOf } from '../../../engine/pipeline/exchange/message/cookies.js';
+import { cookieKeyOf } from '../../../engine/pipeline/exchange/message/cookies.js';
 import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
@@ -335,7 +335,7 @@ function valueOf({ type, name }: RequestPart, { request, client, originalPath }:
     case 'header':
       return request.fields.getAll(name.toLowerCase());
     case 'cookie':
-      return cookieOf(request.fields.getAll('cookie'), name);
+      return cookieKeyOf(request.fields.getAll('cookie'), name);
     case 'query':
       return queryParam(originalPath, name, originalPath.indexOf('?') + 1 || Infinity);
   }

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 
+import { trimOws } from '../../../shared/formats/http/white-space.js';
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import {
   isLoginCookie,
@@ -56,7 +57,7 @@ export class SessionCookies {
     const current = this.usesHostPrefix(exchange) ? new Map<string, string>() : unprefixed;
     for (const line of exchange.request.fields.getAll('cookie'))
       for (const part of line.split(';')) {
-        const pair = part.trim();
+        const pair = trimOws(part);
         const equals = pair.indexOf('=');
         if (equals < 0) continue;
         if (pair.startsWith(this.#prefix))

@@ -1,9 +1,10 @@
 import { createHash, hash as digestOf } from 'node:crypto';
 
+import { trimToVisible } from '../../../shared/formats/http/white-space.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheDirectives } from '../../pipeline/exchange/contracts/cache-directives.js';
 import type { Exchange, StepExchange } from '../../pipeline/exchange/exchange.js';
-import { cookieNameOf, cookiesOf } from '../../pipeline/exchange/message/cookies.js';
+import { lenientCookieNameOf, cookiesOf } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
 import { type TenantPolicy, Tenants } from '../sharing/tenants.js';
@@ -188,7 +189,7 @@ export class CacheKeys {
     }
     if (isAllCookies || this.#cookies.length > 0) {
       for (const pair of hiddenCookiesOf(fields, this.#isStrippedCookie))
-        if (isAllCookies || this.#cookies.includes(cookieNameOf(pair))) hidden.push([pair]);
+        if (isAllCookies || this.#cookies.includes(lenientCookieNameOf(pair))) hidden.push([pair]);
     }
     return hidden.length === 0 ? '' : `r${digestOf('sha256', JSON.stringify(hidden), 'base64url')}`;
   }
@@ -248,14 +249,17 @@ function chosenQuery(path: string, choice: QueryChoice): string {
   return keyPart(path.slice(0, queryAt)) + keyPart(pairs.map(keyPart).join(''));
 }
 
-/** Encodes each cookie that is part of the key, with all its values. */
+/**
+ * Encodes each cookie that is part of the key, with all its values. A backend may or may not recognize a name between
+ * unusual white space, so such a request shares its key with neither reading.
+ */
 function cookiePart(fields: Fields, names: readonly string[]): string {
   const cookies = cookiesOf(fields);
   const parts = names.map((name) =>
     keyPart(
       cookies
-        .filter(([each]) => each === name)
-        .map(([, value]) => keyPart(value))
+        .filter(([each]) => trimToVisible(each) === name)
+        .map(([each, value]) => (each === name ? '' : `n${keyPart(each)}`) + keyPart(value))
         .join(''),
     ),
   );

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 
+import { trimOws, trimToVisible } from '../../../shared/formats/http/white-space.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { Description, Selector } from '../stored-response.js';
 import { hiddenCookiesOf, hiddenValuesOf } from './hidden-fields.js';
@@ -31,13 +32,7 @@ export function concealed(selector: Selector): Selector {
 
 /** The distinct names in the lines of a Vary header, sorted and in lower case. */
 export function varyNamesOf(vary: readonly string[]): readonly string[] {
-  const names = new Set(
-    vary
-      .join(',')
-      .toLowerCase()
-      .split(',')
-      .map((name) => name.trim()),
-  );
+  const names = new Set(vary.join(',').toLowerCase().split(',').map(trimToVisible));
   names.delete('');
   return [...names].sort();
 }
@@ -76,9 +71,9 @@ function selectingValue(request: Fields, name: string): string | undefined {
 function normalValue(request: Fields, name: string): string | undefined {
   if (!request.has(name)) return undefined;
   const members = request.getAll(name).join(',').split(',');
-  if (!PREFERENCES.has(name)) return members.map((member) => member.trim()).join(',');
+  if (!PREFERENCES.has(name)) return members.map(trimOws).join(',');
   return members
-    .map((member) => withShortestWeight(member.toLowerCase().replace(/\s+/g, '')))
+    .map((member) => withShortestWeight(member.toLowerCase().split(';').map(trimOws).join(';')))
     .filter((member) => member !== '')
     .sort()
     .join(',');

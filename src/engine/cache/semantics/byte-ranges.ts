@@ -1,3 +1,5 @@
+import { trimOws } from '../../../shared/formats/http/white-space.js';
+
 /** The first and last byte, both inclusive. */
 export interface ByteRange {
   readonly first: number;
@@ -15,7 +17,7 @@ const MAX_RANGES = 16;
 export function parseRanges(field: string, length: number): readonly ByteRange[] | 'ignored' {
   const spec = /^bytes=(.*)$/i.exec(field)?.[1];
   if (spec === undefined) return 'ignored';
-  const parts = spec.split(',').map((part) => part.trim());
+  const parts = spec.split(',').map(trimOws);
   if (parts.length > MAX_RANGES) return 'ignored';
   const ranges: ByteRange[] = [];
   for (const part of parts) {

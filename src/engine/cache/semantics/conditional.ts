@@ -1,3 +1,4 @@
+import { trimOws } from '../../../shared/formats/http/white-space.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { parseHttpDate } from './http-date.js';
@@ -14,7 +15,7 @@ interface Validators {
 export function isNotModified(request: Fields, validators: Validators, nowMs: number): boolean {
   if (request.has('if-none-match')) {
     const condition = request.getAll('if-none-match').join(',');
-    if (condition.trim() === '*') return true;
+    if (trimOws(condition) === '*') return true;
     return validators.etag !== undefined && entityTagsOf(condition).has(opaque(validators.etag));
   }
   const since = request.get('if-modified-since');

@@ -1,3 +1,5 @@
+import { trimToVisible } from '../../../shared/formats/http/white-space.js';
+
 /** Directives of Cache-Control: names in lower case; `true` when there is no argument. */
 export type Directives = ReadonlyMap<string, string | true>;
 
@@ -56,6 +58,6 @@ export function fieldNamesOf(directives: Directives, name: string): readonly str
   return argument
     .toLowerCase()
     .split(',')
-    .map((each) => each.trim())
+    .map(trimToVisible)
     .filter((each) => each !== '');
 }

@@ -1,3 +1,4 @@
+import { trimToVisible } from '../../../shared/formats/http/white-space.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheControl } from './cache-control.js';
@@ -94,5 +95,5 @@ export function priorAge({ fields, receivedAtMs }: ArrivedResponse, requestedAtM
 }
 
 function declaredAgeMs(fields: Fields): number {
-  return parseSeconds(fields.get('age')?.split(',', 1)[0]?.trim() ?? '') ?? 0;
+  return parseSeconds(trimToVisible(fields.get('age')?.split(',', 1)[0] ?? '')) ?? 0;
 }

@@ -1,9 +1,10 @@
+import { trimToVisible } from '../../../shared/formats/http/white-space.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
-import { cookieNameOf, cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
+import { lenientCookieNameOf, cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import { cookieNamesOf, hasOrHad, strippedCookieTest } from '../keys/hidden-fields.js';
@@ -34,7 +35,7 @@ export class Bypass {
   concerns(request: Fields): boolean {
     if (this.#headers.some((name) => hasOrHad(request, name))) return true;
     if (!this.#isBypassCookie || !hasOrHad(request, 'cookie')) return false;
-    return cookieNamesOf(request).some(this.#isBypassCookie);
+    return cookieNamesOf(request).map(trimToVisible).some(this.#isBypassCookie);
   }
 }
 
@@ -65,7 +66,7 @@ export class RequestStripper {
   #stripCookies(request: RequestHead): boolean {
     const [{ fields }, isStripped] = [request, this.#isStrippedCookie];
     if (!isStripped || !hasOrHad(fields, 'cookie')) return true;
-    const isKept = (pair: string): boolean => !isStripped(cookieNameOf(pair));
+    const isKept = (pair: string): boolean => !isStripped(lenientCookieNameOf(pair));
     const pairs = cookiePairsOf(fields.getAll('cookie'));
     const kept = pairs.filter(isKept);
     if (kept.length < pairs.length) {

@@ -1,3 +1,4 @@
+import { trimOws } from '../../../shared/formats/http/white-space.js';
 import type { Cors } from '../../../shared/ir/http-filter.js';
 import type { StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
@@ -112,7 +113,7 @@ function addUnlessEmpty(fields: Fields, name: string, value: string): void {
 
 function addVary(fields: Fields, name: string): void {
   const present = fields.getAll('vary').join(',').toLowerCase();
-  const names = present.split(',').map((each) => each.trim());
+  const names = present.split(',').map(trimOws);
   if (!names.includes(name.toLowerCase()) && !names.includes('*')) fields.add('vary', name);
 }
 

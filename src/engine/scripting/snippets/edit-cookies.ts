@@ -1,3 +1,4 @@
+import { trimOws } from '../../../shared/formats/http/white-space.js';
 import type { BlockSettings, Replacement, Template } from '../../../shared/ir/snippet.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { SnippetState } from './snippet-state.js';
@@ -19,7 +20,7 @@ export function editCookies(fields: Fields, settings: BlockSettings, state: Snip
   fields.remove('set-cookie');
   for (const line of cookies) {
     state.charge();
-    const [pair = '', ...given] = line.split(';').map((part) => part.trim());
+    const [pair = '', ...given] = line.split(';').map(trimOws);
     const name = pair.split('=', 1)[0] ?? '';
     const rule = cookieFlags.find(({ cookie }) =>
       'name' in cookie ? cookie.name === name.toLowerCase() : state.run.search(cookie, cookie.pattern, name),

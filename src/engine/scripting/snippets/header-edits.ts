@@ -1,3 +1,4 @@
+import { trimOws } from '../../../shared/formats/http/white-space.js';
 import type { HeaderEdit } from '../../../shared/ir/snippet.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
@@ -25,7 +26,7 @@ export function isEditable(name: string): boolean {
 
 /** The `Content-Type` without parameters, in lower case. */
 export function mediaTypeOf(fields: Fields): string {
-  return (fields.get('content-type')?.split(';', 1)[0] ?? '').trim().toLowerCase();
+  return trimOws(fields.get('content-type')?.split(';', 1)[0] ?? '').toLowerCase();
 }
 
 /** Applies `more_set_headers` and its relatives, one after the other. */

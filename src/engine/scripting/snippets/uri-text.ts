@@ -1,3 +1,4 @@
+import { trimOws } from '../../../shared/formats/http/white-space.js';
 import { mergeSlashes, resolveDotSegments } from '../../../shared/formats/http/paths.js';
 
 /** nginx's `$uri`: the path decoded once, with slashes merged and dot segments resolved. */
@@ -28,7 +29,7 @@ export function toTargetText(text: string): string {
 
 /** Decoded text can hold line breaks, which must never reach a header. */
 export function toHeaderText(text: string): string {
-  return text.replace(/[^\t -~\x80-\xff]/g, percentEncoded).trim();
+  return trimOws(text.replace(/[^\t -~\x80-\xff]/g, percentEncoded));
 }
 
 function percentEncoded(character: string): string {

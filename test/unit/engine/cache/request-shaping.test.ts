@@ -66,6 +66,29 @@ describe('what the cache lets the backend see', () => {
       expect(exchange.cacheResult).to.equal(result);
     });
 
+  for (const odd of ['\v', '\f', '\x1f', '\x85', '\xa0', '\xc2\xa0'])
+    describe(`with ${encodeURIComponent(odd)} next to a cookie`, () => {
+      const named = [`a=1; ${odd}lang=de`, `a=1; lang${odd}=de`];
+
+      it('shares an entry neither with the clean cookie nor with its absence', () => {
+        const harness = new CacheHarness({ policy: { keyCookies: ['lang'] } });
+        const resultOf = (cookie: string) => harness.sendRequest({ headers: { cookie } }, FRESH).cacheResult;
+        for (const cookie of [...named, `lang=${odd}de`, `lang=de${odd}; a=1`, 'lang=de', 'a=1'])
+          expect(resultOf(cookie), cookie).to.equal('kmiss');
+        expect(harness.sendRequest({ headers: { cookie: 'a=1;\t lang=de' } }).cacheResult).to.equal('hit');
+      });
+
+      it('still bypasses the cache, and still strips the cookie', () => {
+        for (const cookie of named) {
+          const bypassing = new CacheHarness({ policy: { bypassCookies: ['lang'] } });
+          expect(bypassing.sendRequest({ headers: { cookie } }, FRESH).cacheResult).to.equal('proxy-only');
+          const stripping = new CacheHarness({ policy: { stripCookies: ['lang'] } });
+          stripping.send({ headers: { cookie } });
+          expect(stripping.reply(FRESH).requests.fields.get('cookie')).to.equal('a=1');
+        }
+      });
+    });
+
   describe('of signed requests', () => {
     const SIGNATURES: Readonly<Record<string, (name: string) => object>> = {
       'Signature Version 4': (name) => ({

@@ -1,3 +1,4 @@
+import { trimOws } from '../../../../shared/formats/http/white-space.js';
 import { canonicalAddress } from '../../../../shared/formats/network/canonical-address.js';
 import { isAuthority } from '../../../base/http/authority.js';
 import type { Client } from './client.js';
@@ -53,12 +54,12 @@ function addressOf(peer: string, hops: readonly string[], { proxies, hops: count
   // A request with fewer addresses has not passed all proxies, so none of its addresses is trusted.
   if (count !== undefined)
     return (
-      (proxies.has(peer) ? canonicalAddress(withoutPort(hops.at(-count)?.trim() ?? '')) : undefined) ?? peer
+      (proxies.has(peer) ? canonicalAddress(withoutPort(trimOws(hops.at(-count) ?? ''))) : undefined) ?? peer
     );
 
   let client = peer;
   for (let index = hops.length - 1; index >= 0 && proxies.has(client); index--) {
-    const hop = canonicalAddress(withoutPort(hops[index]?.trim() ?? ''));
+    const hop = canonicalAddress(withoutPort(trimOws(hops[index] ?? '')));
     // A proxy may hide its client (RFC 7239 sections 6.2 and 6.3). The proxy then counts as the client.
     if (hop === undefined) break;
     client = hop;
@@ -101,7 +102,7 @@ function originOf(peer: Client, fields: Fields, first: ForwardedElement | undefi
 /** In a list, the first entry is from the proxy that faces the client. */
 function firstOf(list: string | undefined): string | undefined {
   const comma = list?.indexOf(',') ?? -1;
-  return comma < 0 ? list : list?.slice(0, comma).trim();
+  return comma < 0 ? list : trimOws(list?.slice(0, comma) ?? '');
 }
 
 function portOf(text: string): number | undefined {
@@ -137,5 +138,5 @@ function forwardedElements(fields: Fields): readonly ForwardedElement[] {
 function parameterOf(pair: string): readonly [name: string, value: string] {
   const equals = pair.indexOf('=');
   const value = pair.slice(equals + 1).replaceAll('"', '');
-  return [pair.slice(0, Math.max(equals, 0)).trim().toLowerCase(), value.trim()];
+  return [trimOws(pair.slice(0, Math.max(equals, 0))).toLowerCase(), trimOws(value)];
 }

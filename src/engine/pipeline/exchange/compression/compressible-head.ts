@@ -1,3 +1,4 @@
+import { trimOws } from '../../../../shared/formats/http/white-space.js';
 import type { Compression, ContentCoding } from '../../../../shared/ir/http.js';
 import { FieldBlock, FieldList, type Fields } from '../message/fields.js';
 import {
@@ -78,7 +79,7 @@ export function alignNotModified(
 
 function holdsStrongTag(request: Fields, etag: string | undefined): boolean {
   if (!etag?.startsWith('"')) return false;
-  return request.getAll('if-none-match').some((line) => line.split(',').some((tag) => tag.trim() === etag));
+  return request.getAll('if-none-match').some((line) => line.split(',').some((tag) => trimOws(tag) === etag));
 }
 
 /** RFC 9110 §8.8.3.3: a different representation must not have the same strong validator. */
@@ -111,7 +112,7 @@ function hasTextType({ contentTypes }: Compression, fields: Fields): boolean {
 export function mediaTypeOf(fields: Fields): string {
   const value = fields.get('content-type') ?? '';
   const end = value.indexOf(';');
-  return (end < 0 ? value : value.slice(0, end)).trim().toLowerCase();
+  return trimOws(end < 0 ? value : value.slice(0, end)).toLowerCase();
 }
 
 function addVary(fields: Fields): void {

@@ -1,3 +1,4 @@
+import { trimOws } from '../../../../shared/formats/http/white-space.js';
 import type { Compression, ContentCoding } from '../../../../shared/ir/http.js';
 import type { RequestHead } from './heads.js';
 import { signedHeadersOf } from './request-signature.js';
@@ -9,7 +10,7 @@ import { signedHeadersOf } from './request-signature.js';
 export function preferredCodings<T extends string>(header: string, offered: readonly T[]): readonly T[] {
   const weights = new Map<string, number>();
   for (const part of header.toLowerCase().split(',')) {
-    const [name = '', ...parameters] = part.split(';').map((text) => text.trim());
+    const [name = '', ...parameters] = part.split(';').map(trimOws);
     const weight = parameters.find((text) => text.startsWith('q='))?.slice(2);
     weights.set(name, weight === undefined ? 1 : Number(weight));
   }

@@ -1,3 +1,4 @@
+import { trimOws, trimToVisible } from '../../../../shared/formats/http/white-space.js';
 import type { Fields } from './fields.js';
 
 /** The names of the cookies that the gateway sets for its OpenID Connect sessions begin with this. */
@@ -11,7 +12,7 @@ export function isLoginCookie(name: string): boolean {
 export function cookiePairsOf(lines: readonly string[]): readonly string[] {
   return lines
     .flatMap((line) => line.split(';'))
-    .map((pair) => pair.trim())
+    .map(trimOws)
     .filter((pair) => pair !== '');
 }
 
@@ -30,17 +31,23 @@ export function cookieOf(lines: readonly string[], name: string): string | undef
   return pair === undefined ? undefined : valueOf(pair);
 }
 
+/** Like `cookieOf`, but returns all candidates if a backend may read another cookie as this one. */
+export function cookieKeyOf(lines: readonly string[], name: string): string | readonly string[] | undefined {
+  const pairs = cookiePairsOf(lines).filter((pair) => lenientCookieNameOf(pair) === name);
+  return pairs.every((pair) => cookieNameOf(pair) === name) ? cookieOf(pairs, name) : pairs;
+}
+
 /** Joins the headers into one, without the cookies of that name. Returns `''` if nothing is left. */
 export function withoutCookie(lines: readonly string[], name: string): string {
   return cookiePairsOf(lines)
-    .filter((pair) => !isNamed(pair, name))
+    .filter((pair) => !pair.includes('=') || lenientCookieNameOf(pair) !== name)
     .join('; ');
 }
 
 /** Leaves the headers untouched if no cookie matches. */
 export function removeCookies(fields: Fields, isRemoved: (name: string) => boolean): void {
   const pairs = cookiePairsOf(fields.getAll('cookie'));
-  const kept = pairs.filter((pair) => !isRemoved(cookieNameOf(pair)));
+  const kept = pairs.filter((pair) => !isRemoved(lenientCookieNameOf(pair)));
   if (kept.length === pairs.length) return;
   fields.remove('cookie');
   if (kept.length > 0) fields.add('cookie', kept.join('; '));
@@ -51,14 +58,19 @@ function isNamed(pair: string, name: string): boolean {
 }
 
 function nameOf(pair: string): string {
-  return pair.slice(0, pair.indexOf('=')).trimEnd();
+  return trimOws(pair.slice(0, pair.indexOf('=')));
 }
 
 function valueOf(pair: string): string {
-  return pair.slice(pair.indexOf('=') + 1).trimStart();
+  return trimOws(pair.slice(pair.indexOf('=') + 1));
 }
 
 export function cookieNameOf(pair: string): string {
   const at = pair.indexOf('=');
-  return at < 0 ? pair : pair.slice(0, at).trim();
+  return at < 0 ? pair : trimOws(pair.slice(0, at));
+}
+
+/** The name as a backend may read it that trims more than spaces and tabs. Rules that remove a cookie match this name. */
+export function lenientCookieNameOf(pair: string): string {
+  return trimToVisible(cookieNameOf(pair));
 }

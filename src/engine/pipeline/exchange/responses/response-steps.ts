@@ -1,3 +1,4 @@
+import { trimToVisible } from '../../../../shared/formats/http/white-space.js';
 import { failureOf } from '../contracts/failure.js';
 import type { AuthExchange, PipelineExchange, BackendEntry, ResponseStep, RuleEntry } from '../exchange.js';
 import type { ResponseHead } from '../message/heads.js';
@@ -127,7 +128,7 @@ function writeSessionCookies(cookies: ReadonlyMap<object, readonly string[]>, fi
       .join()
       .match(/(?:[^,"]|"[^"]{0,1024}")+/g) ?? []
   )
-    .map((directive) => directive.trim())
+    .map(trimToVisible)
     .filter((directive) => directive !== '' && !SHARING_DIRECTIVE.test(directive));
   fields.set(
     'cache-control',

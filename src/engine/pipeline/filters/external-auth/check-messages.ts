@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { trimControls } from '../../../../shared/formats/http/white-space.js';
 import { escapeHighBytes } from '../../../../shared/formats/http/paths.js';
 import type { AuthExchange } from '../../exchange/exchange.js';
 import { lastOf, ProtoWriter, readMessage, type ProtoField } from './protobuf.js';
@@ -133,7 +134,7 @@ function changeOf(bytes: Buffer, usual: HeaderAction): AuthorizedHeader | undefi
   const append = messageIn(option, 2);
   if (!header || header === 'broken' || append === 'broken') return undefined;
   const name = textOf(bytesIn(header, 1)).toLowerCase();
-  const value = (bytesIn(header, 3) ?? bytesIn(header, 2) ?? EMPTY).toString('latin1').trim();
+  const value = trimControls((bytesIn(header, 3) ?? bytesIn(header, 2) ?? EMPTY).toString('latin1'));
   if (!NAME.test(name) || !isValue(value)) return undefined;
   return { name, value, action: actionOf(append, numberIn(option, 3), usual) };
 }

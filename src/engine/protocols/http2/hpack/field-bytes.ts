@@ -1,4 +1,5 @@
 /** Which bytes the names and values of fields may have in HTTP/2 and HTTP/3. */
+import { trimOws } from '../../../../shared/formats/http/white-space.js';
 
 export const NAME_BYTES = Uint8Array.from({ length: 256 }, (_, byte) =>
   /[!#$%&'*+\-.^_`|~0-9a-z]/.test(String.fromCharCode(byte)) ? 1 : 0,
@@ -21,13 +22,5 @@ export function isBad(bytes: Uint8Array, start: number, end: number, allowed: Ui
  * `grpc-message`. The value of a pseudo-header field is left as it is, to be validated by its own syntax.
  */
 export function trimValue(name: string, value: string): string {
-  let start = 0;
-  let end = value.length;
-  while (start < end && isBlank(value.charCodeAt(start))) start++;
-  while (start < end && isBlank(value.charCodeAt(end - 1))) end--;
-  return end - start === value.length || name.charCodeAt(0) === COLON ? value : value.slice(start, end);
-}
-
-function isBlank(code: number): boolean {
-  return code === 32 || code === 9;
+  return name.charCodeAt(0) === COLON ? value : trimOws(value);
 }

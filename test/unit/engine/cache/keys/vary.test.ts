@@ -20,6 +20,11 @@ describe('variants', () => {
     ['X-Y', 'a,b', 'a , b', true],
     ['X-Y', 'a,b', 'b,a', false],
     ['X-Y', 'a', 'A', false],
+    ['X-Y', 'a,b', 'a\t,\tb', true],
+    ['Origin', 'https://a.test\xa0', 'https://a.test', false],
+    ['Origin', '\vhttps://a.test', 'https://a.test', false],
+    ['Accept-Language', 'de\xa0', 'de', false],
+    ['Accept-Language', 'd e', 'de', false],
   ];
   for (const [name, a, b, same] of cases) {
     it(`${name}: '${a}' and '${b}' are ${same ? 'one' : 'two'}`, () => {
