@@ -1,6 +1,7 @@
 /** What one call of a filter may read and change. Everything that a filter does to a message passes through here. */
 import { hash } from 'node:crypto';
 
+import { trimControls } from '../../../shared/formats/http/white-space.js';
 import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { FilterHook } from '../../../shared/ir/filter-program.js';
@@ -252,7 +253,7 @@ export class FilterCall implements MessageHost {
       removeEverySpelling(fields, name);
       this.#subject.history?.noteWrite(name);
     }
-    if (operation !== OPERATION.delete) fields.add(name, trimmed(value));
+    if (operation !== OPERATION.delete) fields.add(name, trimControls(value));
     return undefined;
   }
 
@@ -292,7 +293,7 @@ export class FilterCall implements MessageHost {
     if (problem !== undefined) return problem;
     if (this.#hook !== 'onRequest' && concernsPrivacy(name)) this.#original ??= fields.toList();
     if (operation !== OPERATION.append) fields.remove(name);
-    if (operation !== OPERATION.delete) fields.add(name, trimmed(value));
+    if (operation !== OPERATION.delete) fields.add(name, trimControls(value));
     return undefined;
   }
 
@@ -399,12 +400,4 @@ function listOf(fields: Fields, isWatched?: (name: string) => boolean): string {
     pairs.push(isWatched?.(name) === true ? [name, value, true] : [name, value]),
   );
   return JSON.stringify(pairs);
-}
-
-/** `trim` would also remove the byte 0xA0, which ends some UTF-8 characters. */
-function trimmed(value: string): string {
-  let [start, end] = [0, value.length];
-  while (start < end && value.charCodeAt(start) <= 0x20) start++;
-  while (end > start && value.charCodeAt(end - 1) <= 0x20) end--;
-  return value.slice(start, end);
 }
