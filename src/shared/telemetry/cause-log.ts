@@ -21,17 +21,21 @@ export class CauseLog {
       return;
     }
     this.#recent.set(cause, { loggedAt: now, suppressed: 0 });
-    const { text, isAbuse, isRoutine } = CAUSES[cause];
+    const { text } = CAUSES[cause];
     const fields = {
       cause,
       ...fieldsOf(peer),
       ...(detail !== '' && detail !== text && { problem: detail.slice(0, MAX_DETAIL_LENGTH) }),
       ...(recent && recent.suppressed > 0 && { suppressed: recent.suppressed }),
     };
-    if (isRoutine) this.#logger.debug(fields, text);
-    else if (isAbuse) this.#logger.warn(fields, text);
-    else this.#logger.info(fields, text);
+    this.#logger[levelOf(cause)](fields, text);
   }
+}
+
+function levelOf(cause: CauseId): 'debug' | 'info' | 'warn' {
+  const { isAbuse, isRoutine } = CAUSES[cause];
+  if (isRoutine) return 'debug';
+  return isAbuse ? 'warn' : 'info';
 }
 
 function fieldsOf({ listener, remoteAddress }: CausePeer = {}): object {

@@ -52,18 +52,7 @@ export function registerTraffic(registry: Registry, source: TrafficSource): void
 
   registerWorkers(registry, source);
   registerSeriesChecks(registry, source);
-  registerAtScrape(registry, METRICS.failures, () =>
-    CAUSE_IDS.map((cause) => ({
-      labels: { cause },
-      value: total(source.blocks().map((block) => block.readCause(cause))),
-    })).filter(isCounted),
-  );
-  registerAtScrape(registry, METRICS.cacheServedBytes, () =>
-    CACHE_STATUSES.map((status) => ({
-      labels: { cache_status: status },
-      value: total(source.blocks().map((block) => block.readCacheBytes(status))),
-    })),
-  );
+  registerOutcomes(registry, source);
   registerDurations(registry, METRICS.frontendDuration, { labels: byListener, counts: listeners });
 
   registerAtScrape(registry, METRICS.routeRequests, () =>
@@ -98,6 +87,21 @@ const CLOSURES = [
   ['connectionsEvicted', 'idle'],
   ['connectionsShed', 'new'],
 ] as const;
+
+function registerOutcomes(registry: Registry, source: TrafficSource): void {
+  registerAtScrape(registry, METRICS.failures, () =>
+    CAUSE_IDS.map((cause) => ({
+      labels: { cause },
+      value: total(source.blocks().map((block) => block.readCause(cause))),
+    })).filter(isCounted),
+  );
+  registerAtScrape(registry, METRICS.cacheServedBytes, () =>
+    CACHE_STATUSES.map((status) => ({
+      labels: { cache_status: status },
+      value: total(source.blocks().map((block) => block.readCacheBytes(status))),
+    })),
+  );
+}
 
 function registerWorkers(registry: Registry, source: TrafficSource): void {
   const publish = (description: MetricDescription, read: () => readonly Series[]): void => {

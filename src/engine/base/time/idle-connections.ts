@@ -1,5 +1,4 @@
 import { reportCause } from '../../../shared/causes/report-cause.js';
-import type { Connection } from '../../transport/transport.js';
 import type { Timer, TimerWheel } from './timer-wheel.js';
 
 /** The timer of a connection that can be closed early without losing a request that is in progress. */
@@ -15,7 +14,9 @@ export const IDLE_GRACE_MS = 250;
 export const OPENING_GRACE_MS = 2_000;
 
 /** Whether the kernel has moved data of a connection lately. It costs a system call. */
-export function isMoving(connection: Pick<Connection, 'progress'> | undefined): boolean {
+export function isMoving(
+  connection: { progress?(): { readonly quietMs: number } | undefined } | undefined,
+): boolean {
   return (connection?.progress?.()?.quietMs ?? Infinity) < OPENING_GRACE_MS;
 }
 

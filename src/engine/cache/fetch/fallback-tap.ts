@@ -52,6 +52,8 @@ export function headTap(
   const { store, plan, exchange } = request;
   const [requestedAtMs, since] = [now(), store.moment];
   const before = isSliced(stored) ? wholeOf(stored.response) : stored.response;
+  const isOutdated = (refusal: Parameters<typeof isAboutRequest>[0], isCurrent: boolean): boolean =>
+    isAboutRequest(refusal) ? !isCurrent && mayRefresh(request, before) : !isForOneUser(request, refusal);
   return new FallbackTap(request, fallback, 'stale', (head) => {
     const { status, fields } = head;
     if (status !== 200 || before.status !== 200) return;
@@ -66,10 +68,7 @@ export function headTap(
     const { response, refusal } = renewResponse(request, before, arrival);
     const isCurrent = describes(head, before);
     if (refusal !== undefined) {
-      const isOutdated = isAboutRequest(refusal)
-        ? !isCurrent && mayRefresh(request, before)
-        : !isForOneUser(request, refusal);
-      if (isOutdated) store.remove(stored);
+      if (isOutdated(refusal, isCurrent)) store.remove(stored);
     } else if (!isCurrent) store.remove(stored);
     // Without a validator, nothing has confirmed the stored body.
     else if (!mayValidate(request, before)) return;
