@@ -9,9 +9,12 @@ type Traffic = 'answered' | 'unanswered' | 'ongoing';
 /** A resolver sends its queries for IPv4 and IPv6 addresses from one port. */
 const MAX_QUERIES = 2;
 /** A session competes for room as if it had been active for this much longer, in ms. */
-const CREDIT_MS: Readonly<Record<Traffic, number>> = { answered: 0, unanswered: 10_000, ongoing: 60_000 };
-/** An ongoing session that had a datagram within this time is never evicted. */
-const BUSY_MS = 5_000;
+const CREDIT_MS: Readonly<Record<Traffic, number>> = { answered: 0, unanswered: 10_000, ongoing: 20_000 };
+/**
+ * A session is in use for this long after a datagram, in ms. It then gives way only if no session is idle, and never if it
+ * is ongoing. What looks like an answered query may be the first step of a handshake.
+ */
+const IN_USE_MS: Readonly<Record<Traffic, number>> = { answered: 2_000, unanswered: 10_000, ongoing: 5_000 };
 /** A busy session moves in its queue only this often. */
 const PRECISION_MS = 250;
 
@@ -50,8 +53,8 @@ export class EvictionOrder<S extends SessionActivity> {
   next(now: number): S | undefined {
     let first: S | undefined;
     for (const [oldest] of Object.values(this.#queues)) {
-      if (!oldest || (oldest.traffic === 'ongoing' && now - oldest.activeAt < BUSY_MS)) continue;
-      if (!first || rankOf(oldest) < rankOf(first)) first = oldest;
+      if (!oldest || (oldest.traffic === 'ongoing' && isInUse(oldest, now))) continue;
+      if (!first || goesBefore(oldest, first, now)) first = oldest;
     }
     return first;
   }
@@ -61,6 +64,15 @@ function trafficOf({ sent, received }: SessionActivity): Traffic {
   if (received === 0) return 'unanswered';
   if (received > sent || sent > MAX_QUERIES) return 'ongoing';
   return received === sent ? 'answered' : 'unanswered';
+}
+
+function isInUse({ activeAt, traffic }: SessionActivity, now: number): boolean {
+  return now - activeAt < IN_USE_MS[traffic];
+}
+
+function goesBefore(one: SessionActivity, other: SessionActivity, now: number): boolean {
+  const isIdle = !isInUse(one, now);
+  return isIdle === isInUse(other, now) ? isIdle : rankOf(one) < rankOf(other);
 }
 
 function rankOf({ activeAt, traffic }: SessionActivity): number {

@@ -61,6 +61,8 @@ describe('the eviction of UDP sessions', () => {
     fc.assert(
       fc.property(mix, ({ gapMs, slowEvery, slowMs, streamGapMs }) => {
         const table = new Table();
+        // Once queries fill the table within 2 s, a stream that pauses for 5 s gives way to them.
+        const pauseMs = gapMs < 3 ? Math.min(streamGapMs, 4_500) : streamGapMs;
         const stream = table.count(table.count(table.open(), 'received'), 'received');
         const waiting: { readonly session: Session; readonly dueAt: number }[] = [];
         let [lost, streamAt] = [0, 0];
@@ -70,7 +72,7 @@ describe('the eviction of UDP sessions', () => {
           else table.count(session, 'received');
           while (waiting[0] && waiting[0].dueAt <= table.now)
             lost += Number(table.count(waiting.shift()!.session, 'received').isEvicted);
-          if (table.now - streamAt < streamGapMs) continue;
+          if (table.now - streamAt < pauseMs) continue;
           streamAt = table.now;
           table.count(stream, 'received');
         }
@@ -79,6 +81,25 @@ describe('the eviction of UDP sessions', () => {
       { numRuns: 20 },
     );
   });
+
+  for (const [what, replyMs, nextMs] of [
+    ['a slow query', 4_000, 0],
+    ['a handshake', 20, 1_500],
+  ] as const) {
+    it(`takes idle sessions before ${what}`, () => {
+      const table = new Table();
+      for (let index = 0; index < LIMIT; index++)
+        table.count(table.count(table.open(), 'received'), 'received');
+      table.now += 10_000;
+      const session = table.open();
+      table.now += replyMs;
+      table.open();
+      table.count(session, 'received');
+      table.now += nextMs;
+      table.open();
+      expect([session.isEvicted, table.refused]).to.deep.equal([false, 0]);
+    });
+  }
 
   it('admits every sender of a protocol without replies', () => {
     const table = new Table();
