@@ -29,6 +29,8 @@ export interface WatchedConnection {
   onUnanswered(): void;
   /** The peer has granted a stream no window for `stallMs`. */
   onStalled(stream: Http2Stream): void;
+  /** A client has sent nothing of a request body for a minute, although it could. */
+  onBodyLate?(stream: Http2Stream): void;
   onIdle(): void;
   onWriterFailed(): void;
   finish(): void;
@@ -52,6 +54,10 @@ export interface WatchLimits {
 const LONGEST_PERIOD_MS = 2500;
 /** How long a response to a PING may take. */
 const PONG_MS = 60_000;
+/** How long a request body may pause, as over HTTP/1.1. */
+const BODY_PAUSE_MS = 60_000;
+/** A client that uploads this much in a period may be sending its bodies one after another. */
+const BUSY_UPLOAD_BYTES = 4096;
 const LONGEST_LINGER_MS = LONG_LINGER_PERIODS * LINGER_PERIOD_MS;
 
 /**
@@ -125,6 +131,7 @@ export class ConnectionWatch extends Timer implements Evictable {
     else if (hasStreams) {
       this.#idleMs = 0;
       this.#checkStreams();
+      this.#checkBodies();
       this.#checkQuiet(hasRead);
     } else this.#checkIdle(wasActive);
   }
@@ -178,6 +185,23 @@ export class ConnectionWatch extends Timer implements Evictable {
       if (stream.windowWaitMs <= stallMs) continue;
       stream.windowWaitMs = 0;
       connection.onStalled(stream);
+    }
+  }
+
+  #checkBodies(): void {
+    const connection = this.#connection;
+    if (!connection.onBodyLate) return;
+    const streams = connection.streams.values();
+    const received = streams.reduce((sum, stream) => sum + stream.receivedLength - stream.watchedLength, 0);
+    const isBusy = received >= BUSY_UPLOAD_BYTES || connection.writer.isBlocked;
+    for (const stream of streams) {
+      const isPausing = !isBusy && stream.receivedLength === stream.watchedLength && stream.awaitsBody;
+      stream.watchedLength = stream.receivedLength;
+      stream.bodyWaitMs = isPausing ? stream.bodyWaitMs + this.#periodMs : 0;
+      if (stream.bodyWaitMs <= BODY_PAUSE_MS) continue;
+      // The client's window may be among what the kernel still holds.
+      stream.bodyWaitMs = Math.min(stream.bodyWaitMs, connection.socketStalledMs());
+      if (stream.bodyWaitMs > BODY_PAUSE_MS) connection.onBodyLate(stream);
     }
   }
 

@@ -1,4 +1,4 @@
-import { CAUSES, statusOfCause } from '../../../shared/causes/causes.js';
+import { CAUSES, type RefusalId, statusOfCause } from '../../../shared/causes/causes.js';
 import { reportCause } from '../../../shared/causes/report-cause.js';
 import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
@@ -135,6 +135,12 @@ export class Http2DownstreamConnection extends Http2Connection<
     stream.onLost(CAUSES['http2-stream-stalled'].text, 'fault', 'http2-stream-stalled');
   }
 
+  onBodyLate(stream: Http2Stream): void {
+    this.#writeRefusal(stream.id, 'request-body-timeout');
+    this.reset(stream, NO_ERROR);
+    stream.onLost(CAUSES['request-body-timeout'].text, 'fault', 'request-body-timeout');
+  }
+
   onUnanswered(): void {
     // A client may be paused, or have minutes of data to read before the PING. TCP finds one that has vanished.
   }
@@ -251,14 +257,18 @@ export class Http2DownstreamConnection extends Http2Connection<
 
   /** Sends the codec's own response to a request that never becomes an exchange. */
   #sendResponse(id: number, cause: RequestFault, ends: boolean): void {
+    this.#writeRefusal(id, cause);
+    if (ends) this.onIdleFrame();
+    else this.refuse(id, NO_ERROR);
+  }
+
+  #writeRefusal(id: number, cause: RefusalId): void {
     this.#options.runner.reject(this.#context, cause);
     this.encoder.begin();
     this.encoder.status(statusOfCause(cause));
     this.encoder.field('content-length', '0');
     this.encoder.field(PROXY_STATUS, proxyStatusOf(cause));
     this.writer.headers(id, this.encoder.bytes, this.encoder.length, true);
-    if (ends) this.onIdleFrame();
-    else this.refuse(id, NO_ERROR);
   }
 
   override takeGathered(stream: Http2DownstreamStream, last: boolean): void {

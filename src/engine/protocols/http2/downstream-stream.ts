@@ -12,6 +12,11 @@ import { RefusedUpload } from './refused-upload.js';
 import { isGrpc } from '../../pipeline/exchange/responses/grpc-response.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 
+/** The Connect protocol has the streams of gRPC under its own media types. */
+function isStreamingCall(head: RequestHead): boolean {
+  return isGrpc(head) || (head.fields.get('content-type')?.startsWith('application/connect+') ?? false);
+}
+
 /** One request of an HTTP/2 client, and the response to it. */
 export class Http2DownstreamStream extends Http2Stream implements DownstreamStream {
   readonly context: DownstreamContext;
@@ -44,6 +49,12 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
 
   get begun(): boolean {
     return this.#begun;
+  }
+
+  /** Tunnels, streaming calls and requests whose response has begun may be quiet for as long as they last. */
+  override get awaitsBody(): boolean {
+    if (this.remoteClosed || this.gone || this.status !== 0) return false;
+    return !this.pausedInput && this.receiveWindow > 0 && !isStreamingCall(this.#head);
   }
 
   /** @param chunk the part of the body that arrived with the head. */

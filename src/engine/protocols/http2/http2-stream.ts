@@ -58,6 +58,9 @@ export abstract class Http2Stream {
   queued = false;
   /** How long the pending output has waited for window, as far as the connection's watch has seen. */
   windowWaitMs = 0;
+  /** How long the request body has paused, and its length then, as far as the connection's watch has seen. */
+  bodyWaitMs = 0;
+  watchedLength = 0;
   /** The message length that content-length declares, or -1 if absent, and the length received (RFC 9113 §8.1.1). */
   expectedLength = -1;
   receivedLength = 0;
@@ -240,6 +243,9 @@ export abstract class Http2Stream {
   }
 
   // ---- input
+
+  /** Whether nothing but the peer holds up a request body, whose pauses are limited. */
+  abstract get awaitsBody(): boolean;
 
   get pausedInput(): boolean {
     return this.#paused;

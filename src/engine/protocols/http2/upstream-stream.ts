@@ -100,6 +100,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return !this.localClosed;
   }
 
+  override get awaitsBody(): boolean {
+    return false;
+  }
+
   get isConnecting(): boolean {
     return this.id === 0;
   }

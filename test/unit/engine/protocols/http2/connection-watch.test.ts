@@ -22,6 +22,16 @@ const EMPTY = { stalledMs: Infinity, quietMs: Infinity };
 const BLOCK = Buffer.from('828684010161', 'hex');
 const request = (id: number, ends = true): Buffer =>
   frameOf(frame.HEADERS, frame.FLAG_END_HEADERS | (ends ? frame.FLAG_END_STREAM : 0), id, BLOCK);
+/** A request with a `content-type` that stays open. */
+const typed = (id: number, type: string): Buffer =>
+  frameOf(
+    frame.HEADERS,
+    frame.FLAG_END_HEADERS,
+    id,
+    Buffer.concat([BLOCK, Buffer.of(0x0f, 0x10, type.length), Buffer.from(type)]),
+  );
+const grpcCall = (id: number): Buffer => typed(id, 'application/grpc');
+const data = (id: number, bytes: number): Buffer => frameOf(frame.DATA, 0, id, Buffer.alloc(bytes));
 const credit = (id: number, bytes: number): Buffer => frameOf(frame.WINDOW_UPDATE, 0, id, uint32(bytes));
 const resetOf = (id: number, code: number): string =>
   frameOf(frame.RST_STREAM, 0, id, uint32(code)).toString('latin1');
@@ -47,7 +57,7 @@ describe('the timers of an HTTP/2 client', () => {
 
   it('reset a paused download, and nothing else', async () => {
     const { pass, socket, runner } = connect(100, 10);
-    receive(socket, request(1, false), request(3));
+    receive(socket, grpcCall(1), request(3));
     await pass(60);
     expect(causes).to.deep.equal([]);
     await pass(300);
@@ -55,6 +65,50 @@ describe('the timers of an HTTP/2 client', () => {
     expect(socket.text).to.include(resetOf(3, frame.CANCEL));
     expect(runner.exchanges.map(({ aborted }) => aborted !== undefined)).to.deep.equal([false, true]);
     expect(socket.calls).to.deep.equal(['resume']);
+  });
+
+  it('end a request body that pauses for a minute with 408, and nothing else', async () => {
+    const { pass, socket, runner } = connect();
+    receive(socket, request(1, false), data(1, 1), request(3, false));
+    const trickle = (): void => {
+      receive(socket, data(3, 1));
+    };
+    await pass(60, trickle);
+    expect(runner.rejected).to.deep.equal([]);
+    await pass(100, trickle);
+    expect(runner.rejected).to.deep.equal([408]);
+    expect(socket.text).to.include(resetOf(1, frame.NO_ERROR));
+    expect(runner.exchanges.map(({ aborted }) => aborted !== undefined)).to.deep.equal([true, false]);
+    expect(socket.calls).to.deep.equal(['resume']);
+  });
+
+  it('let calls, requests with a response and bodies that the gateway holds up be quiet', async () => {
+    const { pass, socket, runner } = connect();
+    receive(socket, request(1, false), request(3, false), grpcCall(5), typed(7, 'application/connect+proto'));
+    runner.exchanges[0]?.stream.sendHead(new PlainResponseHead(200), new BodyChunk().clear(false));
+    runner.exchanges[1]?.stream.pauseBody();
+    await pass(300);
+    runner.exchanges[1]?.stream.resumeBody();
+    await pass(55);
+    expect(runner.rejected).to.deep.equal([]);
+    await pass(15);
+    expect(runner.exchanges.map(({ aborted }) => aborted !== undefined)).to.deep.equal([
+      false,
+      true,
+      false,
+      false,
+    ]);
+  });
+
+  it('let a body wait for another upload, and for window that is still on its way', async () => {
+    const { pass, socket, runner } = connect();
+    receive(socket, request(1, false), request(3, false));
+    await pass(200, () => {
+      receive(socket, data(1, 4_000));
+    });
+    socket.kernel = MOVING;
+    await pass(200);
+    expect(runner.rejected).to.deep.equal([]);
   });
 
   it('let streams take turns on a slow connection window', async () => {
@@ -93,7 +147,7 @@ describe('the timers of an HTTP/2 client', () => {
 
   it('end a quiet client only if its host acknowledges nothing', async () => {
     const { pass, socket } = connect();
-    receive(socket, request(1, false));
+    receive(socket, grpcCall(1));
     await pass(600);
     expect(socket.text).to.include('presence');
     expect(causes).to.deep.equal([]);
