@@ -24,6 +24,8 @@ const MAX_BACKLOG = 131_072;
 const MAX_CONGESTION = 1_048_576;
 /** With this many, the peer is disconnected. The room above the other limits is for the headers of the open streams. */
 const MAX_QUEUED = 8_388_608;
+/** The same for acknowledgements, resets and window updates alone, which a peer can provoke without any stream. */
+const MAX_QUEUED_CONTROL = 1_048_576;
 const NONE: Buffer = Buffer.alloc(0);
 const POOLED_LENGTH = 65_536;
 
@@ -51,6 +53,8 @@ export class FrameWriter implements TurnEndTask {
   readonly #transport: Connection;
   #buffer = NONE;
   #length = 0;
+  /** The part of `#length` that counts towards `MAX_QUEUED_CONTROL`. */
+  #controlLength = 0;
   #pending = NONE;
   /** The pooled memory of `#buffer` and `#pending`. A buffer that has grown has none. */
   #pooled: PooledBuffer | undefined = undefined;
@@ -129,21 +133,21 @@ export class FrameWriter implements TurnEndTask {
   }
 
   acknowledgeSettings(): void {
-    this.#frame(0, SETTINGS, FLAG_ACK, 0);
+    this.#control(0, SETTINGS, FLAG_ACK, 0);
   }
 
   /** @param source holds the 8 bytes at `offset`. */
   ping(source: Buffer, offset: number, acknowledges: boolean): void {
-    if (!this.#frame(8, PING, acknowledges ? FLAG_ACK : 0, 0)) return;
+    if (!this.#control(8, PING, acknowledges ? FLAG_ACK : 0, 0)) return;
     this.#length = copyBytes(source, this.#buffer, this.#length, offset, offset + 8);
   }
 
   resetStream(id: number, code: number): void {
-    if (this.#frame(4, RST_STREAM, 0, id)) this.#uint32(code);
+    if (this.#control(4, RST_STREAM, 0, id)) this.#uint32(code);
   }
 
   windowUpdate(id: number, increment: number): void {
-    if (this.#frame(4, WINDOW_UPDATE, 0, id)) this.#uint32(increment);
+    if (this.#control(4, WINDOW_UPDATE, 0, id)) this.#uint32(increment);
   }
 
   goAway(lastStreamId: number, code: number): void {
@@ -172,6 +176,7 @@ export class FrameWriter implements TurnEndTask {
     this.writes++;
     const outcome = this.#transport.write(buffer.subarray(0, this.#length));
     this.#length = 0;
+    this.#controlLength = 0;
     this.#buffer = NONE;
     if (outcome === PENDING) {
       this.#pending = buffer;
@@ -205,6 +210,17 @@ export class FrameWriter implements TurnEndTask {
     this.#releasePending();
     this.#releaseBuffer();
     this.#length = 0;
+  }
+
+  #control(length: number, type: number, flags: number, id: number): boolean {
+    this.#controlLength += FRAME_HEADER_LENGTH + length;
+    return this.#controlLength > MAX_QUEUED_CONTROL ? this.#overflow() : this.#frame(length, type, flags, id);
+  }
+
+  #overflow(): false {
+    this.hasOverflowed ||= !this.failed;
+    this.failed = true;
+    return false;
   }
 
   #frame(length: number, type: number, flags: number, id: number): boolean {
@@ -244,11 +260,7 @@ export class FrameWriter implements TurnEndTask {
       this.#write();
       return this.#reserve(length);
     }
-    if (this.#length + length > MAX_QUEUED) {
-      this.failed = true;
-      this.hasOverflowed = true;
-      return false;
-    }
+    if (this.#length + length > MAX_QUEUED) return this.#overflow();
     const larger = Buffer.allocUnsafeSlow(Math.max(this.#buffer.length * 2, this.#length + length));
     copyBytes(this.#buffer, larger, 0, 0, this.#length);
     this.#releaseBuffer();

@@ -10,7 +10,7 @@
  * dead peer, and for abuse as `abuse-budgets.ts` measures it.
  *
  * Limits: a header block is at most 256 KiB encoded, and 64 KiB of it are kept. Unconsumed input is at most 8 MiB, the sum
- * of the receive windows. Output is 64 KiB of DATA, plus at most 8 MiB of other frames.
+ * of the receive windows. Output is 64 KiB of DATA, plus at most 8 MiB of other frames, of which 1 MiB may be control frames.
  */
 import type { CauseId } from '../../../shared/causes/causes.js';
 import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';

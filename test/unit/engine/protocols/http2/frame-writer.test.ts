@@ -104,6 +104,20 @@ describe('output of an HTTP/2 connection', () => {
     expect(sent.writes[0]?.at(-1)).to.equal(1);
   });
 
+  it('gives a peer up that leaves 1 MiB of acknowledgements unread, however many it has read', async () => {
+    const acknowledge = (bytes: number): void => {
+      const payload = Buffer.alloc(8);
+      for (let queued = 0; queued < bytes; queued += 17) writer.ping(payload, 0, true);
+    };
+    acknowledge(2 * MEGABYTE);
+    sent.outcome = PENDING;
+    await turn();
+    acknowledge(1_000_000);
+    expect(writer.failed).to.equal(false);
+    acknowledge(50_000);
+    expect(writer).to.include({ failed: true, hasOverflowed: true });
+  });
+
   it('gives a peer up that does not read what it requested', async () => {
     sent.outcome = PENDING;
     writer.acknowledgeSettings();
