@@ -44,7 +44,7 @@ export class RetryPauses {
     this.#watchingSince = this.#now();
   }
 
-  /** The source has caught up, so another outage may end its pause early again. */
+  /** A watch has caught up, so another outage may end its pause early again. */
   caughtUp(): void {
     this.#wokenEarly = false;
   }

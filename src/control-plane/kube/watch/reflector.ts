@@ -227,7 +227,6 @@ class ReflectorRun<T extends KubernetesObject> {
     const { synced, isCurrent, lastError } = this.#health$.value;
     this.#replayMs = REPLAY_MS.renewed;
     this.#missingSince = undefined;
-    this.#pauses.caughtUp();
     if (!synced || !isCurrent || lastError !== undefined)
       this.#health$.next({ synced: true, isCurrent: true });
   }
@@ -304,8 +303,11 @@ class ReflectorRun<T extends KubernetesObject> {
     return merge(late$, caughtUp$).pipe(
       tap((isOpen) => {
         this.#polls = false;
-        if (isOpen) this.#reportCurrent();
-        else this.#report({ isCurrent: false });
+        if (isOpen) {
+          // A list does not count, because every watch after it may fail.
+          this.#pauses.caughtUp();
+          this.#reportCurrent();
+        } else this.#report({ isCurrent: false });
       }),
       ignoreElements(),
     );

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { map, NEVER } from 'rxjs';
+import { interval, map, NEVER } from 'rxjs';
 
 import type { RawList } from '../../../../../src/control-plane/kube/watch/list-watch.js';
 import { bookmark, line, rawThing, type Thing } from '../../../../support/kube/objects.js';
@@ -36,6 +36,19 @@ describe('kube/reflector', () => {
       expectObservable(
         reflector.health$.pipe(map(({ synced, lastError }) => `${synced} ${lastError ?? '-'}`)),
       ).toBe('(ab) 122ms c', { a: 'false -', b: 'false GET', c: 'true -' });
+    }),
+  );
+
+  it(
+    'backs off while lists succeed and watches get 503, although other requests get responses',
+    marbles(({ cold, scheduler, flush, expectObservable }) => {
+      const lists = Array.from({ length: 200 }, () => cold('(l|)', { l: list('5') }));
+      const watches = lists.map(() => cold<readonly string[]>('#', {}, failed(503)));
+      const options = { recovered$: interval(100, scheduler) };
+      const { printed$, listWatch } = reflect(scheduler, { lists, watches, options });
+      expectObservable(printed$, '^ 10s !').toBe('a', { a: '' });
+      flush();
+      expect(listWatch.calls.filter((call) => call === 'list').length).to.be.within(3, 10);
     }),
   );
 
