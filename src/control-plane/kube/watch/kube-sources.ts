@@ -198,7 +198,8 @@ export class KubeSources {
       return secrets$ as Observable<ResourceSnapshot<ObjectsByKind[K]>>;
     }
     const all$ = this.#openSelected(kind, served, {});
-    if (kind === 'TricksterTrafficPolicy') return all$.pipe(confirmPruning({ served, client, scheduler }));
+    if (kind === 'TricksterTrafficPolicy')
+      return all$.pipe(confirmPruning({ served, client, logger, scheduler }));
     return isGatewayApi(kind) ? all$.pipe(withoutCrdDefaults({ served, client, logger })) : all$;
   }
 

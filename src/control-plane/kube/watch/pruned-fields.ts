@@ -6,6 +6,7 @@
  */
 import {
   catchError,
+  connect,
   defer,
   filter,
   map,
@@ -18,10 +19,12 @@ import {
   type SchedulerLike,
   skipWhile,
   Subject,
+  takeUntil,
   throwError,
   timer,
 } from 'rxjs';
 
+import type { Logger } from '../../../shared/telemetry/logger.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { isRecord } from '../../../shared/util/is-record.js';
@@ -45,11 +48,13 @@ interface WithMissingFields extends KubernetesObject {
 export interface PruningOptions {
   readonly served: ServedKind;
   readonly client: Pick<KubeClient, 'get'>;
+  readonly logger: Logger;
   readonly scheduler?: SchedulerLike | undefined;
 }
 
 const CLIENT_SIDE_APPLY = 'kubectl-client-side-apply';
 const RETRY_MS = 2_000;
+const MAX_WAIT_MS = 10_000;
 
 /** Counts every missing field as pruned, until {@link confirmPruning} has read the CRD. */
 export function withMissingFields<T extends KubernetesObject>(object: T, raw: unknown): T {
@@ -58,18 +63,19 @@ export function withMissingFields<T extends KubernetesObject>(object: T, raw: un
     .filter(({ missing }) => missing.length > 0);
   if (managers.length === 0) return object;
   const fields = managers.flatMap(({ missing }) => missing.map((path) => path.join('.')));
-  // An apply sends every field again. The time of another manager may be that of a patch to something else.
+  // An apply sends every field again. The time of another manager may be that of a patch to something else, and
+  // a restore from a backup renews the creation time.
   const times = managers.map(({ entry }) =>
     textAt(entry, 'operation') === 'Apply' || textAt(entry, 'manager') === CLIENT_SIDE_APPLY
       ? timeAt(entry, 'time')
-      : timeAt(raw, 'metadata', 'creationTimestamp'),
+      : Math.min(timeAt(entry, 'time'), timeAt(raw, 'metadata', 'creationTimestamp')),
   );
   return { ...object, prunedFields: [...new Set(fields)].sort(), writtenAt: Math.min(...times) };
 }
 
 /**
- * Takes the fields that admission has removed off `prunedFields`. Other policies do not wait for the CRD. Meanwhile, an
- * edited policy keeps its former version and a new one fails closed.
+ * Takes the fields that admission has removed off `prunedFields`. Other policies do not wait for the CRD. Meanwhile, a
+ * new policy fails closed, and an edited one keeps its former version for {@link MAX_WAIT_MS} before it does.
  */
 export function confirmPruning<T extends WithMissingFields>(
   options: PruningOptions,
@@ -98,6 +104,14 @@ export function confirmPruning<T extends WithMissingFields>(
           current.map(([key, policy]) => [key, withOnlyPruned(policy, crd)] as const),
         );
       };
+      const stopWaiting = (): void => {
+        result = updateMap(result, [...unconfirmed]);
+        const policies = [...unconfirmed.keys()];
+        options.logger.warn(
+          { policies },
+          'the CRD cannot be read, so missing fields of traffic policies count as pruned',
+        );
+      };
       const confirmed$ = changed$.pipe(
         processLatest(() =>
           of(new Map(unconfirmed)).pipe(
@@ -107,6 +121,15 @@ export function confirmPruning<T extends WithMissingFields>(
                 map((crd) => {
                   confirm(policies, crd);
                 }),
+                connect((read$) =>
+                  merge(
+                    read$,
+                    timer(MAX_WAIT_MS, MAX_WAIT_MS, options.scheduler).pipe(
+                      map(stopWaiting),
+                      takeUntil(read$),
+                    ),
+                  ),
+                ),
               ),
             ),
           ),
