@@ -97,6 +97,7 @@ spec: {gatewayClassName: trickster, listeners: [{name: http, port: ${http}, prot
 
   it('refuses nothing if cached data or the page cache fill it', async () => {
     expect(await statusesAt(1950, 10)).to.eql([200, 200]);
+    expect(await statusesAt(2046.75, 1)).to.eql([200, 200]);
     expect(await statusesAt(800, 600, 640)).to.eql([200, 200]);
   });
 

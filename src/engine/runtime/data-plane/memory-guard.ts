@@ -2,6 +2,8 @@ import type { ContainerMemory } from '../../../shared/util/process/container-mem
 
 /** With less than this share of the limit left, the namespaces with the most transfers are refused, and then all. */
 const AVAILABLE_SHARE = { largest: 1 / 8, all: 1 / 16 };
+/** Sockets that hold less than this share of the limit are not the cause, however little is left. */
+const MIN_SOCKET_SHARE = 1 / 32;
 /** A namespace is among the largest with a quarter of the connections in use, but not with only a few. */
 const LARGEST = { share: 1 / 4, connections: 16 };
 /** New downloads are assumed to take at most 2 GiB a second, so a check may wait longer while much is left. */
@@ -49,6 +51,7 @@ export class MemoryGuard {
   };
 
   #refusedAt({ limitBytes, availableBytes, socketBytes }: ContainerMemory): NamespaceTest | undefined {
+    if (socketBytes < limitBytes * MIN_SOCKET_SHARE) return undefined;
     if (availableBytes >= Math.min(limitBytes * AVAILABLE_SHARE.largest, socketBytes)) return undefined;
     if (availableBytes < limitBytes * AVAILABLE_SHARE.all) return () => true;
     const held = this.#options.heldByNamespace();
