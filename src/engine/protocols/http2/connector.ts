@@ -53,9 +53,14 @@ const LIMITS: WatchLimits = {
   quietMs: QUIET_MS,
 };
 
-function isBetter(one: Http2UpstreamConnection, other: Http2UpstreamConnection): boolean {
-  const { hasRoom } = one;
-  return hasRoom === other.hasRoom ? one.load < other.load : hasRoom;
+/** One unread upload can use up the window of a whole connection, as with Go's server. */
+function canServe(connection: Http2UpstreamConnection, hasBody: boolean): boolean {
+  return connection.hasRoom && (!hasBody || connection.sendWindow > 0);
+}
+
+function isBetter(one: Http2UpstreamConnection, other: Http2UpstreamConnection, hasBody: boolean): boolean {
+  const serves = canServe(one, hasBody);
+  return serves === canServe(other, hasBody) ? one.load < other.load : serves;
 }
 
 /** Requests to one endpoint over a few multiplexed HTTP/2 connections. */
@@ -85,8 +90,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
     this.active++;
-    if (request.head.bytes <= this.#maxHeadBytes)
-      return this.#choose(request.reuse === FRESH, request).open(request, handler);
+    const { head, chunk } = request;
+    const hasBody = !chunk.last || chunk.length > 0 || head.upgrade !== '';
+    if (head.bytes <= this.#maxHeadBytes)
+      return this.#choose(request.reuse === FRESH, hasBody, request).open(request, handler);
     // The limit is advisory (RFC 9113 §6.5.2), but Netty enforces it by closing, which must not end other requests.
     const own = this.#connect(request);
     const stream = own.open(request, handler);
@@ -108,15 +115,15 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
    * Returns the best connection, or a new one if all are busy. `isFresh` limits the choice to connections
    * opened since one last ended.
    */
-  #choose(isFresh: boolean, request?: ConnectLimits): Http2UpstreamConnection {
+  #choose(isFresh: boolean, hasBody: boolean, request?: ConnectLimits): Http2UpstreamConnection {
     let best: Http2UpstreamConnection | undefined;
     for (const connection of this.#usable) {
       if (isFresh && this.#doubtful.includes(connection)) continue;
-      if (best === undefined || isBetter(connection, best)) best = connection;
+      if (best === undefined || isBetter(connection, best, hasBody)) best = connection;
     }
     if (best === undefined) return this.#connect(request);
     const isBusy = best.load >= STREAMS_BEFORE_ANOTHER && this.#usable.length < FEW_CONNECTIONS;
-    const isWanted = isBusy || !best.hasRoom;
+    const isWanted = isBusy || !canServe(best, hasBody);
     return isWanted && this.#usable.length < this.#maxConnections ? this.#connect(request) : best;
   }
 
@@ -175,7 +182,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   restart(stream: Http2UpstreamStream, head: RequestHead): void {
-    this.#choose(false).adopt(stream, head);
+    this.#choose(false, stream.hasBody).adopt(stream, head);
   }
 
   onStreamOver(): void {

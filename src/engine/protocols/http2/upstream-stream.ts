@@ -104,6 +104,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return false;
   }
 
+  get hasBody(): boolean {
+    return !this.#endsWithHead;
+  }
+
   get isConnecting(): boolean {
     return this.id === 0;
   }

@@ -289,6 +289,20 @@ describe('the timers of an HTTP/2 backend', () => {
     expect(causes).to.deep.equal([]);
   });
 
+  it('send a body past an upload that has just used up the window of its connection', async () => {
+    const { pass, socket, sockets, connector } = connect(Buffer.alloc(100_000));
+    receive(socket, settingsOf());
+    await pass(1);
+    new UpstreamRecorder(connector);
+    expect(sockets).to.have.length(1);
+    for (let count = 0; count < 5; count++)
+      new UpstreamRecorder(connector, { method: 'POST' }, Buffer.from('hello'));
+    expect(sockets).to.have.length(2);
+    sockets[1]?.handler.onConnect();
+    await pass(1);
+    expect(sockets[1]?.text.split('hello')).to.have.length(6);
+  });
+
   it('end a backend that freezes during an upload', async () => {
     const { pass, socket } = connect(Buffer.alloc(100_000));
     receive(socket, settingsOf());
