@@ -35,8 +35,12 @@ export const HTTP2_CAUSES = {
     fix: 'Block the client if this persists.',
     isAbuse: true,
   },
+  'http2-too-many-resets': {
+    text: 'the client reset too many streams right after opening them, so new ones are refused',
+    fix: 'The client may repeat the request. Check whether a slow backend makes it miss short deadlines.',
+  },
   'http2-rapid-reset': {
-    text: 'the client reset too many streams right after opening them',
+    text: 'the client kept opening streams at a high rate while they were refused for its resets',
     fix: 'Block the client if this persists.',
     isAbuse: true,
   },

@@ -2,6 +2,7 @@
  * What a peer may make an HTTP/2 connection do that serves no request. Frames that the gateway provoked are free, useful
  * work earns more, and the rest refills with time.
  */
+import type { Clock } from '../../../shared/util/async/clock.js';
 import { TokenBucket } from '../../../shared/util/async/token-bucket.js';
 
 const BURST = 1000;
@@ -63,33 +64,49 @@ export class FrameBudget {
 
 /** A stream that was open for this long has been paced by the limit of concurrent streams, like any other request. */
 const SETTLED_MS = 100;
+/** A refused stream starts no work, so only this many cost a noticeable share of a worker. */
+const REFUSALS = { burst: 5000, perSecond: 5000 };
 
 /**
  * The budget for requests that a client abandons at once, which starts work beyond its limit of concurrent streams
- * (CVE-2023-44487, CVE-2025-8671).
+ * (CVE-2023-44487, CVE-2025-8671). Short deadlines during a backend's stall look the same, so an overdrawn budget only
+ * refuses new streams.
  */
 export class ResetBudget {
   readonly #bucket: TokenBucket;
+  readonly #clock: Pick<Clock, 'now'>;
+  #refusals: TokenBucket | undefined;
   /** Identifiers grow with time, so two marks tell the age of a stream, and no request has to read the clock. */
   #settledId = 0;
   #markedId = 0;
   #markedAt = -Infinity;
 
-  constructor(maxStreams: number) {
-    this.#bucket = new TokenBucket({ burst: Math.max(BURST, maxStreams), perSecond: PER_SECOND });
+  constructor(maxStreams: number, clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
+    this.#bucket = new TokenBucket({ burst: Math.max(BURST, maxStreams), perSecond: PER_SECOND }, clock);
+  }
+
+  get isOverdrawn(): boolean {
+    return !this.#bucket.spend(0);
+  }
+
+  /** For a stream that is refused while the budget is overdrawn. Returns false if there are too many. */
+  spendRefusal(): boolean {
+    return (this.#refusals ??= new TokenBucket(REFUSALS, this.#clock)).spend();
   }
 
   onCompleted(): void {
     this.#bucket.earn(1);
   }
 
-  /** For a stream that is reset before its response begins. Returns false once the client has overdrawn the budget. */
-  spend(id: number, lastStreamId: number, nowMs: number): boolean {
+  /** For a stream that is reset before its response begins. */
+  spend(id: number, lastStreamId: number): void {
+    const nowMs = this.#clock.now();
     if (nowMs - this.#markedAt >= SETTLED_MS) {
       this.#settledId = this.#markedId;
       this.#markedId = lastStreamId;
       this.#markedAt = nowMs;
     }
-    return id <= this.#settledId || this.#bucket.spend();
+    if (id > this.#settledId) this.#bucket.spend();
   }
 }

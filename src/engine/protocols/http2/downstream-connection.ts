@@ -15,6 +15,7 @@ import { Http2DownstreamStream } from './downstream-stream.js';
 import { readTrailers } from './field-rules.js';
 import {
   CANCEL,
+  DEFAULT_WINDOW,
   ENHANCE_YOUR_CALM,
   MAX_WINDOW,
   NO_ERROR,
@@ -74,7 +75,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.#options = options;
     this.#onClose = onClose;
     this.#maxStreams = context.settings.maxConcurrentStreams;
-    this.#resets = new ResetBudget(this.#maxStreams);
+    this.#resets = new ResetBudget(this.#maxStreams, options.wheel);
     this.#watch = new ConnectionWatch(this, options.wheel, {
       headMs: context.settings.readHeaderTimeoutMs,
       idleMs: context.settings.keepAliveTimeoutMs,
@@ -177,15 +178,7 @@ export class Http2DownstreamConnection extends Http2Connection<
       return;
     }
     this.lastStreamId = id;
-    if (this.#draining === 'final') {
-      this.refuse(id, REFUSED_STREAM);
-      return;
-    }
-    if (this.streams.size >= this.#maxStreams || this.writer.isCongested) {
-      const detail = this.writer.isCongested ? 'it has not read 1 MiB of response headers' : '';
-      this.failStream(id, REFUSED_STREAM, detail, 'http2-too-many-streams');
-      return;
-    }
+    if (!this.#admit(id)) return;
     if (block.tooLarge) {
       this.#sendResponse(id, 'headers-too-large', ends);
       return;
@@ -196,6 +189,24 @@ export class Http2DownstreamConnection extends Http2Connection<
     if (typeof template !== 'string') this.#open(id, block, template, ends);
     else if (template !== MALFORMED) this.#sendResponse(id, template, ends);
     else this.#refuseMalformed(id);
+  }
+
+  /** Refuses a new stream and returns false if it may not be opened now. */
+  #admit(id: number): boolean {
+    if (this.#draining === 'final') this.refuse(id, REFUSED_STREAM);
+    else if (this.#resets.isOverdrawn) this.#refuseAfterResets(id);
+    else if (this.streams.size >= this.#maxStreams || this.writer.isCongested) {
+      const detail = this.writer.isCongested ? 'it has not read 1 MiB of response headers' : '';
+      this.failStream(id, REFUSED_STREAM, detail, 'http2-too-many-streams');
+    } else return true;
+    return false;
+  }
+
+  #refuseAfterResets(id: number): void {
+    if (this.#resets.spendRefusal()) {
+      reportCause('http2-too-many-resets', this.#context);
+      this.sendReset(id, REFUSED_STREAM, DEFAULT_WINDOW);
+    } else this.fail(ENHANCE_YOUR_CALM, '', 'http2-rapid-reset');
   }
 
   #refuseMalformed(id: number): void {
@@ -305,8 +316,7 @@ export class Http2DownstreamConnection extends Http2Connection<
 
   /** A request whose response has begun has cost no more than one that completes. */
   protected override onAbandoned({ id, status }: Http2DownstreamStream): void {
-    if (status !== 0 || this.#resets.spend(id, this.lastStreamId, this.#options.wheel.now())) return;
-    this.fail(ENHANCE_YOUR_CALM, '', 'http2-rapid-reset');
+    if (status === 0) this.#resets.spend(id, this.lastStreamId);
   }
 
   protected override onClosed(): void {

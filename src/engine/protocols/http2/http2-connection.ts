@@ -138,7 +138,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
 
   /** Resets a stream that was never opened or is already closed. */
   protected refuse(id: number, code: number): void {
-    this.#sendReset(id, code, DEFAULT_WINDOW);
+    this.sendReset(id, code, DEFAULT_WINDOW);
     this.onIdleFrame();
   }
 
@@ -146,7 +146,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
 
   reset(stream: Http2Stream, code: number): void {
     stream.gone = true;
-    this.#sendReset(stream.id, code, stream.receiveWindow);
+    this.sendReset(stream.id, code, stream.receiveWindow);
     this.#remove(stream.id);
   }
 
@@ -176,7 +176,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.onStreamClosed();
   }
 
-  #sendReset(id: number, code: number, window: number): void {
+  protected sendReset(id: number, code: number, window: number): void {
     this.writer.resetStream(id, code);
     this.#budget.onResetSent(window);
     this.#lastResetSent = Math.max(this.#lastResetSent, id);

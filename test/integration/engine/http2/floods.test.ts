@@ -1,6 +1,5 @@
 import { expect } from 'chai';
 import * as frame from '../../../../src/engine/protocols/http2/frame.js';
-import type { CauseId } from '../../../../src/shared/causes/causes.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../../src/shared/ir/listener.js';
 import { frameOf, RawPeer, uint32 } from '../../../support/engine/raw-http2.js';
 import { describeHttp2 } from '../../../support/engine/http2-server.js';
@@ -16,25 +15,23 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
     expect((await peer.body(401)).toString()).to.equal('hello');
   });
 
-  const floods: readonly (readonly [string, (peer: RawPeer, i: number) => Buffer, CauseId?])[] = [
-    [
-      'HEADERS and RST_STREAM (CVE-2023-44487)',
-      (peer, i) =>
-        Buffer.concat([
-          peer.request(2 * i + 1, '/', [], false),
-          frameOf(frame.RST_STREAM, 0, 2 * i + 1, uint32(frame.CANCEL)),
-        ]),
-      'http2-rapid-reset',
-    ],
-    [
-      'provoked resets (CVE-2025-8671)',
-      (peer, i) =>
-        Buffer.concat([
-          peer.request(2 * i + 1, '/', [], false),
-          frameOf(frame.WINDOW_UPDATE, 0, 2 * i + 1, uint32(0)),
-        ]),
-      'http2-rapid-reset',
-    ],
+  for (const [what, type, value] of [
+    ['HEADERS and RST_STREAM (CVE-2023-44487)', frame.RST_STREAM, frame.CANCEL],
+    ['provoked resets (CVE-2025-8671)', frame.WINDOW_UPDATE, 0],
+  ] as const) {
+    it(`starts few requests of a flood with ${what}`, async () => {
+      const peer = server().greeted();
+      for (let id = 1; id < 20_000; id += 2)
+        peer.send(peer.request(id, '/', [], false), frameOf(type, 0, id, uint32(value)));
+      // Whether the refusals end the connection depends on their rate.
+      peer.send(frameOf(frame.PING, 0, 0, Buffer.alloc(8)));
+      await until(() => peer.closed || peer.of(frame.PING).length > 0);
+      expect(server().bench.causes).to.include('http2-too-many-resets');
+      expect(server().runner.exchanges.length).to.be.below(2_500);
+    });
+  }
+
+  const floods: readonly (readonly [string, (peer: RawPeer, i: number) => Buffer])[] = [
     ['malformed requests', (peer, i) => peer.headers(2 * i + 1, [':method', 'GET'])],
     [
       'refused requests',
@@ -60,7 +57,7 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
         i === 0 ? peer.headers(1, [':method', 'GET'], false) : peer.data(1, Buffer.alloc(100), false),
     ],
   ];
-  for (const [what, make, cause = 'http2-frame-flood'] of floods) {
+  for (const [what, make] of floods) {
     it(`ends a connection that floods with ${what}`, async () => {
       const peer = server().greeted();
       for (let i = 0; i < 10_000 && !peer.closed; i += 50) {
@@ -68,7 +65,7 @@ describeHttp2('floods of an HTTP/2 client', (server) => {
       }
       expect(await peer.goneAway()).to.equal(frame.ENHANCE_YOUR_CALM);
       await until(() => server().bench.closed === 1);
-      expect(server().bench.causes.at(-1)).to.equal(cause);
+      expect(server().bench.causes.at(-1)).to.equal('http2-frame-flood');
       // The budget refills by 100 a second, and the flood has 10,000 requests.
       expect(server().runner.exchanges.length).to.be.below(2_500);
     });

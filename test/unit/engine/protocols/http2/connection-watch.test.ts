@@ -231,6 +231,33 @@ describe('the timers of an HTTP/2 client', () => {
     });
   }
 
+  function cancelCall(socket: FakeConnection, id: number): void {
+    receive(socket, request(id, false));
+    receive(socket, frameOf(frame.RST_STREAM, 0, id, uint32(frame.CANCEL)));
+  }
+
+  it('only refuse new streams of a client that cancels 800 calls a second', async () => {
+    const { pass, socket, runner } = connect();
+    let id = 1;
+    receive(socket, grpcCall(id));
+    await pass(10, () => {
+      for (let count = 0; count < 800; count++) cancelCall(socket, (id += 2));
+    });
+    expect([...new Set(causes)]).to.deep.equal(['http2-too-many-resets']);
+    expect(socket.text).to.include(resetOf(id, frame.REFUSED_STREAM));
+    expect(runner.exchanges.length).to.be.within(1_800, 2_000);
+    expect(runner.exchanges[0]?.aborted).to.equal(undefined);
+    receive(socket, request(id + 2));
+    expect(runner.exchanges.at(-1)?.aborted).to.equal(undefined);
+  });
+
+  it('end a client that goes on with thousands of refused streams at once', () => {
+    const { socket, runner } = connect();
+    for (let id = 1; id < 13_000; id += 2) cancelCall(socket, id);
+    expect(causes.at(-1)).to.equal('http2-rapid-reset');
+    expect(runner.exchanges).to.have.length(1_001);
+  });
+
   it('end a client that leaves the responses to its requests unread', () => {
     const { socket } = connect();
     socket.outcome = PENDING;
@@ -301,6 +328,8 @@ describe('the timers of an HTTP/2 backend', () => {
     sockets[1]?.handler.onConnect();
     await pass(1);
     expect(sockets[1]?.text.split('hello')).to.have.length(6);
+    connector.close();
+    for (const { handler } of sockets) handler.onClose(undefined);
   });
 
   it('end a backend that freezes during an upload', async () => {
