@@ -40,6 +40,8 @@ const FEW_CONNECTIONS = 4;
 const STREAMS_BEFORE_ANOTHER = 128;
 /** The connection limit when all connections are full, as with long-lived streams. Beyond it, requests wait. */
 const MAX_CONNECTIONS = 256;
+/** The part of them that requests above the backend's header limit may take. Beyond it, they share connections with each other. */
+const LARGE_HEADS_SHARE = 0.25;
 /**
  * gRPC servers allow one PING per five minutes on a quiet connection, and close connections that send more
  * (`too_many_pings`). TCP keep-alive and `SilenceWatch` detect a dead host sooner.
@@ -92,13 +94,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     this.active++;
     const { head, chunk } = request;
     const hasBody = !chunk.last || chunk.length > 0 || head.upgrade !== '';
-    if (head.bytes <= this.#maxHeadBytes)
-      return this.#choose(request.reuse === FRESH, hasBody, request).open(request, handler);
-    // The limit is advisory (RFC 9113 §6.5.2), but Netty enforces it by closing, which must not end other requests.
-    const own = this.#connect(request);
-    const stream = own.open(request, handler);
-    own.finish();
-    return stream;
+    return this.#choose(head, hasBody, request).open(request, handler);
   }
 
   retire(): void {
@@ -112,19 +108,35 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   /**
-   * Returns the best connection, or a new one if all are busy. `isFresh` limits the choice to connections
-   * opened since one last ended.
+   * Returns the best connection, or a new one if all are busy. A request for a fresh connection gets one that was opened
+   * since one last ended.
    */
-  #choose(isFresh: boolean, hasBody: boolean, request?: ConnectLimits): Http2UpstreamConnection {
+  #choose(head: RequestHead, hasBody: boolean, request?: OutboundRequest): Http2UpstreamConnection {
+    // The limit is advisory (RFC 9113 §6.5.2), but Netty enforces it by closing, which must not end other requests.
+    const isLarge = head.bytes > this.#maxHeadBytes;
+    const isFresh = request?.reuse === FRESH;
     let best: Http2UpstreamConnection | undefined;
     for (const connection of this.#usable) {
-      if (isFresh && this.#doubtful.includes(connection)) continue;
+      if (connection.isForLargeHeads !== isLarge || (isFresh && this.#doubtful.includes(connection)))
+        continue;
       if (best === undefined || isBetter(connection, best, hasBody)) best = connection;
     }
-    if (best === undefined) return this.#connect(request);
-    const isBusy = best.load >= STREAMS_BEFORE_ANOTHER && this.#usable.length < FEW_CONNECTIONS;
-    const isWanted = isBusy || !canServe(best, hasBody);
-    return isWanted && this.#usable.length < this.#maxConnections ? this.#connect(request) : best;
+    if (best !== undefined && !this.#wantsAnother(best, hasBody)) return best;
+    const connection = this.#connect(request);
+    connection.isForLargeHeads = isLarge;
+    return connection;
+  }
+
+  #wantsAnother(best: Http2UpstreamConnection, hasBody: boolean): boolean {
+    const usable = this.#usable;
+    if (usable.length >= this.#maxConnections) return false;
+    if (best.isForLargeHeads) {
+      const count = usable.filter(({ isForLargeHeads }) => isForLargeHeads).length;
+      return (best.load > 0 || !canServe(best, hasBody)) && count < this.#maxConnections * LARGE_HEADS_SHARE;
+    }
+    return (
+      !canServe(best, hasBody) || (best.load >= STREAMS_BEFORE_ANOTHER && usable.length < FEW_CONNECTIONS)
+    );
   }
 
   #connect(request: ConnectLimits | undefined): Http2UpstreamConnection {
@@ -182,7 +194,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   restart(stream: Http2UpstreamStream, head: RequestHead): void {
-    this.#choose(false, stream.hasBody).adopt(stream, head);
+    this.#choose(head, stream.hasBody).adopt(stream, head);
   }
 
   onStreamOver(): void {

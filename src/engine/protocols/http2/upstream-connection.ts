@@ -88,6 +88,8 @@ export class Http2UpstreamConnection
   implements BackendConnection
 {
   rosterIndex = -1;
+  /** Set by the connector: it carries only requests above the backend's header limit. */
+  isForLargeHeads = false;
   /** Of the latest request. */
   #namespace: string | undefined;
   /** The requests in progress may belong to several namespaces. */

@@ -362,4 +362,16 @@ describe('the timers of an HTTP/2 backend', () => {
     for (const bytes of [8_000, 12_000, 12_000, 8_000]) new UpstreamRecorder(connector, { bytes });
     expect(sockets).to.have.length(3);
   });
+
+  it('keep such heads apart on a quarter of the connections', async () => {
+    const { pass, socket, sockets, connector } = connect();
+    receive(socket, settingsOf([frame.SETTINGS_MAX_HEADER_LIST_SIZE, 8_192]));
+    await pass(1);
+    const before = socket.text;
+    const calls = Array.from({ length: 600 }, () => new UpstreamRecorder(connector, { bytes: 12_000 }));
+    await pass(1);
+    expect(sockets).to.have.length(1 + 64);
+    expect(socket.text).to.equal(before);
+    expect(calls.filter(({ failure }) => failure)).to.deep.equal([]);
+  });
 });
