@@ -137,6 +137,18 @@ describeWithHttp3('HTTP/3 connections under pressure and on changing paths', fun
     expect(causes).to.eql([]);
   });
 
+  it('serves a new client on the port that another has left', async () => {
+    const localPort = await freePort();
+    const moved = await connect({ localPort });
+    await moved.request('/');
+    await moved.rebind();
+    await moved.request('/');
+    const successor = await connect({ localPort });
+    for (const client of [successor, moved, successor])
+      expect((await client.request('/')).status).to.equal(200);
+    expect(causes).to.eql([]);
+  });
+
   it('follows neither a repeated or damaged packet to another port, nor a client to another address', async () => {
     const sent: Buffer[] = [];
     const client = await connect({

@@ -13,6 +13,7 @@ import { noteWait, once } from '../until.js';
 export interface QuicClientOptions {
   readonly serverName?: string;
   readonly localAddress?: string;
+  readonly localPort?: number;
   readonly certificate?: IssuedCertificate;
   /** Whether to lose a datagram, in either direction. */
   readonly loses?: (datagram: Buffer, isIncoming: boolean) => boolean;
@@ -59,7 +60,7 @@ export class QuicClient {
       bind('long SSL_ctrl(uintptr_t, int, long, const char *)')(ssl, SET_SERVER_NAME, 0, options.serverName);
     if (options.certificate) this.#show(options.certificate);
     this.#server = address;
-    this.#socket = this.#bind(options.localAddress);
+    this.#socket = this.#bind(options.localAddress, options.localPort);
     this.#timer = setInterval(() => {
       this.#pump();
     }, POLL_MS);
@@ -129,12 +130,12 @@ export class QuicClient {
     setTimeout(() => this.#socket.close(), POLL_MS);
   }
 
-  #bind(localAddress = '127.0.0.1'): Socket {
+  #bind(localAddress = '127.0.0.1', localPort = 0): Socket {
     return createSocket('udp4', (datagram) => {
       if (this.#ssl === 0 || this.#options.loses?.(datagram, true)) return;
       this.#queues.put(this.#input, datagram, this.#server);
       this.#pump();
-    }).bind(0, localAddress);
+    }).bind(localPort, localAddress);
   }
 
   #show({ certificate, privateKey }: IssuedCertificate): void {

@@ -60,8 +60,13 @@ export interface QuicService<T extends QuicTls> {
 
 /** A client address with at least one connection. */
 interface Client {
-  /** Where the handshakes came from. OpenSSL knows only this address, encoded as `address`. */
+  /** Where the handshakes came from. */
   readonly peer: DatagramPeer;
+  /**
+   * OpenSSL knows only this address, encoded as `address`. It has another port than `peer` if a client that has left that
+   * port is still known by it.
+   */
+  readonly alias: DatagramPeer;
   readonly address: Buffer;
   /** It has another port than `peer` after a NAT has changed that. */
   replyTo: DatagramPeer;
@@ -96,7 +101,9 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   readonly #socket: DatagramSocket;
   readonly #seed = randomInt(2 ** 31);
   readonly #shards = new Map<number, Shard>();
+  /** By `peer`, until the client leaves that port. */
   readonly #clients = new Map<string, Client>();
+  readonly #byAlias = new Map<string, Client>();
   readonly #connections = new Map<OpenSslConnection, Accepted>();
   readonly #byId = new Map<number, Accepted>();
   /** By connection object, from the ClientHello on. */
@@ -144,7 +151,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   onDatagram(datagram: Buffer, from: DatagramPeer): void {
     const isLong = mayOpenConnection(datagram);
     if (!isLong && this.#deliver(datagram, from)) return;
-    const client = this.#find(from);
+    const client = this.#clients.get(keyOf(from));
     if (isLong) this.#onInitial(datagram, from, client);
     else {
       client?.shard.receive(datagram, client.address);
@@ -201,8 +208,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     this.#selected.delete(ssl);
     if (id !== undefined) this.#byId.delete(id);
     client.connections.delete(accepted);
-    this.#recent = undefined;
-    if (client.connections.size === 0) this.#clients.delete(keyOf(client.peer));
+    this.#dropIfUnused(client);
     if (!connection.handler) this.#unfinished--;
     this.#service.onClosed(connection.handler !== undefined);
     try {
@@ -223,10 +229,27 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
       return accepted;
     }
     if (from.port === client.replyTo.port) client.shard.receive(datagram, client.address);
-    else if (client.shard.receiveChecked(datagram, client.address, ssl)) client.replyTo = from;
+    else if (client.shard.receiveChecked(datagram, client.address, ssl)) this.#follow(client, from);
     else return accepted;
     connection.onDatagram(datagram.length);
     return accepted;
+  }
+
+  #follow(client: Client, to: DatagramPeer): void {
+    client.replyTo = to;
+    this.#leavePort(client);
+  }
+
+  #leavePort(client: Client): void {
+    const key = keyOf(client.peer);
+    if (this.#clients.get(key) === client) this.#clients.delete(key);
+  }
+
+  #dropIfUnused(client: Client): void {
+    if (client.connections.size > 0) return;
+    this.#recent = undefined;
+    this.#leavePort(client);
+    this.#byAlias.delete(keyOf(client.alias));
   }
 
   #learnId(client: Client, id: number | undefined): void {
@@ -237,11 +260,11 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     this.#byId.set(id, accepted);
   }
 
-  /** Datagrams come and go in bursts of one client. */
-  #find(peer: DatagramPeer): Client | undefined {
+  /** Datagrams leave in bursts for one client. */
+  #find(alias: DatagramPeer): Client | undefined {
     const recent = this.#recent;
-    if (recent && isSamePeer(recent.peer, peer)) return recent;
-    return (this.#recent = this.#clients.get(keyOf(peer)));
+    if (recent && isSamePeer(recent.alias, alias)) return recent;
+    return (this.#recent = this.#byAlias.get(keyOf(alias)));
   }
 
   #onInitial(datagram: Buffer, peer: DatagramPeer, known: Client | undefined): void {
@@ -249,10 +272,11 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     if (!known && (datagram.length < DATAGRAM_BYTES || !this.isAccepting)) return;
     if (!known && !this.#admits(peer)) return;
     const client = known ?? this.#createClient(peer, this.#isUnderLoad() || hasToken(datagram));
+    if (!client) return;
     // A Retry has no connection, and must leave from the address that was asked too.
-    this.#recent = client;
+    this.#byAlias.set(keyOf(client.alias), client);
     const startedAt = performance.now();
-    client?.shard.receiveInitial(datagram, client.address, (connection, ssl) => {
+    client.shard.receiveInitial(datagram, client.address, (connection, ssl) => {
       const isWelcome = !known || (this.isAccepting && this.#admits(peer));
       const accepted = { connection, client, ssl, id: undefined, isPassed: false };
       this.#clients.set(keyOf(peer), client);
@@ -264,7 +288,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
       else connection.close(NO_CODE);
     });
     this.#handshakeTime.charge(startedAt, performance.now());
-    this.#recent = undefined;
+    this.#dropIfUnused(client);
     // A datagram that opened nothing must not leave a choice behind for the next connection at that address.
     if (this.#selected.size > this.#connections.size) this.#dropStraySelections();
   }
@@ -302,13 +326,16 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
 
   /** The shard depends on the address alone, so the token of a Retry returns to the shard that can read it. */
   #createClient(peer: DatagramPeer, validates: boolean): Client | undefined {
-    const address = encodeAddress(this.#system, peer);
+    let alias = peer;
+    while (this.#byAlias.has(keyOf(alias)))
+      alias = { address: peer.address, port: (alias.port % 65_535) + 1 };
+    const address = encodeAddress(this.#system, alias);
     if (!address) return undefined;
     const hash = address.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), this.#seed);
     const index = ((hash >>> 16) % SHARDS) + (validates ? SHARDS : 0);
     const shard = this.#shards.get(index) ?? new Shard(this, validates);
     this.#shards.set(index, shard);
-    return { peer, address, replyTo: peer, shard, connections: new Set() };
+    return { peer, alias, address, replyTo: peer, shard, connections: new Set() };
   }
 
   #onSecure(connection: OpenSslConnection): void {
