@@ -90,7 +90,7 @@ export const HTTP3_CAUSES = {
     fix: "Check the client's network.",
   },
   'http3-linger-timeout': {
-    text: 'the client paused an upload that already has its response',
+    text: 'the client did not finish an upload that already has its response',
     fix: 'Nothing is needed: the response was sent.',
     isRoutine: true,
   },

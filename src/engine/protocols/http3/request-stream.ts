@@ -1,6 +1,7 @@
 import { type CauseId, CAUSES, statusOfCause } from '../../../shared/causes/causes.js';
 import type { RequestFault } from '../../../shared/causes/message-causes.js';
 import { reportCause } from '../../../shared/causes/report-cause.js';
+import { LINGER_PERIOD_MS, lingerPeriods } from '../../base/time/lingering.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
@@ -33,8 +34,6 @@ export interface RequestHost {
 const READ_BUFFER_BYTES = 64 * 1024;
 /** Time for a client to acknowledge any of what waits for it. */
 const WRITE_TIMEOUT_MS = 60_000;
-/** How long an upload may pause while it is discarded. */
-const LINGER_TIMEOUT_MS = 10_000;
 const chunk = new BodyChunk();
 /** Replaced when an exchange keeps it. */
 let readBuffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
@@ -78,6 +77,8 @@ export class Http3RequestStream implements DownstreamStream {
   #progressAt: number | undefined = undefined;
   /** When the clock first ticked after the last discarded bytes. */
   #quietSince: number | undefined = undefined;
+  #lingersUntil: number | undefined = undefined;
+  #status = 0;
 
   constructor(host: RequestHost, stream: QuicStream) {
     this.context = host.context;
@@ -136,6 +137,7 @@ export class Http3RequestStream implements DownstreamStream {
 
   sendHead({ status, fields }: ResponseHead, body: BodyChunk): WriteOutcome {
     this.#awaitsContinue = false;
+    this.#status = status;
     if (status === 101) {
       // RFC 9220: 200 accepts the tunnel, and there is no key to accept.
       this.#isTunnel = true;
@@ -239,7 +241,9 @@ export class Http3RequestStream implements DownstreamStream {
   }
 
   #limitLingering(now: number): void {
-    if (!this.#isLingering() || now - (this.#quietSince ??= now) <= LINGER_TIMEOUT_MS) return;
+    if (!this.#isLingering()) return;
+    this.#lingersUntil ??= now + lingerPeriods(this.#status) * LINGER_PERIOD_MS;
+    if (now <= this.#lingersUntil && now - (this.#quietSince ??= now) <= LINGER_PERIOD_MS) return;
     reportCause('http3-linger-timeout', this.context);
     this.#isFinished = true;
     this.#host.wake(this);

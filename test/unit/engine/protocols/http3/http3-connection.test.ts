@@ -333,10 +333,29 @@ describe('Http3Connection', () => {
   it('stops an upload that pauses after its response', () => {
     const stream = fixture.open([requestFrame('/', POST)], false);
     fixture.first.stream.sendHead(new PlainResponseHead(403), bodyOf('x'));
-    for (const now of [0, 11_000]) fixture.connection.onClock(now);
+    for (const now of [0, 14_000]) fixture.connection.onClock(now);
+    expect(causes).to.eql([]);
+    fixture.connection.onClock(16_000);
     fixture.connection.onActivity();
     expect([stream.isReleased, causes]).to.eql([true, ['http3-linger-timeout']]);
   });
+
+  for (const [status, limitMs] of [
+    [403, 300_000],
+    [413, 30_000],
+  ] as const) {
+    it(`stops an upload that goes on for ${limitMs} ms after a ${status}`, () => {
+      const stream = fixture.open([requestFrame('/', POST)], false);
+      fixture.first.stream.sendHead(new PlainResponseHead(status), bodyOf('x'));
+      let now = -1_000;
+      while (causes.length === 0 && now < 400_000) {
+        stream.incoming.push(dataFrame('more'));
+        fixture.connection.onActivity();
+        fixture.connection.onClock((now += 1_000));
+      }
+      expect([now, causes]).to.eql([limitMs + 1_000, ['http3-linger-timeout']]);
+    });
+  }
 
   for (const [drainAt, isAbandoned] of [
     [5_000, true],
