@@ -230,6 +230,12 @@ export const REQUEST_CAUSES = {
     text: 'the backend did not respond in time',
     fix: "Scale the backend, or raise the rule's `timeouts`.",
   },
+  'client-deadline': {
+    status: 504,
+    error: 'http_response_timeout',
+    text: "the client's own deadline for a gRPC call has passed",
+    fix: "Raise the client's deadline (`grpc-timeout`). If it is long enough, check the backend's latency.",
+  },
   'backend-invalid-response': {
     status: 502,
     error: 'http_protocol_error',

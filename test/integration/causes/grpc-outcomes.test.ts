@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { connect, createServer, type IncomingHttpHeaders } from 'node:http2';
+import { connect, createServer, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http2';
 import { resolve } from 'node:path';
 
 import { expect } from 'chai';
@@ -20,6 +20,48 @@ const ROUTES = {
   down: { code: 14, name: 'UNAVAILABLE', counted: '5xx' },
 } as const;
 
+interface Case {
+  /** The request headers that differ from those of a gRPC call. */
+  readonly headers?: OutgoingHttpHeaders;
+  /** The backend's status and `grpc-status`. Without them, it never responds. */
+  readonly head?: readonly [status: number, code?: number];
+  readonly staysOpen?: true;
+  readonly timeout?: string;
+  readonly counted: string;
+  readonly grpcStatus?: number;
+  readonly cause?: string;
+}
+
+const DEADLINE = {
+  headers: { 'grpc-timeout': '300m' },
+  counted: '2xx',
+  grpcStatus: 4,
+  cause: 'client-deadline',
+};
+
+/** Calls that do not end with 200 and a backend's `grpc-status`, and other requests that get such a header. */
+const CASES: Readonly<Record<string, Case>> = {
+  overloaded: { head: [503, 8], counted: '5xx', grpcStatus: 8 },
+  unauthorized: { head: [401, 16], counted: '4xx', grpcStatus: 16 },
+  statusless: { head: [200], counted: '2xx' },
+  deadline: DEADLINE,
+  streamdeadline: { ...DEADLINE, head: [200], staysOpen: true },
+  ruletimeout: {
+    headers: { 'grpc-timeout': '1H' },
+    timeout: '50ms',
+    counted: '5xx',
+    grpcStatus: 4,
+    cause: 'backend-timeout',
+  },
+  web: {
+    headers: { 'content-type': 'application/grpc-web+proto', te: undefined },
+    head: [200, 14],
+    counted: '5xx',
+    grpcStatus: 14,
+  },
+  plain: { headers: { 'content-type': 'text/plain' }, head: [200, 14], counted: '2xx' },
+};
+
 describe('the outcome of a gRPC call', function () {
   this.timeout(120_000);
   const gateway = new ObservedGateway();
@@ -38,15 +80,26 @@ describe('the outcome of a gRPC call', function () {
     });
     stream.end(Buffer.alloc(5));
   });
+  const caseOrigin = createServer().on('stream', (stream, headers) => {
+    const { head, staysOpen } = CASES[String(headers[':path']).slice('/test.Service/'.length)] ?? {};
+    stream.on('error', () => undefined).resume();
+    if (head)
+      stream.respond(
+        { ':status': head[0], 'content-type': 'application/grpc', 'grpc-status': head[1] },
+        { endStream: !staysOpen },
+      );
+  });
   let port = 0;
 
-  async function call(route: string): Promise<unknown> {
+  async function call(route: string, changed: OutgoingHttpHeaders = {}): Promise<unknown> {
     const session = connect(`http://127.0.0.1:${port}`);
     const headers = {
       ':method': 'POST',
+      ':authority': route in CASES ? 'cases.test' : 'calls.test',
       ':path': `/test.Service/${route}`,
       'content-type': 'application/grpc',
       te: 'trailers',
+      ...changed,
     };
     let status: unknown;
     const note = (received: IncomingHttpHeaders) => (status ??= received['grpc-status']);
@@ -59,17 +112,33 @@ describe('the outcome of a gRPC call', function () {
   }
 
   before(async () => {
-    const [http = 0, backend = 0, closed] = await freePorts(3);
+    const [http = 0, backend = 0, caseBackend = 0, closed] = await freePorts(4);
     port = http;
     await once(origin.listen(backend, '127.0.0.1'), 'listening');
+    await once(caseOrigin.listen(caseBackend, '127.0.0.1'), 'listening');
     await gateway.start([
       objectOf(GATEWAY_API, 'Gateway', 'gw', {
         gatewayClassName: 'trickster',
         listeners: [{ name: 'http', port, protocol: 'HTTP' }],
       }),
+      serviceOf('cases', caseBackend, 'kubernetes.io/h2c'),
+      ...Object.entries(CASES).map(([name, { timeout }]) =>
+        objectOf(GATEWAY_API, 'HTTPRoute', name, {
+          parentRefs: [{ name: 'gw' }],
+          hostnames: ['cases.test'],
+          rules: [
+            {
+              matches: [{ path: { value: `/test.Service/${name}` } }],
+              backendRefs: [{ name: 'cases', port: 80 }],
+              ...(timeout !== undefined && { timeouts: { request: timeout } }),
+            },
+          ],
+        }),
+      ),
       ...Object.keys(ROUTES).flatMap((name) => [
         serviceOf(name, name === 'down' ? closed : backend, 'kubernetes.io/h2c'),
         objectOf(GATEWAY_API, 'GRPCRoute', name, {
+          hostnames: ['calls.test'],
           parentRefs: [{ name: 'gw' }],
           rules: [
             {
@@ -88,6 +157,7 @@ describe('the outcome of a gRPC call', function () {
   after(async () => {
     await gateway.stop();
     origin.close();
+    caseOrigin.close();
   });
 
   for (const [name, { code, name: status, counted }] of Object.entries(ROUTES))
@@ -109,10 +179,25 @@ describe('the outcome of a gRPC call', function () {
       expect(await gateway.count('trickster_route_requests_total', { route })).to.equal(1);
     });
 
+  for (const [name, { headers, counted, grpcStatus, cause }] of Object.entries(CASES))
+    it(`counts as ${counted} in the case ${name}`, async () => {
+      const route = `HTTPRoute/shop/${name}`;
+      await call(name, headers);
+      const find = () => gateway.accessLog.find((one) => one['path'] === `/test.Service/${name}`);
+      await until(() => find() !== undefined);
+      expect([find()?.['grpcStatus'], find()?.['cause']]).to.deep.equal([grpcStatus, cause]);
+      expect(await gateway.count('trickster_route_requests_total', { route, http_status: counted })).to.equal(
+        1,
+      );
+      expect(await gateway.count('trickster_route_grpc_calls_total', { route })).to.equal(
+        grpcStatus === undefined ? 0 : 1,
+      );
+    });
+
   it('fires the shipped alert if the backend is down or returns server errors [extended]', async function () {
     if (spawnSync('promtool', ['--version']).error) skipWithout(this, 'promtool');
     // The series that the gateway has published, each continued with one call a second.
-    const series = (await gateway.scrape()).match(/^trickster_route_requests_total\S+/gm) ?? [];
+    const series = (await gateway.scrape()).match(/^trickster_route_requests_total\S+GRPCRoute\S+/gm) ?? [];
     const alerts = Object.entries(ROUTES)
       .filter(([, { counted }]) => counted === '5xx')
       .map(([name]) => ({

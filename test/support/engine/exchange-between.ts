@@ -144,6 +144,7 @@ interface Options {
   readonly isConnecting?: boolean;
   readonly isGrpc?: boolean;
   readonly grpcTimeout?: string;
+  readonly onAttemptFailed?: () => void;
   readonly times?: Partial<Pick<RuleEntry, 'requestMs' | 'backendRequestMs' | 'awaitHeadMs'>>;
   /** What the balancer gives, one after the other; the last one stays. */
   readonly choices?: readonly (number | Unavailable)[];
@@ -209,6 +210,7 @@ export function exchangeBetween(options: Options = {}) {
       onExchangeEnd: (record: { termination: string; status: number }) =>
         ended.push(`${record.termination} ${record.status}`),
       onRequestRefused: () => undefined,
+      onAttemptFailed: () => options.onAttemptFailed?.(),
     },
     counters: new Float64Array(16),
     wheel,

@@ -24,7 +24,8 @@ const NO_ROW = -1;
 
 /** 499 is what many proxies log if the client has disconnected before a response. */
 function countedStatusOf({ grpc, status }: ExchangeRecord): number {
-  return grpc?.httpStatus ?? (status === 0 ? 499 : status);
+  if (grpc && status === 200) return grpc.httpStatus;
+  return status === 0 ? 499 : status;
 }
 
 /** Counts every exchange in shared memory, and hands it to the access log when there is one. */

@@ -273,20 +273,22 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     });
   }
 
-  requestTimedOut(): void {
+  requestTimedOut(isClientDeadline: boolean): void {
     const exchange = this.#exchange;
-    const failure = { kind: 'timeout', detail: 'the request timed out' } as const;
+    const detail = 'the request timed out';
+    const failure = failureOf(isClientDeadline ? 'client-deadline' : 'backend-timeout', detail);
     if (this.#response.responded) {
-      this.#response.breakOff(failureOfAttempt(failure), 'timeout');
+      this.#response.breakOff(failure, 'timeout');
       return;
     }
     const isFair = isFairTimeout(exchange.rule?.requestMs ?? 0, performance.now() - exchange.startedAt);
     if (this.stream && exchange.body.done) {
-      exchange.services.observer.onAttemptFailed?.(exchange, failure);
+      if (!isClientDeadline)
+        exchange.services.observer.onAttemptFailed?.(exchange, { kind: 'timeout', detail });
       if (isFair) this.#attempts.current?.reachability?.unanswered();
     }
     this.#abortStream(isFair);
-    this.#giveUp(failureOfAttempt(failure));
+    this.#giveUp(failure);
   }
 
   attemptTimedOut(detail: string): void {

@@ -85,7 +85,7 @@ export class ClientResponse implements Carrier {
     if (failed) exchange.fail(failed.failure);
     else {
       exchange.cause = cause;
-      exchange.grpc = grpcOutcomeIn(head.fields);
+      this.#recordGrpcStatus(head.fields);
       this.#respondWith(head, body, 'complete', '');
     }
   }
@@ -113,7 +113,7 @@ export class ClientResponse implements Carrier {
       if (status >= 400) head.fields.add(PROXY_STATUS, withError(error));
       applyOwnResponseSteps(exchange, head, true);
       exchange.cause = cause;
-      if (isCall) exchange.grpc = grpcOutcomeOf(status);
+      if (isCall) exchange.grpc = grpcOutcomeOf(failure);
       this.#respondWith(head, body, 'gateway', detail);
     };
     if (page.service) this.#awaitPage(page, pageCause, send);
@@ -208,7 +208,7 @@ export class ClientResponse implements Carrier {
 
   respondTrailers(trailers: Fields): void {
     if (this.#exchange.closed) return;
-    this.#exchange.grpc = grpcOutcomeIn(trailers);
+    this.#recordGrpcStatus(trailers);
     this.#exchange.stream.sendTrailers(trailers);
     if (this.#compressed || this.#paced?.isHolding) this.isHeldUp = true;
     this.#complete(performance.now());
@@ -255,7 +255,7 @@ export class ClientResponse implements Carrier {
     const exchange = this.#exchange;
     const isOver = chunk.last;
     exchange.responseBytes += chunk.length;
-    if (exchange.request.acceptsTrailers) exchange.grpc = grpcOutcomeIn(head.fields);
+    this.#recordGrpcStatus(head.fields);
     // The filter wraps the other streams, so it sees the body before compression.
     if (this.#bodyFilter) exchange.stream = new MeteredStream(this.#bodyFilter(exchange.stream), exchange);
     const outcome = exchange.stream.sendHead(head, chunk);
@@ -266,6 +266,10 @@ export class ClientResponse implements Carrier {
     else if (this.source?.stored) exchange.stopClock();
     else this.#watchIdleness();
     return outcome;
+  }
+
+  #recordGrpcStatus(fields: Fields): void {
+    if (isGrpc(this.#exchange.request)) this.#exchange.grpc = grpcOutcomeIn(fields);
   }
 
   #pace(): void {
@@ -421,7 +425,7 @@ export class ClientResponse implements Carrier {
     const { cause, status, detail } = failure;
     const trailers =
       exchange.status === 200 && !this.isSent ? grpcTrailers(exchange.request, status, detail) : undefined;
-    if (trailers) exchange.grpc = grpcOutcomeOf(status);
+    if (trailers) exchange.grpc = grpcOutcomeOf(failure);
     // The stream copies the chunk that it still sends, so its producer must not have released it yet.
     exchange.stream.abort(trailers);
     exchange.abandon();

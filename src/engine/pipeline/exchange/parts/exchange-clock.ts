@@ -13,7 +13,7 @@ interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend
   readonly body: { readonly done: boolean; readonly bytes: number };
   readonly fetch: {
     readonly stream: Pick<UpstreamStream, 'stalledMs'> | undefined;
-    requestTimedOut(): void;
+    requestTimedOut(isClientDeadline: boolean): void;
     attemptTimedOut(detail: string): void;
   };
 }
@@ -31,6 +31,8 @@ export class ExchangeClock extends Timer {
   #restartedAt = 0;
   /** The request is a gRPC call, whose caller sets the deadline. */
   #mayBeQuiet = false;
+  /** The caller's `grpc-timeout` ends before the rule's timeout. */
+  #isClientDeadline = false;
   /** The body was still on its way to the backend when the response head was last due. */
   #wasUploading = false;
   #idleWatch: IdleWatch | undefined = undefined;
@@ -52,6 +54,7 @@ export class ExchangeClock extends Timer {
       this.#mayBeQuiet = true;
       ms = earlier(ms, grpcTimeoutOf(request));
     }
+    this.#isClientDeadline = ms !== requestMs;
     this.#request = ms === 0 ? 0 : startedAt + ms;
     this.#arm(startedAt);
   }
@@ -136,7 +139,7 @@ export class ExchangeClock extends Timer {
     const now = this.#wheel.now();
     const { fetch } = this.#exchange;
     if (isDue(this.#request, now)) {
-      fetch.requestTimedOut();
+      fetch.requestTimedOut(this.#isClientDeadline);
       return;
     }
     if (isDue(this.#head, now) && this.#awaitsBody()) this.#head = now + this.#headMs();

@@ -1,4 +1,5 @@
 import { GRPC_CODES, isGrpcServerError } from '../../../../shared/formats/http/grpc-status.js';
+import type { Failure } from '../contracts/failure.js';
 import { FieldList, type Fields } from '../message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../message/heads.js';
 
@@ -19,7 +20,7 @@ const GRPC_STATUS: ReadonlyMap<number, number> = new Map([
 /** How a call has ended. */
 export interface GrpcOutcome {
   readonly code: number;
-  /** What a plain request would have got. Metrics count the call under this status, because nearly every call has 200. */
+  /** What a plain request would have got. Metrics count a call under this status instead of 200. */
   readonly httpStatus: number;
 }
 
@@ -35,9 +36,13 @@ export function grpcOutcomeIn(fields: Fields): GrpcOutcome | undefined {
   return status === undefined ? undefined : (OUTCOMES.get(status) ?? OUTCOMES.get(String(UNKNOWN)));
 }
 
-/** For an error of the gateway itself. */
-export function grpcOutcomeOf(httpStatus: number): GrpcOutcome {
-  return { code: GRPC_STATUS.get(httpStatus) ?? UNKNOWN, httpStatus };
+/** For an error of the gateway itself. A client chooses its deadline, so that counts like a backend's DEADLINE_EXCEEDED. */
+export function grpcOutcomeOf({ cause, status }: Failure): GrpcOutcome {
+  return { code: grpcCodeOf(status), httpStatus: cause === 'client-deadline' ? 200 : status };
+}
+
+function grpcCodeOf(httpStatus: number): number {
+  return GRPC_STATUS.get(httpStatus) ?? UNKNOWN;
 }
 
 export function isGrpc(head: RequestHead): boolean {
@@ -64,5 +69,5 @@ export function grpcTrailers(request: RequestHead, status: number, text: string)
 }
 
 function statusFields(status: number, text: string): string[] {
-  return ['grpc-status', String(grpcOutcomeOf(status).code), 'grpc-message', text];
+  return ['grpc-status', String(grpcCodeOf(status)), 'grpc-message', text];
 }

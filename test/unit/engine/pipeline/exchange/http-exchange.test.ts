@@ -110,6 +110,19 @@ describe('HttpExchange', () => {
         expect(call.attempts[0]?.received).to.deep.equal(['abort']);
       }
     });
+
+    it("blames the backend for the rule's timeout, but not for the caller's deadline", () => {
+      const blamed: string[] = [];
+      for (const [grpcTimeout, requestMs] of [
+        ['50m', 0],
+        ['60m', 60_000],
+        ['1H', 50],
+      ] as const) {
+        const onAttemptFailed = () => void blamed.push(grpcTimeout);
+        setUp({ method: 'POST', isGrpc: true, grpcTimeout, times: { requestMs }, onAttemptFailed }).tick();
+      }
+      expect(blamed).to.deep.equal(['1H']);
+    });
   });
 
   describe('the body of the request', () => {
