@@ -6,6 +6,11 @@ export const CONNECTION_CAUSES = {
     text: 'the listener has reached its limit of connections',
     fix: 'Raise `connections_limit` of the listener, or add replicas.',
   },
+  'listener-removed': {
+    text: 'the connection was accepted just as its listener was removed',
+    fix: 'Nothing is needed, unless the listener was removed by mistake.',
+    isRoutine: true,
+  },
   'proxy-header-invalid': {
     text: 'the connection does not begin with a valid PROXY header',
     fix: 'Enable the PROXY protocol at the load balancer, or disable `proxy_protocol` of the listener.',
@@ -67,6 +72,12 @@ export const CONNECTION_CAUSES = {
   'backend-unsolicited-data': {
     text: 'the backend sent bytes on an idle connection',
     fix: 'A 408 before closing is harmless. Otherwise the backend sends more than its `Content-Length`, or a body for HEAD.',
+  },
+  'request-trailers-too-large': {
+    status: 503,
+    error: 'proxy_internal_response',
+    text: 'the trailers of the request cannot be encoded for an HTTP/1.1 backend',
+    fix: 'Make the client send smaller trailers.',
   },
   'tcp-no-backend': {
     text: 'the TCP or TLS route has no valid backend with an endpoint',

@@ -27,6 +27,8 @@ export class RequestWriter {
   /** The response was 101, so bytes are relayed without framing. */
   tunnel = false;
   connected = false;
+  /** The trailers could not be encoded, so the connection was destroyed. */
+  hasRefusedTrailers = false;
   readonly #worker: Http1UpstreamWorker;
   /** The Connection header line for the first request. */
   readonly #connectionField: Buffer;
@@ -103,7 +105,8 @@ export class RequestWriter {
     if (!this.#chunked) return;
     const { scratch } = this.#worker;
     const end = fields.writeHttp1(scratch, writeBytes(scratch, 0, LAST_CHUNK) - CRLF.length);
-    if (end < 0 || end + CRLF.length > scratch.length) this.#fail();
+    this.hasRefusedTrailers = end < 0 || end + CRLF.length > scratch.length;
+    if (this.hasRefusedTrailers) this.#fail();
     else this.#writeScratch(scratch, writeBytes(scratch, end, CRLF));
   }
 

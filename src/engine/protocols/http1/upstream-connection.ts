@@ -46,6 +46,13 @@ import {
 } from '../../pipeline/exchange/attempts/backend-connections.js';
 import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 
+const REFUSED_TRAILERS: UpstreamFailure = {
+  kind: 'early',
+  cause: 'request-trailers-too-large',
+  detail: CAUSES['request-trailers-too-large'].text,
+  isLocal: true,
+};
+
 const CONNECTING = 0;
 const CONNECTED = 1;
 const CLOSED = 2;
@@ -351,7 +358,8 @@ export class Http1UpstreamConnection
       return;
     }
     const code = error?.code ?? 'closed';
-    if (this.#state === CONNECTING) {
+    if (this.#request.hasRefusedTrailers) this.#failWith(REFUSED_TRAILERS);
+    else if (this.#state === CONNECTING) {
       this.#worker.count(counter.UPSTREAM_CONNECT_FAILURES, 1);
       const kind = this.#owner.kindOf(error);
       if (isUnreachable(kind)) this.#owner.reachability?.failed();

@@ -110,6 +110,7 @@ export class ConnectionAcceptor {
 
   accept(listener: string, connection: Connection): void {
     const runtime = this.#services.runtime(listener);
+    if (!runtime) reportCause('listener-removed', { listener, remoteAddress: connection.remoteAddress });
     if (!runtime || !this.#admit(runtime, connection)) {
       connection.destroy();
       return;

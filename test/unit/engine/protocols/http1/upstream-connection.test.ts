@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { ANY, type UpstreamHandler } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
@@ -422,6 +423,19 @@ describe('Http1UpstreamConnection', () => {
     other.socket.receive(text);
     expect(other.handler.received).to.deep.equal(['head 200', 'data a']);
     expect(other.pool).to.deep.equal(['gone']);
+  });
+
+  it('fails a request whose trailers cannot be encoded with their own cause', () => {
+    const { connection, socket, handler } = setUp({ method: 'POST', last: false, contentLength: -1 });
+    const failures: unknown[] = [];
+    handler.onUpstreamFailure = (failure) => {
+      failures.push(failure);
+    };
+    connection.sendTrailers(new FieldList(['x-large', 'x'.repeat(200_000)]));
+    expect(socket.calls).to.include('destroy');
+    connection.onClose(undefined);
+    expect(failures).to.have.length(1);
+    expect(failures[0]).to.include({ cause: 'request-trailers-too-large', isLocal: true });
   });
 
   describe('a tunnel', () => {

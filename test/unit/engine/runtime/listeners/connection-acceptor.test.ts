@@ -208,6 +208,7 @@ describe('accepted connections', () => {
     const fixture = new Fixture(undefined);
     expect(fixture.accept().destroyed).to.equal(true);
     expect(fixture.received).to.deep.equal([]);
+    expect(causes).to.deep.equal(['listener-removed']);
   });
 
   it('are refused above the limit only', () => {
