@@ -4,30 +4,38 @@
  * serve feature flags, such as Amplitude, Mixpanel, PostHog and Segment.
  */
 
-/** By script. A trailing `*` matches any suffix. */
+const MATOMO_SITE = '[._][0-9a-f-]+[._][0-9a-f]{4}';
+
+/**
+ * By script, as regular expressions for whole names. A suffix has the form of the script's IDs and is never arbitrary:
+ * Rails names a session `_<application>_session`, so `_hj.*` would match that of an application called hjelp.
+ */
 export const KNOWN_COOKIES: Readonly<Record<string, string>> = {
-  'Google Analytics': `_ga _ga_* _gali _gat _gat_* _gid _dc_gtm_* AMP_TOKEN __utma __utmb __utmc __utmt __utmt_* __utmv
-    __utmz`,
-  'Google Ads and AdSense': '_gac_* _gcl_* __eoi __gads __gpi __gsas',
+  'Google Analytics': `_ga _ga_[A-Z0-9]+ _gali _gat _gat_UA-[0-9-]+ _gat_gtag_UA_[0-9_]+ _gat_gtag_G_[A-Z0-9]+ _gid
+    _dc_gtm_UA-[0-9-]+ AMP_TOKEN __utma __utmb __utmc __utmt __utmt_UA-[0-9-]+ __utmv __utmz`,
+  'Google Ads and AdSense': `_gac_UA-[0-9-]+ _gac_gb_[A-Z0-9-]+ _gcl_ag _gcl_au _gcl_aw _gcl_dc _gcl_gb _gcl_gf _gcl_gs
+    _gcl_ha __eoi __gads __gpi __gsas`,
   'Adobe Analytics': 's_cc s_fid s_ppv s_sq s_tp s_vi',
-  'Baidu Tongji': 'Hm_lpvt_* Hm_lvt_* HMACCOUNT',
-  Chartbeat: '_chartbeat*',
-  Hotjar: '_hj*',
+  'Baidu Tongji': 'Hm_lpvt_[0-9a-f]{32} Hm_lvt_[0-9a-f]{32} HMACCOUNT',
+  Chartbeat: '_chartbeat[0-9]?',
+  Hotjar: '_hjid _hj[A-Z][A-Za-z]+(_[0-9]+)?',
   HubSpot: '__hssc __hssrc __hstc hubspotutk',
-  Matomo: '_pk_cvar* _pk_hsr* _pk_id* _pk_ref* _pk_ses* _pk_testcookie*',
+  Matomo: ['cvar', 'hsr', 'id', 'ref', 'ses', 'testcookie']
+    .map((name) => `_pk_${name}${MATOMO_SITE}`)
+    .join(' '),
   Meta: '_fbc _fbp',
   'Microsoft Advertising and Clarity': '_clck _clsk _uetmsclkid _uetsid _uetvid',
   Pinterest: '_derived_epik _epik _pin_unauth _pinterest_ct_ua',
   Quantcast: '__qca',
   Reddit: '_rdt_cid _rdt_uuid',
   Snap: '_scid _scid_r _sctr',
-  Snowplow: '_sp_id.* _sp_ses.*',
-  TikTok: '_tt_enable_cookie _ttp ttcsid ttcsid_*',
-  'Yandex Metrica': '_ym_d _ym_isad _ym_uid _ym_visorc _ym_visorc_*',
+  Snowplow: '_sp_id[.][0-9a-f]{4} _sp_ses[.][0-9a-f]{4}',
+  TikTok: '_tt_enable_cookie _ttp ttcsid ttcsid_[A-Z0-9]+',
+  'Yandex Metrica': '_ym_d _ym_isad _ym_uid _ym_visorc _ym_visorc_[0-9]+',
 };
 
 const PATTERNS = Object.values(KNOWN_COOKIES).flatMap((names) => names.split(/\s+/));
-const ANALYTICS = new RegExp(`^(?:${PATTERNS.join('|').replaceAll('.', '\\.').replaceAll('*', '.*')})$`);
+const ANALYTICS = new RegExp(`^(?:${PATTERNS.join('|')})$`);
 
 export function isAnalyticsCookie(name: string): boolean {
   return ANALYTICS.test(name);
