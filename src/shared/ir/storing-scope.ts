@@ -41,12 +41,14 @@ export function includesScope(policy: CachePolicy, recorded: string | undefined)
   const before = recorded === undefined ? DEFAULTS : (JSON.parse(recorded) as Scope);
   const [cookies, excepted, headers, ignored, requiresPublic, ignoresSetCookie] = scopeOf(policy);
   const [hadCookies, hadExcepted, hadHeaders, hadIgnored, hadRequiredPublic, hadIgnoredSetCookie] = before;
+  // `*` spares the gateway's login cookies, whose responses `Shared` gives to other users.
+  const hadNoCookies = hadCookies.includes('*') && policy.keyAuthenticated !== 'shared';
   const conditions = [
     cookies.every((pattern) => wasBypassed(pattern, before, policy.stripCookies)),
     covers(excepted, hadExcepted),
     headers.every((name) => hadHeaders.includes(name)),
     covers(ignored, hadIgnored),
-    !requiresPublic || hadRequiredPublic || hadCookies.includes('*'),
+    !requiresPublic || hadRequiredPublic || hadNoCookies,
     ignoresSetCookie || !hadIgnoredSetCookie,
   ];
   return !conditions.includes(false);

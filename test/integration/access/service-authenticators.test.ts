@@ -55,6 +55,19 @@ const USES = {
   cache: { filters: [{ name: 'nothing' }] },
 };
 
+const DECLARED = { credentialHeaders: ['Authorization'] };
+/** Whether the users of a `Shared` policy share a response, although their tokens differ. */
+const TOKENS: Readonly<Record<string, { policy?: object; rule?: object; isShared: boolean }>> = {
+  'token-service': { ...AUTHENTICATORS['service'], isShared: false },
+  'token-external-auth': { ...AUTHENTICATORS['external-auth'], isShared: false },
+  'token-auth-request': { ...AUTHENTICATORS['auth-request'], isShared: false },
+  'declared-service': {
+    policy: { authentication: { service: { backendRef: LOGIN, ...DECLARED } } },
+    isShared: true,
+  },
+  'declared-auth-request': { policy: { nginx: { ...SUBREQUEST, authRequest: DECLARED } }, isShared: true },
+};
+
 describe('authenticators that call a service', function () {
   this.timeout(60_000);
   const fixture = new AccessFixture();
@@ -84,6 +97,11 @@ describe('authenticators that call a service', function () {
         fixture.traffic(`${name}-${use}`, { ...policy, ...spec });
       }
       fixture.cache(`${name}-cache`);
+    }
+    for (const [name, { policy, rule = {} }] of Object.entries(TOKENS)) {
+      fixture.route(name, [rule]);
+      if (policy) fixture.traffic(name, policy);
+      fixture.cache(name, { key: { authenticated: 'Shared', ignoreHeaders: ['X-Session'] } });
     }
     fixture.listenerSet('team');
     fixture.traffic('team', {
@@ -123,6 +141,19 @@ describe('authenticators that call a service', function () {
         expect((await send(`${name}-cache`, user)).body).to.equal(`page of ${user}`);
     });
   }
+
+  for (const [name, { isShared }] of Object.entries(TOKENS))
+    it(`${name}: \`Shared\` ${isShared ? 'shares' : 'does not share'} the response to a token`, async () => {
+      const sendAs = (user: string) =>
+        fixture.send({
+          host: `${name}.test`,
+          headers: { 'x-session': user, authorization: `Bearer ${user}` },
+        });
+      await sendAs('ann');
+      received = {};
+      expect((await sendAs('bob')).status).to.equal(200);
+      expect(received['x-session']).to.equal(isShared ? undefined : 'bob');
+    });
 
   it("removes the client's identity header where auth_request is off", async () => {
     const request = { host: 'auth-request-filter.test', path: '/open', headers: { 'x-user': 'admin' } };

@@ -248,7 +248,7 @@ export class ServiceAuthenticator implements Authenticator {
   #admission(fields: Fields, run: AuthSnippetRun | undefined): Verdict {
     return {
       allowed: true,
-      ...serviceUserOf(fields, this.#options.userHeader),
+      ...serviceUserOf(fields, this.#options),
       identity: [
         ...selectHeaders(fields, this.#responseHeaders),
         ...(run?.identity(this.#snippetHeaders) ?? []),

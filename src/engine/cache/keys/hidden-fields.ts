@@ -20,6 +20,11 @@ export function cookieNamesOf(request: Fields): readonly string[] {
   ];
 }
 
+/** The names that {@link cookieNamesOf} leaves out. */
+export function loginCookieNamesOf(request: Fields): readonly string[] {
+  return cookiePairsOf(request.removedValues('cookie')).map(cookieNameOf).filter(isLoginCookie);
+}
+
 /** The values that the header had, and that the backend does not receive. */
 export function hiddenValuesOf(request: Fields, name: string): readonly string[] {
   const removed = request.removedValues(name);

@@ -7,19 +7,21 @@ import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.
 import { lenientCookieNameOf, cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
-import { cookieNamesOf, hasOrHad, strippedCookieTest } from '../keys/hidden-fields.js';
+import { cookieNamesOf, hasOrHad, loginCookieNamesOf, strippedCookieTest } from '../keys/hidden-fields.js';
 import { withoutParameters } from '../keys/key-query.js';
 
 /** Matches the requests that bypass the cache under a policy. */
 export class Bypass {
   readonly #headers: readonly string[];
   readonly #isBypassCookie: NameTest | undefined;
+  readonly #isListedCookie: NameTest;
 
   private constructor(policy: CachePolicy) {
     const { bypassHeaders = [], bypassCookies = [], bypassExceptCookies = [], stripCookies = [] } = policy;
     this.#headers = bypassHeaders;
     // The exceptions apply only to `*`, so that a session cookie that is listed by name always bypasses the cache.
     const isListed = anyNameTest(bypassCookies.filter((pattern) => pattern !== '*'));
+    this.#isListedCookie = isListed;
     const isExcepted = anyNameTest([...bypassExceptCookies, ...stripCookies]);
     if (bypassCookies.includes('*')) this.#isBypassCookie = (name) => isListed(name) || !isExcepted(name);
     else this.#isBypassCookie = bypassCookies.length > 0 ? isListed : undefined;
@@ -35,7 +37,9 @@ export class Bypass {
   concerns(request: Fields): boolean {
     if (this.#headers.some((name) => hasOrHad(request, name))) return true;
     if (!this.#isBypassCookie || !hasOrHad(request, 'cookie')) return false;
-    return cookieNamesOf(request).map(trimToVisible).some(this.#isBypassCookie);
+    if (cookieNamesOf(request).map(trimToVisible).some(this.#isBypassCookie)) return true;
+    // Only `*` spares the gateway's own login cookies.
+    return loginCookieNamesOf(request).some(this.#isListedCookie);
   }
 }
 

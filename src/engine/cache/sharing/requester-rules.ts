@@ -9,9 +9,8 @@ import {
 } from '../../pipeline/exchange/client/caller.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import { cookieNamesOf, hasOrHad, hiddenValuesOf } from '../keys/hidden-fields.js';
+import { cookieNamesOf, hasOrHad, hiddenValuesOf, loginCookieNamesOf } from '../keys/hidden-fields.js';
 import { isAnalyticsCookie } from './known-cookies.js';
-import { roleOf } from './known-headers.js';
 
 export type RequesterPolicy = Pick<
   CachePolicy,
@@ -73,9 +72,16 @@ export class RequesterRules {
     return hasOrHad(fields, name) && !this.policy.keyHeaders.includes(name);
   }
 
-  /** Whether the request has or had a cookie that is neither for analytics, stripped, excepted nor in the key. */
+  /**
+   * Whether the request has or had a cookie that is neither for analytics, stripped, excepted nor in the key. The gateway's
+   * own login cookies count only under `RequirePublic`.
+   */
   hasCookies(fields: Fields): boolean {
-    return this.hasUnkeyed(fields, 'cookie') && !cookieNamesOf(fields).every(this.#isHarmlessCookie);
+    if (!this.hasUnkeyed(fields, 'cookie')) return false;
+    if (!cookieNamesOf(fields).every(this.#isHarmlessCookie)) return true;
+    return (
+      this.policy.cookiesRequirePublic === true && !loginCookieNamesOf(fields).every(this.#isHarmlessCookie)
+    );
   }
 
   /** The first header for credentials that a step has removed. */
@@ -93,21 +99,11 @@ export class RequesterRules {
     return this.#isConstant(request.fields, name);
   }
 
-  /**
-   * Whether an authenticated caller also has an `Authorization` that only the backend checks. An authentication service
-   * does not say what it has checked, so the header counts as its login only if the request has no other credentials.
-   */
-  hasBackendAuthorization(exchange: Exchange, caller: Caller): boolean {
-    const { fields } = exchange.request;
+  /** Whether an authenticated caller also has an `Authorization` that no authenticator has verified or set. */
+  hasBackendAuthorization({ request: { fields } }: Exchange, caller: Caller): boolean {
     if (!this.hasUnkeyed(fields, 'authorization') || this.hasOnlyConstant(fields, 'authorization'))
       return false;
-    if (hasVerifiedAuthorization(caller) || isVerifiedHeader(caller, 'authorization')) return false;
-    if (caller.authorizationCheck !== 'delegated' || this.hasCookies(fields)) return true;
-    let hasOthers = this.removedCredentialOf(exchange) !== undefined;
-    fields.forEach((name) => {
-      hasOthers ||= roleOf(name) === undefined && !this.isHarmless(exchange, name);
-    });
-    return hasOthers;
+    return !hasVerifiedAuthorization(caller) && !isVerifiedHeader(caller, 'authorization');
   }
 
   hasOnlyConstant(fields: Fields, name: string): boolean {

@@ -88,7 +88,7 @@ export class SnippetAuthenticator implements Authenticator {
     const identity = expandIdentity(names, selection);
     return {
       allowed: true,
-      ...serviceUserOf(outcome.fields, this.#control.userHeader),
+      ...serviceUserOf(outcome.fields, this.#control),
       identity,
       editRequest: replacing(names, new FieldList([...identity])),
     };

@@ -41,13 +41,22 @@ export function callAuthService({ cdnLoop, rule }: StepExchange, call: AuthCall)
   return callService(upstream, head, { ...options, isQuery: true, isBodyOptional: true, failsOpen }, body);
 }
 
-/** The user of a request that a service has allowed. Without a name, the caller still counts as authenticated. */
+interface ServiceDeclaration {
+  readonly userHeader?: string | undefined;
+  readonly credentials?: ServiceCredentials | undefined;
+}
+
+/**
+ * The user of a request that a service has allowed. Without a name, the caller still counts as authenticated. A service
+ * does not say what it has checked, so `Authorization` counts as verified only if the policy declares it.
+ */
 export function serviceUserOf(
   response: Fields,
-  userHeader?: string,
-): Pick<Caller, 'user' | 'principal' | 'authorizationCheck'> {
+  { userHeader, credentials }: ServiceDeclaration = {},
+): Pick<Caller, 'user' | 'principal' | 'isAuthorizationVerified'> {
   const user = userHeader === undefined ? '' : (response.get(userHeader.toLowerCase()) ?? '');
-  return { user, principal: user === '' ? '' : `service ${user}`, authorizationCheck: 'delegated' };
+  const isAuthorizationVerified = credentials?.headers.some((name) => name.toLowerCase() === 'authorization');
+  return { user, principal: user === '' ? '' : `service ${user}`, isAuthorizationVerified };
 }
 
 /** The headers with these names, as alternating names and values. */

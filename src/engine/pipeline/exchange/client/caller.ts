@@ -11,11 +11,8 @@ export interface Caller {
   readonly principal?: string | undefined;
   /** The request header that carried the credentials, if there is exactly one. */
   readonly credentialHeader?: string | undefined;
-  /**
-   * What `credentialHeader` does not say about the client's `Authorization`. `verified`: one of several methods has checked
-   * it. `delegated`: only authentication services have allowed the request, and they may have checked it.
-   */
-  readonly authorizationCheck?: 'verified' | 'delegated' | undefined;
+  /** A method has checked the client's `Authorization`, even if `credentialHeader` does not name it. */
+  readonly isAuthorizationVerified?: boolean | undefined;
   /** A claim of the verified token, as text. */
   readonly claim?: ((name: string) => string | undefined) | undefined;
 }
@@ -30,19 +27,13 @@ export function joinCallers(earlier: Caller | undefined, later: Caller): Caller 
     identity: [...earlier.identity, ...later.identity],
     principal: jointPrincipal(authenticated),
     credentialHeader: only?.credentialHeader,
-    authorizationCheck: jointCheck(authenticated),
+    isAuthorizationVerified: authenticated.some(hasVerifiedAuthorization),
     claim: later.claim ?? earlier.claim,
   };
 }
 
-function jointCheck(authenticated: readonly Caller[]): Caller['authorizationCheck'] {
-  if (authenticated.some(hasVerifiedAuthorization)) return 'verified';
-  const [first, second = first] = authenticated;
-  return first?.authorizationCheck && second?.authorizationCheck;
-}
-
-export function hasVerifiedAuthorization({ credentialHeader, authorizationCheck }: Caller): boolean {
-  return credentialHeader === 'authorization' || authorizationCheck === 'verified';
+export function hasVerifiedAuthorization({ credentialHeader, isAuthorizationVerified }: Caller): boolean {
+  return credentialHeader === 'authorization' || isAuthorizationVerified === true;
 }
 
 /** Many users may share the credentials that carry a name, so one unnamed part makes the joint principal unnamed. */

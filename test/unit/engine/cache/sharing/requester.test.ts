@@ -9,6 +9,7 @@ import { Tenants } from '../../../../../src/engine/cache/sharing/tenants.js';
 import { type Caller, joinCallers } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
 import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
 import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
+import { includesScope, storingScopeOf } from '../../../../../src/shared/ir/storing-scope.js';
 import { CacheHarness, CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
@@ -111,15 +112,16 @@ describe('a requester', () => {
   describe('with a login under `Shared` and an Authorization', () => {
     const KEY = { user: '', identity: [], principal: 'app', credentialHeader: 'x-api-key' };
     const TOKEN = { ...KEY, credentialHeader: 'authorization' };
-    const SERVICE = { user: '', identity: [], principal: '', authorizationCheck: 'delegated' } as const;
+    const SERVICE = { user: '', identity: [], principal: '' };
+    const DECLARED = { ...SERVICE, isAuthorizationVerified: true };
     const logins: readonly [string, Caller, isShared: boolean, Record<string, string>?][] = [
       ['an API key', KEY, false],
       ['a token', TOKEN, true, { cookie: 'sid=1' }],
       ['an API key and a token', joinCallers(KEY, TOKEN), true],
-      ['a service', SERVICE, true, { cookie: '_ga=1' }],
-      ['two services', joinCallers(SERVICE, SERVICE), true],
-      ['a service that may have checked a cookie', SERVICE, false, { cookie: 'sid=1' }],
-      ['a service that may have checked another header', SERVICE, false, { 'x-app': '1' }],
+      ['a service', SERVICE, false],
+      ['two services', joinCallers(SERVICE, SERVICE), false],
+      ['a service that declares the header', DECLARED, true, { cookie: 'sid=1' }],
+      ['an API key and a service that declares the header', joinCallers(KEY, DECLARED), true],
       [
         'a service that sets the header',
         { ...SERVICE, identity: ['authorization', 'a'] },
@@ -151,6 +153,30 @@ describe('a requester', () => {
       ];
     });
     expect({ removed, forwarded }).to.deep.equal({ removed: [false, false], forwarded: [true, true] });
+  });
+
+  const loginCookieCases: readonly [Partial<CachePolicy>, bypasses: boolean, consent?: string][] = [
+    [{ bypassCookies: ['*'] }, false],
+    [{ bypassCookies: ['sid'] }, false],
+    [{ bypassCookies: ['trickster-oidc-*'] }, true],
+    [{ bypassCookies: ['*', 'trickster-oidc-*'] }, true],
+    [{ cookiesRequirePublic: true }, false, 'cookie'],
+    [{ cookiesRequirePublic: true, bypassExceptCookies: ['trickster-oidc-*'] }, false],
+  ];
+  for (const [settings, bypasses, consent] of loginCookieCases)
+    it(`with the gateway's login cookie follows ${JSON.stringify(settings)}`, () => {
+      const policy = { ...SHARED, ...settings };
+      const exchange = requestBy(ANN, { cookie: 'trickster-oidc-1234abcd-0=a' });
+      stripSessionCookies(exchange.request);
+      expect(Bypass.of(policy)?.concerns(exchange.request.fields) ?? false).to.equal(bypasses);
+      expect(new Requester(exchange, new RequesterRules(policy)).consent).to.equal(consent);
+    });
+
+  it('gets no `Shared` entry under RequirePublic that a login cookie may have stored under `*`', () => {
+    const recorded = storingScopeOf({ ...SHARED, bypassCookies: ['*'] });
+    const isKept = (policy: CachePolicy) =>
+      includesScope({ ...policy, cookiesRequirePublic: true }, recorded);
+    expect([SHARED, PER_USER].map(isKept)).to.deep.equal([false, true]);
   });
 
   it("is not made anonymous by a constant that replaces its Authorization, or by another header's constant", () => {
