@@ -7,6 +7,7 @@
  */
 import { expect } from 'chai';
 
+import { LOGIN_IDS } from '../../support/cache-model/plan.js';
 import { runRound } from '../../support/cache-model/round.js';
 
 const SEED = Number(process.env['STRESS_SEED'] ?? '1');
@@ -26,10 +27,10 @@ describe('the cache against a model', function () {
   const covered = new Set<string>();
 
   it('holds for a sample of the resources', async () => {
-    const round = await runRound(
-      SEED,
-      Array.from({ length: 20 }, (_, index) => 1 + 5 * index),
-    );
+    const round = await runRound(SEED, [
+      ...Array.from({ length: 20 }, (_, index) => 1 + 5 * index),
+      ...LOGIN_IDS,
+    ]);
     if (round.faults.length > 0) expect.fail(round.faults.join('\n'));
     expect([...round.covered]).to.include('status 200');
   });

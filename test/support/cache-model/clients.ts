@@ -143,7 +143,10 @@ function credentialsOf({ route, carrier }: Resource, user: string): Headers {
   if (carrier === 'cookie') return { cookie: `sid=${user}` };
   if (carrier === 'tenant') return { [TENANT_HEADER]: user };
   if (route.authenticator === 'apiKey') return { 'x-api-key': API_KEY, authorization: `Bearer ${user}` };
-  if (route.authenticator === 'basic') return { authorization: `Basic ${btoa(`${user}:${PASSWORD}`)}` };
+  if (route.authenticator === 'cookieService') return { cookie: 'login=ok', authorization: `Bearer ${user}` };
+  const password = { authorization: `Basic ${btoa(`${user}:${PASSWORD}`)}` };
+  if (route.authenticator === 'basic') return password;
+  if (route.authenticator === 'oidc') return { ...password, cookie: `trickster-oidc-00000000-0=${user}` };
   return { authorization: `Bearer ${route.authenticator === 'jwt' ? tokenOf(user) : user}` };
 }
 

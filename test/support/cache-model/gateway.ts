@@ -224,13 +224,21 @@ function commonObjects(port: number, originPort: number): readonly object[] {
   ];
 }
 
+function authenticationOf(authenticator: Exclude<Route['authenticator'], 'none'>): object {
+  const { backendRef, path, timeout } = AUTHENTICATORS.service;
+  if (authenticator === 'cookieService') return { service: { backendRef, path, timeout } };
+  if (authenticator !== 'oidc') return { [authenticator]: AUTHENTICATORS[authenticator] };
+  const oidc = { issuer: 'http://login.test', clientID: 'model', backendRef };
+  return { satisfy: 'any', basic: AUTHENTICATORS.basic, oidc };
+}
+
 function routeObjects(route: Route): readonly object[] {
   const { name, step, authenticator } = route;
   const targetRefs = [{ kind: 'HTTPRoute', name }];
   const traffic = {
     ...(step in FILTERS && { filters: [{ name: step }] }),
     ...(step in SNIPPETS && { nginx: { locationSnippet: SNIPPETS[step] } }),
-    ...(authenticator !== 'none' && { authentication: { [authenticator]: AUTHENTICATORS[authenticator] } }),
+    ...(authenticator !== 'none' && { authentication: authenticationOf(authenticator) }),
   };
   const rules = rulesOf(route);
   return [
@@ -279,6 +287,7 @@ function cachePolicyOf(route: Route): object {
     },
     bypass: {
       ...(route.isLoosened && { exceptCookies: ['unused'] }),
+      ...(route.authenticator === 'cookieService' && { exceptCookies: ['login'] }),
       setCookie: route.ignoresSetCookie ? 'Ignore' : 'Honor',
       ...(identities === 'bypass' && { cookies: ['*'], headers: [TENANT_HEADER] }),
       ...(identities === 'require-public' && { requestCookies: 'RequirePublic' }),

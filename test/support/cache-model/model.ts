@@ -15,7 +15,7 @@ import {
   timeOf,
 } from './history.js';
 import { userHeaderOf } from './origin.js';
-import { edited, LONG, MIB, type Request, type Resource } from './plan.js';
+import { edited, hasOriginTokens, LONG, MIB, type Request, type Resource } from './plan.js';
 
 export interface Verdict {
   /** The property that the response violates, and how. */
@@ -178,7 +178,7 @@ function rowOf(resource: Resource, request: Request): keyof typeof TABLE {
   if (request.user === '') return 'anonymous';
   if (route.identities === 'require-public' && hasCookie(resource, request))
     return 'cookie under RequirePublic';
-  const shared = route.authenticator === 'apiKey' ? 'authorization' : 'cookie or unknown header';
+  const shared = hasOriginTokens(route) ? 'authorization' : 'cookie or unknown header';
   if (route.authenticator !== 'none')
     return ({ Private: 'login', PerUser: 'anonymous', Shared: shared } as const)[route.authenticated];
   if (carrier === 'authorization') return 'authorization';
@@ -463,7 +463,9 @@ function isLeftOpen(resource: Resource, first: Request, request: Request): boole
 function hasCookie({ carrier, route }: Resource, { user }: Request): boolean {
   return (
     user !== '' &&
-    (carrier === 'cookie' || (route.step === 'filter-turns-tenant-into-cookie' && carrier === 'tenant'))
+    (carrier === 'cookie' ||
+      route.authenticator === 'oidc' ||
+      (route.step === 'filter-turns-tenant-into-cookie' && carrier === 'tenant'))
   );
 }
 
@@ -474,7 +476,7 @@ function bypasses({ carrier, route }: Resource, { user, hasAnalyticsCookie }: Re
 }
 
 function isKeyedByUser({ carrier, route }: Resource): boolean {
-  const isOneLogin = route.authenticated === 'Shared' && route.authenticator !== 'apiKey';
+  const isOneLogin = route.authenticated === 'Shared' && !hasOriginTokens(route);
   if (route.authenticated === 'PerUser' || (route.isSeries && !isOneLogin)) return true;
   if (route.identities === 'key' && carrier !== 'authorization') return true;
   return route.step === 'filter-keys-tenant' && carrier === 'tenant';

@@ -12,7 +12,7 @@ import {
   type Representation,
   STEP_SECONDS,
 } from './history.js';
-import { type Resource, USERS, type Wave } from './plan.js';
+import { hasOriginTokens, type Resource, USERS, type Wave } from './plan.js';
 import { once } from '../until.js';
 
 /** VictoriaMetrics selects a tenant with this header. */
@@ -139,12 +139,13 @@ export class Origin {
 
 function authenticate({ headers }: IncomingMessage, response: ServerResponse): void {
   const user = USERS.find((name) => headers.cookie?.endsWith(`sid=${name}`));
-  response.writeHead(user ? 200 : 401, user ? { 'x-user': user } : {}).end();
+  const isAllowed = user !== undefined || headers.cookie?.endsWith('login=ok') === true;
+  response.writeHead(isAllowed ? 200 : 401, user ? { 'x-user': user } : {}).end();
 }
 
 /** The header in which the identity arrives, after the route's authenticator or step. */
 export function userHeaderOf({ route, carrier }: Resource): string {
-  if (route.authenticator !== 'none') return route.authenticator === 'apiKey' ? carrier : 'x-user';
+  if (route.authenticator !== 'none') return hasOriginTokens(route) ? carrier : 'x-user';
   if (route.step.includes('hides')) return 'x-session';
   if (route.step === 'filter-turns-tenant-into-cookie') return 'cookie';
   return carrier === 'tenant' ? TENANT_HEADER : carrier;

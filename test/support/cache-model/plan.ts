@@ -23,8 +23,12 @@ export interface Route {
   /** `small` is a memory cache that evicts all the time. */
   readonly cache: 'memory' | 'small' | 'disk' | 'redis';
   readonly isSeries: boolean;
-  /** With `apiKey`, all users have the key of one application, and only the origin checks their `Authorization`. */
-  readonly authenticator: 'none' | 'basic' | 'jwt' | 'service' | 'apiKey';
+  /**
+   * With `apiKey`, all users have the key of one application. With `cookieService`, they have one cookie, which a service
+   * checks and the policy excepts. In both cases, only the origin checks their `Authorization`. With `oidc`, users
+   * have a login cookie that the gateway removes, and a password that identifies them, so no provider is needed.
+   */
+  readonly authenticator: 'none' | 'basic' | 'jwt' | 'service' | 'apiKey' | 'cookieService' | 'oidc';
   readonly authenticated: 'Private' | 'PerUser' | 'Shared';
   readonly step: Step;
   /** `bypass` and `key` name the session cookie and the tenant header. */
@@ -46,6 +50,10 @@ export interface Route {
 
 export function edited(route: Route): Route {
   return { ...route, ...route.edit };
+}
+
+export function hasOriginTokens({ authenticator }: Route): boolean {
+  return authenticator === 'apiKey' || authenticator === 'cookieService';
 }
 
 /** One URL, or one query of a time series route. */
@@ -116,6 +124,18 @@ const ROUTES = 60;
 const COLD_OBJECTS = 300;
 const POPULAR_OBJECTS = 4;
 
+/** Combinations that are too rare to leave to the dice. */
+const LOGINS: readonly Partial<Route>[] = [
+  { authenticator: 'cookieService', authenticated: 'Shared', freshness: 'defaultTTL', identities: 'bypass' },
+  { authenticator: 'cookieService', authenticated: 'Shared', isSeries: true },
+  { authenticator: 'oidc', authenticated: 'PerUser', freshness: 'defaultTTL', identities: 'bypass' },
+  { authenticator: 'oidc', authenticated: 'Shared', freshness: 'defaultTTL', identities: 'require-public' },
+];
+export const LOGIN_IDS = Array.from(
+  { length: 2 * LOGINS.length },
+  (_, index) => COLD_OBJECTS + POPULAR_OBJECTS + index,
+);
+
 export function planOf(seed: number): Plan {
   const dice = new Dice(seed);
   const routes = Array.from({ length: ROUTES }, (_, index) => withEdit(dice, routeOf(dice, index)));
@@ -126,7 +146,31 @@ export function planOf(seed: number): Plan {
   );
   const plain = Array.from({ length: POPULAR_OBJECTS }, (_, index) => plainRoute(ROUTES + index));
   const popular = plain.map((route, index) => popularScenario(dice, COLD_OBJECTS + index, route));
-  return { routes: [...routes, ...plain], scenarios: [...cold, ...popular] };
+  const logins = LOGINS.map((login, index): Route => ({
+    ...plainRoute(ROUTES + POPULAR_OBJECTS + index),
+    ...login,
+  }));
+  const behindLogins = LOGIN_IDS.flatMap((id, index) => {
+    const route = logins[index % logins.length];
+    return route ? [loginScenario(dice, id, route)] : [];
+  });
+  return { routes: [...routes, ...plain, ...logins], scenarios: [...cold, ...popular, ...behindLogins] };
+}
+
+/** Only the sharing table keeps these responses apart. */
+function loginScenario(dice: Dice, id: number, route: Route): Scenario {
+  const { resource, phases } = coldScenario(dice, id, route);
+  // An anonymous client would be sent to the provider.
+  const signedIn = (waves: readonly Wave[]): readonly Wave[] =>
+    waves.map((wave) => ({
+      ...wave,
+      requests: wave.requests.map((one) => ({ ...one, user: one.user || USERS[0] })),
+    }));
+  const cacheControl = route.isSeries ? '' : dice.pick('', `max-age=${LONG}`);
+  return {
+    resource: { ...resource, isPersonal: true, cacheControl, vary: 'none', setsCookie: 'never' },
+    phases: [signedIn(phases[0]), signedIn(phases[1]), signedIn(phases[2])],
+  };
 }
 
 function plainRoute(index: number): Route {
