@@ -1,3 +1,4 @@
+import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { limitReceiveBuffer, releaseReceiveBuffer } from './tcp-info.js';
 import type { Connection } from './transport.js';
 
@@ -7,15 +8,22 @@ const LIMIT_BYTES = 208 * 1024;
 const NEAR_MICROS = 1_500;
 /** A response that is passed on at 500 Mbit/s for so long may be held back by the limit. */
 const FAST = { bytes: 32 * 1024 * 1024, ms: 500 };
+/** A client that holds up reading for this long is slow. It is less than the wait that lifts the client's own limit. */
+const SLOW_MS = 40;
 
 /**
  * Limits what the kernel reads ahead from a nearby backend. Linux grows a receive buffer to several MiB during any short
- * burst and never shrinks it, so it would stay full for as long as a slow client downloads.
+ * burst and never shrinks it, so it would stay full for as long as a slow client downloads. The limit is lifted for a
+ * fast response, and for as many slow ones as the budget allows, so that their backends can finish writing.
  */
 export class ReceiveLimit {
+  /** The buffer may have grown, so the connection must not serve another client. */
+  isLifted = false;
   readonly #connection: Pick<Connection, 'fd'>;
   #bytes = 0;
   #sinceMs = 0;
+  #pausedAtMs = 0;
+  #isCounted = false;
 
   private constructor(connection: Pick<Connection, 'fd'>) {
     this.#connection = connection;
@@ -33,12 +41,33 @@ export class ReceiveLimit {
     this.#bytes = 0;
   }
 
-  /** Counts a read. Returns true if the limit was lifted: the connection must then not serve another client. */
-  liftsAfter(bytes: number, nowMs: number): boolean {
+  onRead(bytes: number, nowMs: number): void {
     if (this.#bytes === 0 || nowMs - this.#sinceMs > FAST.ms) [this.#bytes, this.#sinceMs] = [0, nowMs];
     this.#bytes += bytes;
-    if (this.#bytes < FAST.bytes) return false;
+    if (this.#bytes < FAST.bytes) return;
     this.#bytes = 0;
-    return releaseReceiveBuffer(this.#connection.fd ?? -1);
+    this.#lift();
+  }
+
+  onPause(nowMs: number): void {
+    this.#pausedAtMs = nowMs;
+  }
+
+  /** The kernel grows the buffer during the reads that follow. */
+  onResume(nowMs: number): void {
+    if (this.#isCounted || nowMs - this.#pausedAtMs < SLOW_MS) return;
+    this.#isCounted = memoryBudget.takeLargeSocket();
+    if (this.#isCounted) this.#lift();
+    if (!this.isLifted) this.release();
+  }
+
+  /** Called when the buffer is empty or gone. */
+  release(): void {
+    if (this.#isCounted) memoryBudget.returnLargeSocket();
+    this.#isCounted = false;
+  }
+
+  #lift(): void {
+    this.isLifted ||= releaseReceiveBuffer(this.#connection.fd ?? -1);
   }
 }

@@ -5,6 +5,7 @@ import type { Connection, SocketProgress } from './transport.js';
 /** Data that was retransmitted without any acknowledgement for this long is taken as lost. */
 const UNACKNOWLEDGED_MS = 2_500;
 /** Offsets in Linux's `struct tcp_info`. */
+const STATE = 0;
 const RETRANSMITS = 2;
 const UNACKED_SEGMENTS = 24;
 const LAST_DATA_SENT = 44;
@@ -13,6 +14,7 @@ const LAST_ACK_RECEIVED = 56;
 const SEGMENTS_IN = 140;
 const UNSENT_BYTES = 144;
 const MIN_ROUND_TRIP_MICROS = 148;
+const TCP_CLOSE = 7;
 
 const info = Buffer.alloc(MIN_ROUND_TRIP_MICROS + 4);
 /** Null if the system calls are unavailable. */
@@ -46,6 +48,11 @@ export function progressOf(fd: number): SocketProgress | undefined {
  */
 export function stalledMsOf(connection: Pick<Connection, 'progress'> | undefined): number {
   return connection?.progress?.()?.stalledMs ?? Infinity;
+}
+
+/** The bytes that wait in the kernel. A reset has discarded them. */
+export function unsentBytesOf(fd: number): number {
+  return read(fd) && info[STATE] !== TCP_CLOSE ? info.readUInt32LE(UNSENT_BYTES) : 0;
 }
 
 /** Fixes the size of the receive buffer, unless the round trip is longer than `maxMicros`. Returns whether it did. */

@@ -31,6 +31,9 @@ const RESERVE = 1 / 16;
 /** Applies until the process has read its options. */
 export const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
 
+/** About what the kernel holds for one socket of a slow transfer if nothing limits its buffer. */
+const LARGE_SOCKET_BYTES = 5 * 1024 * 1024;
+
 /** The table counts in KiB, so that 32 bits are enough. */
 const UNIT = 1024;
 const MAX_UNITS = 2 ** 30;
@@ -46,8 +49,9 @@ const HEADER = 2;
 const TOTAL = 0;
 const BY_USE = 1;
 const BY_NAMESPACE = BY_USE + MEMORY_USES.length;
+const LARGE_SOCKETS = BY_NAMESPACE + NAMESPACE_CELLS;
 /** These cells are counters, not gauges, so they survive the thread. */
-const REFUSALS = BY_NAMESPACE + NAMESPACE_CELLS;
+const REFUSALS = LARGE_SOCKETS + 1;
 const ROW = REFUSALS + MEMORY_USES.length;
 
 /** What another thread needs to draw on the same budget. */
@@ -95,6 +99,21 @@ export class MemoryBudget {
 
   refusals(use: MemoryUse): number {
     return this.#sum(REFUSALS + MEMORY_USES.indexOf(use));
+  }
+
+  /**
+   * Whether one more socket of a slow transfer may have the kernel's own buffer. Such buffers may take as much again as the
+   * budget, so that they displace no copies.
+   */
+  takeLargeSocket(): boolean {
+    Atomics.add(this.#cells, HEADER + this.#row * ROW + LARGE_SOCKETS, 1);
+    if (this.#sum(LARGE_SOCKETS) * LARGE_SOCKET_BYTES <= this.limitBytes) return true;
+    this.returnLargeSocket();
+    return false;
+  }
+
+  returnLargeSocket(): void {
+    Atomics.sub(this.#cells, HEADER + this.#row * ROW + LARGE_SOCKETS, 1);
   }
 
   /** In the main thread: a row for a thread that is about to start. */

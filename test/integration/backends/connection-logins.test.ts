@@ -7,6 +7,8 @@ import type { Response } from '../../support/ingress/fixture-service.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { once, until } from '../../support/until.js';
 
+/** Enough to lift the receive limit of the backend connection. */
+const DOWNLOAD_BYTES = 64 * 1024 * 1024;
 /** The connections that have begun a login and are still open. */
 const logins = new Map<object, string | undefined>();
 
@@ -22,6 +24,7 @@ const windowsServer: Response = ({ socket, headers, url = '' }, response) => {
   }
   const user = logins.get(socket);
   if (user === undefined) response.writeHead(401, { 'www-authenticate': 'NTLM' }).end();
+  else if (url === '/download') response.end(Buffer.alloc(DOWNLOAD_BYTES));
   else if (url.startsWith('/api/'))
     response
       .writeHead(200, { 'content-type': 'application/json' })
@@ -175,6 +178,12 @@ spec: {targetRefs: [{group: '', kind: Service, name: database}], provider: prome
   it('does not stay on a connection to an authentication service', async () => {
     expect(await clientOf('guarded.test')('/', { authorization: 'Negotiate ann' })).to.equal('guarded');
     await expectStrangersRefused('guarded.test', '/');
+  });
+
+  it('survives a large download', async () => {
+    const ann = await logIn('plain.test', 'ann');
+    expect(await ann('/download')).to.have.length(DOWNLOAD_BYTES);
+    expect(await ann('/page')).to.equal('ann');
   });
 
   it('stays with an HTTP/2 connection', async () => {

@@ -55,6 +55,7 @@ export class BoundConnections {
       },
     };
     this.#bindings.set(connection, binding);
+    connection.isBound = true;
     binding.logins.add(binding);
     return binding;
   }

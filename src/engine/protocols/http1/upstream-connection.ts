@@ -78,6 +78,8 @@ export class Http1UpstreamConnection
   readonly endpoint: UpstreamEndpoint;
   readonly readsAfterWriteFailure = true;
   reused = false;
+  /** It carries a login, and serves only that client. */
+  isBound = false;
   rosterIndex = -1;
   readonly #worker: Http1UpstreamWorker;
   readonly #owner: ConnectionOwner<Http1UpstreamConnection>;
@@ -235,7 +237,9 @@ export class Http1UpstreamConnection
   resume(): void {
     if (!this.#borrowed) return;
     this.#borrowed = false;
-    if (this.#state !== CLOSED) this.#transport?.resume();
+    if (this.#state === CLOSED) return;
+    if (this.#response.phase !== TUNNEL) this.#receiveLimit?.onResume(performance.now());
+    this.#transport?.resume();
   }
 
   tunnelEnd(): TunnelEnd | undefined {
@@ -247,6 +251,7 @@ export class Http1UpstreamConnection
 
   holdReading(): void {
     this.#borrowed = true;
+    this.#receiveLimit?.onPause(performance.now());
     this.#transport?.pause();
   }
 
@@ -316,8 +321,7 @@ export class Http1UpstreamConnection
         this.#worker.expireHead();
         return;
       case BODY:
-        if (this.#receiveLimit?.liftsAfter(length, this.#worker.wheel.elapsedMs))
-          this.#response.keeps = false;
+        this.#receiveLimit?.onRead(length, this.#worker.wheel.elapsedMs);
         this.#deliver(undefined, chunk);
         return;
       case MALFORMED:
@@ -438,13 +442,20 @@ export class Http1UpstreamConnection
     if (this.#state !== CONNECTED) return;
     if (outcome === PENDING) this.#response.leaveBuffer();
     const { done, pending } = this.#request;
-    if (!this.#response.keeps || this.#ended || !done || pending) {
+    if (!this.#response.keeps || this.#ended || !done || pending || this.#isTooLargeToKeep()) {
       this.#destroy();
       return;
     }
     if (this.#isNotifiedOfReads) this.#response.giveBuffer();
     else this.#response.takeBuffer();
     this.#owner.onIdle(this);
+  }
+
+  /** A grown receive buffer must not pass to another client, but closing a bound connection would end its login. */
+  #isTooLargeToKeep(): boolean {
+    if (!this.#receiveLimit?.isLifted) return false;
+    this.#receiveLimit.release();
+    return !this.isBound;
   }
 
   #fail(kind: UpstreamFailure['kind'], detail: string): void {
@@ -496,6 +507,7 @@ export class Http1UpstreamConnection
     if (this.#state === CONNECTED) this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
     else if (this.#state === CONNECTING) this.#owner.reachability?.endConnecting();
     this.#state = CLOSED;
+    this.#receiveLimit?.release();
     backendConnections.delete(this);
     this.#worker.wheel.remove(this);
     this.#response.stop(!this.#calling && !this.#borrowed);

@@ -390,6 +390,7 @@ export abstract class EpollStream
   #awaitRoom(queue: Buffer[]): Buffer[] {
     if (!this.#watchesRoom) this.reactor.rewatch(this.fd, this, STREAM_EVENTS | EPOLLOUT);
     this.#watchesRoom = true;
+    if (this.isClient) this.reactor.marks.onWait(this);
     return (this.#queue = queue);
   }
 
@@ -448,6 +449,7 @@ export abstract class EpollStream
     this.#state = CLOSED;
     this.#error = error;
     this.#queue = undefined;
+    if (this.#watchesRoom && this.isClient) this.reactor.marks.onClose(this);
     this.reactor.close(this.fd);
     this.fd = -1;
     this.#defer();

@@ -1,3 +1,5 @@
+import { memoryBudget, type MemoryBudget } from '../../../shared/util/memory-budget.js';
+import { unsentBytesOf } from '../tcp-info.js';
 import type { SystemCalls } from './system-calls.js';
 
 /**
@@ -14,6 +16,10 @@ const PERIOD_MS = 500;
 const WAITS_TO_LIFT = 64;
 /** Without the mark it takes a third of the send buffer, so this is about the same speed. */
 const WAITS_TO_STAY = 4;
+/** A client that makes no room for this long is slow. */
+const SLOW_MS = 50;
+/** The kernel goes on sending after a close, which cannot be observed. It is assumed to take this long. */
+const CLOSED_MS = 60_000;
 
 export interface MarkedSocket {
   /** Negative after the socket is closed. */
@@ -29,20 +35,47 @@ interface Waits {
 
 /**
  * Manages `TCP_NOTSENT_LOWAT` of the client sockets that have to wait for room. They inherit {@link UNSENT_BYTES} from their
- * listener. The mark costs wake-ups, so it is lifted for as long as a client proves to be fast.
+ * listener. The mark costs wake-ups, so it is lifted for as long as a client proves to be fast. It is also lifted for
+ * as many slow clients as the budget allows, because a response that the kernel has accepted is safe from timeouts.
  */
 export class LowWaterMarks {
   readonly #system: Pick<SystemCalls, 'setOption'>;
   /** At most one entry for each connection that has waited in this period or the last. */
   readonly #sockets = new Map<MarkedSocket, Waits>();
+  /** The sockets that wait for room, and since when, the oldest first. */
+  readonly #waiting = new Map<MarkedSocket, number>();
+  /** The slow sockets without a mark. Each counts in the budget. */
+  readonly #large = new Set<MarkedSocket>();
+  readonly #budget: MemoryBudget;
   #isScheduled = false;
+  #seeksSlow = false;
 
-  constructor(system: Pick<SystemCalls, 'setOption'>) {
+  constructor(system: Pick<SystemCalls, 'setOption'>, budget = memoryBudget) {
     this.#system = system;
+    this.#budget = budget;
+  }
+
+  /** Called when the kernel has no room for a write. */
+  onWait(socket: MarkedSocket): void {
+    if (this.#large.has(socket) || this.#waiting.has(socket)) return;
+    this.#waiting.set(socket, performance.now());
+    this.#seekSlow();
+  }
+
+  /** Called before a socket that has ever waited is closed. */
+  onClose(socket: MarkedSocket): void {
+    this.#waiting.delete(socket);
+    if (!this.#large.delete(socket)) return;
+    if (unsentBytesOf(socket.fd) <= UNSENT_BYTES) this.#budget.returnLargeSocket();
+    else
+      setTimeout(() => {
+        this.#budget.returnLargeSocket();
+      }, CLOSED_MS).unref();
   }
 
   /** Called when a socket that had to wait has room again. */
   onRoom(socket: MarkedSocket): void {
+    this.#waiting.delete(socket);
     let waits = this.#sockets.get(socket);
     if (!waits) this.#sockets.set(socket, (waits = { count: 0, isLifted: false, hasFileMark: false }));
     const lifts = ++waits.count >= WAITS_TO_LIFT && !waits.isLifted;
@@ -68,6 +101,32 @@ export class LowWaterMarks {
     if (fd >= 0) this.#system.setOption(fd, 'TCP_NOTSENT_LOWAT', bytes);
   }
 
+  #seekSlow(): void {
+    if (!this.#seeksSlow) setTimeout(this.#liftSlow, SLOW_MS).unref();
+    this.#seeksSlow = true;
+  }
+
+  readonly #liftSlow = (): void => {
+    this.#seeksSlow = false;
+    for (const [socket, sinceMs] of this.#waiting) {
+      if (performance.now() - sinceMs < SLOW_MS || !this.#budget.takeLargeSocket()) break;
+      this.#waiting.delete(socket);
+      this.#large.add(socket);
+      this.#set(socket, SYSTEM_MARK);
+      this.#schedule();
+    }
+    if (this.#waiting.size > 0) this.#seekSlow();
+  };
+
+  #returnDrained(): void {
+    for (const socket of this.#large) {
+      if (unsentBytesOf(socket.fd) > UNSENT_BYTES) continue;
+      this.#large.delete(socket);
+      this.#budget.returnLargeSocket();
+      if (!this.#sockets.get(socket)?.isLifted) this.#set(socket, UNSENT_BYTES);
+    }
+  }
+
   #schedule(): void {
     if (!this.#isScheduled) setTimeout(this.#endPeriod, PERIOD_MS).unref();
     this.#isScheduled = true;
@@ -78,10 +137,11 @@ export class LowWaterMarks {
     for (const [socket, waits] of this.#sockets) {
       if (waits.isLifted && waits.count >= WAITS_TO_STAY) waits.count = 0;
       else {
-        if (waits.isLifted) this.#set(socket, UNSENT_BYTES);
+        if (waits.isLifted && !this.#large.has(socket)) this.#set(socket, UNSENT_BYTES);
         this.#sockets.delete(socket);
       }
     }
-    if (this.#sockets.size > 0) this.#schedule();
+    this.#returnDrained();
+    if (this.#sockets.size + this.#large.size > 0) this.#schedule();
   };
 }

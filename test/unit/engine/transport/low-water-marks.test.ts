@@ -5,10 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-transport.js';
 import { LowWaterMarks, UNSENT_BYTES } from '../../../../src/engine/transport/epoll/low-water-marks.js';
+import { unsentBytesOf } from '../../../../src/engine/transport/tcp-info.js';
+import { MemoryBudget } from '../../../../src/shared/util/memory-budget.js';
+import { withLargeSockets } from '../../../support/large-sockets.js';
 import { pattern, TransportBench } from '../../../support/transport-probe.js';
 import { until } from '../../../support/until.js';
 import { describeWithEpoll } from '../../../support/transports.js';
-import { loadSystemCalls } from '../../../../src/engine/transport/epoll/system-calls.js';
 
 const MIB = 1024 * 1024;
 
@@ -20,7 +22,10 @@ describe('low-water marks', () => {
 
   beforeEach(() => {
     const own: number[] = (values = []);
-    marks = new LowWaterMarks({ setOption: (_fd, _option, value) => own.push(value) && 0 });
+    marks = new LowWaterMarks(
+      { setOption: (_fd, _option, value) => own.push(value) && 0 },
+      new MemoryBudget(5 * MIB),
+    );
     socket = { fd: 7 };
   });
 
@@ -50,6 +55,13 @@ describe('low-water marks', () => {
     expect(values).to.eql([0, MIB, 0]);
   });
 
+  it('are lifted for as many slow clients as the budget allows, and return once the kernel has sent the data', async () => {
+    marks.onWait({ fd: 1_000_000 });
+    marks.onWait({ fd: 1_000_001 });
+    await until(() => values.length >= 4);
+    expect(values).to.eql([0, UNSENT_BYTES, 0, UNSENT_BYTES]);
+  });
+
   it('leave a closed socket alone, because its descriptor may have been reused', () => {
     socket.fd = -1;
     wait(100);
@@ -72,7 +84,8 @@ describeWithEpoll('a download to a client that does not read', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('leaves little in the kernel, and completes when the client goes on', async () => {
+  /** `check` runs while the client is paused. The download must complete afterwards. */
+  async function download(check: (unsentBytes: () => number) => Promise<void>): Promise<void> {
     writeFileSync(join(folder, 'body'), body);
     const { acceptor, next } = await bench.serve(() => undefined);
     const client = bench.connect(acceptor.port, Buffer.alloc(256 * 1024));
@@ -83,13 +96,23 @@ describeWithEpoll('a download to a client that does not read', () => {
       if (span.length > 0) server.connection.sendFile?.(span);
     };
     server.on.drain();
-    await sleep(100);
-    const info = Buffer.alloc(148);
-    loadSystemCalls().readTcpInfo(server.connection.fd ?? -1, info);
-    expect(info.readUInt32LE(144), 'tcpi_notsent_bytes').to.be.within(1, 2 * UNSENT_BYTES);
+    await check(() => unsentBytesOf(server.connection.fd ?? -1));
     client.connection.resume();
     await client.until(() => client.bytesReceived === body.length, 'the whole body');
     expect(client.received.equals(body)).to.equal(true);
     closeSync(span.fd);
-  });
+  }
+
+  it('leaves little in the kernel while many others are slow', () =>
+    withLargeSockets(0, () =>
+      download(async (unsentBytes) => {
+        await sleep(200);
+        expect(unsentBytes()).to.be.within(1, 2 * UNSENT_BYTES);
+      }),
+    ));
+
+  it("fills the kernel's own buffer otherwise", () =>
+    download(async (unsentBytes) => {
+      await until(() => unsentBytes() > 4 * UNSENT_BYTES);
+    }));
 });

@@ -3,6 +3,7 @@ import { EpollTransport } from '../../../../src/engine/transport/epoll/epoll-tra
 import { HandleTransport } from '../../../../src/engine/transport/handle/handle-transport.js';
 import { ReceiveLimit } from '../../../../src/engine/transport/receive-limit.js';
 import { limitReceiveBuffer } from '../../../../src/engine/transport/tcp-info.js';
+import { withLargeSockets } from '../../../support/large-sockets.js';
 import { TransportBench } from '../../../support/transport-probe.js';
 import { describeWithEpoll } from '../../../support/transports.js';
 import { until } from '../../../support/until.js';
@@ -35,10 +36,31 @@ for (const Transport of [EpollTransport, HandleTransport]) {
       expect(limitReceiveBuffer((await limited()).connection.fd ?? -1, MIB, 0)).to.equal(false);
     });
 
+    it('is lifted for slow clients while the budget allows it', async () => {
+      const [{ limit: first }, { limit: second }] = [await limited(), await limited()];
+      const liftsAfter = (limit: ReceiveLimit, pauseMs: number): boolean => {
+        limit.onPause(1000);
+        limit.onResume(1000 + pauseMs);
+        return limit.isLifted;
+      };
+      await withLargeSockets(1, () => {
+        expect([liftsAfter(first, 5), liftsAfter(first, 100), liftsAfter(second, 100)]).to.eql([
+          false,
+          true,
+          false,
+        ]);
+        first.release();
+        expect(liftsAfter(second, 100)).to.equal(true);
+        second.release();
+      });
+    });
+
     it('is lifted by one fast response, but not by a slow one or by many small ones', async () => {
       const { limit } = await limited();
-      const read = (count: number, stepMs: number): boolean =>
-        Array.from({ length: count }, (_, index) => limit.liftsAfter(MIB, index * stepMs)).includes(true);
+      const read = (count: number, stepMs: number): boolean => {
+        for (let index = 0; index < count; index++) limit.onRead(MIB, index * stepMs);
+        return limit.isLifted;
+      };
       expect(read(100, 100)).to.equal(false);
       for (let response = 0; response < 10; response++) {
         limit.restart();
