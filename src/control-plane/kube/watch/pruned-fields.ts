@@ -20,7 +20,6 @@ import {
   skipWhile,
   Subject,
   takeUntil,
-  throwError,
   timer,
 } from 'rxjs';
 
@@ -146,7 +145,7 @@ export function confirmPruning<T extends WithMissingFields>(
 /** A field is pruned if the CRD lacks it, or if an older CRD that lacks it may have been installed since it was written. */
 export function withOnlyPruned<T extends WithMissingFields>(policy: T, crd: unknown): T {
   if (!policy.prunedFields) return policy;
-  const schema = schemaOf(crd, policy.apiVersion.replace(/.*\//, ''));
+  const schema = schemaOf(crd, policy.apiVersion.slice(policy.apiVersion.lastIndexOf('/') + 1));
   const isLackingNow = (field: string): boolean => schema !== undefined && lacks(schema, field.split('.'));
   const hasChanged = changedAtOf(crd) > (policy.writtenAt ?? 0);
   const isPruned = (field: string): boolean => isLackingNow(field) || (hasChanged && someCrdLacks(field));
@@ -171,9 +170,10 @@ function changedAtOf(crd: unknown): number {
 /** Emits undefined if the role does not allow the read, or the CRD is gone. Never fails. */
 function readCrd({ client, served, scheduler }: PruningOptions): Observable<unknown> {
   return defer(() => client.get(crdPath(served))).pipe(
-    catchError((error: unknown) =>
-      isStatus(error, 403) || isStatus(error, 404) ? of(undefined) : throwError(() => error),
-    ),
+    catchError((error: unknown) => {
+      if (isStatus(error, 403) || isStatus(error, 404)) return of(undefined);
+      throw error;
+    }),
     retry({ delay: () => timer(RETRY_MS, scheduler) }),
   );
 }
