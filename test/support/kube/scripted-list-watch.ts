@@ -1,9 +1,10 @@
-import { defer, NEVER, type Observable } from 'rxjs';
+import { defer, NEVER, tap, type Observable } from 'rxjs';
 
 import type { ListWatch, RawList } from '../../../src/control-plane/kube/watch/list-watch.js';
 
 /**
- * Responds to the n-th list and the n-th watch with the n-th entry of a script. The last watch never ends.
+ * Responds to the n-th list and the n-th watch with the n-th entry of a script. The last watch never ends. A watch counts as
+ * accepted once it has emitted.
  */
 export class ScriptedListWatch implements ListWatch {
   /** In the order in which they were begun: `list`, `watch 12`. */
@@ -23,10 +24,10 @@ export class ScriptedListWatch implements ListWatch {
     });
   }
 
-  watch(resourceVersion: string): Observable<readonly string[]> {
+  watch(resourceVersion: string, onOpen?: () => void): Observable<readonly string[]> {
     return defer(() => {
       this.calls.push(`watch ${resourceVersion}`);
-      return this.#watches.shift() ?? NEVER;
+      return (this.#watches.shift() ?? NEVER).pipe(tap(() => onOpen?.()));
     });
   }
 }

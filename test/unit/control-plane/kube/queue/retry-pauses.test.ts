@@ -15,9 +15,9 @@ describe('kube/retry-pauses', () => {
       const reset = failed(0);
       const watches = [
         cold<readonly string[]>('a#', { a: [bookmark('7')] }, reset),
-        cold<readonly string[]>('#', {}, failed(500)),
-        cold<readonly string[]>('#', {}, failed(503)),
-        cold<readonly string[]>('10s #', {}, reset),
+        cold<readonly string[]>('#', {}, failed(429)),
+        cold<readonly string[]>('#', {}, failed(429)),
+        cold<readonly string[]>('a 9999ms #', { a: [bookmark('7')] }, reset),
         NEVER,
       ];
       const { reflector, listWatch } = reflect(scheduler, {
@@ -70,10 +70,11 @@ describe('kube/retry-pauses', () => {
   it(
     'lists at once when its version has become too old during an outage',
     marbles(({ cold, hot, scheduler, expectObservable }) => {
-      const lists = [cold('(l|)', { l: list('5') }), cold('(l|)', { l: list('9', a1) })];
-      const away = () => cold<readonly string[]>('#', {}, failed(0));
+      const away = () => cold<never>('#', {}, failed(0));
+      const old = () => cold('(l|)', { l: list('5') });
+      const lists = [old(), away(), away(), old(), cold('(l|)', { l: list('9', a1) })];
       const tooOld = cold('a', { a: [line('ERROR', { kind: 'Status', code: 410, message: 'too old' })] });
-      const watches = [away(), away(), away(), tooOld, NEVER];
+      const watches = [away(), tooOld, NEVER];
       // 125 ms, 250 ms, and the third pause of 500 ms is cut short.
       const options = { recovered$: hot('400ms r') };
       const { printed$ } = reflect(scheduler, { lists, watches, options });
@@ -86,7 +87,7 @@ describe('kube/retry-pauses', () => {
     marbles(({ cold, hot, scheduler, expectObservable }) => {
       const refused = () => cold<RawList>('#', {}, failed(0));
       const lists = [refused(), refused(), cold('(l|)', { l: list('5') })];
-      const lost = cold<readonly string[]>('10s #', {}, failed(0));
+      const lost = cold<readonly string[]>('a 9999ms #', { a: [bookmark('5')] }, failed(0));
       const watches = [lost, cold('a', { a: [line('ADDED', a1)] })];
       // Emits at 100, 111 and 10,371 ms: after the first failure, the second, and that of a watch of 10 s.
       const options = { recovered$: hot('100ms r 10ms r 10259ms r') };
