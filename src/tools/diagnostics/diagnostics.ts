@@ -2,19 +2,17 @@ import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { overlayStoring } from '../../control-plane/status/overlay-storing.js';
-import { FILE_IN_USE, type TierState } from '../../engine/cache/tiers/tier-state.js';
+import type { TierState } from '../../engine/cache/tiers/tier-state.js';
 import type { EndpointFailure } from '../../engine/runtime/data-plane/backend-watch.js';
 import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { StoringState } from '../../shared/ir/storing-state.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
-import type { TierReport } from '../management/api/cache.js';
 import { EXPIRY_WARNING_MS, type InventoryEntry } from '../management/api/certificates.js';
 import { bySeverity, type Problem } from '../management/api/overview.js';
 import type { RelatedObjects, RouteDetail, RouteSummary } from '../management/api/routes.js';
 import { certificateInventory } from '../management/certificate-inventory.js';
 import type { KnownFailure } from './backend-failures.js';
-import { tierReport } from './cache-report.js';
 import { type EndpointState, EndpointStates } from './endpoint-states.js';
 import { type ExplainedRequest, explainRequest } from './explain.js';
 import { backendId } from './object-ids.js';
@@ -61,7 +59,7 @@ export class Diagnostics {
   problems(): readonly Problem[] {
     const { inputProblems, tiers, storing, now } = this.#sources;
     const served = this.#sources.served();
-    const general = [...inputProblems(), ...tiers().map(tierReport).flatMap(tierProblems)];
+    const general = [...inputProblems(), ...tiers().flatMap(tierProblems)];
     if (!served) return general;
     const ofObjects = objectProblems(overlayStoring(served.statuses, storing()), served.events);
     return [
@@ -213,9 +211,9 @@ function extent(bad: readonly EndpointState[], total: number): string {
   return `${bad.length} of ${total} endpoints ${bad.length === 1 ? 'is' : 'are'} ${state}`;
 }
 
-function tierProblems({ cache, provider, problem }: TierReport): readonly Problem[] {
+function tierProblems({ cache, provider, problem, isLocked }: TierState): readonly Problem[] {
   if (problem === undefined) return [];
-  const diskCheck = problem.includes(FILE_IN_USE)
+  const diskCheck = isLocked
     ? 'Give each process its own cache directory.'
     : 'Check that the cache directory is writable and has free space.';
   const check = provider === 'redis' ? 'Check the Redis address, password and network path.' : diskCheck;

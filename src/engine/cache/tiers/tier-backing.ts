@@ -21,6 +21,8 @@ export interface TierBacking {
   readonly usage: TierUsage;
   /** The current failure with its cause; undefined while the tier is healthy. */
   readonly problem: string | undefined;
+  /** The problem is that another process has locked the file. */
+  readonly isLocked?: boolean;
   /** For each log, the position up to which every purge has been reported. Empty while that is unknown. */
   readonly positions: readonly string[];
   /** Brings `positions` up to date, if it can. Never rejects. Absent if they are always current. */

@@ -26,6 +26,8 @@ export interface TierState {
   readonly usage: TierUsage;
   /** The current failure of the tier with its cause; absent while the tier is healthy. */
   readonly problem?: string;
+  /** The problem is that another process has locked the tier's file. */
+  readonly isLocked?: boolean | undefined;
   readonly operations: readonly OperationCount[];
 }
 
@@ -45,6 +47,3 @@ export class OperationCounts {
     return [...this.#counts.values()];
   }
 }
-
-/** The start of the problem of a disk tier whose file is locked. */
-export const FILE_IN_USE = 'another process uses the cache file';

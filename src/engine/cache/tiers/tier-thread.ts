@@ -61,12 +61,12 @@ channel.respond(LEAVE, async () => {
 });
 setInterval(() => {
   const { cache, tier } = start;
-  const { problem } = host.backing;
+  const { problem, isLocked } = host.backing;
   const value = {
     cache,
     provider: tier.provider,
     usage: host.backing.usage,
-    ...(problem !== undefined && { problem }),
+    ...(problem !== undefined && { problem, isLocked }),
     operations: host.operations.all(),
   };
   channel.notify({ topic: TIER_STATE.name, value, keepsLast: false });

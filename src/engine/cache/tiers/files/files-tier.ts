@@ -14,12 +14,13 @@ import type { BackingEvents, TierBacking, TierRecord } from '../tier-backing.js'
 import type { TierUsage } from '../tier-state.js';
 import type { FileUsers } from './data-files.js';
 import { DamagedPurges } from './database.js';
-import { FILE_IN_USE } from '../tier-state.js';
 import { DiskStore, folderOf, type NewObject } from './disk-store.js';
 import { FileHost, type FileHostOptions } from './file-host.js';
 import { PendingPurges } from './pending-purges.js';
 import { PurgeSweep } from './purge-sweep.js';
 import { WriteGroup } from './write-group.js';
+
+const FILE_IN_USE = 'another process uses the cache file, continuing without it';
 
 export interface FilesTierOptions {
   readonly folder: string;
@@ -91,6 +92,10 @@ export class FilesTier implements TierBacking {
 
   get problem(): string | undefined {
     return this.#log.problem;
+  }
+
+  get isLocked(): boolean {
+    return this.#log.is(FILE_IN_USE);
   }
 
   get positions(): readonly string[] {
@@ -267,7 +272,7 @@ export class FilesTier implements TierBacking {
       const wasOpen = this.#file !== undefined;
       this.#close();
       const code = codeOf(error);
-      if (code === LOCKED) this.#report(`${FILE_IN_USE}, continuing without it`, error);
+      if (code === LOCKED) this.#report(FILE_IN_USE, error);
       else if (DAMAGED.has(code) || error instanceof DamagedPurges) {
         this.#report('the cache file is damaged, starting with an empty one', error);
         this.#delete();
