@@ -28,7 +28,7 @@ export function firewallProblems(
     ...firewalls.map(sourceToCheck),
   ]);
   // A directory that exists only in the pod is no mistake.
-  const isRuleSetBad = hasOwnRuleSet(files) && base?.problem?.includes('rejects the rules') === true;
+  const isRuleSetBad = hasOwnRuleSet(files) && base?.problem !== undefined && base.rejection !== undefined;
   const ofRuleSet: FileProblem[] = isRuleSetBad
     ? [{ severity: 'error', file: configFile, path: '', message: `engine.waf.rule_set: ${base.problem}` }]
     : [];

@@ -11,6 +11,13 @@ const RULE_SET = withoutPolicy(true);
 /** A volume may be corrected, and a load may have failed for lack of memory or time. */
 const RETRY_MS = 30_000;
 
+interface CheckResult {
+  /** Empty if the rules were loaded. */
+  readonly problem: string;
+  /** Another try would have the same result. */
+  readonly isLasting: boolean;
+}
+
 /**
  * Loads new and changed rules in an inspector of its own, which then ends. The results decide conditions and readiness.
  * Without a firewall or a mounted rule set, it starts nothing.
@@ -24,8 +31,8 @@ export class FirewallCheck {
   readonly #needsRuleSet: boolean;
   readonly #logger: Logger;
   readonly #metrics: Metrics;
-  /** The problem or `''`, by the key of a source. */
-  readonly #results = new Map<string, string>();
+  /** By the key of a source. */
+  readonly #results = new Map<string, CheckResult>();
   #controls: ProxyConfiguration['accessControls'] | undefined;
   #firewalls: readonly Waf[] = [];
   #process: InspectorProcess | undefined;
@@ -43,7 +50,7 @@ export class FirewallCheck {
   /** What keeps a new pod unready. */
   findMissing(): readonly string[] {
     if (!this.#needsRuleSet) return [];
-    const problem = this.#results.get(RULE_SET.key);
+    const problem = this.#results.get(RULE_SET.key)?.problem;
     if (problem === undefined) return ["the firewall's rule set is loading"];
     return problem === '' ? [] : [`the firewall's rule set cannot be loaded: ${problem}`];
   }
@@ -72,11 +79,11 @@ export class FirewallCheck {
 
   async #load(sources: readonly RuleSource[]): Promise<void> {
     for (const source of sources) {
-      const problem = await this.#problemOf(source);
+      const { problem, isLasting } = await this.#resultOf(source);
       if (this.#isClosed) return;
-      if (source.key === RULE_SET.key && problem !== '' && problem !== this.#results.get(source.key))
+      if (source.key === RULE_SET.key && problem !== '' && problem !== this.#results.get(source.key)?.problem)
         this.#logger.error({ problem }, "the firewall's rule set cannot be loaded");
-      this.#results.set(source.key, problem);
+      this.#results.set(source.key, { problem, isLasting });
       this.#report(this.#process?.versions);
     }
     this.#process?.stop('the check has ended');
@@ -85,22 +92,22 @@ export class FirewallCheck {
     this.#check();
   }
 
-  async #problemOf(source: RuleSource, attempt = 1): Promise<string> {
+  async #resultOf(source: RuleSource, attempt = 1): Promise<CheckResult> {
     if (this.#process?.isFull === true) this.#process.stop('the inspector process was replaced');
     if (this.#process?.hasEnded !== false) this.#process = new InspectorProcess(this.#files);
     try {
       await this.#process.load(source);
-      return '';
+      return { problem: '', isLasting: true };
     } catch (error) {
       const isFinal = error instanceof RulesUnusable || attempt === LOAD_ATTEMPTS || this.#isClosed;
-      return isFinal ? messageOf(error) : this.#problemOf(source, attempt + 1);
+      const isLasting = error instanceof RulesUnusable && error.rejection === 'rule';
+      return isFinal ? { problem: messageOf(error), isLasting } : this.#resultOf(source, attempt + 1);
     }
   }
 
   /** Rules that the library has rejected stay invalid, unless the rule set was the cause. */
   #scheduleRetry(): void {
-    const isLasting = (problem: string): boolean => problem === '' || /: rule \d+: /.test(problem);
-    const failed = [...this.#results].flatMap(([key, problem]) => (isLasting(problem) ? [] : [key]));
+    const failed = [...this.#results].flatMap(([key, { isLasting }]) => (isLasting ? [] : [key]));
     clearTimeout(this.#retry);
     if (failed.length === 0) return;
     this.#retry = setTimeout(() => {
@@ -120,7 +127,9 @@ export class FirewallCheck {
 
   #publish(): void {
     const entries = this.#firewalls
-      .map((firewall) => [firewall.key, this.#results.get(sourceToCheck(firewall).key) ?? ''] as const)
+      .map(
+        (firewall) => [firewall.key, this.#results.get(sourceToCheck(firewall).key)?.problem ?? ''] as const,
+      )
       .filter(([, problem]) => problem !== '');
     if (JSON.stringify(entries) === JSON.stringify([...this.problems])) return;
     this.problems = new Map(entries);

@@ -10,6 +10,7 @@ import {
   type InspectorFiles,
   type InspectorReply,
   type InspectorRequest,
+  type Rejection,
   type RuleSource,
   type Transaction,
   type Verdict,
@@ -35,13 +36,21 @@ const MAX_RULE_SETS = 256;
 const NO_BODY = Buffer.alloc(0);
 
 /** The library or the rules cannot be loaded, so trying again soon is useless. */
-export class RulesUnusable extends Error {}
+export class RulesUnusable extends Error {
+  readonly rejection: Rejection | undefined;
+
+  constructor(message: string, rejection?: Rejection) {
+    super(message);
+    this.rejection = rejection;
+  }
+}
 
 /** Rules can read the environment, and the gateway's may hold credentials. */
 const environment = (): NodeJS.ProcessEnv => ({ LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] });
 
 export interface LoadResult {
   readonly problem?: string | undefined;
+  readonly rejection?: Rejection | undefined;
   /** Undefined if the library cannot be loaded. */
   readonly versions?: Versions | undefined;
 }
@@ -127,7 +136,7 @@ export class InspectorProcess {
       loaded.delete(evict ?? '');
       const reply = await this.#send({ type: 'load', ...source, ...this.#files, evict }, NO_BODY, LOAD_MS);
       this.versions = reply.versions;
-      if ('problem' in reply) throw new RulesUnusable(reply.problem);
+      if ('problem' in reply) throw new RulesUnusable(reply.problem, reply.rejection);
     }
     loaded.add(source.key);
   }

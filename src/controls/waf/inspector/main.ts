@@ -18,6 +18,7 @@ import {
   type InspectorRequest,
   type LoadRequest,
 } from './protocol.js';
+import { RulesRejected } from './rule-errors.js';
 
 const MIB = 1024 * 1024;
 /** How much the process may grow between two measurements. A large body adds to it. */
@@ -117,7 +118,10 @@ function reply(request: InspectorRequest, body: Buffer): InspectorReply {
       ...(plain?.isOversized !== false && { isOversized: true }),
     };
   } catch (error) {
-    return { problem: messageOf(error) };
+    return {
+      problem: messageOf(error),
+      ...(error instanceof RulesRejected && { rejection: error.rejection }),
+    };
   }
 }
 

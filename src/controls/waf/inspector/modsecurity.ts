@@ -16,7 +16,7 @@ import {
   type Versions,
 } from './protocol.js';
 import { allowOrdinaryPhrases } from './ordinary-phrases.js';
-import { findInvalidPattern, nameRuleAt } from './rule-errors.js';
+import { findInvalidPattern, type RuleError, ruleIdAt, RulesRejected } from './rule-errors.js';
 import { readMatch } from './read-match.js';
 
 /** An address in C. */
@@ -143,7 +143,7 @@ export class ModSecurity {
   load({ coreRuleSet, texts, allowsInvalidPatterns = false }: RuleSource): RuleSet {
     const core = coreRuleSet ? (this.#core ??= this.#loadCore(allowsInvalidPatterns)) : undefined;
     const invalid = allowsInvalidPatterns ? undefined : findInvalidPattern(texts.join('\n'), this.#file);
-    if (invalid !== undefined) throw new Error(`ModSecurity rejects the rules: ${invalid}`);
+    if (invalid !== undefined) throw new RulesRejected(invalid);
     return this.#build((rules, failure) => {
       const add = (text: string): Step => ({ text, run: () => this.#c.addRules(rules, text, failure) });
       const merge = (set?: RuleSet): Step[] =>
@@ -228,7 +228,7 @@ export class ModSecurity {
 
   #checkPatterns(file: string): void {
     const invalid = findInvalidPattern(readFileSync(file, 'utf8'), this.#file);
-    if (invalid !== undefined) throw new Error(`ModSecurity rejects the rules: ${file}, ${invalid}`);
+    if (invalid !== undefined) throw new RulesRejected(invalid, file);
   }
 
   #build(stepsOf: (rules: RuleSet, failure: Failure) => readonly Step[]): RuleSet {
@@ -236,7 +236,7 @@ export class ModSecurity {
     const failure: Failure = [null];
     const failed = stepsOf(rules, failure).find(({ run }) => run() < 0);
     if (!failed) return rules;
-    throw new Error(`ModSecurity rejects the rules: ${withoutRuleText(failure[0] ?? '', failed.text)}`);
+    throw new RulesRejected(withoutRuleText(failure[0] ?? '', failed.text));
   }
 }
 
@@ -247,10 +247,10 @@ function versionOf(files: readonly string[]): string {
 }
 
 /** After the position, a syntax error quotes the rest of the line, which may hold a secret. */
-function withoutRuleText(message: string, text?: string): string {
+function withoutRuleText(message: string, text?: string): RuleError {
   const [position = '', reason = ''] = message.split(/(?<=Column: \d{1,9}\. )/);
   const where = position.replace(`File: ${NO_FILE}. `, '');
   const line = where.includes('File: ') ? undefined : /Line: (\d+)/.exec(where)?.[1];
-  const rule = text === undefined || line === undefined ? '' : nameRuleAt(text, Number(line));
-  return (rule + where + (reason.split(/[:"']/, 1)[0] ?? '')).trim().slice(0, 300);
+  const id = text === undefined || line === undefined ? undefined : ruleIdAt(text, Number(line));
+  return { id, reason: (where + (reason.split(/[:"']/, 1)[0] ?? '')).trim().slice(0, 300) };
 }

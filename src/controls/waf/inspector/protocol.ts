@@ -89,8 +89,11 @@ export interface Verdict {
   readonly plainBytes?: number | undefined;
 }
 
+/** ModSecurity has read the rules and rejects them: for one known `rule` of a policy, or for something `other`. */
+export type Rejection = 'rule' | 'other';
+
 export type InspectorRequest = LoadRequest | InspectRequest;
-export type InspectorReply = (Verdict | { readonly problem: string }) & {
+export type InspectorReply = (Verdict | { readonly problem: string; readonly rejection?: Rejection }) & {
   /** The process has grown so much that it should be replaced. */
   readonly isFull?: true;
   /** In the reply to a {@link LoadRequest}. */

@@ -1,6 +1,7 @@
 /** Finds the mistakes in rules that ModSecurity accepts, and names the rule that an error is about. */
 import { loadKoffi } from '../../../engine/transport/load-koffi.js';
 import { logicalLines } from '../../../shared/formats/seclang/restrict-rules.js';
+import type { Rejection } from './protocol.js';
 
 /** PCRE2_DOTALL and PCRE2_MULTILINE, as in ModSecurity. */
 const OPTIONS = 0x20 | 0x400;
@@ -44,24 +45,42 @@ function* patternsOf(directive: string): Generator<string> {
 }
 
 /** ModSecurity loads a rule whose pattern does not compile, and the rule then never matches. */
-export function findInvalidPattern(rules: string, library: string): string | undefined {
+export function findInvalidPattern(rules: string, library: string): RuleError | undefined {
   compile ??= loadCompiler(library);
   for (const { line, text } of logicalLines(rules))
     for (const pattern of patternsOf(text)) {
       const problem = compile(pattern);
       // The pattern is not quoted, because it may hold a secret.
-      if (problem !== undefined) return `${nameRuleAt(rules, line)}invalid regular expression: ${problem}`;
+      if (problem !== undefined)
+        return { id: ruleIdAt(rules, line), reason: `invalid regular expression: ${problem}` };
     }
   return undefined;
 }
 
-/** `rule 1000: `, or nothing. The rules of a namespace have been rewritten, so their author knows no line numbers. */
-export function nameRuleAt(rules: string, wanted: number): string {
+/** The rules of a namespace have been rewritten, so their author knows no line numbers. */
+export function ruleIdAt(rules: string, wanted: number): string | undefined {
   let id: string | undefined;
   for (const { line, text } of logicalLines(rules)) {
     if (line > wanted) break;
     // The later rules of a chain have no ID.
     id = /[",\s]id:'?(\d+)/.exec(text)?.[1] ?? (/^SecRule\s/i.test(text) ? id : undefined);
   }
-  return id === undefined ? '' : `rule ${id}: `;
+  return id;
+}
+
+export interface RuleError {
+  /** The ID of the rule at fault, if it is known. */
+  readonly id: string | undefined;
+  readonly reason: string;
+}
+
+export class RulesRejected extends Error {
+  readonly rejection: Rejection;
+
+  /** @param file the file of the rule set that has the rule. */
+  constructor({ id, reason }: RuleError, file?: string) {
+    const where = (file === undefined ? '' : `${file}, `) + (id === undefined ? '' : `rule ${id}: `);
+    super(`ModSecurity rejects the rules: ${where}${reason}`);
+    this.rejection = id !== undefined && file === undefined ? 'rule' : 'other';
+  }
 }
