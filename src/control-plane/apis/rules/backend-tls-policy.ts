@@ -1,6 +1,6 @@
 import type { BackendTlsPolicy } from '../gateway/index.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
-import { problemWhen } from './rule.js';
+import { problemWhen, requiredWhen } from './rule.js';
 
 export function* distinctTargets({ spec: { targetRefs } }: BackendTlsPolicy): Generator<FieldProblem> {
   for (const [index, ref] of targetRefs.entries())
@@ -42,7 +42,7 @@ export function* subjectAltNameFields({ spec }: BackendTlsPolicy): Generator<Fie
     const path = itemPath('spec.validation.subjectAltNames', index);
     const [needed, other] =
       name.type === 'URI' ? (['uri', 'hostname'] as const) : (['hostname', 'uri'] as const);
-    yield* problemWhen(name[needed] === undefined, `${path}.${needed}`, `is required for type ${name.type}`);
+    yield* requiredWhen(name[needed] === undefined, `${path}.${needed}`, `is required for type ${name.type}`);
     yield* problemWhen(
       name[other] !== undefined,
       `${path}.${other}`,

@@ -1,6 +1,6 @@
 import { SAME_SETTINGS, type TricksterCachePolicy } from '../policy/trickster-cache-policy.js';
 import { fieldPath, type FieldProblem } from '../validation/field-problem.js';
-import { problemWhen } from './rule.js';
+import { problemWhen, requiredWhen } from './rule.js';
 
 /** Some settings have an earlier name, which is still accepted. */
 export function* settingsGivenOnce({ spec }: TricksterCachePolicy): Generator<FieldProblem> {
@@ -17,13 +17,13 @@ export function* settingsGivenOnce({ spec }: TricksterCachePolicy): Generator<Fi
 /** Lists that mean something with one choice only, and choices that mean nothing without their list. */
 export function* listsOfChoices({ spec: { key, bypass } }: TricksterCachePolicy): Generator<FieldProblem> {
   const { mode, names } = key?.query ?? {};
-  yield* problemWhen(
+  yield* requiredWhen(
     (names !== undefined) !== (mode === 'Include' || mode === 'Exclude'),
     'spec.key.query.names',
     'is required for mode Include and Exclude, and not allowed otherwise',
   );
   const { requestCacheControl, allowFrom } = bypass ?? {};
-  yield* problemWhen(
+  yield* requiredWhen(
     (allowFrom !== undefined) !== (requestCacheControl === 'AllowFrom'),
     'spec.bypass.allowFrom',
     'is required for requestCacheControl AllowFrom, and not allowed otherwise',

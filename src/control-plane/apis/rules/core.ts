@@ -8,7 +8,7 @@ import {
 } from '../core/index.js';
 import type { KubernetesObject } from '../meta.js';
 import { fieldPath, itemPath, type FieldProblem } from '../validation/field-problem.js';
-import { problemWhen } from './rule.js';
+import { problemWhen, requiredWhen } from './rule.js';
 
 const DNS_LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
@@ -31,7 +31,7 @@ export function* servicePorts({ spec }: Service): Generator<FieldProblem> {
   const names = new Set<string>();
   for (const [index, { name }] of spec.ports.entries()) {
     const path = `${itemPath('spec.ports', index)}.name`;
-    yield* problemWhen(
+    yield* requiredWhen(
       name === '' && spec.ports.length > 1,
       path,
       'is required when there are several ports',
@@ -59,7 +59,7 @@ export function* endpointAddresses(slice: EndpointSlice): Generator<FieldProblem
 
 /** Without its label a slice belongs to no Service and would silently do nothing. */
 export function* sliceOfService({ metadata }: EndpointSlice): Generator<FieldProblem> {
-  yield* problemWhen(
+  yield* requiredWhen(
     metadata.labels?.[SERVICE_NAME_LABEL] === undefined,
     fieldPath('metadata.labels', SERVICE_NAME_LABEL),
     'is required: the name of the Service that the endpoints belong to',
@@ -70,7 +70,7 @@ export function* secretData({ type, data = {} }: Secret): Generator<FieldProblem
   yield* base64Values(data, 'data');
   if (type !== 'kubernetes.io/tls') return;
   for (const key of ['tls.crt', 'tls.key'])
-    yield* problemWhen(
+    yield* requiredWhen(
       data[key] === undefined,
       fieldPath('data', key),
       'is required for type kubernetes.io/tls',

@@ -1,6 +1,6 @@
 import type { HttpRouteFilter, PathModifier } from '../gateway/index.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
-import { problemWhen } from './rule.js';
+import { problemWhen, requiredWhen } from './rule.js';
 import { backendPort, mirrorShare, requiredField, unrepeatedFilters } from './route-filters.js';
 
 const FIELD_OF_TYPE = {
@@ -57,7 +57,7 @@ function* pathModifier(modifier: PathModifier, path: string): Generator<FieldPro
 }
 
 function* eitherOr(needed: boolean, value: unknown, path: string, why: string): Generator<FieldProblem> {
-  yield* problemWhen(needed && value === undefined, path, `is required for ${why}`);
+  yield* requiredWhen(needed && value === undefined, path, `is required for ${why}`);
   yield* problemWhen(!needed && value !== undefined, path, `must not be set for ${why}`);
 }
 

@@ -1,7 +1,7 @@
 import type { Listener } from '../gateway/index.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { backendPort, requiredField } from './route-filters.js';
-import { problemWhen } from './rule.js';
+import { problemWhen, requiredWhen } from './rule.js';
 
 interface WithListeners {
   readonly spec: { readonly listeners: readonly Listener[] };
@@ -33,8 +33,8 @@ function* listenerTls({ protocol, tls }: Listener, path: string): Generator<Fiel
     `${path}.mode`,
     'must be Terminate for protocol HTTPS: use protocol TLS to pass through',
   );
-  yield* problemWhen(protocol === 'TLS' && tls === undefined, path, 'is required for protocol TLS');
-  yield* problemWhen(
+  yield* requiredWhen(protocol === 'TLS' && tls === undefined, path, 'is required for protocol TLS');
+  yield* requiredWhen(
     tls?.mode === 'Terminate' &&
       (tls.certificateRefs ?? []).length === 0 &&
       Object.keys(tls.options ?? {}).length === 0,

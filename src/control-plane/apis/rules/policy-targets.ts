@@ -1,6 +1,6 @@
 import { hasSections, type PolicyTargetGroups, type PolicyTargetRef } from '../policy/policy-targets.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
-import { problemWhen, type Rule } from './rule.js';
+import { problemWhen, requiredWhen, type Rule } from './rule.js';
 
 interface Targeting {
   readonly spec: {
@@ -12,7 +12,7 @@ interface Targeting {
 /** Each target is one that the policy can target, and is there once. */
 export function usableTargets(groups: PolicyTargetGroups): Rule<Targeting> {
   return function* ({ spec: { targetRefs = [], targetSelectors } }) {
-    yield* problemWhen(targetRefs.length === 0 && !targetSelectors, 'spec.targetRefs', 'is required');
+    yield* requiredWhen(targetRefs.length === 0 && !targetSelectors, 'spec.targetRefs', 'is required');
     const seen = new Map<string, number>();
     for (const [index, ref] of targetRefs.entries()) {
       const path = itemPath('spec.targetRefs', index);

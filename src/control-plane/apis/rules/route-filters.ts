@@ -1,13 +1,13 @@
 import type { BackendObjectReference, RequestMirror } from '../gateway/index.js';
 import type { FieldProblem } from '../validation/field-problem.js';
-import { problemWhen } from './rule.js';
+import { problemWhen, requiredWhen } from './rule.js';
 
 /** A Service is dialled on a port; other kinds may bring their own. */
 export function* backendPort(
   { group, kind, port }: BackendObjectReference,
   path: string,
 ): Generator<FieldProblem> {
-  yield* problemWhen(
+  yield* requiredWhen(
     group === '' && kind === 'Service' && port === undefined,
     `${path}.port`,
     'is required for a Service: the port of the Service to send to',
@@ -21,7 +21,7 @@ export function* requiredField<T extends string>(
   path: string,
 ): Generator<FieldProblem> {
   const expected = fieldOfType[filter.type];
-  yield* problemWhen(
+  yield* requiredWhen(
     filter[expected] === undefined,
     `${path}.${expected}`,
     `is required for type ${filter.type}`,

@@ -3,7 +3,7 @@ import type { BackendObjectReference, ParentRef, SessionPersistence } from '../g
 import { sessionSettingsOf } from '../gateway/session-persistence.js';
 import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { backendPort } from './route-filters.js';
-import { problemWhen } from './rule.js';
+import { problemWhen, requiredWhen } from './rule.js';
 
 interface AnyRoute {
   readonly spec: { readonly parentRefs?: readonly ParentRef[] };
@@ -85,7 +85,7 @@ export function* sessionPersistence(
   path: string,
 ): Generator<FieldProblem> {
   if (!session) return;
-  yield* problemWhen(
+  yield* requiredWhen(
     sessionSettingsOf(session).lifetimeType === 'Permanent' && session.absoluteTimeout === undefined,
     `${path}.absoluteTimeout`,
     'is required for cookies of lifetimeType Permanent',

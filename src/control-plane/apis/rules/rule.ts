@@ -10,3 +10,8 @@ export type Rule<T> = (object: T) => Iterable<FieldProblem>;
 export function* problemWhen(wrong: boolean, path: string, message: string): Generator<FieldProblem> {
   if (wrong) yield { path, message };
 }
+
+/** Like {@link problemWhen}, for a message that says that the field is required. */
+export function* requiredWhen(wrong: boolean, path: string, message: string): Generator<FieldProblem> {
+  if (wrong) yield { path, message, isRequired: true };
+}

@@ -12,16 +12,18 @@ export function describeErrors(
   root: unknown,
   shown: Shown,
 ): readonly FieldProblem[] {
-  const messages = new Map<string, string>();
+  const problems = new Map<string, FieldProblem>();
   for (const error of errors) {
     const path = toFieldPath(error.path, root);
-    if (!messages.has(path))
-      messages.set(
-        path,
-        describe(error, typeof error.value === 'string' && holdsHeaderValue(path) ? 'no-values' : shown),
-      );
+    if (problems.has(path)) continue;
+    const message = describe(
+      error,
+      typeof error.value === 'string' && holdsHeaderValue(path) ? 'no-values' : shown,
+    );
+    const isRequired = error.type === ValueErrorType.ObjectRequiredProperty;
+    problems.set(path, { path, message, ...(isRequired && { isRequired }) });
   }
-  return [...messages].map(([path, message]) => ({ path, message }));
+  return [...problems.values()];
 }
 
 /** Header values are often credentials, and problems are shown on the management port. */

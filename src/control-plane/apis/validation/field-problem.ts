@@ -6,6 +6,8 @@ export interface FieldProblem {
   readonly message: string;
   /** Of an unknown field: the path of the one that was probably meant. */
   readonly meant?: string;
+  /** The field is required. */
+  readonly isRequired?: true;
 }
 
 /** The path of a field of what `path` leads to. */
@@ -22,5 +24,5 @@ export function itemPath(path: string, index: number): string {
 /** Without the complaints that a field is missing which is there under a misspelled name. */
 export function withoutConsequences(problems: readonly FieldProblem[]): readonly FieldProblem[] {
   const meant = new Set(problems.flatMap((problem) => problem.meant ?? []));
-  return problems.filter(({ path, message }) => !meant.has(path) || !message.startsWith('is required'));
+  return problems.filter(({ path, isRequired }) => !meant.has(path) || !isRequired);
 }
