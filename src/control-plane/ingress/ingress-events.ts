@@ -59,16 +59,14 @@ function messagesOfIngress(
 
 /** A route also attaches to the listener for every host, whose default certificate does not serve a host with its own. */
 function isAboutStandIn(
-  { reason, message }: PlannedEvent,
+  { reason, listener }: PlannedEvent,
   served: ServedIngress,
   hostIndex: number,
 ): boolean {
   if (reason !== 'TLSSecret') return false;
   const own = certificatesOf([served]);
   const hasOwnListener = !own.has('') && hasCertificate(served.hosts[hostIndex]?.host ?? '', own);
-  return (
-    served.missingSecrets !== undefined || (hasOwnListener && message.includes(`listener ${EVERY_HOST} `))
-  );
+  return served.missingSecrets !== undefined || (hasOwnListener && listener === EVERY_HOST);
 }
 
 function ownEvents({

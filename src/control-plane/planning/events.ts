@@ -64,6 +64,8 @@ export interface PlannedEvent {
   readonly message: string;
   /** Name of the listener that it is about. */
   readonly part?: string;
+  /** Of a route's Event: the name of the parent's listener that it is about. `translate` does not print it. */
+  readonly listener?: string;
   /** Set if the effect or the fix differs from that of the reason. */
   readonly problem?: ProblemCase;
 }

@@ -172,7 +172,7 @@ function uncertifiedHostEvents({ route, parents }: ResolvedRoute): readonly Plan
       const { owner, name } = listener;
       const where = `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
       const message = `No certificate of ${where} covers ${uncovered.join(', ')}, so clients will reject the connection`;
-      return [warning(route.ref, 'TLSSecret', message)];
+      return [{ ...warning(route.ref, 'TLSSecret', message), listener: name }];
     }),
   );
 }

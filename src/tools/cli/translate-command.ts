@@ -35,7 +35,11 @@ export function translateCommand(
   const { configuration, statuses, events } = translateSnapshot(loaded, completed);
   return {
     text: print(
-      { configuration: printedConfiguration(configuration), statuses, events },
+      {
+        configuration: printedConfiguration(configuration),
+        statuses,
+        events: events.map(({ listener: _listener, ...printed }) => printed),
+      },
       options.output ?? 'yaml',
     ),
     problems: problems.map(formatProblem),
