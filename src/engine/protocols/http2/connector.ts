@@ -132,7 +132,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     if (usable.length >= this.#maxConnections) return false;
     if (best.isForLargeHeads) {
       const count = usable.filter(({ isForLargeHeads }) => isForLargeHeads).length;
-      return (best.load > 0 || !canServe(best, hasBody)) && count < this.#maxConnections * LARGE_HEADS_SHARE;
+      return count < this.#maxConnections * LARGE_HEADS_SHARE;
     }
     return (
       !canServe(best, hasBody) || (best.load >= STREAMS_BEFORE_ANOTHER && usable.length < FEW_CONNECTIONS)

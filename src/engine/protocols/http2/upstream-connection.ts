@@ -88,7 +88,10 @@ export class Http2UpstreamConnection
   implements BackendConnection
 {
   rosterIndex = -1;
-  /** Set by the connector: it carries only requests above the backend's header limit. */
+  /**
+   * Set by the connector: it carries only requests above the backend's header limit. It closes with the last of them,
+   * because Node.js accepts such a request only before its settings are acknowledged.
+   */
   isForLargeHeads = false;
   /** Of the latest request. */
   #namespace: string | undefined;
@@ -302,6 +305,7 @@ export class Http2UpstreamConnection
   }
 
   #closeIfDone(): void {
+    if (this.isForLargeHeads && this.load === 0) this.#retire();
     if (this.#usable || this.load > 0 || this.stopped) return;
     this.stopped = true;
     this.endTransport();

@@ -363,6 +363,18 @@ describe('the timers of an HTTP/2 backend', () => {
     expect(sockets).to.have.length(3);
   });
 
+  it('close that connection after its response', async () => {
+    const { pass, socket, sockets, connector } = connect();
+    receive(socket, settingsOf([frame.SETTINGS_MAX_HEADER_LIST_SIZE, 8_192]));
+    const call = new UpstreamRecorder(connector, { bytes: 12_000 });
+    const own = sockets[1]!;
+    own.handler.onConnect();
+    receive(own, settingsOf(), OK);
+    await pass(1);
+    expect(call.status).to.equal(200);
+    expect(own.calls).to.include('end');
+  });
+
   it('keep such heads apart on a quarter of the connections', async () => {
     const { pass, socket, sockets, connector } = connect();
     receive(socket, settingsOf([frame.SETTINGS_MAX_HEADER_LIST_SIZE, 8_192]));
