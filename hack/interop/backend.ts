@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 import { freePort } from '../../test/support/free-port.js';
 import { until } from '../../test/support/until.js';
 import type { Server, TestRun } from '../apps/support/test-run.js';
@@ -39,8 +41,16 @@ export class Backend {
     return result;
   }
 
-  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
-    if (this.#server) process.kill(-this.#server.pid, signal);
+  /** The other threads of a process run on until the thread that takes the signal has been scheduled. */
+  async freeze(): Promise<void> {
+    if (this.#server === undefined) return;
+    const { pid } = this.#server;
+    process.kill(-pid, 'SIGSTOP');
+    await until(() => readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') T '));
+  }
+
+  thaw(): void {
+    if (this.#server) process.kill(-this.#server.pid, 'SIGCONT');
   }
 
   /** nginx reloads. Other servers share their port with a successor, and then drain. */

@@ -46,8 +46,9 @@ export const SHORT_CASES = named({
     client: 'go/h2',
     backend: 'java/h2c',
     parallel: 80,
-    rounds: 4,
-    call: { deadlineMs: 200, stallMs: 1000 },
+    rounds: 3,
+    freeze: {},
+    call: { deadlineMs: 300 },
   },
   // nginx sends GOAWAY after 1,000 requests, and discards those that are in transit.
   'uploads-across-goaway': {

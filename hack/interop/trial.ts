@@ -60,7 +60,7 @@ class Trial {
 
   async close(): Promise<void> {
     this.#phase = 'closed';
-    this.#stage.backend.signal('SIGCONT');
+    this.#stage.backend.thaw();
     for (const cleanup of this.#cleanups.toReversed()) await cleanup();
     await this.#stage.backend.finishRestart();
   }
@@ -99,9 +99,9 @@ class Trial {
   async #act(session: Session): Promise<void> {
     const { rounds = 1, roundGapMs = 0, freeze, mayTimeOut } = this.#scenario;
     const { backend } = this.#stage;
-    if (freeze) backend.signal('SIGSTOP');
+    if (freeze) await backend.freeze();
     const thawed = pause(freeze?.ms ?? 0).then(() => {
-      if (freeze?.ms !== undefined && this.#phase !== 'closed') backend.signal('SIGCONT');
+      if (freeze?.ms !== undefined && this.#phase !== 'closed') backend.thaw();
     });
     for (let round = 0; round < rounds; round++) {
       const fault = await this.#round(session);
@@ -110,7 +110,7 @@ class Trial {
       this.#enter('the calls');
     }
     await thawed;
-    backend.signal('SIGCONT');
+    backend.thaw();
   }
 
   /** Returns the first fault of the parallel calls. */

@@ -107,17 +107,21 @@ func overHTTP(transport http.RoundTripper) func(context.Context, *exchange) erro
 		request := must(http.NewRequestWithContext(ctx, "GET", e.Get("url"), nil))
 		request.Header.Set("X-Token", e.Get("token"))
 		if e.has("upload") {
-			reader, writer := io.Pipe()
-			request.Method, request.Body = "POST", reader
+			// As for a body in memory, the transport may repeat a request that the server has rejected.
+			request.GetBody = func() (io.ReadCloser, error) {
+				reader, writer := io.Pipe()
+				go func() {
+					writer.CloseWithError(e.send("upload", "uploadChunk", "uploadGapMs", func(chunk []byte) error {
+						_, err := writer.Write(chunk)
+						return err
+					}))
+				}()
+				return reader, nil
+			}
+			request.Method, request.Body = "POST", must(request.GetBody())
 			if e.has("sized") {
 				request.ContentLength = int64(e.number("upload"))
 			}
-			go func() {
-				writer.CloseWithError(e.send("upload", "uploadChunk", "uploadGapMs", func(chunk []byte) error {
-					_, err := writer.Write(chunk)
-					return err
-				}))
-			}()
 		}
 		response, err := (&http.Client{Transport: transport}).Do(request)
 		if err != nil {
