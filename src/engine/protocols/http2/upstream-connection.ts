@@ -144,9 +144,12 @@ export class Http2UpstreamConnection
     return streams.some((stream) => stream.pausedInput) || (streams.length > 0 && isMoving(this.transport));
   }
 
-  /** A stream that was reset keeps its place for a while, so a backend sees no more resets than it allows streams. */
+  /**
+   * A stream that was reset takes two places for a while, so a backend sees clearly fewer resets than it allows streams.
+   * Jetty has the same limit for both, and counts other control frames as resets.
+   */
   get hasRoom(): boolean {
-    return this.streams.size + this.#waiting.length + this.#resets.count < this.#maxStreams;
+    return this.streams.size + this.#waiting.length + 2 * this.#resets.count < this.#maxStreams;
   }
 
   get #maxStreams(): number {

@@ -69,7 +69,7 @@ describe('Http2Connector', () => {
   });
 
   describe('when clients cancel requests', () => {
-    const TEN_STREAMS = '\0\0\x06\x04\0\0\0\0\0\0\x03\0\0\0\x0a';
+    const TWENTY_STREAMS = '\0\0\x06\x04\0\0\0\0\0\0\x03\0\0\0\x14';
     const RST_STREAM = '\0\0\x04\x03\0';
 
     /** Cancels one request at each of the times, and returns the number of resets on each connection. */
@@ -81,7 +81,7 @@ describe('Http2Connector', () => {
         transports.push(transport);
         queueMicrotask(() => {
           transport.handler.onConnect();
-          transport.receive(TEN_STREAMS);
+          transport.receive(TWENTY_STREAMS);
         });
         return transport;
       };
@@ -106,7 +106,7 @@ describe('Http2Connector', () => {
 
     const repeated = (count: number, time: number): number[] => Array.from({ length: count }, () => time);
 
-    it('resets no more streams on a connection in 30 s than the backend allows at once', async () => {
+    it('leaves a connection after resetting half as many streams in 30 s as the backend allows at once', async () => {
       expect(await resetsAt([0, ...repeated(9, 29_000), ...repeated(15, 31_000)])).to.deep.equal([10, 10, 5]);
     });
 
