@@ -269,7 +269,9 @@ export class ClientResponse implements Carrier {
   }
 
   #recordGrpcStatus(fields: Fields): void {
-    if (isGrpc(this.#exchange.request)) this.#exchange.grpc = grpcOutcomeIn(fields);
+    const { request } = this.#exchange;
+    // Every call is a POST, which spares most requests the lookup of a header.
+    if (request.method === 'POST' && isGrpc(request)) this.#exchange.grpc = grpcOutcomeIn(fields);
   }
 
   #pace(): void {
