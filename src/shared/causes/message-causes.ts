@@ -44,7 +44,7 @@ const INVALID_REQUESTS = {
   },
   'path-escape-invalid': {
     status: 400,
-    text: 'the path contains `%00`, or a `%` without two hexadecimal digits',
+    text: 'the path has an invalid or forbidden percent-encoding: `%00`, or a `%` without two hexadecimal digits',
     fix: 'Backends decode such a path in different ways. Send `%` as `%25`.',
   },
   'path-backslash-traversal': {

@@ -1,6 +1,7 @@
 /** What one call of a filter may read and change. Everything that a filter does to a message passes through here. */
 import { hash } from 'node:crypto';
 
+import { CAUSES } from '../../../shared/causes/causes.js';
 import { trimControls } from '../../../shared/formats/http/white-space.js';
 import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
@@ -346,7 +347,7 @@ export class FilterCall implements MessageHost {
       return 'the URL is invalid';
     // Guards are matched against the same form of the path as for a client's request.
     const normal = path === request.path.slice(0, request.queryStart) ? undefined : normalisePath(path);
-    if (normal && 'problem' in normal) return normal.problem;
+    if (normal && 'problem' in normal) return CAUSES[normal.problem].text;
     if (normal && hidesParentSegment(normal.path)) return 'the path contains an escaped dot segment';
     set((normal?.path ?? path) + search);
     return undefined;
