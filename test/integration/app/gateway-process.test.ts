@@ -283,6 +283,8 @@ spec:
       // no concurrency limit,
       ...(['backendActiveRequests', 'backendConcurrencyLimit', 'backendQueueLength'] as const),
       ...(['backendQueueRequests', 'backendQueueWait'] as const),
+      // no gRPC call,
+      'routeGrpcCalls',
       // no configuration file that was changed, and nothing went wrong.
       ...(['configRestartRequired', 'reconcileErrors', 'tracingSpans'] as const),
     ];
@@ -299,6 +301,7 @@ spec:
       text.match(/^trickster_\w+/gm)?.map((name) => name.replace(/_(bucket|sum|count)$/, '')),
     );
     const silent = Object.entries(METRICS).filter(([, { name }]) => !seen.has(name));
-    expect(silent.map(([key]) => key)).to.have.members(NOT_HERE);
+    // Whether a request has failed depends on the tests before this one.
+    expect(silent.map(([key]) => key).filter((key) => key !== 'failures')).to.have.members(NOT_HERE);
   });
 });

@@ -244,12 +244,13 @@ describe('The settings of a Service whose pods fail, with two workers', () => {
     const waiting = [send('hrw', { path: paths.get(bad.port)! })];
     await until(() => bad.held.length === 1);
     await send('hrw', { path: paths.get(good.port)! });
-    while (waiting.length < 36) waiting.push(send('hrw', { path: paths.get(bad.port)! }));
-    await queueIs('hrw', { active: 6, waiting: 30 });
+    // Three quarters of the queue, and one for each of the two free slots.
+    while (waiting.length < 38) waiting.push(send('hrw', { path: paths.get(bad.port)! }));
+    await queueIs('hrw', { active: 6, waiting: 32 });
     expect((await send('hrw', { path: paths.get(bad.port)! })).status).to.equal(503);
     expect(await sendMany(10, 'hrw', { path: paths.get(good.port)! })).to.deep.equal(Array(10).fill(200));
     bad.recover();
-    expect(await Promise.all(waiting)).to.deep.equal(Array(36).fill({ status: 200, body: String(bad.port) }));
+    expect(await Promise.all(waiting)).to.deep.equal(Array(38).fill({ status: 200, body: String(bad.port) }));
   });
 
   it('keeps sending its keys to a pod whose open streams hold most slots', async () => {
