@@ -89,27 +89,15 @@ export class CachePlans {
     return plan;
   }
 
-  #make(
-    rule: RuleEntry,
-    backend: BackendEntry,
-    policy: CachePolicy,
-    { current: owner, previous, former, sharesUrls }: CacheOwner,
-  ): CachePlan {
+  #make(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy, cacheOwner: CacheOwner): CachePlan {
+    const owner = cacheOwner.current;
     const { stores, negativeCaches, tagFields = DEFAULT_TAG_FIELDS } = this.#settings;
     const { onStoring = ignore, entryPointOf = socketOf } = this.#settings;
     const negativeTtls = negativeTtlsOf(negativeCaches, policy);
     return {
       owner,
       scope: new StoringScope(policy),
-      previousKeys: previous ? new CacheKeys(previous, policy, entryPointOf) : undefined,
-      former: former
-        ? {
-            owner: former,
-            successor: previous ?? owner,
-            sharesUrls,
-            keys: new CacheKeys(former, policy, entryPointOf),
-          }
-        : undefined,
+      ...earlierKeysOf(cacheOwner, (earlier) => new CacheKeys(earlier, policy, entryPointOf)),
       policy,
       requesterRules: new RequesterRules(policy, backend.constantHeaders),
       upstream: backend.upstream,
@@ -139,4 +127,17 @@ function negativeTtlsOf(
   { negativeCacheName = '' }: CachePolicy,
 ): ReadonlyMap<number, number> {
   return caches.get(negativeCacheName) ?? NO_TTLS;
+}
+
+/** The keys under which earlier releases have stored a rule's responses. */
+function earlierKeysOf(
+  { current, previous, former, sharesUrls }: CacheOwner,
+  keysOf: (owner: string) => CacheKeys,
+): Pick<CachePlan, 'previousKeys' | 'former'> {
+  return {
+    previousKeys: previous ? keysOf(previous) : undefined,
+    former: former
+      ? { owner: former, successor: previous ?? current, sharesUrls, keys: keysOf(former) }
+      : undefined,
+  };
 }

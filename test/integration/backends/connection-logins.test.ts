@@ -12,16 +12,17 @@ const DOWNLOAD_BYTES = 64 * 1024 * 1024;
 /** The connections that have begun a login and are still open. */
 const logins = new Map<object, string | undefined>();
 
+function logIn(socket: Parameters<Response>[0]['socket'], user: string | undefined): void {
+  logins.set(socket, user);
+  socket.once('close', () => logins.delete(socket));
+}
+
 /** Like IIS: a login takes two requests on one connection, and holds for all later requests on it. */
 const windowsServer: Response = ({ socket, headers, url = '' }, response) => {
-  const [scheme = '', token] = headers.authorization?.split(' ') ?? [];
-  if (token === 'hello') {
-    logins.set(socket, undefined);
-    socket.once('close', () => logins.delete(socket));
-  } else if (token !== undefined && (logins.has(socket) || scheme.toLowerCase() === 'negotiate')) {
-    logins.set(socket, token);
-    socket.once('close', () => logins.delete(socket));
-  }
+  const [scheme, token] = String(headers.authorization).split(' ') as [string, string?];
+  const isHello = token === 'hello';
+  if (isHello || (token !== undefined && (logins.has(socket) || /^negotiate$/i.test(scheme))))
+    logIn(socket, isHello ? undefined : token);
   const user = logins.get(socket);
   if (user === undefined) response.writeHead(401, { 'www-authenticate': 'NTLM' }).end();
   else if (url === '/download') response.end(Buffer.alloc(DOWNLOAD_BYTES));

@@ -120,15 +120,7 @@ export function confirmPruning<T extends WithMissingFields>(
                 map((crd) => {
                   confirm(policies, crd);
                 }),
-                connect((read$) =>
-                  merge(
-                    read$,
-                    timer(MAX_WAIT_MS, MAX_WAIT_MS, options.scheduler).pipe(
-                      map(stopWaiting),
-                      takeUntil(read$),
-                    ),
-                  ),
-                ),
+                whileWaiting(stopWaiting, options),
               ),
             ),
           ),
@@ -140,6 +132,13 @@ export function confirmPruning<T extends WithMissingFields>(
         map(() => result),
       );
     });
+}
+
+/** Calls `onLate`, and emits, every {@link MAX_WAIT_MS} until the source has emitted. */
+function whileWaiting(onLate: () => void, { scheduler }: PruningOptions): MonoTypeOperatorFunction<void> {
+  return connect((read$) =>
+    merge(read$, timer(MAX_WAIT_MS, MAX_WAIT_MS, scheduler).pipe(map(onLate), takeUntil(read$))),
+  );
 }
 
 /** A field is pruned if the CRD lacks it, or if an older CRD that lacks it may have been installed since it was written. */

@@ -252,9 +252,7 @@ export class TierHost {
       // In 0.7.0, the current key belonged to the policy's defaults, so its record may be older than that of this policy.
       const isCertain = current !== undefined && current.response.terms.scope === address.scope;
       const earlier = isCertain || !this.#files ? prefetched : await this.#findEarlier(address);
-      const isNewer =
-        earlier && !isCertain && earlier.response.arrivedAtMs > (current?.response.arrivedAtMs ?? -Infinity);
-      const found = isNewer ? earlier : current;
+      const found = isCertain ? current : newerOf(current, earlier);
       this.operations.count('get', found ? 'hit' : 'miss', found?.bytes);
       return found;
     } catch {
@@ -376,4 +374,9 @@ function usefulMsOf({ key }: TierAddress, response: StoredResponse, nowMs: numbe
   const leastMs = isSeriesKey(key) ? 0 : LEAST_STALE_MS;
   const staleMs = Math.max(lifetimeMs, staleWhileRevalidateMs, staleIfErrorMs, leastMs);
   return lifetimeMs + staleMs - currentAge(response, nowMs);
+}
+
+function newerOf(current: Found | undefined, earlier: Found | undefined): Found | undefined {
+  if (!current || !earlier) return current ?? earlier;
+  return earlier.response.arrivedAtMs > current.response.arrivedAtMs ? earlier : current;
 }
