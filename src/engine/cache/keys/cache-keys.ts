@@ -1,10 +1,9 @@
 import { createHash, hash as digestOf } from 'node:crypto';
 
-import { trimToVisible } from '../../../shared/formats/http/white-space.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheDirectives } from '../../pipeline/exchange/contracts/cache-directives.js';
 import type { Exchange, StepExchange } from '../../pipeline/exchange/exchange.js';
-import { lenientCookieNameOf, cookiesOf } from '../../pipeline/exchange/message/cookies.js';
+import { cookiePairsOf, lenientCookieNameOf } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
 import { type TenantPolicy, Tenants } from '../sharing/tenants.js';
@@ -250,16 +249,18 @@ function chosenQuery(path: string, choice: QueryChoice): string {
 }
 
 /**
- * Encodes each cookie that is part of the key, with all its values. A backend may or may not recognize a name between
+ * Encodes each cookie that is part of the key, with all its values as they were sent. A backend may or may not recognize a name between
  * unusual white space, so such a request shares its key with neither reading.
  */
 function cookiePart(fields: Fields, names: readonly string[]): string {
-  const cookies = cookiesOf(fields);
+  const pairs = cookiePairsOf(fields.getAll('cookie')).filter((pair) => pair.includes('='));
+  const encode = (pair: string, name: string): string =>
+    pair.startsWith(`${name}=`) ? keyPart(pair.slice(name.length + 1)) : `n${keyPart(pair)}`;
   const parts = names.map((name) =>
     keyPart(
-      cookies
-        .filter(([each]) => trimToVisible(each) === name)
-        .map(([each, value]) => (each === name ? '' : `n${keyPart(each)}`) + keyPart(value))
+      pairs
+        .filter((pair) => lenientCookieNameOf(pair) === name)
+        .map((pair) => encode(pair, name))
         .join(''),
     ),
   );

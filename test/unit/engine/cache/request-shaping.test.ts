@@ -66,6 +66,12 @@ describe('what the cache lets the backend see', () => {
       expect(exchange.cacheResult).to.equal(result);
     });
 
+  it('keys a cookie with spaces around its equals sign apart from the clean one', () => {
+    const harness = new CacheHarness({ policy: { keyCookies: ['lang'] } });
+    for (const cookie of ['lang =de', 'lang\t=de', 'lang= de', 'lang=de'])
+      expect(harness.sendRequest({ headers: { cookie } }, FRESH).cacheResult, cookie).to.equal('kmiss');
+  });
+
   for (const odd of ['\v', '\f', '\x1f', '\x85', '\xa0', '\xc2\xa0'])
     describe(`with ${encodeURIComponent(odd)} next to a cookie`, () => {
       const named = [`a=1; ${odd}lang=de`, `a=1; lang${odd}=de`];

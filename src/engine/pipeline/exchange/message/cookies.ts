@@ -16,15 +16,6 @@ export function cookiePairsOf(lines: readonly string[]): readonly string[] {
     .filter((pair) => pair !== '');
 }
 
-/** The name and value of each cookie, in order. A pair without `=` is no cookie. */
-export function cookiesOf(
-  fields: Pick<Fields, 'getAll'>,
-): readonly (readonly [name: string, value: string])[] {
-  return cookiePairsOf(fields.getAll('cookie'))
-    .filter((pair) => pair.includes('='))
-    .map((pair) => [nameOf(pair), valueOf(pair)] as const);
-}
-
 /** The value of the first cookie with this name in the `Cookie` headers. */
 export function cookieOf(lines: readonly string[], name: string): string | undefined {
   const pair = cookiePairsOf(lines).find((one) => isNamed(one, name));
@@ -34,7 +25,7 @@ export function cookieOf(lines: readonly string[], name: string): string | undef
 /** Like `cookieOf`, but returns all candidates if a backend may read another cookie as this one. */
 export function cookieKeyOf(lines: readonly string[], name: string): string | readonly string[] | undefined {
   const pairs = cookiePairsOf(lines).filter((pair) => lenientCookieNameOf(pair) === name);
-  return pairs.every((pair) => cookieNameOf(pair) === name) ? cookieOf(pairs, name) : pairs;
+  return pairs.every((pair) => pair === `${name}=${valueOf(pair)}`) ? cookieOf(pairs, name) : pairs;
 }
 
 /** Joins the headers into one, without the cookies of that name. Returns `''` if nothing is left. */
