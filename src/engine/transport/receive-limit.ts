@@ -10,6 +10,8 @@ const NEAR_MICROS = 1_500;
 const FAST = { bytes: 32 * 1024 * 1024, ms: 500 };
 /** A client that holds up reading for this long is slow. It is less than the wait that lifts the client's own limit. */
 const SLOW_MS = 40;
+/** A smaller response fits into the limited buffer, and lifting the limit would only cost its connection. */
+const LARGE_BYTES = 512 * 1024;
 
 /**
  * Limits what the kernel reads ahead from a nearby backend. Linux grows a receive buffer to several MiB during any short
@@ -21,6 +23,7 @@ export class ReceiveLimit {
   isLifted = false;
   readonly #connection: Pick<Connection, 'fd'>;
   #bytes = 0;
+  #responseBytes = 0;
   #sinceMs = 0;
   #pausedAtMs = 0;
   #isCounted = false;
@@ -39,11 +42,13 @@ export class ReceiveLimit {
   /** Only the bytes of one response count. */
   restart(): void {
     this.#bytes = 0;
+    this.#responseBytes = 0;
   }
 
   onRead(bytes: number, nowMs: number): void {
     if (this.#bytes === 0 || nowMs - this.#sinceMs > FAST.ms) [this.#bytes, this.#sinceMs] = [0, nowMs];
     this.#bytes += bytes;
+    this.#responseBytes += bytes;
     if (this.#bytes < FAST.bytes) return;
     this.#bytes = 0;
     this.#lift();
@@ -55,7 +60,7 @@ export class ReceiveLimit {
 
   /** The kernel grows the buffer during the reads that follow. */
   onResume(nowMs: number): void {
-    if (this.#isCounted || nowMs - this.#pausedAtMs < SLOW_MS) return;
+    if (this.#isCounted || this.#responseBytes < LARGE_BYTES || nowMs - this.#pausedAtMs < SLOW_MS) return;
     this.#isCounted = memoryBudget.takeLargeSocket();
     if (this.#isCounted) this.#lift();
     if (!this.isLifted) this.release();

@@ -44,6 +44,9 @@ for (const Transport of [EpollTransport, HandleTransport]) {
         return limit.isLifted;
       };
       await withLargeSockets(1, () => {
+        first.onRead(300_000, 0);
+        expect(liftsAfter(first, 100), 'a small response').to.equal(false);
+        for (const limit of [first, second]) limit.onRead(600_000, 0);
         expect([liftsAfter(first, 5), liftsAfter(first, 100), liftsAfter(second, 100)]).to.eql([
           false,
           true,
