@@ -160,7 +160,7 @@ describe('The phase of a policy', function () {
     hide: `headers.delete('x-org');`,
     project: `headers.set('x-project-key', url.searchParams.get('id') ?? 'own');`,
     preflight: `if (method === 'OPTIONS') return new Response(null, { status: 204 });`,
-    key: `if (!headers.has('x-org')) return new Response('', { status: 418 }); headers.delete('x-org');`,
+    key: `if (!headers.has('x-org')) return new Response('', { status: 418 });`,
     guard: `if (url.pathname.startsWith('/admin')) return new Response('', { status: 418 });`,
   };
   const PHASES = { early: 'Early', late: 'Late', unset: undefined };
@@ -252,7 +252,10 @@ describe('The phase of a policy', function () {
       ...onSet('moved'),
       phase: 'Early',
       filters: [{ name: 'key' }],
-      requestRewriter: [['path', 'replace', '/a', '/v1/a']],
+      requestRewriter: [
+        ['path', 'replace', '/a', '/v1/a'],
+        ['header', 'delete', 'X-Org'],
+      ],
     });
     fixture.traffic('moved', { nginx: { locationSnippet: 'rewrite ^/old(.*) /new$1 last;' } });
     await fixture.start(1, { defaults: { filters: true } });
@@ -260,7 +263,7 @@ describe('The phase of a policy', function () {
 
   after(() => fixture.stop());
 
-  it('gives an Early filter its key again, and repeats no rewrite, in the rule to which a snippet sends the request', async () => {
+  it('gives an Early filter its key again, and repeats no path rewrite, in the rule to which a snippet sends the request', async () => {
     const request = { host: 'moved.test', path: '/old/a' };
     expect((await fixture.send({ ...request, headers: { 'x-org': 'acme' } })).body).to.equal(
       '/new/v1/a personal',

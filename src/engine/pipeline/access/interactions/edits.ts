@@ -86,19 +86,22 @@ export function recording(
   });
 }
 
-/** A rewrite does not run again in the rule to which a snippet sends its result. */
-export function onceFor(key: string, step: RequestStep): RequestStep {
+/** In the rule to which a snippet sends the request, the path and host are already the result of the rewrite. */
+export function movingOnce(key: string, step: RequestStep): RequestStep {
   return {
     run: (exchange) => {
-      // Nothing is undone, but later snippets must notice the edit.
-      const history = historyOf(exchange);
-      history.earlyUndos = [() => undefined, ...history.earlyUndos];
-      return exchange.isFirstPass(key) ? step.run(exchange) : CONTINUE;
+      if (exchange.isFirstPass(key)) return step.run(exchange);
+      const { request } = exchange;
+      const [path, authority] = [request.path.slice(0, request.queryStart), request.authority];
+      const outcome = step.run(exchange);
+      request.path = path + request.path.slice(request.queryStart);
+      request.authority = authority;
+      return outcome;
     },
   };
 }
 
-/** If a snippet sends the request to another rule, a filter runs again there, and needs what it has deleted. */
+/** If a snippet sends the request to another rule, the step runs again there, and needs what it has deleted. */
 export function undoneOnReroute(step: RequestStep): RequestStep {
   return comparing(step, (exchange, before) => {
     const [history, after] = [historyOf(exchange), snapshotOf(exchange.request)];

@@ -33,7 +33,7 @@ import {
   keepingEditsOf,
   recording,
   replacedHeaders,
-  onceFor,
+  movingOnce,
   undoneOnReroute,
   withoutFilterEdits,
 } from './edits.js';
@@ -97,14 +97,12 @@ export class StepInteractions {
 
   /** The step runs once on the request as it is. A filter is only denied the credentials and unverified identities. */
   #inPhase(step: RuleControl, position: number, run: RequestStep): RequestStep {
-    if (!isTricksterFilter(step)) {
-      const edit = step.stage === 'request' && step.phase === 'Early' ? onceFor(step.key, run) : run;
-      return this.#recorded(step, position, this.#keepingUrl(step, edit));
-    }
+    const once = step.stage === 'request' && step.phase === 'Early' ? movingOnce(step.key, run) : run;
     const mayReroute = controlsOf(this.#steps.slice(position)).some(
       (one) => one.role === 'router' && isBefore(one, 'filter'),
     );
-    const own = this.#keepingUrl(step, mayReroute ? undoneOnReroute(run) : run);
+    const own = this.#keepingUrl(step, mayReroute ? undoneOnReroute(once) : once);
+    if (!isTricksterFilter(step)) return this.#recorded(step, position, own);
     // A Late filter expects the identity, so it fails closed if only a backendRef's service would provide that.
     const watched = step.phase === 'Late' && this.#rule.ofBackends.length > 0 ? watching(own) : own;
     const isUnverified = (service: ExternalAuth, name: string): boolean =>
