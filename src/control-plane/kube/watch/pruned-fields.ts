@@ -108,7 +108,7 @@ export function confirmPruning<T extends WithMissingFields>(
         const policies = [...unconfirmed.keys()];
         options.logger.warn(
           { policies },
-          'the CRD cannot be read, so missing fields of traffic policies count as pruned',
+          'the CRD cannot be read, so missing fields of traffic policies count as pruned, and a starting pod waits',
         );
       };
       const confirmed$ = changed$.pipe(
