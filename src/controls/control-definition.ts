@@ -4,6 +4,14 @@
  */
 import type { StaticDecode, TRecord, TSchema, TString } from '@sinclair/typebox';
 
+import {
+  type Message,
+  type MessagePart,
+  messageText,
+  PARTS,
+  partsOf,
+  type WithMessage,
+} from '../shared/causes/problem-message.js';
 import type { BackendObjectReference } from '../control-plane/apis/gateway/references.js';
 import type { Described } from '../control-plane/apis/schema.js';
 import type { FieldProblem } from '../control-plane/apis/validation/field-problem.js';
@@ -66,7 +74,7 @@ export interface PolicyField<Spec = unknown, Settings = unknown> extends SpecChe
   /** Replaces references to other objects with their content. Without it, the settings are the field as written. */
   resolve?(spec: Spec, references: References): Settings;
   /** Why a valid field has no effect. The message begins with the field's path. */
-  warning?(spec: Spec, policy: object): string | undefined;
+  warning?(spec: Spec, policy: object): Message | undefined;
   /** The other fields of the policy that this control applies itself, so that they build nothing. */
   absorbs?(settings: NoInfer<Settings>): readonly string[];
   build(settings: NoInfer<Settings>, context: PolicyContext): readonly AccessControl[];
@@ -92,7 +100,14 @@ type TypedPolicyField<F, S extends TSchema, Settings> = PolicyField<Described<S>
 };
 
 /** A reference is missing or unusable. The policy is not applied, and fails closed if it restricts access. */
-export class Unresolved extends Error {}
+export class Unresolved extends Error implements WithMessage {
+  readonly [PARTS]: readonly MessagePart[];
+
+  constructor(message: Message) {
+    super(messageText(message));
+    this[PARTS] = partsOf(message);
+  }
+}
 
 /**
  * The objects that a policy may refer to. Each method throws {@link Unresolved}, and `field` is the path that its
@@ -120,9 +135,9 @@ export interface References {
   filter(name: string, field: string): FilterControl;
   regexProblem(pattern: string): string | undefined;
   /** Sets `ResolvedRefs` to false for a reference without which the rest of the policy still applies. */
-  reportUnresolved(message: string): void;
+  reportUnresolved(message: Message): void;
   /** Reports a problem that does not stop the policy, in its `ResolvedRefs` condition. */
-  warn(message: string): void;
+  warn(message: Message): void;
 }
 
 /** A port of a Service, as {@link References} returned it. Pass it on unchanged. */

@@ -1,3 +1,5 @@
+import type { WithMessage } from '../../shared/causes/problem-message.js';
+
 /** The parts of Kubernetes' meta/v1 that are read, and the Condition that is written. */
 export interface ObjectMeta {
   readonly name: string;
@@ -24,7 +26,7 @@ export interface KubernetesObject {
   readonly prunedFields?: readonly string[];
 }
 
-export interface Condition {
+export interface Condition extends WithMessage {
   readonly type: string;
   readonly status: 'True' | 'False' | 'Unknown';
   /** CamelCase. */

@@ -1,3 +1,6 @@
+import { mapFacts } from '../../shared/causes/message-facts.js';
+import type { ComposedMessage, Message } from '../../shared/causes/problem-message.js';
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { Secret } from '../apis/core/secret.js';
 import { impliedName, isImplied, shownName } from '../apis/ingress/implied-names.js';
 import type { ServedIngress } from './served-ingress.js';
@@ -28,9 +31,7 @@ export function secretCopiesOf({
     features.backendTls?.secret,
   ];
   return names.flatMap((name) =>
-    name !== undefined && isImplied({ namespace: '', name })
-      ? [{ name, original: shownName(name).replace(':', '/') }]
-      : [],
+    name !== undefined && isCopy(name) ? [{ name, original: originalOf(name) }] : [],
   );
 }
 
@@ -44,6 +45,19 @@ export function copiedSecrets(members: readonly ServedIngress[], secrets: Secret
 }
 
 /** Makes a message name the original of a copy. */
-export function withOriginalSecrets(message: string): string {
-  return message.replace(/Secret [a-z0-9-]+\/ingress:([a-z0-9-]+):/g, 'Secret $1/');
+export function withOriginalSecrets(message: Message): ComposedMessage {
+  return mapFacts(message, (fact) => {
+    if (!('key' in fact) || fact.kind !== 'Secret') return fact;
+    const { name } = parseNamespacedName(fact.key);
+    return isCopy(name) ? { ...fact, key: originalOf(name) } : fact;
+  });
+}
+
+function isCopy(name: string): boolean {
+  return isImplied({ namespace: '', name });
+}
+
+/** The inverse of {@link copiedSecretName}, as `namespace/name`. */
+function originalOf(copy: string): string {
+  return shownName(copy).replace(':', '/');
 }

@@ -1,3 +1,4 @@
+import { aboutField } from '../../shared/causes/problem-message.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { unreadSettings } from './annotations/read-features.js';
@@ -60,7 +61,7 @@ export function ignoredSettingEvents(
       return warning(
         objectRefOf('ConfigMap', configMap),
         'IgnoredSetting',
-        `data["${name}"] is ignored: ${fix}`,
+        aboutField(`data["${name}"]`, `is ignored: ${fix}`),
       );
     });
 }

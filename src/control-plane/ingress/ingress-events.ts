@@ -1,9 +1,16 @@
+import {
+  aboutField,
+  absentObject,
+  absentObjectName,
+  atField,
+  type Message,
+  msg,
+} from '../../shared/causes/problem-message.js';
 import { isImpliedMirror } from './implied-policies.js';
 import type { ProblemCase } from '../../shared/causes/object-problems.js';
 import { ingressOfRoute, isImplied } from '../apis/ingress/implied-names.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { objectRefOf } from '../apis/object-ref.js';
-import { describeAbsent } from '../graph/references/absence.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { inOrder } from '../planning/event-set.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
@@ -45,12 +52,11 @@ function messagesOfIngress(
     const made = INGRESS_KINDS.has(kind) ? ingressOfRoute(name) : undefined;
     const one = made && byKey.get(`${namespace}/${made.name}`);
     if (!one || isAboutStandIn(event, one, made.index)) return [];
-    const message = withFieldsOf(one, made.index, event.message);
     return [
       {
         ...event,
         object: objectRefOf('Ingress', one.ingress),
-        message,
+        ...withFieldsOf(one, made.index, event),
         ...(isImpliedMirror(name) && { problem: 'MirrorUnusable' as const }),
       },
     ];
@@ -89,10 +95,13 @@ function ownEvents({
       warning(
         ref,
         'InvalidCertificate',
-        `spec.tls: ${describeAbsent('Secret', `${ref.namespace}/${name}`)}; its hosts have the default certificate until it is created`,
+        atField(
+          'spec.tls',
+          msg`${absentObject('Secret', `${ref.namespace}/${name}`)}; its hosts have the default certificate until it is created`,
+        ),
       ),
     ),
-    ...withoutCertificate.map((field) => warning(ref, 'InvalidCertificate', `${field} ${NO_DEFAULT}`)),
+    ...withoutCertificate.map((field) => warning(ref, 'InvalidCertificate', aboutField(field, NO_DEFAULT))),
   ];
 }
 
@@ -101,12 +110,11 @@ function caseOf({ isGuard, isPartlyClosed }: AnnotationProblem): ProblemCase | u
   return isPartlyClosed === true ? 'LocationClosed' : undefined;
 }
 
-function describe({ annotation, configMap, message, isGuard }: AnnotationProblem): string {
-  const location =
-    configMap === undefined
-      ? `metadata.annotations["${annotation}"]`
-      : `ConfigMap ${configMap}${annotation === '' ? '' : `: ${annotation}`}`;
-  return `${location} ${message}${isGuard ? '. Requests get 503 until this is fixed' : ''}`;
+function describe({ annotation, configMap, message, isGuard, isAbsent }: AnnotationProblem): Message {
+  const problem = isGuard ? msg`${message}. Requests get 503 until this is fixed` : message;
+  if (configMap === undefined) return aboutField(`metadata.annotations["${annotation}"]`, problem);
+  const source = isAbsent ? absentObjectName('ConfigMap', configMap) : `ConfigMap ${configMap}`;
+  return msg`${source}${annotation === '' ? '' : `: ${annotation}`} ${problem}`;
 }
 
 /** Ingresses by the hosts for which they have certificates. An entry without hosts counts for every host. */

@@ -1,16 +1,22 @@
+import { renameFields } from '../../shared/causes/message-facts.js';
+import type { ComposedMessage, Message } from '../../shared/causes/problem-message.js';
 import { withOriginalSecrets } from './copied-secrets.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /** Fields of the implied policies, and the annotations that they come from. */
 const ANNOTATIONS: readonly (readonly [field: RegExp, annotation: string])[] = [
-  [/spec\.authentication\.(basic|digest)\.usersFrom/g, 'auth-secret'],
-  [/spec\.authentication\.clientCertificate\.caFrom/g, 'auth-tls-secret'],
-  [/spec\.authentication\.service\.(url|backendRef)/g, 'auth-url'],
-  [/spec\.mirror\.(url|backendRef)/g, 'mirror-target'],
+  [/^spec\.authentication\.(basic|digest)\.usersFrom/, 'auth-secret'],
+  [/^spec\.authentication\.clientCertificate\.caFrom/, 'auth-tls-secret'],
+  [/^spec\.authentication\.service\.(url|backendRef)/, 'auth-url'],
+  [/^spec\.mirror\.(url|backendRef)/, 'mirror-target'],
 ];
 
 /** Makes a message about an implied route or policy name the fields and annotations of the Ingress. */
-export function withFieldsOf({ ingress, hosts }: ServedIngress, host: number, message: string): string {
+export function withFieldsOf(
+  { ingress, hosts }: ServedIngress,
+  host: number,
+  message: Message,
+): ComposedMessage {
   const paths = hosts[host]?.paths ?? [];
   const fieldOf = (rule: number, backend: string | undefined): string => {
     // The rules after those of the paths are the default backend, or else copies of them for redirects and canaries.
@@ -18,12 +24,14 @@ export function withFieldsOf({ ingress, hosts }: ServedIngress, host: number, me
     const path = paths[rule] ?? (paths.length === 1 ? paths[0] : undefined);
     return path ? `${path.field}${backend === undefined ? '' : '.backend'}` : 'spec.rules';
   };
-  return ANNOTATIONS.reduce(
-    (text, [field, annotation]) =>
-      text.replace(field, `metadata.annotations["nginx.ingress.kubernetes.io/${annotation}"]`),
-    withOriginalSecrets(message),
-  ).replace(
-    /spec\.rules\[(\d+)\](\.backendRefs\[0\])?(?![.\w[])/g,
-    (_text, rule: string, backend: string | undefined) => fieldOf(Number(rule), backend),
-  );
+  return renameFields(withOriginalSecrets(message), (field) => {
+    const [implied, annotation] = ANNOTATIONS.find(([pattern]) => pattern.test(field)) ?? [];
+    if (implied)
+      return field.replace(
+        implied,
+        `metadata.annotations["nginx.ingress.kubernetes.io/${annotation ?? ''}"]`,
+      );
+    const [, rule, backend] = /^spec\.rules\[(\d+)\](\.backendRefs\[0\])?$/.exec(field) ?? [];
+    return rule === undefined ? field : fieldOf(Number(rule), backend);
+  });
 }

@@ -1,3 +1,4 @@
+import { aboutField, absentObject, type Message, msg } from '../../shared/causes/problem-message.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import type { IngressClass } from '../apis/ingress/ingress-class.js';
@@ -48,9 +49,13 @@ export function streamServices(
     const configMap = key === undefined ? undefined : configMaps.get(key);
     if (!configMap) continue;
     for (const [port, value] of Object.entries(configMap.data ?? {})) {
-      const report = (message: string): void => {
+      const report = (message: Message): void => {
         events.push(
-          warning(objectRefOf('ConfigMap', configMap), 'IgnoredSetting', `data["${port}"] ${message}`),
+          warning(
+            objectRefOf('ConfigMap', configMap),
+            'IgnoredSetting',
+            aboutField(`data["${port}"]`, message),
+          ),
         );
       };
       const entry = readEntry({ protocol, port, value }, settings, services, report);
@@ -65,7 +70,7 @@ function readEntry(
   { protocol, port, value }: Pick<Entry, 'protocol'> & { readonly port: string; readonly value: string },
   { httpPort, httpsPort }: IngressSettings,
   services: Services,
-  report: (message: string) => void,
+  report: (message: Message) => void,
 ): Entry | undefined {
   const [, namespace, name = '', servicePort, receives, sends] = VALUE.exec(value.trim()) ?? [];
   const isReserved = protocol === 'TCP' && [httpPort, httpsPort].includes(Number(port));
@@ -79,7 +84,9 @@ function readEntry(
       (one) => one.protocol === protocol && [one.name, String(one.port)].includes(servicePort ?? ''),
     );
   if (!found) {
-    report(`is not served: Service ${namespace}/${name} does not exist or has no such ${protocol} port`);
+    report(
+      msg`is not served: ${absentObject('Service', `${namespace}/${name}`)} or has no such ${protocol} port`,
+    );
     return undefined;
   }
   if (receives !== undefined)

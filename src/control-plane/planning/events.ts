@@ -1,3 +1,4 @@
+import { type Message, withMessage, type WithMessage } from '../../shared/causes/problem-message.js';
 import { type ProblemCase, problemOf } from '../../shared/causes/object-problems.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
@@ -57,11 +58,10 @@ export const EVENT_REASONS = {
 export type EventReason = keyof typeof EVENT_REASONS;
 
 /** A Kubernetes Event to record when it first appears; it is not repeated while it stays in the plan. */
-export interface PlannedEvent {
+export interface PlannedEvent extends WithMessage {
   readonly object: ObjectRef;
   readonly type: 'Warning' | 'Normal';
   readonly reason: EventReason;
-  readonly message: string;
   /** Name of the listener that it is about. */
   readonly part?: string;
   /** Of a route's Event: the name of the parent's listener that it is about. `translate` does not print it. */
@@ -79,15 +79,16 @@ export function failsRequests(event: PlannedEvent): boolean {
 export function warning(
   object: ObjectRef,
   reason: EventReason,
-  message: string,
+  message: Message,
   problem?: ProblemCase,
 ): PlannedEvent {
-  return { object, type: 'Warning', reason, message, ...(problem && { problem }) };
+  return { object, type: 'Warning', reason, ...withMessage(message), ...(problem && { problem }) };
 }
 
 /** Says what a condition says. */
-export function warningOf(object: ObjectRef, { reason, message }: Condition): PlannedEvent {
-  return warning(object, isEventReason(reason) ? reason : 'Rejected', message);
+export function warningOf(object: ObjectRef, condition: Condition): PlannedEvent {
+  const { reason } = condition;
+  return warning(object, isEventReason(reason) ? reason : 'Rejected', condition);
 }
 
 function isEventReason(reason: string): reason is EventReason {

@@ -1,3 +1,4 @@
+import { joinMessages, type Message, prefixed } from '../../shared/causes/problem-message.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Condition } from '../apis/meta.js';
 import type { AddressOutcome } from '../graph/addresses/address-outcome.js';
@@ -23,8 +24,9 @@ export function gatewayConditionsOf(
 
 /** GEP-5093. */
 function addressesAssignedOf({ addresses, problem, unassigned }: AddressOutcome): Condition {
-  const message = [problem?.message, unassigned].filter((part) => part !== undefined).join('; ');
-  if (message === '') return gatewayConditions.addressesAssigned();
+  const problems = [problem, unassigned].filter((one) => one !== undefined);
+  if (problems.length === 0) return gatewayConditions.addressesAssigned();
+  const message = joinMessages(problems);
   return addresses.length > 0
     ? gatewayConditions.addressesPartiallyAssigned(message)
     : gatewayConditions.addressesNotAssigned(message);
@@ -43,14 +45,14 @@ function programmedOf(
 }
 
 /** Why a listener serves no traffic, with its name. */
-function describeUnserved({ node, verdict, unreachable }: ResolvedListener): string {
+function describeUnserved({ node, verdict, unreachable }: ResolvedListener): Message {
   const reason =
     unreachable ??
     verdict?.accepted ??
     node.notAccepted ??
     node.unresolved ??
     listenerConditions.notProgrammed();
-  return `${node.name}: ${reason.message}`;
+  return prefixed(node.name, reason);
 }
 
 function resolvedOf(own: Condition | undefined, listeners: readonly ResolvedListener[]): Condition {

@@ -1,3 +1,4 @@
+import { absentObject, prefixed } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { GatewayClass } from '../apis/gateway/gateway-class.js';
@@ -7,7 +8,6 @@ import { type ObjectRef, objectRefOf } from '../apis/object-ref.js';
 import type { PublishedPorts } from '../graph/addresses/address-outcome.js';
 import { AddressServiceIndex, gatewayOfService } from '../graph/addresses/address-services.js';
 import type { Graph } from '../graph/graph.js';
-import { describeAbsent } from '../graph/references/absence.js';
 import { type PlannedEvent, warning } from './events.js';
 import type { ObjectVersion, ObsoleteService } from './status-plan.js';
 
@@ -41,7 +41,10 @@ export class ObsoleteServices {
       const name = gateway.spec.gatewayClassName;
       const gatewayClass = cluster.GatewayClass.get(name);
       if (!gatewayClass) {
-        const message = `The Gateway is not served, and keeps Service ${keyOf(service)}: ${describeAbsent('GatewayClass', name)}`;
+        const message = prefixed(
+          `The Gateway is not served, and keeps Service ${keyOf(service)}`,
+          absentObject('GatewayClass', name),
+        );
         events.push(warning(objectRefOf('Gateway', gateway), 'ServiceRetained', message));
         return [];
       }

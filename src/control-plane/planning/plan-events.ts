@@ -1,3 +1,4 @@
+import { type Message, msg, namedField, prefixed } from '../../shared/causes/problem-message.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
@@ -8,7 +9,7 @@ import {
   type HostRefusal,
   type ResolvedRoute,
 } from '../graph/nodes/route.js';
-import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
+import { namedFields, type WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
 import { isCertified } from '../graph/references/certified-hosts.js';
 import { type EventReason, type PlannedEvent, warning, warningOf } from './events.js';
 
@@ -43,7 +44,7 @@ function classEvent(object: ObjectRef, accepted: Condition): PlannedEvent {
 
 function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway): readonly PlannedEvent[] {
   const events = listeners.flatMap((listener) => listenerEvents(node.ref, listener));
-  if (accepted.status !== 'True') events.push(warning(node.ref, 'Rejected', accepted.message));
+  if (accepted.status !== 'True') events.push(warning(node.ref, 'Rejected', accepted));
   if (address.problem && !node.refused) events.push(warningOf(node.ref, address.problem));
   if (address.unassigned !== undefined) events.push(warning(node.ref, 'Rejected', address.unassigned));
   for (const key of address.service ? Object.keys(node.infrastructure.annotations) : []) {
@@ -52,16 +53,16 @@ function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway):
     events.push(warning(node.ref, 'Rejected', message));
   }
   for (const key of address.notInherited ?? []) {
-    const message = `Annotation ${key} of the published Service is not inherited, because it may identify one load balancer. If it restricts access or selects a private address, set an equivalent in spec.infrastructure.annotations`;
+    const message = msg`Annotation ${key} of the published Service is not inherited, because it may identify one load balancer. If it restricts access or selects a private address, set an equivalent in ${namedField('spec.infrastructure.annotations')}`;
     events.push(warning(node.ref, 'Rejected', message));
   }
-  if (node.unresolved) events.push(warning(node.ref, 'InvalidCertificate', node.unresolved.message));
+  if (node.unresolved) events.push(warning(node.ref, 'InvalidCertificate', node.unresolved));
   return [...events, ...ignoredFieldEvents(node)];
 }
 
 function listenerSetEvents({ node, accepted, listeners }: ResolvedListenerSet): readonly PlannedEvent[] {
   const events = listeners.flatMap((listener) => listenerEvents(node.ref, listener));
-  if (accepted.status !== 'True') events.push(warning(node.ref, 'Rejected', accepted.message));
+  if (accepted.status !== 'True') events.push(warning(node.ref, 'Rejected', accepted));
   return [...events, ...ignoredFieldEvents(node)];
 }
 
@@ -71,7 +72,7 @@ export function ignoredFieldEvents({
   ignoredFields = [],
 }: WithIgnoredFields & { readonly ref: ObjectRef }): readonly PlannedEvent[] {
   if (ignoredFields.length === 0) return [];
-  const message = `This version does not support ${ignoredFields.join(', ')}; the setting is ignored`;
+  const message = msg`This version does not support ${namedFields(ignoredFields)}; the setting is ignored`;
   return [warning(ref, 'UnsupportedField', message)];
 }
 
@@ -83,17 +84,17 @@ const CERTIFICATE_REASONS: ReadonlySet<string> = new Set([
 ]);
 
 function listenerEvents(object: ObjectRef, { node, verdict, unreachable }: ResolvedListener): PlannedEvent[] {
-  const say = (reason: EventReason, message: string): PlannedEvent => ({
-    ...warning(object, reason, `Listener ${node.name}: ${message}`),
+  const say = (reason: EventReason, message: Message): PlannedEvent => ({
+    ...warning(object, reason, prefixed(`Listener ${node.name}`, message)),
     part: node.name,
   });
   const events: PlannedEvent[] = [];
-  if (verdict) events.push(say(verdict.reason, verdict.accepted.message));
-  if (unreachable) events.push(say('PortUnavailable', unreachable.message));
-  if (node.notAccepted) events.push(say('Rejected', node.notAccepted.message));
+  if (verdict) events.push(say(verdict.reason, verdict.accepted));
+  if (unreachable) events.push(say('PortUnavailable', unreachable));
+  if (node.notAccepted) events.push(say('Rejected', node.notAccepted));
   if (node.unresolved) {
-    const { reason, message } = node.unresolved;
-    events.push(say(CERTIFICATE_REASONS.has(reason) ? 'InvalidCertificate' : 'Rejected', message));
+    const { reason } = node.unresolved;
+    events.push(say(CERTIFICATE_REASONS.has(reason) ? 'InvalidCertificate' : 'Rejected', node.unresolved));
   }
   if (!verdict) events.push(...certificateConcerns(node).map((concern) => say('TLSSecret', concern)));
   return events;
@@ -103,13 +104,13 @@ export function routeEvents(resolved: ResolvedRoute): readonly PlannedEvent[] {
   const { route, parents, refusals } = resolved;
   const events = [...ignoredFieldEvents(route), ...uncertifiedHostEvents(resolved)];
   if (route.rules.faults.length > 0)
-    events.push(warning(route.ref, 'UnsupportedFilter', `Dropped ${describeFaults(route.rules)}`));
+    events.push(warning(route.ref, 'UnsupportedFilter', msg`Dropped ${describeFaults(route.rules)}`));
   const references = parents.flatMap(({ conditions }) =>
     conditions.filter(({ type, status }) => type === 'ResolvedRefs' && status === 'False'),
   );
   for (const unresolved of references) {
     const reason = unresolved.reason === 'BackendNotFound' ? 'ServiceNotFound' : 'Rejected';
-    events.push(warning(route.ref, reason, unresolved.message));
+    events.push(warning(route.ref, reason, unresolved));
   }
   events.push(...lostHostEvents(route.ref, refusals));
   const closed = parents.flatMap(({ conditions }) =>
@@ -120,7 +121,7 @@ export function routeEvents(resolved: ResolvedRoute): readonly PlannedEvent[] {
     const [condition] = conditions;
     const isWildcard = condition?.reason === 'NotAllowedByListeners' && refusals.length > 0;
     if (!accepted && condition && !isWildcard && !OWN_EVENT.has(condition.reason)) {
-      events.push(warning(route.ref, 'Rejected', condition.message));
+      events.push(warning(route.ref, 'Rejected', condition));
     }
   }
   return events;
@@ -154,7 +155,7 @@ const OWN_EVENT: ReadonlySet<string> = new Set([
 ]);
 
 /** Problems that need attention although the listener is served. */
-function certificateConcerns(node: ListenerNode): readonly string[] {
+function certificateConcerns(node: ListenerNode): readonly Message[] {
   const concerns = (node.tls?.certificates ?? []).flatMap((one) => one.warning ?? []);
   return isCovered(node, node.hostname)
     ? concerns

@@ -1,3 +1,4 @@
+import type { Message } from '../../shared/causes/problem-message.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
@@ -182,7 +183,7 @@ function planPolicy(
   node: WithIgnoredFields & {
     readonly ref: ObjectRef;
     readonly generation: number;
-    readonly ineffective?: readonly string[];
+    readonly ineffective?: readonly Message[];
   },
   ancestors: readonly AncestorStatus[],
 ): PlannedPolicy {

@@ -1,3 +1,4 @@
+import type { Message } from '../../shared/causes/problem-message.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { Lookup } from '../graph/memory/lookup.js';
 import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
@@ -32,7 +33,7 @@ export function cachePolicyAncestors(
   reach: Lookup<CacheReachRows>,
   controllerName: string,
 ): readonly AncestorStatus[] {
-  const evaluate = (target: PolicyTarget, absence: string | undefined): Condition => {
+  const evaluate = (target: PolicyTarget, absence: Message | undefined): Condition => {
     if (absence !== undefined) return cachePolicyConditions.targetNotFound(absence);
     const winner = winnerOf(reach.find('byTarget', target.key)) ?? node;
     return winner.id === node.id

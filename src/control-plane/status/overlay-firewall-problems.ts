@@ -1,3 +1,4 @@
+import { atField } from '../../shared/causes/problem-message.js';
 import type { Condition } from '../apis/meta.js';
 import { tricksterTrafficConditions } from '../graph/conditions/trickster-traffic-policy.js';
 import type { StatusPlan } from '../planning/status-plan.js';
@@ -12,7 +13,8 @@ export function overlayFirewallProblems(plan: StatusPlan, problems: ReadonlyMap<
     if (status.shape !== 'policy' || problem === undefined) return status;
     const replace = (condition: Condition): Condition => {
       if (condition.status !== 'True') return condition;
-      if (condition.type === 'Accepted') return tricksterTrafficConditions.invalid(`spec.waf: ${problem}`);
+      if (condition.type === 'Accepted')
+        return tricksterTrafficConditions.invalid(atField('spec.waf', problem));
       return condition.type === 'Effective' ? servingConditions.rulesNotLoaded() : condition;
     };
     const ancestors = status.ancestors.map((one) => ({ ...one, conditions: one.conditions.map(replace) }));

@@ -1,9 +1,10 @@
+import { absentGrantOf, factsOf, finalAbsenceOf } from '../../shared/causes/message-facts.js';
+import { type ComposedMessage, type Message, msg } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Condition } from '../apis/meta.js';
 import { DELETED_ROUTE, describeGaps, gapOf, isReported, type SourceGap } from '../apis/source-gaps.js';
 import { sourcesNotCurrent } from '../graph/conditions/sources.js';
-import { absentObjectOf, absentGrantOf } from '../graph/references/absence.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { DesiredStatus, StatusPlan } from '../planning/status-plan.js';
 import { KINDS } from '../apis/kinds.js';
@@ -19,8 +20,8 @@ export function overlayGaps(plan: StatusPlan, { gaps: all = [] }: Knowledge): St
   const gaps = all.filter(isReported);
   if (gaps.length === 0) return plan;
   const correct = (one: Condition): Condition => {
-    const message = unknownObjectIn(one.message, gaps);
-    return message === undefined ? one : { ...one, message };
+    const message = unknownObjectIn(one, gaps);
+    return message ? { ...one, ...message } : one;
   };
   const kinds = KINDS.map(({ kind }) => kind);
   const corrected = mapStatuses(plan, kinds, (status) => mapConditions(status, correct));
@@ -41,27 +42,37 @@ export function withoutUnfounded(
   { gaps = [] }: Knowledge,
 ): readonly PlannedEvent[] {
   if (gaps.length === 0) return events;
-  return events.filter(
-    ({ message }) => !message.includes(DELETED_ROUTE) && unknownObjectIn(message, gaps) === undefined,
+  return events.filter((event) => !isAboutDeletedRoute(event) && !unknownObjectIn(event, gaps));
+}
+
+/** A deleted route is closed by a requirement, or by backends that have no object's name. */
+function isAboutDeletedRoute(message: Message): boolean {
+  return factsOf(message).some(
+    (fact) => fact.type === 'deleted-route' || ('key' in fact && isStandIn(fact.key)),
   );
 }
 
-/** The corrected message, if it says that an object does not exist although its source is not current. */
-function unknownObjectIn(message: string, gaps: readonly SourceGap[]): string | undefined {
-  const absent = absentObjectOf(message);
-  if (!absent) return unknownGrantsIn(message, gaps);
-  const { kind, key, context } = absent;
-  const { namespace, name } = parseNamespacedName(key);
-  const gap = gapOf({ gaps }, { kind, namespace, name });
-  return gap && `${context}${kind} ${key} is unknown, because its source is ${gap.state}`;
+function isStandIn(key: string): boolean {
+  return parseNamespacedName(key).name === DELETED_ROUTE;
 }
 
-function unknownGrantsIn(message: string, gaps: readonly SourceGap[]): string | undefined {
+/** The corrected message, if it says that an object does not exist although its source is not current. */
+function unknownObjectIn(message: Message, gaps: readonly SourceGap[]): ComposedMessage | undefined {
+  const absent = finalAbsenceOf(message);
+  if (!absent) return unknownGrantsIn(message, gaps);
+  const { kind, key, context } = absent;
+  if (isStandIn(key)) return undefined;
+  const { namespace, name } = parseNamespacedName(key);
+  const gap = gapOf({ gaps }, { kind, namespace, name });
+  return gap && msg`${context}${kind} ${key} is unknown, because its source is ${gap.state}`;
+}
+
+function unknownGrantsIn(message: Message, gaps: readonly SourceGap[]): ComposedMessage | undefined {
   const grant = absentGrantOf(message);
   if (!grant) return undefined;
   const { namespace, context } = grant;
   const gap = gapOf({ gaps }, { kind: 'ReferenceGrant', namespace });
-  return gap && `${context}the ReferenceGrants of namespace ${namespace} are ${gap.state}`;
+  return gap && msg`${context}the ReferenceGrants of namespace ${namespace} are ${gap.state}`;
 }
 
 /** Returns the same status if no condition changed. */

@@ -1,3 +1,4 @@
+import { msg } from '../../shared/causes/problem-message.js';
 import type { Condition } from '../apis/meta.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { StatusPlan } from '../planning/status-plan.js';
@@ -13,7 +14,7 @@ export function overlayServiceProblems(plan: StatusPlan, problems: readonly Plan
     if (problem === undefined || status.shape !== 'gateway' || !status.conditions.some(isWaiting))
       return status;
     const conditions = status.conditions.map((one) =>
-      isWaiting(one) ? { ...one, message: `${one.message}. ${problem}` } : one,
+      isWaiting(one) ? { ...one, ...msg`${one}. ${problem}` } : one,
     );
     return { ...status, conditions };
   });

@@ -36,7 +36,7 @@ import { toServiceAddress } from './service-address.js';
 import type { UpstreamNames, UpstreamRequest } from './upstream-request.js';
 import { FILTERS_DISABLED } from '../graph/conditions/trickster-filter.js';
 import type { FilterNode } from '../graph/nodes/http-rule.js';
-import { type AttachedControl, implicitSteps, setsProxyHeaders } from './implicit-order.js';
+import { type AttachedControl, implicitSteps, type RuleWarning, setsProxyHeaders } from './implicit-order.js';
 import { filterTypesOf } from './filters.js';
 import { orderSteps } from '../../shared/ir/order-steps.js';
 
@@ -46,7 +46,7 @@ export interface GuardedRules {
   readonly controls: readonly AccessControl[];
   /** The Services that these controls call. */
   readonly requests: readonly UpstreamRequest[];
-  readonly orderWarnings: readonly string[];
+  readonly orderWarnings: readonly RuleWarning[];
 }
 
 /** The access controls that run before the rules of a route. */
@@ -75,7 +75,7 @@ export function guardRules(
   )
     return { rules, controls: [], requests: [], orderWarnings: [] };
   const controls: AccessControl[] = [];
-  const orderWarnings: string[] = [];
+  const orderWarnings: RuleWarning[] = [];
   const classControls = ofClass.map(toClassControl);
   const policiesOf = new Map(ofPolicies.map((traffic) => [traffic.index, traffic]));
   const guarded = rules.map((rule): HttpRule => {

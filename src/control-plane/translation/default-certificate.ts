@@ -1,3 +1,4 @@
+import { prefixed } from '../../shared/causes/problem-message.js';
 import type { Secret } from '../apis/core/secret.js';
 import type { ClassNode } from '../graph/nodes/class-node.js';
 import type { Libraries } from '../graph/libraries.js';
@@ -46,7 +47,7 @@ export class DefaultServers {
     const problem = this.#resolve(secrets)?.problem;
     if (problem === undefined) return [];
     return classes.map(({ ref }) =>
-      warning(ref, 'InvalidCertificate', `The default certificate cannot be used: ${problem}`),
+      warning(ref, 'InvalidCertificate', prefixed('The default certificate cannot be used', problem)),
     );
   }
 

@@ -1,3 +1,4 @@
+import { messageText } from '../../shared/causes/problem-message.js';
 import type { RequestTrace } from '../../shared/ir/http-filter.js';
 import type * as ir from '../../shared/ir/http.js';
 import type { RetryPolicy } from '../../shared/ir/upstream.js';
@@ -124,7 +125,7 @@ function refuse(rule: RuleBase, fault: RuleFault, { regexProblem }: RuleFeatures
     filters: [],
     backends: [],
     timeouts: {},
-    refusal: { status: 500, reason: `Dropped Rule ${rule.index}: ${fault.cause}` },
+    refusal: { status: 500, reason: `Dropped Rule ${rule.index}: ${messageText(fault.cause)}` },
   };
 }
 

@@ -2,6 +2,13 @@
  * Finds the rules whose steps do not simply run once each (docs/reference/step-order.md), and says which edit makes their
  * order explicit. The warnings become a condition of the route.
  */
+import {
+  atField,
+  distinctMessages,
+  joinMessages,
+  type Message,
+  messageText,
+} from '../../shared/causes/problem-message.js';
 import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
@@ -17,10 +24,10 @@ import {
   stepsOf,
 } from '../../shared/ir/request-order.js';
 import { firstIndex } from '../../shared/util/collections/list.js';
+import { sortedBy } from '../../shared/util/collections/collections.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import { someField } from '../../shared/util/some-field.js';
 import type { ObjectRef } from '../apis/object-ref.js';
-import { cutMessage } from '../graph/conditions/condition.js';
 import { routeConditions } from '../graph/conditions/route.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
@@ -33,10 +40,16 @@ export interface AttachedControl {
   readonly policy?: TricksterTrafficNode;
 }
 
+export interface RuleWarning {
+  /** The index of the rule. */
+  readonly rule: number;
+  readonly message: string;
+}
+
 const CHOICE = `"phase: Early" to have ExternalAuth check the edited request, or "phase: Late" to have it check the client's request first`;
 
 /** The warnings about the TricksterFilters and traffic policies of a rule. */
-export function implicitSteps(rule: HttpRule, attached: readonly AttachedControl[]): readonly string[] {
+export function implicitSteps(rule: HttpRule, attached: readonly AttachedControl[]): readonly RuleWarning[] {
   const steps = stepsOf(rule);
   const hasService = steps.some(isExternalAuth);
   if (!hasService && !steps.some(isPrecheck)) return [];
@@ -87,7 +100,7 @@ export function implicitSteps(rule: HttpRule, attached: readonly AttachedControl
 }
 
 /** The warnings about the `requestHeaders` of a rule's cache policies, which have no phase. */
-export function implicitHeaders(rule: HttpRule, policies: readonly CachePolicy[]): readonly string[] {
+export function implicitHeaders(rule: HttpRule, policies: readonly CachePolicy[]): readonly RuleWarning[] {
   const names = rule.backends.flatMap(({ filters, policy = rule.policy }) => {
     const edits = policies.find(({ key }) => key === policy)?.requestHeaders ?? [];
     if (edits.length === 0) return [];
@@ -106,8 +119,8 @@ function addTo({ id }: TricksterTrafficNode): string {
   return `In the spec of TricksterTrafficPolicy ${id}, set`;
 }
 
-function atRule({ index }: HttpRule, messages: readonly string[]): readonly string[] {
-  return messages.map((message) => `spec.rules[${index}]: ${message}`);
+function atRule({ index }: HttpRule, messages: readonly string[]): readonly RuleWarning[] {
+  return messages.map((message) => ({ rule: index, message }));
 }
 
 export type FieldTest = (field: string, value: unknown) => boolean;
@@ -125,7 +138,7 @@ function snippetsWith(attached: readonly AttachedControl[], test: FieldTest): re
 /** A route at one of its Gateways. */
 export interface WarnedRoute {
   readonly ref: ObjectRef;
-  readonly orderWarnings: readonly string[];
+  readonly orderWarnings: readonly RuleWarning[];
 }
 
 /** Adds the warnings to the statuses of their routes. An unchanged status keeps its identity. */
@@ -137,9 +150,10 @@ export class OrderConditions {
       const ref = own[0]?.ref;
       const planned = ref && plan.at(firstIndex(plan, ({ object }) => compareObjects(object, ref) < 0));
       if (!planned || sortKeyOf(planned.object) !== key) return [];
-      const messages = [...new Set(own.flatMap(({ orderWarnings }) => orderWarnings))].sort();
+      const all = own.flatMap(({ orderWarnings }) => orderWarnings.map(describeWarning));
+      const warning = joinMessages(sortedBy(distinctMessages(all), messageText));
       return [
-        [key, this.#statuses.get(key, [planned, ...messages], () => warned(planned, messages))] as const,
+        [key, this.#statuses.get(key, [planned, warning.message], () => warned(planned, warning))] as const,
       ];
     });
     this.#statuses.endGeneration();
@@ -152,10 +166,14 @@ function sortKeyOf({ kind, namespace, name }: ObjectRef): string {
   return `${kind} ${namespace} ${name}`;
 }
 
-function warned(planned: PlannedStatus, messages: readonly string[]): PlannedStatus {
+function describeWarning({ rule, message }: RuleWarning): Message {
+  return atField(`spec.rules[${rule}]`, message);
+}
+
+function warned(planned: PlannedStatus, message: Message): PlannedStatus {
   const { status } = planned;
   if (status.shape !== 'route') return planned;
-  const warning = routeConditions.implicitStepOrder(cutMessage(messages.join('; ')));
+  const warning = routeConditions.implicitStepOrder(message);
   const parents = status.parents.map((parent) =>
     parent.conditions.some(({ type, status: value }) => type === 'Accepted' && value === 'True')
       ? { ...parent, conditions: [...parent.conditions, warning] }

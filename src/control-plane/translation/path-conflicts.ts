@@ -1,3 +1,4 @@
+import { msg, namedField } from '../../shared/causes/problem-message.js';
 import { ingressOfRoute } from '../apis/ingress/implied-names.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { RouteNode } from '../graph/nodes/route.js';
@@ -87,8 +88,8 @@ function conflict({ route, rule }: Holder, holder: Holder, hostname: string): Pl
   const ingress = ingressOfRoute(name)?.name;
   const whose =
     holder.route === route
-      ? `of spec.rules[${holder.rule}]`
+      ? msg`of ${namedField(`spec.rules[${holder.rule}]`)}`
       : `of the older ${ingress === undefined ? `${kind} ${id}` : `Ingress ${namespace}/${ingress}`} on host ${hostname}`;
-  const message = `A match in spec.rules[${rule}] duplicates one ${whose}, which takes precedence`;
+  const message = msg`A match in ${namedField(`spec.rules[${rule}]`)} duplicates one ${whose}, which takes precedence`;
   return warning(route.ref, 'PathConflict', message);
 }

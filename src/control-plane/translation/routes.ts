@@ -26,7 +26,7 @@ import type {
   TricksterTraffic,
 } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import { guardRules } from './access-controls.js';
-import { implicitHeaders } from './implicit-order.js';
+import { implicitHeaders, type RuleWarning } from './implicit-order.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
 import type { GatewayFeatures } from './gateway-features.js';
 import { type HttpCarryingRoute, toRules } from './http-rules.js';
@@ -96,7 +96,7 @@ export interface WrittenRoute {
   readonly controls: readonly AccessControl[];
   /** See `UpstreamNames.calledTargets`. */
   readonly calledTargets: readonly string[];
-  readonly orderWarnings: readonly string[];
+  readonly orderWarnings: readonly RuleWarning[];
 }
 
 /** All parts of a configuration that come from routes. Each list is sorted by key. */

@@ -1,3 +1,4 @@
+import { messageText } from '../../shared/causes/problem-message.js';
 import type { Upstream, UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type { EndpointSlice } from '../apis/core/endpoint-slice.js';
 import type { Service } from '../apis/core/service.js';
@@ -25,7 +26,7 @@ export function toUpstream(request: UpstreamRequest, { backendTls, ...sources }:
   if (!request.allowsTls) return { ...common, ...endpoints };
   // Where TLS cannot be made as it has to be nothing may be sent, least of all in clear text.
   if (target.fault !== undefined) {
-    const reason = `Service ${target.namespace}/${target.service} port ${target.port}: ${target.fault}`;
+    const reason = `Service ${target.namespace}/${target.service} port ${target.port}: ${messageText(target.fault)}`;
     return { ...common, ...endpoints, refusal: { status: 500, reason } };
   }
   if (!backendTls?.tls) return { ...common, ...endpoints };
@@ -76,7 +77,10 @@ function ofBackend(
 ): Pick<Upstream, 'endpoints' | 'tls' | 'refusal'> {
   const { namespace, fault, backend: { name = '', endpoint, tls } = {} } = target;
   if (fault !== undefined)
-    return { endpoints: [], refusal: { status: 500, reason: `XBackend ${namespace}/${name}: ${fault}` } };
+    return {
+      endpoints: [],
+      refusal: { status: 500, reason: `XBackend ${namespace}/${name}: ${messageText(fault)}` },
+    };
   return { endpoints: endpoint ? [endpoint] : selectEndpoints(target, sources), ...(tls && { tls }) };
 }
 

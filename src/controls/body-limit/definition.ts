@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { aboutField } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { parseSize } from '../../shared/util/text/size.js';
 import { isImplied } from '../../control-plane/apis/ingress/implied-names.js';
@@ -23,7 +24,9 @@ export const bodyLimit = defineControl({
     field: 'requestBody',
     schema: policySchema,
     warning: ({ maxSize }) =>
-      maxSize === undefined ? 'spec.requestBody has no maxSize, so it limits nothing' : undefined,
+      maxSize === undefined
+        ? aboutField('spec.requestBody', 'has no maxSize, so it limits nothing')
+        : undefined,
     build: ({ maxSize = '' }, { id }) => {
       const maxBytes = parseSize(maxSize);
       if (maxBytes === undefined) return [];

@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { aboutField, type Message } from '../../shared/causes/problem-message.js';
 import { atomicList, type Described } from '../../control-plane/apis/schema.js';
 import { defineControl, type References, resolvedField, Unresolved } from '../control-definition.js';
 import { header } from '../schema-parts.js';
@@ -71,11 +72,12 @@ export const geoip = defineControl({
   }),
 });
 
-function warningOf(spec: Spec): string | undefined {
-  if (rulesOf(spec).length === 0) return 'spec.geoIP has no effect: list countries or ASNs, or name a header';
+function warningOf(spec: Spec): Message | undefined {
+  if (rulesOf(spec).length === 0)
+    return aboutField('spec.geoIP', 'has no effect: list countries or ASNs, or name a header');
   const isUk = [...(spec.allowCountries ?? []), ...(spec.denyCountries ?? [])].includes('UK');
   return isUk
-    ? 'spec.geoIP lists UK, which matches no client: the code of the United Kingdom is GB'
+    ? aboutField('spec.geoIP', 'lists UK, which matches no client: the code of the United Kingdom is GB')
     : undefined;
 }
 
@@ -94,9 +96,14 @@ function resolveGeo(spec: Spec, references: References): Settings {
   const rules = rulesOf(spec);
   for (const rule of rules) {
     if (RESERVED_HEADER.test(rule.header ?? ''))
-      throw new Unresolved(`spec.geoIP.${rule.database}Header must not be ${rule.header ?? ''}`);
+      throw new Unresolved(
+        aboutField(`spec.geoIP.${rule.database}Header`, `must not be ${rule.header ?? ''}`),
+      );
     if (references.geoDatabases.includes(rule.database)) continue;
-    const problem = `spec.geoIP needs geoip.${rule.database}_database in the gateway's configuration file`;
+    const problem = aboutField(
+      'spec.geoIP',
+      `needs geoip.${rule.database}_database in the gateway's configuration file`,
+    );
     if (restricts(rule)) throw new Unresolved(problem);
     references.reportUnresolved(problem);
   }

@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { aboutField, atField } from '../../shared/causes/problem-message.js';
 import { type Described, objectName, oneOf } from '../../control-plane/apis/schema.js';
 import { formatIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
 import { parseNetworkList } from '../../shared/formats/network/network-list.js';
@@ -191,7 +192,7 @@ export const ipAcl = defineControl({
       yield* badNetworks('spec.ipACL.deny', deny);
     },
     warning: (spec) =>
-      deniesNobody(spec, spec.allowFrom, spec.denyFrom) ? `spec.ipACL ${DENIES_NOBODY}` : undefined,
+      deniesNobody(spec, spec.allowFrom, spec.denyFrom) ? aboutField('spec.ipACL', DENIES_NOBODY) : undefined,
     resolve: resolveIpAcl,
     build: (settings, { id }) => [toIpAcl(`ip-acl/${id}`, settings)],
   }),
@@ -238,7 +239,10 @@ function resolveIpAcl(
     const read = parseNetworkList(references.value('ConfigMap', source, field));
     if ('problem' in read)
       throw new Unresolved(
-        `${field}: ConfigMap ${references.namespace}/${source.name}, key ${source.key}: ${read.problem}`,
+        atField(
+          field,
+          `ConfigMap ${references.namespace}/${source.name}, key ${source.key}: ${read.problem}`,
+        ),
       );
     return { [list]: [...(spec[list] ?? []), ...read.networks] };
   };

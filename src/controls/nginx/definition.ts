@@ -1,5 +1,13 @@
 import { Type } from '@sinclair/typebox';
 
+import {
+  aboutField,
+  joinMessages,
+  type Message,
+  msg,
+  prefixed,
+  type WithMessage,
+} from '../../shared/causes/problem-message.js';
 import type { SnippetSupport } from '../../control-plane/snippets/vocabulary.js';
 import { atomicList, type Described } from '../../control-plane/apis/schema.js';
 import { type CompiledSnippets, compileSnippets } from '../../control-plane/snippets/compile-snippets.js';
@@ -103,7 +111,7 @@ export const nginxSnippets = defineControl({
     warning: warningOf,
     resolve: (spec, references) => {
       const settings = readNginxSettings(spec, references);
-      if (typeof settings === 'string') throw new Unresolved(settings);
+      if ('message' in settings) throw new Unresolved(settings);
       if (settings.warning !== undefined) references.warn(settings.warning);
       return { ...settings, backends: resolveBackends(settings.origins, references) };
     },
@@ -117,18 +125,20 @@ export const nginxSnippets = defineControl({
   }),
 });
 
-function warningOf(spec: NginxSpec, policy: object): string | undefined {
-  if (Object.keys(spec).length === 0) return 'spec.nginx has no settings, so it restricts nothing';
+function warningOf(spec: NginxSpec, policy: object): Message | undefined {
+  if (Object.keys(spec).length === 0)
+    return aboutField('spec.nginx', 'has no settings, so it restricts nothing');
   const { httpSnippet, locationSnippet, authSnippet, serverSnippets = [] } = spec;
   const texts = [
     ...Object.entries({ httpSnippet, locationSnippet, authSnippet }),
     ...serverSnippets.map((entry, index) => [`serverSnippets[${index}].snippet`, entry.snippet] as const),
   ];
   const [empty] = texts.find(([, text]) => text?.split('\n').every((line) => /^\s*(#|$)/.test(line))) ?? [];
-  if (empty !== undefined) return `spec.nginx.${empty} has no directives, so it restricts nothing`;
+  if (empty !== undefined)
+    return aboutField(`spec.nginx.${empty}`, 'has no directives, so it restricts nothing');
   const authentication: unknown = Reflect.get(policy, 'authentication');
   return authSnippet !== undefined && !(isRecord(authentication) && 'service' in authentication)
-    ? 'spec.nginx.authSnippet has no effect without authentication.service in the same policy'
+    ? aboutField('spec.nginx.authSnippet', 'has no effect without authentication.service in the same policy')
     : undefined;
 }
 
@@ -144,7 +154,7 @@ function resolveBackends(
     } catch (error) {
       if (!(error instanceof Unresolved)) throw error;
       references.reportUnresolved(
-        `proxy_pass ${origin}: ${error.message}. Its requests get 503 until this is fixed`,
+        prefixed(`proxy_pass ${origin}`, msg`${error}. Its requests get 503 until this is fixed`),
       );
       return [];
     }
@@ -260,17 +270,17 @@ export interface NginxSettings
   /** The backends of `proxy_pass`. The list ends after the first that exceeds the limit. */
   readonly origins: readonly string[];
   /** Names the first directive that is not applied. */
-  readonly warning?: string;
+  readonly warning?: Message;
 }
 
 /** Returns a message if a snippet has a syntax error. */
-export function readNginxSettings(spec: NginxSpec, support: SnippetSupport): NginxSettings | string {
+export function readNginxSettings(spec: NginxSpec, support: SnippetSupport): NginxSettings | WithMessage {
   const { httpSnippet, serverSnippets, locationSnippet, authSnippet, ...flags } = spec;
-  const errors: string[] = [];
+  const errors: Message[] = [];
   const parse = (field: string, text = ''): readonly Directive[] => {
     const parsed = parseDirectives(text);
     if ('directives' in parsed) return parsed.directives;
-    errors.push(`spec.nginx.${field} has a syntax error: ${parsed.error}`);
+    errors.push(aboutField(`spec.nginx.${field}`, `has a syntax error: ${parsed.error}`));
     return [];
   };
   const snippets = {
@@ -283,7 +293,7 @@ export function readNginxSettings(spec: NginxSpec, support: SnippetSupport): Ngi
     location: parse('locationSnippet', locationSnippet),
     auth: parse('authSnippet', authSnippet),
   };
-  if (errors.length > 0) return errors.join('; ');
+  if (errors.length > 0) return joinMessages(errors);
   const compiled = compileSnippets(snippets, support);
   const { program, auth, servers, patterns, hasAuthRequest } = compiled;
   const parts = [...servers, compiled];
@@ -297,6 +307,6 @@ export function readNginxSettings(spec: NginxSpec, support: SnippetSupport): Ngi
     origins: [...origins].slice(0, MAX_BACKENDS + 1),
     ...((httpSnippet ?? serverSnippets ?? locationSnippet) !== undefined && { program }),
     ...(authSnippet !== undefined && { auth }),
-    ...(problem && { warning: `spec.nginx ${describeSnippetProblem(problem)}` }),
+    ...(problem && { warning: aboutField('spec.nginx', describeSnippetProblem(problem)) }),
   };
 }

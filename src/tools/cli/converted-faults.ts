@@ -1,6 +1,7 @@
 /** Translates what `migrate` prints, and finds what the gateway would refuse. */
 
-import { absentObjectIn, absentGrantOf } from '../../control-plane/graph/references/absence.js';
+import { absentGrantOf, factsOf, fieldsOf, firstAbsenceOf } from '../../shared/causes/message-facts.js';
+import type { Message } from '../../shared/causes/problem-message.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
@@ -15,9 +16,6 @@ export interface ConvertedFault {
   readonly object: string;
   readonly message: string;
 }
-
-/** The filter that closes a rule on purpose has its own line in the report. */
-const CLOSING_FILTER = /\.filters\[\d+\]\.extensionRef|ExtensionRef/;
 
 /** An object that is not in the input may be in the cluster, so a reference to one is no fault. */
 export function findConvertedFaults(
@@ -49,14 +47,23 @@ export function findConvertedFaults(
   const problems = [
     ...[...state.problems, ...statuses.flatMap((status) => statusProblems(status, state))].filter(
       // The input of a migration has its ReferenceGrants.
-      ({ severity, message }) => severity === 'error' || absentGrantOf(message) !== undefined,
+      (problem) => problem.severity === 'error' || absentGrantOf(problem) !== undefined,
     ),
     // A route that keeps some of its hostnames is accepted.
     ...events.filter(({ reason }) => reason === 'HostnameConflict'),
   ];
-  return problems.flatMap(({ object, message }) =>
-    !object || CLOSING_FILTER.test(message) || absentObjectIn(message)
+  return problems.flatMap((problem) => {
+    const { object, message } = problem;
+    return !object || isAboutClosingFilter(problem) || firstAbsenceOf(problem)
       ? []
-      : [{ object: `${object.kind} ${object.namespace ?? ''}/${object.name ?? ''}`, message }],
+      : [{ object: `${object.kind} ${object.namespace ?? ''}/${object.name ?? ''}`, message }];
+  });
+}
+
+/** The filter that closes a rule on purpose has its own line in the report. */
+function isAboutClosingFilter(problem: Message): boolean {
+  return (
+    factsOf(problem).some(({ type }) => type === 'unsupported-extension') ||
+    fieldsOf(problem).some((field) => field.endsWith('.extensionRef'))
   );
 }

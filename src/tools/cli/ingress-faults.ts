@@ -1,11 +1,11 @@
+import { withMessage, type WithMessage } from '../../shared/causes/problem-message.js';
 import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
 import type { Options } from '../../options/options.js';
 import { failsRequests, type PlannedEvent } from '../../control-plane/planning/events.js';
 
 /** What an Event would report about an Ingress, or about a ConfigMap of ingress-nginx. */
-export interface IngressFault {
+export interface IngressFault extends WithMessage {
   readonly object: ObjectRef;
-  readonly message: string;
   /** Whether some requests fail until it is fixed. */
   readonly failsRequests: boolean;
 }
@@ -19,7 +19,7 @@ export function ingressFaults(events: readonly PlannedEvent[]): readonly Ingress
       )
       // Endpoints are the state of a cluster, not a property of a manifest.
       .filter(({ reason }) => reason !== 'NoEndpoints')
-      .map((event) => ({ object: event.object, message: event.message, failsRequests: failsRequests(event) }))
+      .map((event) => ({ object: event.object, ...withMessage(event), failsRequests: failsRequests(event) }))
   );
 }
 

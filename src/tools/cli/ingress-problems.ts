@@ -1,18 +1,17 @@
-import { describeMissingGrant } from './status-problems.js';
+import { finalCauseOf, firstAbsenceOf, leadingFieldOf } from '../../shared/causes/message-facts.js';
+import { msg, withMessage, type WithMessage } from '../../shared/causes/problem-message.js';
+import { describeMissingGrant, type Verdict } from './status-problems.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { describeMissing, isDescribed } from '../../control-plane/files/near-miss.js';
 import { type TrackedObject, lineOf } from '../../control-plane/files/tracked-object.js';
-import { absentObjectIn } from '../../control-plane/graph/references/absence.js';
 import { claimIngress } from '../../control-plane/ingress/claim-ingress.js';
 import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { type IngressFault, ingressFaults } from './ingress-faults.js';
-
-type Problem = Pick<FileProblem, 'severity' | 'message'>;
 
 /** What Events would report about Ingresses, except for what `known` has already. */
 export function ingressEventProblems(
@@ -28,31 +27,26 @@ export function ingressEventProblems(
     const key = `${fault.object.kind}/${fault.object.namespace}/${fault.object.name}`;
     const tracked = state.objects.get(key);
     const problem = describeFault(fault, state);
-    if (!tracked || !problem || reported.get(key)?.some(({ message }) => overlaps(message, problem.message)))
-      return [];
-    return [
-      locate(
-        tracked,
-        /^(metadata\.annotations\[".*?"\]|data\[".*?"\]|spec[\w.[\]]*)/.exec(fault.message)?.[0] ?? '',
-        problem,
-      ),
-    ];
+    if (!tracked || !problem || reported.get(key)?.some((one) => overlaps(one, problem))) return [];
+    return [locate(tracked, leadingFieldOf(fault), problem)];
   });
 }
 
-function overlaps(one: string, other: string): boolean {
-  const cause = (message: string): string => message.slice(message.lastIndexOf(': ') + 1).trim();
-  return one.includes(cause(other)) || other.includes(cause(one));
+/** One cause often shows at several fields, and an Event joins the causes of a route. */
+function overlaps(one: WithMessage, other: WithMessage): boolean {
+  return (
+    one.message.includes(finalCauseOf(other).message) || other.message.includes(finalCauseOf(one).message)
+  );
 }
 
-function describeFault({ message, failsRequests }: IngressFault, state: FilesState): Problem | undefined {
-  const grant = describeMissingGrant(message, state);
+function describeFault(fault: IngressFault, state: FilesState): Verdict | undefined {
+  const grant = describeMissingGrant(fault, state);
   if (grant) return grant;
-  const absent = absentObjectIn(message);
-  if (!absent) return { severity: failsRequests ? 'error' : 'warning', message };
+  const absent = firstAbsenceOf(fault);
+  if (!absent) return { severity: fault.failsRequests ? 'error' : 'warning', ...withMessage(fault) };
   if (isDescribed(absent.kind, absent.key, state)) return undefined;
   const missing = describeMissing(absent.kind, absent.key, state);
-  return { severity: missing.severity, message: `${absent.context}${missing.message}` };
+  return { severity: missing.severity, ...msg`${absent.context}${missing.message}` };
 }
 
 /** Ingresses that no served class claims, one problem for each class. */
@@ -77,7 +71,7 @@ function describeClass(
   name: string | undefined,
   state: FilesState,
   settings: IngressSettings,
-): Problem | undefined {
+): Verdict | undefined {
   if (name === undefined)
     return {
       severity: 'warning',
@@ -92,6 +86,6 @@ function describeClass(
   };
 }
 
-function locate({ found, object }: TrackedObject, path: string, problem: Problem): FileProblem {
+function locate({ found, object }: TrackedObject, path: string, problem: Verdict): FileProblem {
   return { ...problem, path: '', file: found.file, line: lineOf(found, path), object: problemNameOf(object) };
 }

@@ -1,4 +1,4 @@
-import { absentObjectIn } from '../../control-plane/graph/references/absence.js';
+import { firstAbsenceOf, mapFacts } from '../../shared/causes/message-facts.js';
 import type { Ingress } from '../../control-plane/apis/ingress/ingress.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import type { MigratedIngress, Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
@@ -28,7 +28,7 @@ export function readinessTable(
   if (migration.served.length + migration.others.length === 0) return 'no Ingress found\n';
   // A missing object fails in the same way under ingress-nginx, and Secrets are not read at all.
   const all = ingressFaults(events.filter(({ reason }) => reason !== 'TLSSecret')).filter(
-    ({ message }) => !absentObjectIn(message),
+    (fault) => !firstAbsenceOf(fault),
   );
   const faults = groupBy(all, ({ object }) => `${object.kind} ${object.namespace}/${object.name}`);
   const rows = migration.served
@@ -58,7 +58,7 @@ function toRow(
 ): Row {
   const unreported = findings.filter(({ hasNoEvent }) => hasNoEvent);
   const differences = [
-    ...faults.map(({ message }) => shortened(message)),
+    ...faults.map(shortened),
     ...deliberateDifferences(ingress, settings),
     ...unreported.map(({ what, message }) => `${what} ${message}`),
   ];
@@ -94,8 +94,19 @@ function deliberateDifferences({ metadata, spec }: Ingress, settings: IngressSet
   ];
 }
 
-function shortened(message: string): string {
-  return message.replace(/^metadata\.annotations\["(?:nginx\.ingress\.kubernetes\.io\/)?(.*?)"\]/, '$1');
+/** An annotation at the start of a message is named by its key alone. */
+function shortened(fault: IngressFault): string {
+  return mapFacts(fault, (fact, position) =>
+    position === 0 && fact.type === 'field'
+      ? {
+          ...fact,
+          field: fact.field.replace(
+            /^metadata\.annotations\["(?:nginx\.ingress\.kubernetes\.io\/)?(.*?)"\]/,
+            '$1',
+          ),
+        }
+      : fact,
+  ).message;
 }
 
 function format(rows: readonly Row[]): readonly string[] {

@@ -1,9 +1,16 @@
+import { absentGrantOf, fieldsOf, finalAbsenceOf, splitByField } from '../../shared/causes/message-facts.js';
+import {
+  type ComposedMessage,
+  type Message,
+  msg,
+  prefixed,
+  type WithMessage,
+} from '../../shared/causes/problem-message.js';
 import { isBad, isWarning, isSharingNote } from '../../control-plane/planning/condition-state.js';
 import type { Condition } from '../../control-plane/apis/meta.js';
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { lineOf } from '../../control-plane/files/tracked-object.js';
-import { absentObjectOf, absentGrantOf } from '../../control-plane/graph/references/absence.js';
 import type { DesiredStatus, PlannedStatus } from '../../control-plane/planning/status-plan.js';
 import { describeMissing, isDescribed } from '../../control-plane/files/near-miss.js';
 
@@ -14,51 +21,52 @@ export function statusProblems({ object, status }: PlannedStatus, state: FilesSt
   if (!tracked) return [];
   const reported = new Set<string>();
   return faultsOf(status).flatMap(({ part, condition }) =>
-    // Each complaint begins with its field.
-    condition.message.split(/; (?=spec\.)/).flatMap((message) => {
-      const absent = absentObjectOf(message);
+    splitByField(condition).flatMap((complaint) => {
+      const absent = finalAbsenceOf(complaint);
       // One cause often shows in several conditions and on several parents.
-      if (reported.has(message) || (absent && isDescribed(absent.kind, absent.key, state))) return [];
-      reported.add(message);
-      const field = /\bspec[\w.[\]-]*/.exec(message)?.[0].replace(/\.$/, '') ?? '';
-      const location = { file: tracked.found.file, line: lineOf(tracked.found, field) };
-      const described = describe({ part, condition, message }, state);
+      if (reported.has(complaint.message) || (absent && isDescribed(absent.kind, absent.key, state)))
+        return [];
+      reported.add(complaint.message);
+      const location = { file: tracked.found.file, line: lineOf(tracked.found, fieldOf(complaint)) };
+      const described = describe({ part, condition, complaint }, state);
       return [{ ...described, ...location, object: problemNameOf(tracked.object), path: '' }];
     }),
   );
 }
 
+/** Other fields are relative to a listener or a rule. An entry of a map is reported at the map. */
+function fieldOf(complaint: Message): string {
+  const field = fieldsOf(complaint).find((one) => one.startsWith('spec'));
+  return field?.split('["', 1)[0] ?? '';
+}
+
+export type Verdict = Pick<FileProblem, 'severity'> & WithMessage;
+
 interface ReportedFault extends Fault {
   /** One of those that the condition's message joins. */
-  readonly message: string;
+  readonly complaint: ComposedMessage;
 }
 
 /** Informational conditions that require no action. */
 const NOTES: ReadonlySet<string> = new Set(['OverlappingTLSConfig', 'InsecureFrontendValidationMode']);
 
-function describe(
-  { part, condition, message }: ReportedFault,
-  state: FilesState,
-): Pick<FileProblem, 'severity' | 'message'> {
-  if (isWarning(condition)) return { severity: 'warning', message };
+function describe({ part, condition, complaint }: ReportedFault, state: FilesState): Verdict {
+  if (isWarning(condition)) return { severity: 'warning', ...complaint };
   if (NOTES.has(condition.type) || isSharingNote(condition))
-    return { severity: 'note', message: `${part}${message}` };
-  const absent = absentObjectOf(message);
+    return { severity: 'note', ...msg`${part}${complaint}` };
+  const absent = finalAbsenceOf(complaint);
   if (absent) {
     const missing = describeMissing(absent.kind, absent.key, state);
-    return { severity: missing.severity, message: `${part}${absent.context}${missing.message}` };
+    return { severity: missing.severity, ...msg`${part}${absent.context}${missing.message}` };
   }
-  const grant = describeMissingGrant(`${part}${message}`, state);
+  const grant = describeMissingGrant(msg`${part}${complaint}`, state);
   if (grant) return grant;
   const { type, status, reason } = condition;
-  return { severity: 'error', message: `${part}${type} would be ${status} (${reason}): ${message}` };
+  return { severity: 'error', ...prefixed(`${part}${type} would be ${status} (${reason})`, complaint) };
 }
 
 /** A cluster may have the grant. If the files have one in that namespace, it was probably meant to permit the reference. */
-export function describeMissingGrant(
-  message: string,
-  { cluster }: FilesState,
-): Pick<FileProblem, 'severity' | 'message'> | undefined {
+export function describeMissingGrant(message: Message, { cluster }: FilesState): Verdict | undefined {
   const namespace = absentGrantOf(message)?.namespace;
   if (namespace === undefined) return undefined;
   const isInFiles = [...cluster.ReferenceGrant.values()].some(
@@ -66,7 +74,7 @@ export function describeMissingGrant(
   );
   return isInFiles
     ? undefined
-    : { severity: 'warning', message: `${message}; these files have none, so the cluster needs one` };
+    : { severity: 'warning', ...msg`${message}; these files have none, so the cluster needs one` };
 }
 
 interface Fault {

@@ -1,3 +1,4 @@
+import { leadingFieldOf } from '../../shared/causes/message-facts.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { ingressSettings } from '../../app/translation/translation-settings.js';
 import { describeForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
@@ -148,11 +149,16 @@ function ineffectivePolicies(
   events: readonly PlannedEvent[],
   { objects }: FilesState,
 ): readonly FileProblem[] {
-  return events.flatMap(({ object: { kind, namespace, name }, reason, message }): FileProblem[] => {
+  return events.flatMap((event): FileProblem[] => {
+    const {
+      object: { kind, namespace, name },
+      reason,
+      message,
+    } = event;
     const tracked = reason === 'NoEffect' ? objects.get(`${kind}/${namespace}/${name}`) : undefined;
     if (!tracked) return [];
     const { found, object } = tracked;
-    const line = lineOf(found, message.split(' ', 1).join());
+    const line = lineOf(found, leadingFieldOf(event));
     return [
       { severity: 'warning', file: found.file, line, object: problemNameOf(object), path: '', message },
     ];

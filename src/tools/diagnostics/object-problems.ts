@@ -1,4 +1,5 @@
 /** Problems that follow from the objects alone: failing conditions, Warning Events and missing addresses. */
+import { problemCaseOf } from '../../shared/causes/message-facts.js';
 import { problemOf } from '../../shared/causes/object-problems.js';
 import type { Condition } from '../../control-plane/apis/meta.js';
 import type { Problem } from '../management/api/overview.js';
@@ -32,7 +33,7 @@ export function objectProblems(statuses: StatusPlan, events: readonly PlannedEve
     const own = byObject.get(objectId(planned.object)) ?? [];
     for (const fault of own.length > 0 ? faultsOf(planned.status) : [])
       for (const event of own.filter((one) => repeats(one, fault))) repeated.add(event);
-    return [...conditionProblems(planned, own), ...addressProblems(planned)];
+    return [...conditionProblems(planned), ...addressProblems(planned)];
   });
   return [...ofStatuses, ...warnings.filter((event) => !repeated.has(event)).map(eventProblem)];
 }
@@ -53,10 +54,7 @@ function eventProblem(event: PlannedEvent): Problem {
   };
 }
 
-function conditionProblems(
-  { object, status }: PlannedStatus,
-  events: readonly PlannedEvent[],
-): readonly Problem[] {
+function conditionProblems({ object, status }: PlannedStatus): readonly Problem[] {
   const faults = faultsOf(status);
   const causes = faults.filter(({ reason }) => !CONSEQUENCES.has(reason));
   // One cause often shows in several conditions, and on several parents.
@@ -67,8 +65,7 @@ function conditionProblems(
     severity: WARNING_TYPES.has(fault.type) ? 'warning' : 'error',
     subject: objectId(object),
     cause: `${fault.part}${fault.message}`,
-    // A condition has no room for the special case that its Event names.
-    fix: problemOf(events.find((event) => event.problem !== undefined && repeats(event, fault)) ?? fault).fix,
+    fix: problemOf({ reason: fault.reason, problem: problemCaseOf(fault) }).fix,
     // The status of an Ingress has no conditions.
     isCondition: status.shape !== 'ingress',
   }));

@@ -1,3 +1,4 @@
+import { atField, joinMessages } from '../../../shared/causes/problem-message.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Service } from '../../apis/core/service.js';
 import { isImplied } from '../../apis/ingress/implied-names.js';
@@ -213,14 +214,14 @@ function withRoutability(
     (a, b) => Number(!a.value) - Number(!b.value),
   )) {
     const found = [...free].find((ip) => value === '' || ip === libraries.canonicalAddress(value));
-    if (found === undefined) unassigned.push(`spec.addresses: ${describeMissing(value)}`);
+    if (found === undefined) unassigned.push(atField('spec.addresses', describeMissing(value)));
     else {
       free.delete(found);
       addresses.push({ type: 'IPAddress', value: found, routability: CLUSTER_SCOPE });
     }
   }
   if (unassigned.length === 0) return { ...outcome, addresses };
-  const message = unassigned.join('; ');
+  const message = joinMessages(unassigned);
   if (addresses.length > 0) return { ...outcome, addresses, unassigned: message };
   return {
     ...outcome,

@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import type { Reaches } from './load-balancer-reach.js';
 import type { OwnService } from './own-service.js';
@@ -10,7 +11,7 @@ export interface AddressOutcome {
   /** Why Programmed is False. */
   readonly problem?: Condition;
   /** A message about the entries of `spec.addresses` that are not satisfied. The Gateway is served at the others. */
-  readonly unassigned?: string;
+  readonly unassigned?: Message;
   /** The address is not of the kind that the Gateway requests, so the Gateway is not served and claims no port or hostname. */
   readonly isWithheld?: true;
   /** The ports that the published Service exposes. If absent, clients can reach every port. */

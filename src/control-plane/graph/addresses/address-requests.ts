@@ -1,3 +1,4 @@
+import { atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { Gateway, GatewayAddress } from '../../apis/gateway/gateway.js';
 import { describeUnsupported, narrowingFields } from '../nodes/unsupported-fields.js';
 
@@ -8,7 +9,7 @@ export interface AddressRequests {
   /** The entries with `routability: Cluster`, which a ClusterIP satisfies. */
   readonly clusterAddresses: readonly GatewayAddress[];
   /** One message for each entry that is not supported. */
-  readonly unsupportedAddresses: readonly string[];
+  readonly unsupportedAddresses: readonly Message[];
 }
 
 export const CLUSTER_SCOPE = 'Cluster';
@@ -19,7 +20,7 @@ export function addressRequestsOf(gateway: Gateway): AddressRequests {
   const entries = (gateway.spec.addresses ?? []).map((address, index) => {
     const field = `spec.addresses[${index}]`;
     const fault = findFault(address, narrowingFields(gateway, field));
-    return { address, problem: fault === undefined ? undefined : `${field}: ${fault}` };
+    return { address, problem: fault === undefined ? undefined : atField(field, fault) };
   });
   const usable = entries.flatMap(({ address, problem }) => (problem === undefined ? [address] : []));
   return {
@@ -32,7 +33,7 @@ export function addressRequestsOf(gateway: Gateway): AddressRequests {
 function findFault(
   { type, routability = '' }: GatewayAddress,
   unknown: readonly string[],
-): string | undefined {
+): Message | undefined {
   if (unknown.length > 0) return describeUnsupported(unknown);
   if (routability === CLUSTER_SCOPE)
     return type === 'IPAddress' ? undefined : 'routability Cluster needs type IPAddress';

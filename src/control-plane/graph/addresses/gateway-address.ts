@@ -1,3 +1,4 @@
+import { atField } from '../../../shared/causes/problem-message.js';
 import type { Service } from '../../apis/core/service.js';
 import type { GatewayAddress } from '../../apis/gateway/gateway.js';
 import type { Condition } from '../../apis/meta.js';
@@ -23,7 +24,7 @@ export function selectServiceAddresses(
   node: GatewayNode,
   published: PublishedAddresses,
   libraries: Libraries,
-  source = 'The published Service',
+  service?: string,
 ): AddressOutcome {
   const available = published ?? [];
   if (node.requestedAddresses.length === 0) {
@@ -33,7 +34,7 @@ export function selectServiceAddresses(
       addresses: available,
       ...(missing && {
         problem: gatewayConditions.addressNotAssigned(
-          `${source} has no address yet; check that the cluster has a load balancer`,
+          `${service ?? 'The published Service'} has no address yet; check that the cluster has a load balancer`,
         ),
       }),
     };
@@ -47,7 +48,7 @@ export function selectServiceAddresses(
   }
   return missing.length === 0
     ? { bind: ALL_ADDRESSES, addresses: chosen }
-    : outcomeWithUnmetRequests(node, chosen, missing, source);
+    : outcomeWithUnmetRequests(node, chosen, missing, service ?? 'the published Service');
 }
 
 /** A Gateway that gets none of the addresses that it names is not served, unless its class allows the fallback. */
@@ -57,7 +58,7 @@ function outcomeWithUnmetRequests(
   missing: readonly GatewayAddress[],
   source: string,
 ): AddressOutcome {
-  const why = `is not an address of ${source.replace(/^The/, 'the')}`;
+  const why = `is not an address of ${source}`;
   // An entry without a value accepts any address.
   const hasNoNamedAddress = chosen.length === 0 && missing.every(({ value = '' }) => value !== '');
   if (!hasNoNamedAddress || node.parameters.addressFallback === true)
@@ -92,7 +93,10 @@ export function refuseSharedAddress(
     .join(', ');
   return withheld(
     gatewayConditions.addressNotUsable(
-      `spec.infrastructure.annotations: the Service of the shared address does not have ${keys} with the same value, so the Gateway is not served. Use a GatewayClass with addressing: service, such as trickster-dedicated. ${OPT_OUT}`,
+      atField(
+        'spec.infrastructure.annotations',
+        `the Service of the shared address does not have ${keys} with the same value, so the Gateway is not served. Use a GatewayClass with addressing: service, such as trickster-dedicated. ${OPT_OUT}`,
+      ),
     ),
   );
 }
@@ -114,11 +118,11 @@ export function notUsable(addresses: readonly GatewayAddress[], why: string): Co
   const withoutValue = addresses.find(({ value = '' }) => value === '');
   if (withoutValue) {
     return gatewayConditions.addressNotAssigned(
-      `spec.addresses: no address of type ${withoutValue.type} can be assigned`,
+      atField('spec.addresses', `no address of type ${withoutValue.type} can be assigned`),
     );
   }
   const values = addresses.map(({ value }) => value).join(', ');
-  return gatewayConditions.addressNotUsable(`spec.addresses: ${values} ${why}`);
+  return gatewayConditions.addressNotUsable(atField('spec.addresses', `${values} ${why}`));
 }
 
 /** Why clients cannot reach a listener at the address of its Gateway. */

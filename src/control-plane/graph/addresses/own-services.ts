@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Service } from '../../apis/core/index.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import { compareAge } from '../conflicts/precedence.js';
@@ -114,7 +115,7 @@ const NO_PUBLISHED_SERVICE = withoutAddress(
   'A Service for the Gateway (addressing: service, or routability Cluster) needs kubernetes.published_service, whose pods it selects',
 );
 
-function withoutAddress(problem: string): AddressOutcome {
+function withoutAddress(problem: Message): AddressOutcome {
   return { bind: [], addresses: [], problem: gatewayConditions.addressNotAssigned(problem) };
 }
 

@@ -1,3 +1,4 @@
+import { atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { Service } from '../../apis/core/service.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import { isClusterInternal } from './address-requests.js';
@@ -31,7 +32,7 @@ export function serviceTemplateOf(
   node: GatewayNode,
   published: Service,
   existing: Service | undefined,
-): ServiceTemplate | { readonly problem: string } {
+): ServiceTemplate | { readonly problem: Message } {
   const isInternal = isClusterInternal(node);
   const inherited = isInternal ? {} : inheritedAnnotations(published);
   const own = Object.entries(node.infrastructure.annotations).filter(
@@ -41,7 +42,10 @@ export function serviceTemplateOf(
   const refused = refusedKeys(own, { annotations: inherited, spec }, node);
   if (refused.length > 0) {
     return {
-      problem: `spec.infrastructure.annotations: ${refused.join(', ')} must be listed in service_annotations of GatewayClass ${node.className}`,
+      problem: atField(
+        'spec.infrastructure.annotations',
+        `${refused.join(', ')} must be listed in service_annotations of GatewayClass ${node.className}`,
+      ),
     };
   }
   return {

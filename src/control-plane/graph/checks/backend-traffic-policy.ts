@@ -1,3 +1,4 @@
+import { atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
 import { findSessionFault } from '../nodes/session-fault.js';
 import type { PolicyCheck } from './checked.js';
@@ -6,9 +7,12 @@ export function checkBackendTrafficPolicy(policy: BackendTrafficPolicy): PolicyC
   return { fault: findFault(policy) };
 }
 
-function findFault({ spec }: BackendTrafficPolicy): string | undefined {
+function findFault({ spec }: BackendTrafficPolicy): Message | undefined {
   const strange = spec.targetRefs.find(({ group, kind }) => group !== '' || kind !== 'Service');
   if (strange)
-    return `spec.targetRefs: ${strange.kind} of group "${strange.group}" is not a supported backend; use a Service`;
+    return atField(
+      'spec.targetRefs',
+      `${strange.kind} of group "${strange.group}" is not a supported backend; use a Service`,
+    );
   return findSessionFault(spec.sessionPersistence)?.cause;
 }

@@ -1,3 +1,4 @@
+import { aboutField, type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
 import type { Backend } from '../../apis/gateway/backend.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import { findSessionFault } from '../nodes/session-fault.js';
@@ -22,28 +23,31 @@ function findDestinationFields({
   externalHostname,
   endpointSelector,
   sessionPersistence,
-}: Backend['spec']): string | undefined {
-  if ((port.number ?? port.port) === undefined) return 'spec.port.number is required';
+}: Backend['spec']): Message | undefined {
+  if ((port.number ?? port.port) === undefined) return aboutField('spec.port.number', 'is required');
   if (type === 'EndpointSelector') {
     const isValid = Object.keys(endpointSelector?.matchLabels ?? {}).length > 0 && !externalHostname;
     return isValid
       ? undefined
-      : 'type EndpointSelector needs spec.endpointSelector.matchLabels and no spec.externalHostname';
+      : msg`type EndpointSelector needs ${namedField('spec.endpointSelector.matchLabels')} and no ${namedField('spec.externalHostname')}`;
   }
   if (!externalHostname || endpointSelector)
-    return 'type ExternalHostname needs spec.externalHostname and no spec.endpointSelector';
-  return sessionPersistence && 'spec.sessionPersistence needs type EndpointSelector';
+    return msg`type ExternalHostname needs ${namedField('spec.externalHostname')} and no ${namedField('spec.endpointSelector')}`;
+  return sessionPersistence && aboutField('spec.sessionPersistence', 'needs type EndpointSelector');
 }
 
 function findTlsFields({
   protocol,
   tls: { mode, validation, clientCertificateRef },
-}: Backend['spec']): string | undefined {
+}: Backend['spec']): Message | undefined {
   if ((mode === 'ClientAndServer') !== (clientCertificateRef !== undefined)) {
-    return 'spec.tls.clientCertificateRef must be set if and only if the mode is ClientAndServer';
+    return aboutField(
+      'spec.tls.clientCertificateRef',
+      'must be set if and only if the mode is ClientAndServer',
+    );
   }
   if (mode === 'None')
     return protocol === 'HTTP2' || protocol === 'WSS' ? `protocol ${protocol} needs TLS` : undefined;
   if (protocol === 'H2C') return 'protocol H2C excludes TLS: use HTTP2';
-  return validation ? undefined : `spec.tls.validation is required for mode ${mode}`;
+  return validation ? undefined : aboutField('spec.tls.validation', `is required for mode ${mode}`);
 }

@@ -1,3 +1,5 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
+
 /**
  * The checks that need no other object.
  *
@@ -8,7 +10,7 @@
 
 export interface PolicyCheck {
   /** The message of Accepted=False with reason Invalid; undefined when the policy is valid. */
-  readonly fault: string | undefined;
+  readonly fault: Message | undefined;
 }
 
 /** An object that may carry the result of its kind's check. */

@@ -1,3 +1,4 @@
+import { atField } from '../../../shared/causes/problem-message.js';
 import type { Gateway } from '../../apis/gateway/gateway.js';
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
@@ -17,7 +18,7 @@ function refuse({ spec }: Gateway): Condition | undefined {
   const ref = spec.infrastructure?.parametersRef;
   if (ref) {
     return gatewayConditions.invalidParameters(
-      `spec.infrastructure.parametersRef: ${ref.kind} of group "${ref.group}" is not supported`,
+      atField('spec.infrastructure.parametersRef', `${ref.kind} of group "${ref.group}" is not supported`),
     );
   }
   const strange = spec.addresses?.find(({ type }) => type !== 'IPAddress' && type !== 'Hostname');

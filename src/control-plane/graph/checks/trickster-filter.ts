@@ -1,3 +1,4 @@
+import { aboutField } from '../../../shared/causes/problem-message.js';
 import { notExactlyOne } from '../../../controls/schema-parts.js';
 import { FILTER_SOURCE_FIELDS, type TricksterFilter } from '../../apis/policy/trickster-filter.js';
 import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
@@ -7,5 +8,5 @@ export function checkTricksterFilter(filter: TricksterFilter): PolicyCheck {
   const unknown = unknownFields(filter);
   if (unknown.length > 0) return { fault: describeUnsupported(unknown) };
   const [problem] = notExactlyOne('spec', filter.spec, FILTER_SOURCE_FIELDS);
-  return { fault: problem && `${problem.path} ${problem.message}` };
+  return { fault: problem && aboutField(problem.path, problem.message) };
 }

@@ -1,3 +1,4 @@
+import { aboutField, type Message, msg } from '../../../shared/causes/problem-message.js';
 import { patternsOfControls } from '../../../controls/definitions.js';
 import {
   ACCESS_CONTROL_FIELDS,
@@ -8,7 +9,7 @@ import {
 import type { KubernetesObject } from '../../apis/meta.js';
 import { trafficPolicyProblems } from '../../apis/rules/trickster-traffic-policy.js';
 import type { Libraries } from '../libraries.js';
-import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
+import { describeUnsupported, namedFields, unknownFields } from '../nodes/unsupported-fields.js';
 import { type PolicyTarget, policyTargetsOf } from '../policies/policy-target.js';
 import type { PolicyCheck } from './checked.js';
 
@@ -35,31 +36,34 @@ export function checkTricksterTrafficPolicy(
 }
 
 /** Names the pruned fields of access controls, and those of a newer version, which may be access controls. */
-function describePruned({ prunedFields = [] }: KubernetesObject): string | undefined {
+function describePruned({ prunedFields = [] }: KubernetesObject): Message | undefined {
   const known = TricksterTrafficPolicySchema.properties.spec.properties;
   const lost = prunedFields.filter((path) => {
     const [, field = ''] = path.split('.');
     return ACCESS_CONTROL_FIELDS.includes(field) || !Object.hasOwn(known, field);
   });
   if (lost.length === 0) return undefined;
-  return `${lost.join(', ')} ${lost.length === 1 ? 'was' : 'were'} dropped by an older CRD; apply the newer CRDs, and then the policy's manifest again. If an admission policy or webhook removed ${lost.length === 1 ? 'it' : 'them'} instead, replace the policy with a new one`;
+  return msg`${namedFields(lost)} ${lost.length === 1 ? 'was' : 'were'} dropped by an older CRD; apply the newer CRDs, and then the policy's manifest again. If an admission policy or webhook removed ${lost.length === 1 ? 'it' : 'them'} instead, replace the policy with a new one`;
 }
 
 /** What this version of the CRD would have refused, and fields of a newer one: they may restrict access as well. */
-function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarget[]): string | undefined {
+function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarget[]): Message | undefined {
   const unknown = unknownFields(policy);
   if (unknown.length > 0) return describeUnsupported(unknown);
-  for (const { path, message } of trafficPolicyProblems(policy)) return `${path} ${message}`;
+  for (const { path, message } of trafficPolicyProblems(policy)) return aboutField(path, message);
   const listeners = targets.findIndex(
     ({ kind, sectionName }) => kind === 'ListenerSet' || (kind === 'Gateway' && sectionName !== undefined),
   );
   if (policy.spec.backends && listeners >= 0) {
-    return `spec.targetRefs[${listeners}] names listeners, but spec.backends applies only to a whole Gateway, a route or a Service`;
+    return aboutField(
+      `spec.targetRefs[${listeners}]`,
+      'names listeners, but spec.backends applies only to a whole Gateway, a route or a Service',
+    );
   }
   return targets.find(({ fault }) => fault !== undefined)?.fault;
 }
 
-function findBadPattern({ spec }: TricksterTrafficPolicy, libraries: Libraries): string | undefined {
+function findBadPattern({ spec }: TricksterTrafficPolicy, libraries: Libraries): Message | undefined {
   const bad = patternsOfControls(spec).find(([, pattern]) => libraries.regexProblem(pattern) !== undefined);
-  return bad && `${bad[0]} ${libraries.regexSizeProblem(bad[1]) ?? 'is not a valid RE2 expression'}`;
+  return bad && aboutField(bad[0], libraries.regexSizeProblem(bad[1]) ?? 'is not a valid RE2 expression');
 }

@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
 
@@ -5,15 +6,15 @@ import { condition } from './condition.js';
 export const backendTlsConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The policy is accepted'),
   /** Another policy has some of its targets. */
-  partlyConflicted: (problem: string): Condition => condition('Accepted', 'True', 'Accepted', problem),
-  conflicted: (problem: string): Condition => condition('Accepted', 'False', 'Conflicted', problem),
-  invalid: (problem: string): Condition => condition('Accepted', 'False', 'Invalid', problem),
-  noValidCaCertificate: (problem: string): Condition =>
+  partlyConflicted: (problem: Message): Condition => condition('Accepted', 'True', 'Accepted', problem),
+  conflicted: (problem: Message): Condition => condition('Accepted', 'False', 'Conflicted', problem),
+  invalid: (problem: Message): Condition => condition('Accepted', 'False', 'Invalid', problem),
+  noValidCaCertificate: (problem: Message): Condition =>
     condition('Accepted', 'False', 'NoValidCACertificate', problem),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the policy are resolved'),
-  invalidCaCertificateRef: (problem: string): Condition =>
+  invalidCaCertificateRef: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidCACertificateRef', problem),
-  invalidKind: (problem: string): Condition => condition('ResolvedRefs', 'False', 'InvalidKind', problem),
+  invalidKind: (problem: Message): Condition => condition('ResolvedRefs', 'False', 'InvalidKind', problem),
 } as const;

@@ -1,3 +1,4 @@
+import { type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
 
@@ -11,12 +12,13 @@ export const cachePolicyConditions = {
       'Conflicted',
       `The older TricksterCachePolicy ${winner} already targets ${target}; merge the two policies`,
     ),
-  targetNotFound: (problem: string): Condition => condition('Accepted', 'False', 'TargetNotFound', problem),
-  invalid: (problem: string): Condition => condition('Accepted', 'False', 'Invalid', problem),
+  targetNotFound: (problem: Message): Condition => condition('Accepted', 'False', 'TargetNotFound', problem),
+  invalid: (problem: Message): Condition => condition('Accepted', 'False', 'Invalid', problem),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the policy are resolved'),
-  cacheNotFound: (problem: string): Condition => condition('ResolvedRefs', 'False', 'CacheNotFound', problem),
+  cacheNotFound: (problem: Message): Condition =>
+    condition('ResolvedRefs', 'False', 'CacheNotFound', problem),
 
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   notAccepted: (): Condition =>
@@ -26,7 +28,7 @@ export const cachePolicyConditions = {
       'Effective',
       'False',
       'NotClaimed',
-      `No HTTPRoute served by this controller uses ${target}; check spec.targetRefs`,
+      msg`No HTTPRoute served by this controller uses ${target}; check ${namedField('spec.targetRefs')}`,
     ),
   notCaching: (fields: string, target: string): Condition =>
     condition(

@@ -1,3 +1,4 @@
+import { cutMessage, type Message, withMessage } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 
 /** The API server rejects a status with a longer message (metav1.Condition, maxLength). */
@@ -8,11 +9,12 @@ export function condition(
   type: string,
   status: Condition['status'],
   reason: string,
-  message: string,
+  message: Message,
 ): Condition {
-  return { type, status, reason, message: cutMessage(message) };
+  return { type, status, reason, ...withMessage(cutMessage(message, MAX_MESSAGE_LENGTH)) };
 }
 
-export function cutMessage(message: string): string {
-  return message.length <= MAX_MESSAGE_LENGTH ? message : `${message.slice(0, MAX_MESSAGE_LENGTH - 1)}…`;
+/** The same outcome with another message. */
+export function reworded({ type, status, reason }: Condition, message: Message): Condition {
+  return condition(type, status, reason, message);
 }

@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
 
@@ -5,6 +6,6 @@ import { condition } from './condition.js';
 export const gatewayClassConditions = {
   accepted: (): Condition =>
     condition('Accepted', 'True', 'Accepted', 'The GatewayClass is accepted by this controller'),
-  invalidParameters: (problem: string): Condition =>
+  invalidParameters: (problem: Message): Condition =>
     condition('Accepted', 'False', 'InvalidParameters', problem),
 } as const;

@@ -1,3 +1,11 @@
+import {
+  aboutField,
+  joinMessages,
+  type Message,
+  msg,
+  namedField,
+  prefixed,
+} from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
 
@@ -18,36 +26,36 @@ export const gatewayConditions = {
       'ListenersNotValid',
       'The Gateway has no valid listener; see the listener conditions',
     ),
-  invalidParameters: (problem: string): Condition =>
+  invalidParameters: (problem: Message): Condition =>
     condition('Accepted', 'False', 'InvalidParameters', problem),
   unsupportedAddress: (type: string): Condition =>
     condition(
       'Accepted',
       'False',
       'UnsupportedAddress',
-      `Address type ${type} in spec.addresses is not supported; use IPAddress or Hostname`,
+      msg`Address type ${type} in ${namedField('spec.addresses')} is not supported; use IPAddress or Hostname`,
     ),
 
   programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The Gateway is programmed'),
-  addressNotUsable: (problem: string): Condition =>
+  addressNotUsable: (problem: Message): Condition =>
     condition('Programmed', 'False', 'AddressNotUsable', problem),
-  addressNotAssigned: (problem: string): Condition =>
+  addressNotAssigned: (problem: Message): Condition =>
     condition('Programmed', 'False', 'AddressNotAssigned', problem),
-  noListenerServed: (problems: readonly string[]): Condition =>
+  noListenerServed: (problems: readonly Message[]): Condition =>
     condition(
       'Programmed',
       'False',
       'ListenersNotValid',
-      `No listener of the Gateway is programmed: ${problems.join('; ')}`,
+      prefixed('No listener of the Gateway is programmed', joinMessages(problems)),
     ),
   notProgrammed: (): Condition =>
     condition('Programmed', 'False', 'Invalid', 'The Gateway is not served; see its Accepted condition'),
 
   addressesAssigned: (): Condition =>
     condition('AddressesAssigned', 'True', 'AddressesAssigned', 'The Gateway has its addresses'),
-  addressesPartiallyAssigned: (problem: string): Condition =>
+  addressesPartiallyAssigned: (problem: Message): Condition =>
     condition('AddressesAssigned', 'False', 'PartiallyAssigned', problem),
-  addressesNotAssigned: (problem: string): Condition =>
+  addressesNotAssigned: (problem: Message): Condition =>
     condition('AddressesAssigned', 'False', 'NotAssigned', problem),
 
   resolvedRefs: (): Condition =>
@@ -59,9 +67,9 @@ export const gatewayConditions = {
       'ListenersNotResolved',
       `Listeners ${listeners.join(', ')} have unresolved references; see the listener conditions`,
     ),
-  invalidClientCertificateRef: (problem: string): Condition =>
+  invalidClientCertificateRef: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidClientCertificateRef', problem),
-  clientCertificateNotPermitted: (problem: string): Condition =>
+  clientCertificateNotPermitted: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
 
   sharedAddress: (ports: readonly string[], others: string): Condition =>
@@ -78,6 +86,9 @@ export const gatewayConditions = {
       'InsecureFrontendValidationMode',
       'True',
       'ConfigurationChanged',
-      'spec.tls.frontend uses AllowInsecureFallback: clients without a valid certificate are accepted',
+      aboutField(
+        'spec.tls.frontend',
+        'uses AllowInsecureFallback: clients without a valid certificate are accepted',
+      ),
     ),
 } as const;

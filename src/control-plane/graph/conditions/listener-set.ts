@@ -1,3 +1,4 @@
+import { aboutField } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
 
@@ -23,7 +24,10 @@ export const listenerSetConditions = {
       'Accepted',
       'False',
       'NotAllowed',
-      `spec.allowedListeners of Gateway ${gateway} does not allow ListenerSets from this namespace`,
+      aboutField(
+        'spec.allowedListeners',
+        `of Gateway ${gateway} does not allow ListenerSets from this namespace`,
+      ),
     ),
   parentNotAccepted: (gateway: string): Condition =>
     condition('Accepted', 'False', 'ParentNotAccepted', `Gateway ${gateway} is not accepted`),

@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
 
@@ -11,7 +12,7 @@ export const listenerConditions = {
       'UnsupportedProtocol',
       `Protocol ${protocol} is not supported${/^(?:https?|tls|tcp|udp)$/i.test(protocol) ? `, did you mean ${protocol.toUpperCase()}?` : ''}`,
     ),
-  unsupportedValue: (problem: string): Condition =>
+  unsupportedValue: (problem: Message): Condition =>
     condition('Accepted', 'False', 'UnsupportedValue', problem),
   portUnavailable: (port: number): Condition =>
     condition(
@@ -29,33 +30,33 @@ export const listenerConditions = {
         ? `Port ${port} of the pods belongs to the Service of another Gateway; choose another port, or add this port to the published Service`
         : `Port ${port} may be the pod port of another Gateway, and the Services in the pods' namespace cannot be read`,
     ),
-  noValidCaCertificate: (problem: string): Condition =>
+  noValidCaCertificate: (problem: Message): Condition =>
     condition('Accepted', 'False', 'NoValidCACertificate', problem),
-  notAcceptedHostname: (problem: string): Condition =>
+  notAcceptedHostname: (problem: Message): Condition =>
     condition('Accepted', 'False', 'HostnameConflict', problem),
-  notAcceptedProtocol: (problem: string): Condition =>
+  notAcceptedProtocol: (problem: Message): Condition =>
     condition('Accepted', 'False', 'ProtocolConflict', problem),
 
   noConflicts: (): Condition =>
     condition('Conflicted', 'False', 'NoConflicts', 'The listener has no conflicts'),
-  hostnameConflict: (problem: string): Condition =>
+  hostnameConflict: (problem: Message): Condition =>
     condition('Conflicted', 'True', 'HostnameConflict', problem),
-  protocolConflict: (problem: string): Condition =>
+  protocolConflict: (problem: Message): Condition =>
     condition('Conflicted', 'True', 'ProtocolConflict', problem),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the listener are resolved'),
-  invalidRouteKinds: (problem: string): Condition =>
+  invalidRouteKinds: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidRouteKinds', problem),
-  invalidCertificateRef: (problem: string): Condition =>
+  invalidCertificateRef: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidCertificateRef', problem),
-  refNotPermitted: (problem: string): Condition =>
+  refNotPermitted: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
-  invalidFilterRef: (problem: string): Condition =>
+  invalidFilterRef: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidListenerFilterRef', problem),
-  invalidCaCertificateRef: (problem: string): Condition =>
+  invalidCaCertificateRef: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidCACertificateRef', problem),
-  invalidCaCertificateKind: (problem: string): Condition =>
+  invalidCaCertificateKind: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'InvalidCACertificateKind', problem),
 
   programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The listener is programmed'),
@@ -70,9 +71,9 @@ export const listenerConditions = {
   /**
    * The conformance suite expects the conflict reason in all three conditions (ListenerSetHostnameConflict).
    */
-  notProgrammedHostname: (problem: string): Condition =>
+  notProgrammedHostname: (problem: Message): Condition =>
     condition('Programmed', 'False', 'HostnameConflict', problem),
-  notProgrammedProtocol: (problem: string): Condition =>
+  notProgrammedProtocol: (problem: Message): Condition =>
     condition('Programmed', 'False', 'ProtocolConflict', problem),
   notProgrammed: (): Condition =>
     condition(

@@ -1,4 +1,4 @@
-import { describeAbsent } from '../references/absence.js';
+import { absentObject, type Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
 
@@ -13,11 +13,6 @@ export const trafficPolicyConditions = {
       `The older XBackendTrafficPolicy ${winner} has the same target; merge the two policies`,
     ),
   targetNotFound: (service: string): Condition =>
-    condition(
-      'Accepted',
-      'False',
-      'TargetNotFound',
-      describeAbsent('Service', service, ' in spec.targetRefs'),
-    ),
-  invalid: (problem: string): Condition => condition('Accepted', 'False', 'Invalid', problem),
+    condition('Accepted', 'False', 'TargetNotFound', absentObject('Service', service, 'spec.targetRefs')),
+  invalid: (problem: Message): Condition => condition('Accepted', 'False', 'Invalid', problem),
 } as const;

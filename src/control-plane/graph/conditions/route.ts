@@ -1,60 +1,61 @@
+import { type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
 
 /** One constructor per outcome of a route at one of its parents. */
 export const routeConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The route is accepted'),
-  noMatchingParent: (problem: string): Condition =>
+  noMatchingParent: (problem: Message): Condition =>
     condition('Accepted', 'False', 'NoMatchingParent', problem),
-  notAllowedByListeners: (problem: string): Condition =>
+  notAllowedByListeners: (problem: Message): Condition =>
     condition('Accepted', 'False', 'NotAllowedByListeners', problem),
   noMatchingListenerHostname: (hostnames: readonly string[]): Condition =>
     condition(
       'Accepted',
       'False',
       'NoMatchingListenerHostname',
-      `No hostname in spec.hostnames (${hostnames.join(', ')}) matches a listener of the parent`,
+      msg`No hostname in ${namedField('spec.hostnames')} (${hostnames.join(', ')}) matches a listener of the parent`,
     ),
-  unsupportedValue: (problem: string): Condition =>
+  unsupportedValue: (problem: Message): Condition =>
     condition('Accepted', 'False', 'UnsupportedValue', problem),
-  incompatibleFilters: (problem: string): Condition =>
+  incompatibleFilters: (problem: Message): Condition =>
     condition('Accepted', 'False', 'IncompatibleFilters', problem),
   /** The host belongs to another namespace on the shared address. */
-  hostnameConflict: (problem: string): Condition =>
+  hostnameConflict: (problem: Message): Condition =>
     condition('Accepted', 'False', 'HostnameConflict', problem),
   /** HTTPRoute and GRPCRoute with a common hostname on one listener: the older one is accepted. */
-  routeConflict: (problem: string): Condition => condition('Accepted', 'False', 'RouteConflict', problem),
+  routeConflict: (problem: Message): Condition => condition('Accepted', 'False', 'RouteConflict', problem),
 
   /** Another implementation's policy restricts access, so the route fails closed. */
-  policyNotApplied: (problem: string): Condition =>
+  policyNotApplied: (problem: Message): Condition =>
     condition('Accepted', 'False', 'PolicyNotApplied', problem),
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the route are resolved'),
-  invalidKind: (problem: string): Condition => condition('ResolvedRefs', 'False', 'InvalidKind', problem),
-  backendNotFound: (problem: string): Condition =>
+  invalidKind: (problem: Message): Condition => condition('ResolvedRefs', 'False', 'InvalidKind', problem),
+  backendNotFound: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'BackendNotFound', problem),
   /** The TricksterFilter of an ExtensionRef is missing or not accepted. */
-  filterNotFound: (problem: string): Condition =>
+  filterNotFound: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'FilterNotFound', problem),
   /** The TricksterTrafficPolicy of an ExtensionRef is missing, is not accepted, or does not apply to the rule. */
-  requiredPolicyMissing: (problem: string): Condition =>
+  requiredPolicyMissing: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'RequiredPolicyMissing', problem),
   /** A rate limit counts by a header that only the ExternalAuth of a backendRef sets. */
-  identityNotAvailable: (problem: string): Condition =>
+  identityNotAvailable: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'IdentityNotAvailable', problem),
-  refNotPermitted: (problem: string): Condition =>
+  refNotPermitted: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
   /** The backend uses an unsupported protocol, or TLS to it cannot be set up. */
-  unsupportedProtocol: (problem: string): Condition =>
+  unsupportedProtocol: (problem: Message): Condition =>
     condition('ResolvedRefs', 'False', 'UnsupportedProtocol', problem),
 
   /** A warning: a step of a rule runs twice, because no policy has chosen its phase. */
-  implicitStepOrder: (problem: string): Condition =>
+  implicitStepOrder: (problem: Message): Condition =>
     condition('ImplicitStepOrder', 'True', 'PhaseNotSet', problem),
 
   /** The message must start with `Dropped Rule` (RouteConditionPartiallyInvalid). */
   partiallyInvalid: (
     reason: 'UnsupportedValue' | 'IncompatibleFilters' | 'PolicyNotApplied',
-    problem: string,
-  ): Condition => condition('PartiallyInvalid', 'True', reason, `Dropped ${problem}`),
+    problem: Message,
+  ): Condition => condition('PartiallyInvalid', 'True', reason, msg`Dropped ${problem}`),
 } as const;

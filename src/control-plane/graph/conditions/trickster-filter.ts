@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { FilterFailure } from '../../../shared/ir/filter-program.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
@@ -9,8 +10,8 @@ export const FILTERS_DISABLED =
 export const filterConditions = {
   accepted: (hooks: readonly string[]): Condition =>
     condition('Accepted', 'True', 'Accepted', `The filter exports ${hooks.join(', ')}`),
-  invalid: (problem: string): Condition => condition('Accepted', 'False', 'Invalid', problem),
-  refNotFound: (problem: string): Condition => condition('Accepted', 'False', 'RefNotFound', problem),
+  invalid: (problem: Message): Condition => condition('Accepted', 'False', 'Invalid', problem),
+  refNotFound: (problem: Message): Condition => condition('Accepted', 'False', 'RefNotFound', problem),
   disabled: (): Condition =>
     condition('Accepted', 'False', 'FiltersDisabled', 'No class has the parameter filters: true'),
   healthy: (): Condition => condition('Healthy', 'True', 'Healthy', 'No call has failed recently'),

@@ -1,20 +1,23 @@
+import { aboutField, type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition } from './condition.js';
+
+const RESOLVED = 'All references of the policy are resolved';
 
 /** One constructor per outcome of a TricksterTrafficPolicy at one of its targets. */
 export const tricksterTrafficConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The policy is accepted'),
-  targetNotFound: (problem: string): Condition => condition('Accepted', 'False', 'TargetNotFound', problem),
-  invalid: (problem: string): Condition => condition('Accepted', 'False', 'Invalid', problem),
+  targetNotFound: (problem: Message): Condition => condition('Accepted', 'False', 'TargetNotFound', problem),
+  invalid: (problem: Message): Condition => condition('Accepted', 'False', 'Invalid', problem),
 
-  resolvedRefs: (warning?: string): Condition =>
+  resolvedRefs: (warning?: Message): Condition =>
     condition(
       'ResolvedRefs',
       'True',
       'ResolvedRefs',
-      `All references of the policy are resolved${warning === undefined ? '' : `, but ${warning}`}`,
+      warning === undefined ? RESOLVED : msg`${RESOLVED}, but ${warning}`,
     ),
-  refNotFound: (problem: string): Condition => condition('ResolvedRefs', 'False', 'RefNotFound', problem),
+  refNotFound: (problem: Message): Condition => condition('ResolvedRefs', 'False', 'RefNotFound', problem),
 
   /** A warning: issuers sign the tokens of all their applications with the same keys. */
   unrestrictedAudience: (field: string): Condition =>
@@ -22,7 +25,10 @@ export const tricksterTrafficConditions = {
       'UnrestrictedAudience',
       'True',
       'NoAudienceOrClaim',
-      `${field} checks neither audiences nor requiredClaims, so it accepts tokens that were issued for other applications`,
+      aboutField(
+        field,
+        'checks neither audiences nor requiredClaims, so it accepts tokens that were issued for other applications',
+      ),
     ),
   /** A warning: the operator's limit is lower, and applies. */
   bodyLimitCapped: (setting: string, bytes: number): Condition =>
@@ -30,23 +36,31 @@ export const tricksterTrafficConditions = {
       'BodyLimitCapped',
       'True',
       'ListenerLimit',
-      `spec.requestBody.maxSize allows more than the operator's ${setting}, which limits requests to ${bytes} bytes`,
+      aboutField(
+        'spec.requestBody.maxSize',
+        `allows more than the operator's ${setting}, which limits requests to ${bytes} bytes`,
+      ),
     ),
   unrestrictedClaim: (claims: readonly { readonly field: string; readonly claim: string }[]): Condition =>
     condition(
       'UnrestrictedClaim',
       'True',
       'NoValues',
-      `${claims.map(({ field, claim }) => `${field} lists no values for ${claim}`).join(', and ')}; almost every account has such a claim`,
+      msg`${claims
+        .map(({ field, claim }) => aboutField(field, `lists no values for ${claim}`))
+        .reduce((all, one) => msg`${all}, and ${one}`)}; almost every account has such a claim`,
     ),
   unrestrictedTenant: (): Condition =>
     condition(
       'UnrestrictedTenant',
       'True',
       'NoIssuerOrTenant',
-      'spec.authentication.jwt checks neither the issuer nor the claim tid, so it accepts the tokens of every Entra ID tenant',
+      aboutField(
+        'spec.authentication.jwt',
+        'checks neither the issuer nor the claim tid, so it accepts the tokens of every Entra ID tenant',
+      ),
     ),
-  loginConflict: (problem: string): Condition =>
+  loginConflict: (problem: Message): Condition =>
     condition('LoginConflict', 'True', 'ConflictingPolicy', problem),
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   filtersDisabled: (): Condition =>
@@ -70,6 +84,6 @@ export const tricksterTrafficConditions = {
       'Effective',
       'False',
       'NotClaimed',
-      `No route served by this controller uses ${target}; check spec.targetRefs`,
+      msg`No route served by this controller uses ${target}; check ${namedField('spec.targetRefs')}`,
     ),
 } as const;

@@ -1,3 +1,4 @@
+import { prefixed } from '../../../shared/causes/problem-message.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
 import type { ParentRef } from '../../apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
@@ -97,7 +98,7 @@ function findParent(
 
 function asParent(gateway: GatewayNode | undefined): Parent | undefined {
   if (!gateway?.refused) return gateway;
-  const problem = `Gateway ${gateway.id} is not accepted: ${gateway.refused.message}`;
+  const problem = prefixed(`Gateway ${gateway.id} is not accepted`, gateway.refused);
   return { listeners: [], refused: routeConditions.noMatchingParent(problem) };
 }
 

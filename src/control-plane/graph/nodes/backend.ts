@@ -1,3 +1,5 @@
+import { renameFields } from '../../../shared/causes/message-facts.js';
+import { aboutField, atField, type Message } from '../../../shared/causes/problem-message.js';
 import { parseIp } from '../../../shared/formats/network/ip-range.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 import type { Backend } from '../../apis/gateway/backend.js';
@@ -69,23 +71,23 @@ function toTarget(
 }
 
 /** An external hostname must not lead back into the cluster, past ReferenceGrants. */
-function findHostFault(hostname: string | undefined, { settings, lookup }: Scope): string | undefined {
+function findHostFault(hostname: string | undefined, { settings, lookup }: Scope): Message | undefined {
   if (hostname === undefined) return undefined;
   const field = 'spec.externalHostname.hostname';
-  if (parseIp(hostname)) return `${field} must not be an IP address`;
+  if (parseIp(hostname)) return aboutField(field, 'must not be an IP address');
   const isBare =
     settings.allowedLocalNetworks !== undefined && !hostname.includes('.') && hostname !== 'localhost';
   if (isBare || hostname.endsWith('.cluster.local') || serviceNamedBy(hostname, lookup)) {
-    return `${field}: ${hostname} is a name within the cluster; use a Service as the backend`;
+    return atField(field, `${hostname} is a name within the cluster; use a Service as the backend`);
   }
   const fault = findDestinationFault(hostname, settings);
-  return fault === undefined ? undefined : `${field}: ${fault}`;
+  return fault === undefined ? undefined : atField(field, fault);
 }
 
 interface ResolvedTls {
   readonly tls?: BackendTlsSettings;
   readonly certificate?: CertificateNode;
-  readonly problem?: string;
+  readonly problem?: Message;
 }
 
 /** `validation` means what it means in a BackendTLSPolicy. */
@@ -99,7 +101,10 @@ function resolveTls({ metadata, spec }: Backend, scope: Scope): ResolvedTls {
     spec: { targetRefs: [], validation },
   } as const;
   const { tls, accepted } = resolveBackendTlsPolicy(policy, scope);
-  if (!tls) return { problem: accepted.message.replaceAll('spec.validation', 'spec.tls.validation') };
+  if (!tls)
+    return {
+      problem: renameFields(accepted, (field) => field.replace('spec.validation', 'spec.tls.validation')),
+    };
   if (!clientCertificateRef) return { tls };
   const from = {
     group: GATEWAY_EXPERIMENTAL_GROUP,
@@ -111,6 +116,6 @@ function resolveTls({ metadata, spec }: Backend, scope: Scope): ResolvedTls {
     certificates: [certificate],
     problem,
   } = resolveCertificates([clientCertificateRef], from, scope);
-  if (!certificate) return { problem: problem?.message ?? `${from.field} has no certificate` };
+  if (!certificate) return { problem: problem ?? aboutField(from.field, 'has no certificate') };
   return { tls: { ...tls, clientCertificate: certificate.key }, certificate };
 }

@@ -1,4 +1,11 @@
-import { describeAbsentGrant } from '../references/absence.js';
+import {
+  aboutField,
+  absentGrant,
+  type Message,
+  msg,
+  namedField,
+  prefixed,
+} from '../../../shared/causes/problem-message.js';
 import { readCaBundle, isTrustBundle } from '../references/ca-bundle.js';
 import type { Condition } from '../../apis/meta.js';
 import type { FrontendTlsConfig, Gateway } from '../../apis/gateway/gateway.js';
@@ -23,7 +30,7 @@ interface ResolvedClientValidation {
 
 /** The client certificate that a listener requires. */
 interface ClientCertificateRequirement extends NonNullable<FrontendTlsConfig['validation']> {
-  readonly field: string;
+  readonly field: Message;
 }
 
 /** The `tls.frontend` entry for a port: that of `perPort` replaces the default, they are not merged. */
@@ -32,12 +39,12 @@ function requirementOf(
   { port, protocol, tls }: Listener,
 ): ClientCertificateRequirement | undefined {
   const former = tls?.frontendValidation;
-  if (former) return { ...former, mode: 'AllowValidOnly', field: 'tls.frontendValidation' };
+  if (former) return { ...former, mode: 'AllowValidOnly', field: namedField('tls.frontendValidation') };
   const frontend = gateway.spec.tls?.frontend;
   // It is for listeners that carry HTTP.
   if (!frontend || protocol !== 'HTTPS') return undefined;
   const { validation } = frontend.perPort?.find((entry) => entry.port === port)?.tls ?? frontend.default;
-  return validation && { ...validation, field: 'spec.tls.frontend of the Gateway' };
+  return validation && { ...validation, field: aboutField('spec.tls.frontend', 'of the Gateway') };
 }
 
 /** Whether any port of the Gateway accepts clients with an invalid or missing certificate. */
@@ -54,7 +61,7 @@ export function resolveClientValidation(
 ): ResolvedClientValidation {
   const unsupported = narrowingFields(gateway, 'spec.tls');
   if (unsupported.length > 0) {
-    const message = `spec.tls of the Gateway: ${describeUnsupported(unsupported)}`;
+    const message = prefixed(aboutField('spec.tls', 'of the Gateway'), describeUnsupported(unsupported));
     return { accepted: listenerConditions.unsupportedValue(message) };
   }
   const validation = requirementOf(gateway, listener);
@@ -71,11 +78,11 @@ export function resolveClientValidation(
   const problem = isShared ? undefined : found.find((one) => typeof one !== 'string');
   const resolvedRefs = problem && { resolvedRefs: problem };
   if (bundles.length === 0) {
-    const message = `${validation.field} has no usable CA certificate for the port`;
+    const message = msg`${validation.field} has no usable CA certificate for the port`;
     return { ...resolvedRefs, accepted: listenerConditions.noValidCaCertificate(message) };
   }
   if (isUnsupported(validation.mode)) {
-    const message = `${validation.field}: mode "${writtenValue(validation.mode)}" is not supported`;
+    const message = prefixed(validation.field, `mode "${writtenValue(validation.mode)}" is not supported`);
     return { ...resolvedRefs, accepted: listenerConditions.unsupportedValue(message) };
   }
   const mode = validation.mode === 'AllowValidOnly' ? 'require' : 'insecure-fallback';
@@ -85,13 +92,13 @@ export function resolveClientValidation(
 /** The PEM text, or what is wrong with the reference. */
 function resolveCaBundle(
   ref: ObjectReference,
-  field: string,
+  field: Message,
   gateway: Gateway,
   scope: Scope,
 ): string | Condition {
   if (isTrustBundle(ref) && ref.namespace !== undefined) {
     return listenerConditions.invalidCaCertificateRef(
-      `${field}: a reference to a ClusterTrustBundle must not have a namespace`,
+      prefixed(field, 'a reference to a ClusterTrustBundle must not have a namespace'),
     );
   }
   const namespace = ref.namespace ?? gateway.metadata.namespace;
@@ -99,11 +106,11 @@ function resolveCaBundle(
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: gateway.metadata.namespace };
   const to = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
   if (!isPermitted(from, to, scope.lookup.find('grants', namespace) ?? [])) {
-    return listenerConditions.refNotPermitted(`${field}: ${describeAbsentGrant(namespace, ref.kind, key)}`);
+    return listenerConditions.refNotPermitted(prefixed(field, absentGrant(namespace, ref.kind, key)));
   }
   const bundle = readCaBundle({ group: ref.group, kind: ref.kind, key }, scope);
   if ('pem' in bundle) return bundle.pem;
-  const message = `${field}: ${bundle.message}`;
+  const message = prefixed(field, bundle);
   return bundle.fault === 'kind'
     ? listenerConditions.invalidCaCertificateKind(message)
     : listenerConditions.invalidCaCertificateRef(message);

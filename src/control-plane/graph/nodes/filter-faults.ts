@@ -1,3 +1,4 @@
+import { atField, marked, type Message } from '../../../shared/causes/problem-message.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HeaderModifier } from '../../apis/gateway/route-filter.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
@@ -90,7 +91,7 @@ function findUnsupported(
 ): RuleFault | undefined {
   for (const filter of filters) {
     const problem = newerValue(filter) ?? unsupportedPart(filter, prefixOnly);
-    if (problem !== undefined) return { reason: 'UnsupportedValue', cause: `${field}: ${problem}` };
+    if (problem !== undefined) return { reason: 'UnsupportedValue', cause: atField(field, problem) };
   }
   return undefined;
 }
@@ -110,7 +111,7 @@ function newerValue(filter: HttpRouteFilter): string | undefined {
   return newer === undefined ? undefined : `${type}: "${writtenValue(newer)}" is not supported`;
 }
 
-function unsupportedPart(filter: HttpRouteFilter, prefixOnly: boolean): string | undefined {
+function unsupportedPart(filter: HttpRouteFilter, prefixOnly: boolean): Message | undefined {
   switch (filter.type) {
     case 'RequestHeaderModifier':
       return modifierProblem(filter.type, filter.requestHeaderModifier, true);
@@ -129,12 +130,13 @@ function unsupportedPart(filter: HttpRouteFilter, prefixOnly: boolean): string |
   }
 }
 
-function extensionProblem(filter: HttpRouteFilter): string | undefined {
+function extensionProblem(filter: HttpRouteFilter): Message | undefined {
   if (extensionKindOf(filter) !== undefined) return undefined;
   const { kind = '' } = filter.extensionRef ?? {};
-  return EXTENSION_KINDS.includes(kind)
+  const problem = EXTENSION_KINDS.includes(kind)
     ? `ExtensionRef ${kind} needs the group trickstercache.org`
     : `ExtensionRef ${kind} is not supported`;
+  return marked(problem, { type: 'unsupported-extension' });
 }
 
 function withoutSettings({ type, cors, externalAuth }: HttpRouteFilter): string | undefined {

@@ -1,4 +1,4 @@
-import { describeAbsent } from '../references/absence.js';
+import { absentObject, atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { GatewayClass } from '../../apis/gateway/gateway-class.js';
 import { parseClassParameters, type ClassParameters } from './class-parameters.js';
 import { gatewayClassConditions } from '../conditions/gateway-class.js';
@@ -18,21 +18,24 @@ export function toClassNode(gatewayClass: Checked<GatewayClass, GatewayClassChec
     ...ignoredFieldsOf(gatewayClass),
   };
   const parameters = readParameters(gatewayClass.check ?? checkGatewayClass(gatewayClass), scope);
-  return typeof parameters === 'string'
-    ? { ...base, accepted: gatewayClassConditions.invalidParameters(parameters) }
+  return 'problem' in parameters
+    ? { ...base, accepted: gatewayClassConditions.invalidParameters(parameters.problem) }
     : { ...base, accepted: gatewayClassConditions.accepted(), parameters };
 }
 
 /** The parameters, or what is wrong with them. */
-function readParameters(check: GatewayClassCheck, scope: Scope): ClassParameters | string {
-  if ('problem' in check) return check.problem;
+function readParameters(
+  check: GatewayClassCheck,
+  scope: Scope,
+): ClassParameters | { readonly problem: Message } {
+  if ('problem' in check) return check;
   const key = check.configMap;
   const { defaults, names } = scope.settings;
   if (key === undefined) return defaults;
   const configMap = scope.lookup.find('configMaps', key);
-  if (!configMap) return `spec.parametersRef: ${describeAbsent('ConfigMap', key)}`;
+  if (!configMap) return { problem: atField('spec.parametersRef', absentObject('ConfigMap', key)) };
   const parsed = parseClassParameters(configMap.data ?? {}, defaults, names);
   if (parsed.ok) return parsed.parameters;
   const problems = parsed.problems.map((each) => `${each.key}: ${each.problem}`);
-  return `ConfigMap ${key}: ${problems.join('; ')}`;
+  return { problem: `ConfigMap ${key}: ${problems.join('; ')}` };
 }

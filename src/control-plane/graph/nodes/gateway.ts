@@ -1,3 +1,4 @@
+import { prefixed } from '../../../shared/causes/problem-message.js';
 import { isDefaultGateway } from '../../apis/gateway/default-gateways.js';
 import { backendCertificateRef, type Gateway } from '../../apis/gateway/gateway.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
@@ -76,7 +77,7 @@ function infrastructureOf({ spec }: Gateway): Infrastructure {
 function refuseClass({ name, parameters, accepted }: ClassNode): Condition | undefined {
   return parameters
     ? undefined
-    : gatewayConditions.invalidParameters(`GatewayClass ${name} has invalid parameters: ${accepted.message}`);
+    : gatewayConditions.invalidParameters(prefixed(`GatewayClass ${name} has invalid parameters`, accepted));
 }
 
 /** The client certificate that is presented to TLS backends (GEP-3155). */
@@ -99,7 +100,7 @@ function resolveClientCertificate(
   if (!problem) return { ...found };
   const unresolved =
     problem.reason === 'RefNotPermitted'
-      ? gatewayConditions.clientCertificateNotPermitted(problem.message)
-      : gatewayConditions.invalidClientCertificateRef(problem.message);
+      ? gatewayConditions.clientCertificateNotPermitted(problem)
+      : gatewayConditions.invalidClientCertificateRef(problem);
   return { ...found, unresolved };
 }

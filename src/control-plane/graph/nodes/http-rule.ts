@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
 import type { Condition } from '../../apis/meta.js';
@@ -38,7 +39,7 @@ export interface BackendNode {
 export interface RuleFault {
   readonly reason: 'UnsupportedValue' | 'IncompatibleFilters';
   /** Names the field. */
-  readonly cause: string;
+  readonly cause: Message;
   /** The patterns of the rule are valid, but must not be compiled. */
   readonly dropsPatterns?: boolean;
 }

@@ -1,3 +1,4 @@
+import { atField, joinMessages, marked, type Message } from '../../../shared/causes/problem-message.js';
 import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import { type Gateway, HTTP3_ANNOTATION } from '../../apis/gateway/gateway.js';
 import type { Listener, ListenerFilter } from '../../apis/gateway/listener.js';
@@ -175,8 +176,8 @@ function resolveListenerCertificates(
     certificates,
     problem:
       problem.reason === 'RefNotPermitted'
-        ? listenerConditions.refNotPermitted(problem.message)
-        : listenerConditions.invalidCertificateRef(problem.message),
+        ? listenerConditions.refNotPermitted(problem)
+        : listenerConditions.invalidCertificateRef(problem),
   };
 }
 
@@ -214,10 +215,10 @@ function resolveListenerFilters(
   const requests = filters?.requests ?? [];
   const faults = requests.flatMap((filter, index) => {
     const fault = findFault(filter, protocol);
-    return fault === undefined ? [] : [`filters.requests[${index}]: ${fault}`];
+    return fault === undefined ? [] : [atField(`filters.requests[${index}]`, fault)];
   });
   if (faults.length > 0)
-    return { filters: [], refused: listenerConditions.unsupportedValue(faults.join('; ')) };
+    return { filters: [], refused: listenerConditions.unsupportedValue(joinMessages(faults)) };
   const nodes = requests.flatMap(({ externalAuth }, index) => {
     if (!externalAuth) return [];
     const field = `filters.requests[${index}].externalAuth.backendRef`;
@@ -231,16 +232,19 @@ function resolveListenerFilters(
     problem.reason === 'RefNotPermitted'
       ? listenerConditions.refNotPermitted
       : listenerConditions.invalidFilterRef;
-  return { filters: nodes, unresolved: outcome(problem.message) };
+  return { filters: nodes, unresolved: outcome(problem) };
 }
 
 function findFault(
   { type, externalAuth, extensionRef }: ListenerFilter,
   protocol: string,
-): string | undefined {
+): Message | undefined {
   if (protocol !== 'HTTP' && protocol !== 'HTTPS') return `filters are not allowed with protocol ${protocol}`;
   if (isUnsupported(type)) return `type "${writtenValue(type)}" is not supported`;
-  if (type === 'ExtensionRef') return `ExtensionRef ${extensionRef?.kind ?? ''} is not supported`;
+  if (type === 'ExtensionRef')
+    return marked(`ExtensionRef ${extensionRef?.kind ?? ''} is not supported`, {
+      type: 'unsupported-extension',
+    });
   if (!externalAuth) return 'type ExternalAuth needs externalAuth';
   return isUnsupported(externalAuth.protocol)
     ? `protocol "${writtenValue(externalAuth.protocol)}" is not supported`

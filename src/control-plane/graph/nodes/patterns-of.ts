@@ -50,6 +50,6 @@ export function patternsOfPolicy({ spec }: TricksterTrafficPolicy, libraries: Li
   const own = patternsOfControls(spec).map(([, pattern]) => pattern);
   const regexProblem = (pattern: string): string | undefined => libraries.regexProblem(pattern);
   const nginx = spec.nginx && readNginxSettings(spec.nginx, { regexProblem, geoDatabases: GEO_DATABASES });
-  if (typeof nginx !== 'object') return { own };
+  if (!nginx || 'message' in nginx) return { own };
   return { own: [...own, ...nginx.patterns], shared: nginx.servers.map(({ patterns }) => patterns) };
 }

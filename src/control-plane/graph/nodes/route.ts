@@ -1,8 +1,8 @@
+import { joinMessages, marked, type Message, prefixed } from '../../../shared/causes/problem-message.js';
 import type { ProblemCase } from '../../../shared/causes/object-problems.js';
 import type { WildcardKind } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import type { AttachedListener, ParentNode } from './attachment.js';
-import { cutMessage } from '../conditions/condition.js';
 import { routeConditions } from '../conditions/route.js';
 import type { GrpcRulesNode } from './grpc-route.js';
 import { printHostname } from '../references/hostname.js';
@@ -106,7 +106,9 @@ function withoutRefused(
 /** The reason that all hosts have in common, else HostnameConflict. */
 function lostAll({ attached }: ParentNode, refusals: readonly HostRefusal[]): Condition {
   const relevant = refusals.filter((one) => attached.some(({ listener }) => listener.key === one.listener));
-  const message = cutMessage(describeRefusals(relevant));
+  const problem = relevant.find((one) => one.problem)?.problem;
+  const text = describeRefusals(relevant);
+  const message = problem ? marked(text, { type: 'case', problem }) : text;
   const [reason, ...others] = new Set(relevant.map((one) => one.reason));
   if (others.length > 0) return routeConditions.hostnameConflict(message);
   if (reason === 'RouteConflict') return routeConditions.routeConflict(message);
@@ -138,6 +140,6 @@ function partiallyInvalid(rules: RulesVerdict): Condition {
 }
 
 /** `Rule 0: matches[0].path: …; Rule 3: filters: …`. */
-export function describeFaults({ faults }: RulesVerdict): string {
-  return faults.map(({ index, cause }) => `Rule ${index}: ${cause}`).join('; ');
+export function describeFaults({ faults }: RulesVerdict): Message {
+  return joinMessages(faults.map(({ index, cause }) => prefixed(`Rule ${index}`, cause)));
 }

@@ -1,10 +1,16 @@
+import {
+  atField,
+  distinctMessages,
+  joinMessages,
+  type Message,
+} from '../../../shared/causes/problem-message.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { BackendRef } from '../../apis/gateway/references.js';
 import type { Condition, KubernetesObject } from '../../apis/meta.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { resolveBackend } from '../references/backend-ref.js';
 import type { ResolvedBackend } from '../references/resolved-backend.js';
-import { cutMessage } from '../conditions/condition.js';
+import { reworded } from '../conditions/condition.js';
 import type { Scope } from '../context.js';
 import { findFilterFault } from './filter-faults.js';
 import type { BackendNode, FilterNode, RuleFault, RulesVerdict } from './http-rule.js';
@@ -39,7 +45,7 @@ export function resolveFilters(
       const field = `${owner.field}.filters[${index}].extensionRef`;
       return {
         filter,
-        extension: typeof found === 'string' ? routeConditions.filterNotFound(`${field}: ${found}`) : found,
+        extension: 'message' in found ? routeConditions.filterNotFound(atField(field, found)) : found,
       };
     }
     const ref = filter.requestMirror?.backendRef ?? filter.externalAuth?.backendRef;
@@ -113,7 +119,7 @@ function toMs(duration: string | undefined): number {
   return duration === undefined ? 0 : (parseDuration(duration) ?? 0);
 }
 
-function unsupported(cause: string): RuleFault {
+function unsupported(cause: Message): RuleFault {
   return { reason: 'UnsupportedValue', cause };
 }
 
@@ -157,6 +163,5 @@ function referencesOf({ filters, backends }: EvaluatedRule): readonly Reference[
 function combineProblems(references: readonly Reference[]): Condition | undefined {
   const problems = references.flatMap(({ problem }) => problem ?? []);
   const [first] = problems;
-  if (!first) return undefined;
-  return { ...first, message: cutMessage([...new Set(problems.map(({ message }) => message))].join('; ')) };
+  return first && reworded(first, joinMessages(distinctMessages(problems)));
 }

@@ -1,3 +1,4 @@
+import { type Message, namedField, prefixed, withMessage } from '../../../shared/causes/problem-message.js';
 import { Unresolved } from '../../../controls/control-definition.js';
 import type { CompiledFilter, FilterProgram } from '../../../shared/ir/filter-program.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
@@ -41,7 +42,7 @@ export function resolveTricksterFilter(
 function readProgram(
   filter: TricksterFilter,
   scope: Scope,
-): { readonly program?: FilterProgram; readonly missing?: string } {
+): { readonly program?: FilterProgram; readonly missing?: Message } {
   const { source = '', sourceFrom, parameters = {}, secrets = {} } = filter.spec;
   const references = new PolicyReferences(filter.metadata.namespace, secretsOfFilter(filter), scope);
   let program: FilterProgram | undefined;
@@ -52,7 +53,7 @@ function readProgram(
     return { program: { ...program, secrets: values } };
   } catch (error) {
     if (!(error instanceof Unresolved)) throw error;
-    return { missing: error.message, ...(program && { program: { ...program, isIncomplete: true } }) };
+    return { missing: withMessage(error), ...(program && { program: { ...program, isIncomplete: true } }) };
   }
 }
 
@@ -79,8 +80,8 @@ function compile(
   if ('problem' in compiled) {
     const where = sourceFrom
       ? `${sourceFrom.key} in ConfigMap ${namespace}/${sourceFrom.name}`
-      : 'spec.source';
-    return { accepted: filterConditions.invalid(`${where}: ${compiled.problem}`) };
+      : namedField('spec.source');
+    return { accepted: filterConditions.invalid(prefixed(where, compiled.problem)) };
   }
   const { parameters } = program;
   return {

@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
@@ -13,7 +14,7 @@ interface TargetingNode extends Aged {
 }
 
 /** For each target, in their order: which part of it does not exist. */
-export type Missing = readonly (string | undefined)[];
+export type Missing = readonly (Message | undefined)[];
 
 /** A policy in effect at the key of a target. */
 export interface Placement<Node> {

@@ -1,3 +1,4 @@
+import { aboutField, atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { Secret } from '../../apis/core/index.js';
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
@@ -20,7 +21,7 @@ export const HTTPS_ONLY = 'trickstercache.org/only-for-https';
 interface BackendTlsOptions extends HandshakeSettings {
   readonly certificate?: CertificateNode;
   /** An unusable option may have required stricter security than the default, so no request is sent. */
-  readonly problem?: string;
+  readonly problem?: Message;
 }
 
 export function readTlsOptions(
@@ -34,9 +35,10 @@ export function readTlsOptions(
     ...others
   } = options;
   const { problem, ...parameters } = readTlsParameters(others, 'client');
-  if (problem !== undefined) return { problem: `spec.options: ${problem}` };
+  if (problem !== undefined) return { problem: atField('spec.options', problem) };
   const bad = [UNVERIFIED, HTTPS_ONLY].find((key) => ![undefined, 'true', 'false'].includes(options[key]));
-  if (bad !== undefined) return { problem: `spec.options["${bad}"] must be "true" or "false"` };
+  if (bad !== undefined)
+    return { problem: aboutField(`spec.options["${bad}"]`, 'must be "true" or "false"') };
   return {
     ...parameters,
     ...(unverified === 'true' && { isUnverified: true }),
@@ -55,7 +57,7 @@ function readCertificate(namespace: string, name: string, scope: Scope): Backend
   };
   const { certificates, problem } = resolveCertificates([{ group: '', kind: 'Secret', name }], from, scope);
   const [certificate] = certificates;
-  return certificate && !problem ? { certificate } : { problem: problem?.message ?? '' };
+  return certificate && !problem ? { certificate } : { problem: problem ?? '' };
 }
 
 /** One Secret may serve both purposes. If it has no certificate, no client certificate is presented. */

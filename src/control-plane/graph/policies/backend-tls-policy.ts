@@ -1,3 +1,4 @@
+import { atField, joinMessages } from '../../../shared/causes/problem-message.js';
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import type { LocalObjectReference } from '../../apis/gateway/references.js';
 import type { Condition } from '../../apis/meta.js';
@@ -5,7 +6,7 @@ import { objectRefOf } from '../../apis/object-ref.js';
 import { checkBackendTlsPolicy } from '../checks/backend-tls-policy.js';
 import type { Checked, PolicyCheck } from '../checks/checked.js';
 import { backendTlsConditions } from '../conditions/backend-tls-policy.js';
-import { cutMessage } from '../conditions/condition.js';
+import { reworded } from '../conditions/condition.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import type { Scope } from '../context.js';
 import { ignoredFieldsOf } from '../nodes/unsupported-fields.js';
@@ -68,11 +69,11 @@ function resolveTrust({ metadata, spec }: BackendTlsPolicy, scope: Scope): Trust
   );
   const bundles = results.flatMap((result) => (typeof result === 'string' ? [result] : []));
   const problems = results.flatMap((result) => (typeof result === 'string' ? [] : [result]));
-  const message = cutMessage(problems.map((problem) => problem.message).join('; '));
+  const message = joinMessages(problems);
   const [first] = problems;
   return {
     ...(bundles.length > 0 && { caBundle: bundles.join('\n') }),
-    ...(first && { unresolved: { ...first, message } }),
+    ...(first && { unresolved: reworded(first, message) }),
     ...(bundles.length === 0 && { refused: backendTlsConditions.noValidCaCertificate(message) }),
   };
 }
@@ -85,7 +86,7 @@ function resolveCaBundle(
 ): string | Condition {
   const bundle = readCaBundle({ group, kind, key: `${namespace}/${name}` }, scope);
   if ('pem' in bundle) return bundle.pem;
-  const message = `spec.validation.caCertificateRefs[${index}]: ${bundle.message}`;
+  const message = atField(`spec.validation.caCertificateRefs[${index}]`, bundle);
   return bundle.fault === 'kind'
     ? backendTlsConditions.invalidKind(message)
     : backendTlsConditions.invalidCaCertificateRef(message);

@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
 import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
@@ -40,7 +41,7 @@ export function winnerOf(policies: readonly BackendTrafficPolicy[]): BackendTraf
 }
 
 /** Why the policy applies to nothing. */
-export function faultOf(policy: Checked<BackendTrafficPolicy, PolicyCheck>): string | undefined {
+export function faultOf(policy: Checked<BackendTrafficPolicy, PolicyCheck>): Message | undefined {
   return (policy.check ?? checkBackendTrafficPolicy(policy)).fault;
 }
 

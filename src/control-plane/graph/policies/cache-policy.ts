@@ -1,3 +1,4 @@
+import { atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { Condition } from '../../apis/meta.js';
 import { type BackendSettings, settingsOfCachePolicy } from './backends/backend-settings.js';
@@ -25,7 +26,7 @@ export interface CachePolicyNode extends Aged, WithIgnoredFields, ReadSettings {
   readonly refused?: Condition;
   readonly resolvedRefs: Condition;
   /** Describes each part that is valid but has no effect, beginning with its field. */
-  readonly ineffective: readonly string[];
+  readonly ineffective: readonly Message[];
 }
 
 export function resolveCachePolicy(
@@ -62,7 +63,7 @@ export function winnerOf(nodes: readonly CachePolicyNode[] | undefined): CachePo
   return nodes?.at(-1);
 }
 
-function refuse(targets: readonly PolicyTarget[], problem: string | undefined): Condition | undefined {
+function refuse(targets: readonly PolicyTarget[], problem: Message | undefined): Condition | undefined {
   const fault = problem ?? targets.find((target) => target.fault !== undefined)?.fault;
   return fault === undefined ? undefined : cachePolicyConditions.invalid(fault);
 }
@@ -71,10 +72,13 @@ function refuse(targets: readonly PolicyTarget[], problem: string | undefined): 
 function findUnknownName(
   { cacheName, negativeCacheName }: CacheSettings,
   { caches, negativeCaches }: ConfiguredNames,
-): string | undefined {
+): Message | undefined {
   if (cacheName !== undefined && !caches.has(cacheName))
-    return `spec.cacheName: "${cacheName}" is not defined in caches of the configuration file`;
+    return atField('spec.cacheName', `"${cacheName}" is not defined in caches of the configuration file`);
   if (negativeCacheName !== undefined && !negativeCaches.has(negativeCacheName))
-    return `spec.negativeCacheName: "${negativeCacheName}" is not defined in negative_caches of the configuration file`;
+    return atField(
+      'spec.negativeCacheName',
+      `"${negativeCacheName}" is not defined in negative_caches of the configuration file`,
+    );
   return undefined;
 }

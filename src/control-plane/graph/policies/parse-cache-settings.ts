@@ -1,3 +1,4 @@
+import { atField, type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { CacheSettings } from './cache-settings.js';
 import { CACHING_FIELDS } from './caching-fields.js';
@@ -74,7 +75,7 @@ export interface ReadSettings {
 }
 
 /** One unusable value makes the whole policy unusable. */
-export type ParsedCacheSettings = ReadSettings | { readonly problem: string };
+export type ParsedCacheSettings = ReadSettings | { readonly problem: Message };
 
 /** Reads the settings of a policy; what the schema of its CRD should have refused is refused here. */
 export function parseCacheSettings(spec: Spec): ParsedCacheSettings {
@@ -108,13 +109,14 @@ class SettingsReader {
   }
 
   /** What is wrong, or undefined. */
-  read(fields: readonly SettingField[]): string | undefined {
+  read(fields: readonly SettingField[]): Message | undefined {
     for (const { path, read } of fields) {
       const made = read(this.#spec) ?? {};
-      if (typeof made === 'string') return `spec.${path}: ${made}`;
+      if (typeof made === 'string') return atField(`spec.${path}`, made);
       for (const name of Object.keys(made)) {
         const other = this.#pathOf.get(name);
-        if (other !== undefined) return `spec.${path} and spec.${other} are the same setting: set only one`;
+        if (other !== undefined)
+          return msg`${namedField(`spec.${path}`)} and ${namedField(`spec.${other}`)} are the same setting: set only one`;
         this.#pathOf.set(name, path);
       }
       this.settings = { ...this.settings, ...made };

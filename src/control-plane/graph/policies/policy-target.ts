@@ -1,9 +1,15 @@
+import {
+  aboutField,
+  absentObject,
+  type Message,
+  msg,
+  namedField,
+} from '../../../shared/causes/problem-message.js';
 import { ingressOfRoute, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ParentReference } from '../../apis/object-ref.js';
 import type { PolicyTargetGroups, PolicyTargetRef } from '../../apis/policy/policy-targets.js';
 import { targetFault } from '../../apis/rules/policy-targets.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
-import { describeAbsent } from '../references/absence.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
 import type { Lookup } from '../memory/lookup.js';
 
@@ -18,7 +24,7 @@ export interface PolicyTarget {
   readonly id: string;
   readonly sectionName?: string;
   /** Why it is not a valid target. */
-  readonly fault?: string;
+  readonly fault?: Message;
 }
 
 interface Targeting {
@@ -50,14 +56,14 @@ export function policyTargetsOf(
   });
 }
 
-function faultOf(ref: PolicyTargetRef, index: number, groups: PolicyTargetGroups): string | undefined {
+function faultOf(ref: PolicyTargetRef, index: number, groups: PolicyTargetGroups): Message | undefined {
   const field = `spec.targetRefs[${index}]`;
-  for (const { path, message } of targetFault(ref, field, groups)) return `${path} ${message}`;
+  for (const { path, message } of targetFault(ref, field, groups)) return aboutField(path, message);
   return undefined;
 }
 
-function repeated(index: number): string {
-  return `spec.targetRefs[${index}] repeats an earlier target`;
+function repeated(index: number): Message {
+  return aboutField(`spec.targetRefs[${index}]`, 'repeats an earlier target');
 }
 
 /** Objects that can be targets. */
@@ -66,12 +72,12 @@ export type TargetRows = Pick<ObjectsByKind, (typeof TARGET_KINDS)[number]>;
 const TARGET_KINDS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 
 /** Describes the part of the target that does not exist. */
-export function findMissing(target: PolicyTarget, targets: Lookup<TargetRows>): string | undefined {
+export function findMissing(target: PolicyTarget, targets: Lookup<TargetRows>): Message | undefined {
   const { kind, id, sectionName } = target;
   const table = TARGET_KINDS.find((one) => one === kind);
-  if (!table || !targets.find(table, id)) return describeAbsent(kind, id, ' in spec.targetRefs');
+  if (!table || !targets.find(table, id)) return absentObject(kind, id, 'spec.targetRefs');
   if (sectionName === undefined || sectionsOf(target, targets).includes(sectionName)) return undefined;
-  return `${kind} ${id} in spec.targetRefs has no ${sectionNoun(kind)} named "${sectionName}"`;
+  return msg`${kind} ${id} in ${namedField('spec.targetRefs')} has no ${sectionNoun(kind)} named "${sectionName}"`;
 }
 
 /** Names of the rules of a route or of the ports of a Service. */

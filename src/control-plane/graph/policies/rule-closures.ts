@@ -1,3 +1,9 @@
+import {
+  distinctMessages,
+  joinMessages,
+  type Message,
+  messageText,
+} from '../../../shared/causes/problem-message.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
@@ -8,14 +14,13 @@ import { updateRules } from './affected-routes.js';
 import type { Policies } from './policies.js';
 import { sectionOf } from './policy-target.js';
 import { hasOwnPolicies, type RuleTraffic } from './trickster-traffic/trickster-traffic-resolver.js';
-import { cutMessage } from '../conditions/condition.js';
 import type { Condition } from '../../apis/meta.js';
 
 /** A rule that fails closed on a listener. */
 export interface Closure {
   readonly listener: ListenerNode;
   readonly index: number;
-  readonly reason: string;
+  readonly reason: Message;
 }
 
 export interface ClosedRoute {
@@ -90,7 +95,7 @@ function closeRules(
     const section = sectionFor(listener, policies);
     const key = `${index} ${section ?? ''}`;
     const open = { index, ...(section !== undefined && { section }), policies: [], levels: [] };
-    rules.set(key, { ...(rules.get(key) ?? open), refusal: reason });
+    rules.set(key, { ...(rules.get(key) ?? open), refusal: messageText(reason) });
   }
   return [...rules.values()];
 }
@@ -99,16 +104,15 @@ function closeRules(
 export function withConditions(
   resolved: ResolvedRoute,
   closures: readonly Closure[],
-  toCondition: (message: string) => Condition,
+  toCondition: (message: Message) => Condition,
 ): ResolvedRoute {
   const parents = resolved.parents.map((parent) => {
     const own = closures.filter(({ listener }) => parent.attached.some((one) => one.listener === listener));
     if (own.length === 0) return parent;
     const conditions = parent.conditions.map((condition) => {
       if (condition.type !== 'ResolvedRefs') return condition;
-      const others = condition.status === 'False' ? [condition.message] : [];
-      const messages = new Set([...own.map(({ reason }) => reason), ...others]);
-      return toCondition(cutMessage([...messages].join('; ')));
+      const others = condition.status === 'False' ? [condition] : [];
+      return toCondition(joinMessages(distinctMessages([...own.map(({ reason }) => reason), ...others])));
     });
     return { ...parent, conditions };
   });

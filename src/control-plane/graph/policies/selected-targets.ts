@@ -1,5 +1,6 @@
 /** Resolves `targetSelectors` to `targetRefs`, so that everything else knows only one way to name a target. */
 
+import { aboutField, type Message, messageText } from '../../../shared/causes/problem-message.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
@@ -45,14 +46,14 @@ export function selectedTargets(
 
 export interface WithUnmatchedSelectors {
   /** A warning for each selector that matches nothing. */
-  readonly unmatchedSelectors?: readonly string[];
+  readonly unmatchedSelectors?: readonly Message[];
 }
 
 /** Selectors that differ only in their kind count as one, because a policy may provide for kinds that are not in use. */
 function unmatchedSelectorsOf(
   { metadata: { namespace }, spec }: Selecting,
   cluster: ClusterSnapshot,
-): readonly string[] {
+): readonly Message[] {
   const selectors = (spec.targetSelectors ?? []).map((selector) => ({
     kind: selector.kind,
     labels: JSON.stringify([selector.matchLabels, selector.matchExpressions]),
@@ -63,7 +64,12 @@ function unmatchedSelectorsOf(
   return selectors.flatMap(({ kind, labels }, index) =>
     selectors.some((other) => other.isMatched && other.labels === labels)
       ? []
-      : [`spec.targetSelectors[${index}] matches no ${kind} in namespace ${namespace}; check its labels`],
+      : [
+          aboutField(
+            `spec.targetSelectors[${index}]`,
+            `matches no ${kind} in namespace ${namespace}; check its labels`,
+          ),
+        ],
   );
 }
 
@@ -131,7 +137,11 @@ class KindSelection<P extends Policy> {
       (target) => !this.#isOfOthers(target, policy.metadata.namespace, cluster),
     );
     const unmatchedSelectors = unmatchedSelectorsOf(policy, cluster);
-    const inputs = [policy, ...unmatchedSelectors, ...selected.map(({ kind, name }) => `${kind}/${name}`)];
+    const inputs = [
+      policy,
+      ...unmatchedSelectors.map(messageText),
+      ...selected.map(({ kind, name }) => `${kind}/${name}`),
+    ];
     return this.#resolved.get(key, inputs, () => ({
       ...policy,
       unmatchedSelectors,

@@ -1,3 +1,12 @@
+import {
+  absentGrant,
+  absentObject,
+  atField,
+  type Message,
+  msg,
+  namedObject,
+  prefixed,
+} from '../../../shared/causes/problem-message.js';
 import type { Service, ServicePort } from '../../apis/core/service.js';
 import type { BackendObjectReference } from '../../apis/gateway/references.js';
 import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP, TRICKSTER_GROUP } from '../../apis/groups.js';
@@ -7,7 +16,6 @@ import type { Scope } from '../context.js';
 import type { RouteKind } from '../nodes/route-kind.js';
 import type { BackendTlsNode } from '../policies/backend-tls-node.js';
 import { backendTlsOf } from '../policies/resolve-backend-tls.js';
-import { describeAbsent, describeAbsentGrant } from './absence.js';
 import { watchExternalName } from './external-name.js';
 import { isPermitted } from './reference-grant.js';
 import type { BackendTarget, ResolvedBackend } from './resolved-backend.js';
@@ -35,10 +43,7 @@ export function resolveBackend(
   const referrer = { group: GATEWAY_GROUP, kind: from.kind, ...from.granted, namespace: from.namespace };
   const referent = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
   if (!isPermitted(referrer, referent, scope.lookup.find('grants', namespace) ?? [])) {
-    return refuse(routeConditions.refNotPermitted, [
-      from.field,
-      describeAbsentGrant(namespace, ref.kind, key),
-    ]);
+    return refuse(routeConditions.refNotPermitted, [from.field, absentGrant(namespace, ref.kind, key)]);
   }
   if (ref.group !== '' || ref.kind !== 'Service') {
     return refuse(routeConditions.invalidKind, [
@@ -47,7 +52,7 @@ export function resolveBackend(
     ]);
   }
   const service = scope.lookup.find('services', key);
-  if (!service) return refuse(routeConditions.backendNotFound, [from.field, describeAbsent('Service', key)]);
+  if (!service) return refuse(routeConditions.backendNotFound, [from.field, absentObject('Service', key)]);
   if (service.spec.type === 'ExternalName') return resolveExternalName(service, ref, from, scope);
   const port = findPort(service, ref.port, from.kind);
   if (!port) {
@@ -93,7 +98,7 @@ function checkPort(
   const policy = backendTlsOf(lookup.find('backendTls', `${namespace}/${name}`), port.name);
   const fault = findTransportFault(port, kind === 'TLSRoute' ? 'bytes' : 'http', policy);
   if (fault === undefined) return { target };
-  const problem = `${field}: Service ${namespace}/${name} port ${port.port}: ${fault}`;
+  const problem = atField(field, prefixed(`Service ${namespace}/${name} port ${port.port}`, fault));
   return { target: { ...target, fault }, problem: routeConditions.unsupportedProtocol(problem) };
 }
 
@@ -106,10 +111,10 @@ function resolveXBackend(
   if (!key.startsWith(`${namespace}/`))
     return refuse(routeConditions.refNotPermitted, [
       field,
-      `XBackend ${key} is not in namespace ${namespace}`,
+      msg`${namedObject('XBackend', key)} is not in namespace ${namespace}`,
     ]);
   const target = lookup.find('backends', key)?.target;
-  if (!target) return refuse(routeConditions.backendNotFound, [field, describeAbsent('XBackend', key)]);
+  if (!target) return refuse(routeConditions.backendNotFound, [field, absentObject('XBackend', key)]);
   if (granted?.group === TRICKSTER_GROUP && !target.backend?.endpoint) {
     return refuse(routeConditions.invalidKind, [
       field,
@@ -121,15 +126,15 @@ function resolveXBackend(
   if (target.fault === undefined) return { target };
   return {
     target,
-    ...refuse(routeConditions.unsupportedProtocol, [field, `XBackend ${key}: ${target.fault}`]),
+    ...refuse(routeConditions.unsupportedProtocol, [field, prefixed(`XBackend ${key}`, target.fault)]),
   };
 }
 
 function refuse(
-  outcome: (problem: string) => Condition,
-  [field, problem]: readonly [string, string],
+  outcome: (problem: Message) => Condition,
+  [field, problem]: readonly [string, Message],
 ): ResolvedBackend {
-  return { problem: outcome(`${field}: ${problem}`) };
+  return { problem: outcome(atField(field, problem)) };
 }
 
 /** One number may be a TCP and a UDP port: the kind of route says which is meant. */
@@ -179,10 +184,10 @@ function findTransportFault(
   port: ServicePort,
   carries: 'http' | 'bytes',
   policy: BackendTlsNode | undefined,
-): string | undefined {
+): Message | undefined {
   const known = protocolOf(port);
   if (!known && carries === 'http') return `appProtocol "${port.appProtocol ?? ''}" is not supported`;
-  if (policy) return policy.tls ? undefined : `BackendTLSPolicy ${policy.id}: ${policy.accepted.message}`;
+  if (policy) return policy.tls ? undefined : prefixed(`BackendTLSPolicy ${policy.id}`, policy.accepted);
   return known?.needsTls
     ? `appProtocol "${port.appProtocol ?? ''}" requires a BackendTLSPolicy for the Service`
     : undefined;

@@ -1,12 +1,17 @@
+import {
+  absentObject,
+  msg,
+  namedObject,
+  prefixed,
+  type WithMessage,
+} from '../../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { CERTIFICATES_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
-import { describeAbsent } from './absence.js';
 import { decodeBase64 } from './certificate-secret.js';
 
 /** CA certificates that a reference leads to, or why it leads to none. */
-export type CaBundle =
-  { readonly pem: string } | { readonly fault: 'kind' | 'reference'; readonly message: string };
+export type CaBundle = { readonly pem: string } | ({ readonly fault: 'kind' | 'reference' } & WithMessage);
 
 /** Reads `ca.crt` of a ConfigMap, or of a Secret: there cert-manager writes the CA beside each certificate. */
 export function readCaBundle(
@@ -20,12 +25,12 @@ export function readCaBundle(
     return { fault: 'kind', message };
   }
   const object = lookup.find(kind === 'Secret' ? 'secrets' : 'configMaps', key);
-  if (!object) return { fault: 'reference', message: describeAbsent(kind, key) };
+  if (!object) return { fault: 'reference', ...absentObject(kind, key) };
   const value = object.data?.['ca.crt'];
   const text = kind === 'Secret' ? decodeBase64(value) : value;
-  if (text === undefined) return { fault: 'reference', message: `${kind} ${key} has no ca.crt` };
+  if (text === undefined) return { fault: 'reference', ...msg`${namedObject(kind, key)} has no ca.crt` };
   const check = libraries.checkCaBundle(text);
-  return check.ok ? check : { fault: 'reference', message: `${kind} ${key}: ${check.problem}` };
+  return check.ok ? check : { fault: 'reference', ...prefixed(namedObject(kind, key), check.problem) };
 }
 
 export function isTrustBundle({ group, kind }: { readonly group: string; readonly kind: string }): boolean {
@@ -37,7 +42,7 @@ function readTrustBundle(name: string, { lookup, libraries }: Scope): CaBundle {
   if (lookup.find('missingKinds', 'ClusterTrustBundle'))
     return { fault: 'kind', message: 'this cluster does not serve ClusterTrustBundles' };
   const bundle = lookup.find('trustBundles', name);
-  if (!bundle) return { fault: 'reference', message: describeAbsent('ClusterTrustBundle', name) };
+  if (!bundle) return { fault: 'reference', ...absentObject('ClusterTrustBundle', name) };
   const check = libraries.checkCaBundle(bundle.spec.trustBundle);
   return check.ok ? check : { fault: 'reference', message: `ClusterTrustBundle ${name}: ${check.problem}` };
 }

@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { SecretBytes } from '../../../shared/util/secret-bytes.js';
 
 /** What a Secret gives as a certificate. A pair beside a problem is the last good one, which stays in service. */
@@ -9,9 +10,9 @@ export interface CertificateNode {
     readonly privateKey: SecretBytes;
     readonly names: readonly string[];
   };
-  readonly problem?: string;
+  readonly problem?: Message;
   /** Which certificate is served in place of what the Secret holds now, and since when. */
   readonly kept?: string;
   /** It is served, but someone should look at it. */
-  readonly warning?: string;
+  readonly warning?: Message;
 }

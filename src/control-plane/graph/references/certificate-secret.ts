@@ -1,4 +1,10 @@
-import { describeAbsent } from './absence.js';
+import {
+  absentObject,
+  type Message,
+  msg,
+  namedObject,
+  prefixed,
+} from '../../../shared/causes/problem-message.js';
 import type { Secret } from '../../apis/core/secret.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import type { Libraries } from '../libraries.js';
@@ -11,14 +17,15 @@ export function readCertificateSecret(
   libraries: Libraries,
 ): CertificateNode {
   const id = `Secret/${key}`;
+  const named = namedObject('Secret', key);
   const chain = decodeBase64(secret?.data?.['tls.crt']);
   const privateKey = decodeBase64(secret?.data?.['tls.key']);
-  if (secret === undefined) return broken(id, key, describeAbsent('Secret', key), libraries);
-  if (chain === undefined) return broken(id, key, `Secret ${key} has no tls.crt`, libraries);
-  if (privateKey === undefined) return broken(id, key, `Secret ${key} has no tls.key`, libraries);
+  if (secret === undefined) return broken(id, key, absentObject('Secret', key), libraries);
+  if (chain === undefined) return broken(id, key, msg`${named} has no tls.crt`, libraries);
+  if (privateKey === undefined) return broken(id, key, msg`${named} has no tls.key`, libraries);
 
   const check = libraries.checkCertificate(chain, privateKey);
-  if (!check.ok) return broken(id, key, `Secret ${key}: ${check.problem}`, libraries);
+  if (!check.ok) return broken(id, key, prefixed(named, check.problem), libraries);
   const pair = {
     chain: check.chain ?? chain,
     privateKey: new SecretBytes(privateKey),
@@ -26,7 +33,7 @@ export function readCertificateSecret(
   };
   return check.warning === undefined
     ? { key: id, pair }
-    : { key: id, pair, warning: `Secret ${key}: ${check.warning}` };
+    : { key: id, pair, warning: prefixed(named, check.warning) };
 }
 
 /** The DNS names in the certificate that a Secret puts into service. */
@@ -38,7 +45,7 @@ export function certificateNamesOf(
   return readCertificateSecret(key, secret, libraries).pair?.names ?? [];
 }
 
-function broken(id: string, key: string, problem: string, libraries: Libraries): CertificateNode {
+function broken(id: string, key: string, problem: Message, libraries: Libraries): CertificateNode {
   const last = libraries.lastGoodCertificate?.(key);
   const check = last && libraries.checkCertificate(last.chain, last.privateKey);
   if (!last || !check?.ok) return { key: id, problem };

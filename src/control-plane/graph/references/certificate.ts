@@ -1,12 +1,11 @@
-import { describeAbsentGrant } from './absence.js';
+import { absentGrant, atField, type WithMessage } from '../../../shared/causes/problem-message.js';
 import type { SecretObjectReference } from '../../apis/gateway/references.js';
 import type { Scope } from '../context.js';
 import { isPermitted, type Referrer } from './reference-grant.js';
 import type { CertificateNode } from './certificate-node.js';
 
-interface ReferenceProblem {
+interface ReferenceProblem extends WithMessage {
   readonly reason: 'RefNotPermitted' | 'Invalid';
-  readonly message: string;
 }
 
 interface ResolvedCertificates {
@@ -29,8 +28,7 @@ export function resolveCertificates(
       problem ??= found;
       continue;
     }
-    if (found.problem !== undefined)
-      problem ??= { reason: 'Invalid', message: `${from.field}: ${found.problem}` };
+    if (found.problem !== undefined) problem ??= { reason: 'Invalid', ...atField(from.field, found.problem) };
     if (found.pair) certificates.push(found);
   }
   return problem ? { certificates, problem } : { certificates };
@@ -47,13 +45,16 @@ function resolveCertificate(
   if (!isPermitted(from, { group: ref.group, kind: ref.kind, namespace, name: ref.name }, grants)) {
     return {
       reason: 'RefNotPermitted',
-      message: `${from.field}: ${describeAbsentGrant(namespace, ref.kind, key)}`,
+      ...atField(from.field, absentGrant(namespace, ref.kind, key)),
     };
   }
   if (ref.group !== '' || ref.kind !== 'Secret') {
     return {
       reason: 'Invalid',
-      message: `${from.field}: ${ref.kind} of group "${ref.group}" is not supported for certificates; use a core Secret`,
+      ...atField(
+        from.field,
+        `${ref.kind} of group "${ref.group}" is not supported for certificates; use a core Secret`,
+      ),
     };
   }
   return scope.certificateOf(key, scope.lookup.find('secrets', key));

@@ -1,8 +1,8 @@
+import { absentObject, prefixed, type WithMessage } from '../../../shared/causes/problem-message.js';
 import type { FilterControl } from '../../../controls/filter/config.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import { TRICKSTER_GROUP } from '../../apis/groups.js';
 import type { GraphLookup } from '../memory/rows.js';
-import { describeAbsent } from './absence.js';
 
 /** The kinds that an ExtensionRef in a rule can name. */
 export const EXTENSION_KINDS: readonly string[] = ['TricksterFilter', 'TricksterTrafficPolicy'];
@@ -22,8 +22,8 @@ export function isRequiredPolicyRef(filter: HttpRouteFilter): boolean {
 }
 
 /** Returns the filter with this `namespace/name`, or why it cannot be used. */
-export function findFilter(key: string, lookup: GraphLookup): FilterControl | string {
+export function findFilter(key: string, lookup: GraphLookup): FilterControl | WithMessage {
   const node = lookup.find('filters', key);
-  if (!node) return describeAbsent('TricksterFilter', key);
-  return node.control ?? `TricksterFilter ${key} is not accepted: ${node.accepted.message}`;
+  if (!node) return absentObject('TricksterFilter', key);
+  return node.control ?? prefixed(`TricksterFilter ${key} is not accepted`, node.accepted);
 }

@@ -1,3 +1,4 @@
+import { absentObject, atField, type Message, msg } from '../../../shared/causes/problem-message.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
@@ -10,7 +11,7 @@ import type { List } from '../../../shared/util/collections/list.js';
 /** A reference to something that does not exist, while one of our objects is called nearly so. */
 export interface NearMiss {
   readonly ref: ObjectRef;
-  readonly message: string;
+  readonly message: Message;
 }
 
 /**
@@ -35,7 +36,7 @@ function missedParent(
   { metadata, spec }: AnyRoute,
   { Gateway, Namespace }: ClusterSnapshot,
   ours: ReadonlyMap<string, unknown>,
-): string | undefined {
+): Message | undefined {
   for (const [index, ref] of (spec.parentRefs ?? []).entries()) {
     const { group, kind, name, namespace = metadata.namespace } = ref;
     if (group !== GATEWAY_GROUP || kind !== 'Gateway' || Gateway.has(`${namespace}/${name}`)) continue;
@@ -43,7 +44,10 @@ function missedParent(
     if (namespace !== metadata.namespace && !Namespace.has(namespace)) continue;
     const meant = nearestKey(`${namespace}/${name}`, ours.keys())?.key;
     if (meant !== undefined)
-      return `spec.parentRefs[${index}]: Gateway ${namespace}/${name} does not exist, did you mean ${meant}?`;
+      return atField(
+        `spec.parentRefs[${index}]`,
+        msg`${absentObject('Gateway', `${namespace}/${name}`)}, did you mean ${meant}?`,
+      );
   }
   return undefined;
 }
@@ -56,7 +60,10 @@ function missedClasses(
     const { gatewayClassName: name } = gateway.spec;
     const meant = GatewayClass.has(name) ? undefined : nearestKey(name, ours.keys())?.key;
     if (meant === undefined) return [];
-    const message = `spec.gatewayClassName: GatewayClass ${name} does not exist, did you mean ${meant}?`;
+    const message = atField(
+      'spec.gatewayClassName',
+      msg`${absentObject('GatewayClass', name)}, did you mean ${meant}?`,
+    );
     return [{ ref: objectRefOf('Gateway', gateway), message }];
   });
 }

@@ -1,3 +1,4 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
 import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
 import type { BackendTlsSettings } from '../policies/backend-tls-node.js';
 import type { Condition } from '../../apis/meta.js';
@@ -20,7 +21,7 @@ export interface BackendTarget {
   /** What HTTPRoutes are sent as: HTTP/1.1, or HTTP/2 by prior knowledge. */
   readonly protocol: 'http' | 'h2c';
   /** Why nothing may be sent to it, except bytes whose TLS does not end at the gateway. */
-  readonly fault?: string;
+  readonly fault?: Message;
   /** Present for an XBackend. `service` is then the generated Service that lists its pods. */
   readonly backend?: XBackendSettings;
 }

@@ -1,3 +1,5 @@
+import type { Message } from '../../../shared/causes/problem-message.js';
+
 /** Where a value was written. */
 export interface AnnotationOrigin {
   /** The full name of the annotation, or the key in `configMap`. */
@@ -10,11 +12,13 @@ export interface AnnotationOrigin {
 export interface AnnotationProblem extends AnnotationOrigin {
   /** `unsupported` is a valid value that the gateway cannot apply. */
   readonly type: 'invalid' | 'unsupported';
-  readonly message: string;
+  readonly message: Message;
   /** Whether the annotation restricts access. All paths of the Ingress then fail closed. */
   readonly isGuard: boolean;
   /** Set if some requests fail closed. The message says which. */
   readonly isPartlyClosed?: boolean;
+  /** The problem is that `configMap` does not exist. */
+  readonly isAbsent?: boolean;
 }
 
 /** Marks a problem of an annotation that restricts access. */
@@ -150,17 +154,17 @@ export class AnnotationReader {
     for (const name of names) this.text(name);
   }
 
-  refuse(name: string, why: string, severity: Severity = {}): void {
+  refuse(name: string, why: Message, severity: Severity = {}): void {
     this.#report(name, 'invalid', why, severity);
   }
 
-  unsupported(name: string, why: string, severity: Severity = {}): void {
+  unsupported(name: string, why: Message, severity: Severity = {}): void {
     this.#requested.add(name);
     if (this.#values.has(name) || this.setting(name) !== undefined)
       this.#report(name, 'unsupported', why, severity);
   }
 
-  refuseDefault(name: string, why: string, { isGuard = false }: Severity = {}): void {
+  refuseDefault(name: string, why: Message, { isGuard = false }: Severity = {}): void {
     const { from } = this.#defaults;
     this.#problems.push({ annotation: name, configMap: from, type: 'invalid', message: why, isGuard });
   }
@@ -199,7 +203,7 @@ export class AnnotationReader {
   #report(
     name: string,
     type: AnnotationProblem['type'],
-    message: string,
+    message: Message,
     { isGuard = false }: Severity,
   ): void {
     this.#requested.add(name);

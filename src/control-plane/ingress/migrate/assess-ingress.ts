@@ -1,3 +1,4 @@
+import { messageText } from '../../../shared/causes/problem-message.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Service } from '../../apis/core/service.js';
 import type { Ingress, IngressBackend } from '../../apis/ingress/index.js';
@@ -55,7 +56,7 @@ export function assessIngress(
   return [
     ...(features.problems ?? []).map(({ annotation, message, isGuard, isPartlyClosed = false }): Finding => ({
       what: annotation,
-      message: isGuard ? `${message}. Requests get 503 until this is fixed` : message,
+      message: `${messageText(message)}${isGuard ? '. Requests get 503 until this is fixed' : ''}`,
       effect: isGuard || isPartlyClosed ? 'closed' : 'different',
     })),
     ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),

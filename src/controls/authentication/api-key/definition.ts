@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { atField, type Message, withMessage } from '../../../shared/causes/problem-message.js';
 import { atomicList, type Described, objectName } from '../../../control-plane/apis/schema.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { type References, Unresolved } from '../../control-definition.js';
@@ -57,7 +58,7 @@ export const apiKeyMethod: MethodDefinition<Spec, ApiKeySettings, ApiKeyAuth> = 
 
 /** A missing Secret or an unusable entry denies only its own callers. The policy is invalid if no key is left. */
 function readKeys(secrets: Spec['keysFrom'], references: References): SecretBytes {
-  const problems: string[] = [];
+  const problems: Message[] = [];
   const entries = secrets.flatMap(({ name }) => entriesOf(name, references, problems));
   const keysByCaller = new Map<string, string>();
   for (const [key, owners] of Map.groupBy(entries, (entry) => entry.key)) {
@@ -65,12 +66,13 @@ function readKeys(secrets: Spec['keysFrom'], references: References): SecretByte
     const earlier = keysByCaller.get(caller);
     if (other !== undefined)
       problems.push(
-        `${FIELD}.keysFrom: ${caller} and ${other} have the same key, which is therefore refused`,
+        atField(`${FIELD}.keysFrom`, `${caller} and ${other} have the same key, which is therefore refused`),
       );
     else keysByCaller.set(caller, earlier === undefined ? key : `${earlier}\n${key}`);
   }
   const [problem] = problems;
-  if (keysByCaller.size === 0) throw new Unresolved(problem ?? `${FIELD}.keysFrom: the Secrets have no keys`);
+  if (keysByCaller.size === 0)
+    throw new Unresolved(problem ?? atField(`${FIELD}.keysFrom`, 'the Secrets have no keys'));
   if (problem !== undefined) references.reportUnresolved(problem);
   return new SecretBytes(JSON.stringify(Object.fromEntries(keysByCaller)));
 }
@@ -78,7 +80,7 @@ function readKeys(secrets: Spec['keysFrom'], references: References): SecretByte
 function entriesOf(
   secret: string,
   references: References,
-  problems: string[],
+  problems: Message[],
 ): readonly { readonly caller: string; readonly key: string }[] {
   try {
     return Object.entries(references.secret(secret, `${FIELD}.keysFrom`)).flatMap(([caller, value]) => {
@@ -86,13 +88,16 @@ function entriesOf(
       const key = value.trim();
       if (USABLE_KEY.test(key)) return [{ caller, key }];
       problems.push(
-        `${FIELD}.keysFrom: Secret ${references.namespace}/${secret}: the key of ${caller} must have 1 to 1024 ASCII characters without spaces`,
+        atField(
+          `${FIELD}.keysFrom`,
+          `Secret ${references.namespace}/${secret}: the key of ${caller} must have 1 to 1024 ASCII characters without spaces`,
+        ),
       );
       return [];
     });
   } catch (error) {
     if (!(error instanceof Unresolved)) throw error;
-    problems.push(error.message);
+    problems.push(withMessage(error));
     return [];
   }
 }

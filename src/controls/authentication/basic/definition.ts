@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { atField, namedObject, prefixed } from '../../../shared/causes/problem-message.js';
 import { type Described, objectName } from '../../../control-plane/apis/schema.js';
 import {
   parseHtpasswd,
@@ -83,7 +84,10 @@ function resolveBasic({ usersFrom, ...rest }: Spec, references: References): Bas
     (others.length === 0 && first?.includes(':') === true ? first : undefined);
   const { users, problems } = file === undefined ? passwordsOf(data, rules) : parseHtpasswd(file, rules);
   const [problem = 'contains no users'] = problems;
-  const warning = `${field}: Secret ${references.namespace}/${usersFrom.name}: ${problem}`;
+  const warning = atField(
+    field,
+    prefixed(namedObject('Secret', `${references.namespace}/${usersFrom.name}`), problem),
+  );
   // A malformed line denies only its own user. The file is invalid only if no user is left.
   if (users.size === 0) throw new Unresolved(warning);
   if (problems.length > 0) references.warn(warning);

@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { atField } from '../../../shared/causes/problem-message.js';
 import { type Described, objectName, oneOf } from '../../../control-plane/apis/schema.js';
 import { named, section, value } from '../../../shared/formats/options/fields.js';
 import { readName } from '../../../shared/formats/options/readers.js';
@@ -157,7 +158,7 @@ export const clientCertificateMethod: MethodDefinition<
 function resolveCertificate({ caFrom, ...rest }: Spec, references: References): ClientCertificateSettings {
   const field = 'spec.authentication.clientCertificate';
   const problem = rest.subject === undefined ? undefined : references.regexProblem(rest.subject);
-  if (problem !== undefined) throw new Unresolved(`${field}.subject: ${problem}`);
+  if (problem !== undefined) throw new Unresolved(atField(`${field}.subject`, problem));
   if (!caFrom) return rest;
   const source = `${field}.caFrom`;
   const caBundle = references.caBundle(caFrom.kind ?? 'ConfigMap', caFrom.name, source);
@@ -167,7 +168,7 @@ function resolveCertificate({ caFrom, ...rest }: Spec, references: References): 
       : references.configMap(caFrom.name, source);
   if (crl === undefined) return { ...rest, caBundle };
   if (!revocationListsOf(crl))
-    throw new Unresolved(`${source}: ca.crl of ${caFrom.name} is not a PEM-encoded CRL`);
+    throw new Unresolved(atField(source, `ca.crl of ${caFrom.name} is not a PEM-encoded CRL`));
   return { ...rest, caBundle, crl };
 }
 

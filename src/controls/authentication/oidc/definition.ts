@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import { atField } from '../../../shared/causes/problem-message.js';
 import { problemWhen } from '../../../control-plane/apis/rules/rule.js';
 import {
   atomicList,
@@ -253,11 +254,11 @@ function resolveOidc(spec: Spec, references: References): OidcSettings {
   const invalid = [spec.issuer, tokenOrigin, userInfoOrigin].find(
     (url) => url !== undefined && !URL.canParse(url),
   );
-  if (invalid !== undefined) throw new Unresolved(`${field}: "${invalid}" is not a valid URL`);
+  if (invalid !== undefined) throw new Unresolved(atField(field, `"${invalid}" is not a valid URL`));
   const clientId =
     (clientIDFrom ? references.value('Secret', clientIDFrom, `${field}.clientIDFrom`).trim() : clientID) ??
     '';
-  if (clientId === '') throw new Unresolved(`${field}: the client ID is empty`);
+  if (clientId === '') throw new Unresolved(atField(field, 'the client ID is empty'));
   const secret = clientSecret && references.value('Secret', clientSecret, `${field}.clientSecret`);
   const addressOf = (url: string, isIssuer: boolean): ServiceSettings =>
     references.service(backendRef && isIssuer ? { backendRef } : { url, ...(caFrom && { caFrom }) }, field);

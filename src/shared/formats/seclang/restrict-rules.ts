@@ -41,8 +41,8 @@ const ID_RANGE = /^\d{1,9}(?:-\d{1,9})?$/;
 const NAME = /^[\w./-]{1,128}$/;
 
 /** Returns a message that names the line if the rules are malformed or use something that is not allowed. */
-export function restrictRules(source: string): RestrictedRules | { readonly problem: string } {
-  if (source.length > MAX_RULES_LENGTH) return { problem: `is longer than ${MAX_RULES_LENGTH} characters` };
+export function restrictRules(source: string): RestrictedRules | RefusedRules {
+  if (source.length > MAX_RULES_LENGTH) return refuse(`is longer than ${MAX_RULES_LENGTH} characters`);
   const reader = new RuleReader();
   let current = 0;
   try {
@@ -52,9 +52,19 @@ export function restrictRules(source: string): RestrictedRules | { readonly prob
     }
     return reader.finish();
   } catch (error) {
-    if (error instanceof RuleError) return { problem: `line ${current}: ${error.message}` };
+    if (error instanceof RuleError) return refuse(error.message, current);
     throw error;
   }
+}
+
+interface RefusedRules {
+  readonly problem: string;
+  /** The problem without its line. */
+  readonly reason: string;
+}
+
+function refuse(reason: string, line?: number): RefusedRules {
+  return { problem: line === undefined ? reason : `line ${line}: ${reason}`, reason };
 }
 
 /** The first of these IDs that the Core Rule Set uses too. ModSecurity rejects a duplicate. */

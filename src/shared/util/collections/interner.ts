@@ -41,7 +41,9 @@ export class Interner {
 
   #withSharedParts(value: object): object {
     // Mapping also trims arrays to their exact length, whereas an array that was pushed to has spare capacity.
-    return Array.isArray(value) ? value.map((item: unknown) => this.of(item)) : this.parts(value);
+    if (Array.isArray(value)) return value.map((item: unknown) => this.of(item));
+    // A copy would lose the properties that are keyed by symbols.
+    return Object.getOwnPropertySymbols(value).length > 0 ? value : this.parts(value);
   }
 
   #remember(text: string, value: object): void {

@@ -1,3 +1,4 @@
+import { atField, type Message } from '../../../../shared/causes/problem-message.js';
 import type { BalancingMethod } from '../../../apis/policy/balancing.js';
 import type { BackendsSpec } from '../../../apis/policy/traffic/backends.js';
 import type { TricksterCachePolicy } from '../../../apis/policy/trickster-cache-policy.js';
@@ -52,15 +53,15 @@ export function settingsOfCachePolicy(spec: TricksterCachePolicy['spec']): Backe
 }
 
 /** What is wrong with these fields beyond what their schema refuses. */
-export function backendFieldProblem(spec: TricksterCachePolicy['spec']): string | undefined {
+export function backendFieldProblem(spec: TricksterCachePolicy['spec']): Message | undefined {
   for (const field of ['stickyTTL', 'stickyIdle'] as const) {
     const text = spec[field];
     const ms = text === undefined ? LEAST_SESSION_MS : parseDuration(text);
-    if (ms === undefined) return `spec.${field}: "${text ?? ''}" is not a duration with a unit`;
-    if (ms < LEAST_SESSION_MS) return `spec.${field}: ${text ?? ''} is below the minimum of 1s`;
+    if (ms === undefined) return atField(`spec.${field}`, `"${text ?? ''}" is not a duration with a unit`);
+    if (ms < LEAST_SESSION_MS) return atField(`spec.${field}`, `${text ?? ''} is below the minimum of 1s`);
   }
   const problem = stickyKeyProblem(spec.sticky, spec.stickyKey);
-  return problem === undefined ? undefined : `spec.stickyKey: ${problem}`;
+  return problem === undefined ? undefined : atField('spec.stickyKey', problem);
 }
 
 /** A table is keyed like balancing, a cookie or header has a name. */

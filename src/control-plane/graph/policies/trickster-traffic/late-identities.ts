@@ -1,3 +1,4 @@
+import { atField } from '../../../../shared/causes/problem-message.js';
 import { listDifference } from '../../../../shared/util/collections/differences.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import { routeConditions } from '../../conditions/route.js';
@@ -88,7 +89,10 @@ function faultsOf(
         own.some(({ settings }) => settings.authentication ?? settings.nginx?.hasAuthRequest);
       const limiting = own.find(({ settings }) => settings.rateLimits?.some(({ keys }) => keys?.some(isKey)));
       if (isAuthenticated || !limiting) return [];
-      const reason = `spec.rules[${index}].backendRefs: TricksterTrafficPolicy ${limiting.id} counts requests by ${name} before the ExternalAuth of a backendRef sets it, so they get 500; move ExternalAuth to the filters of the rule`;
+      const reason = atField(
+        `spec.rules[${index}].backendRefs`,
+        `TricksterTrafficPolicy ${limiting.id} counts requests by ${name} before the ExternalAuth of a backendRef sets it, so they get 500; move ExternalAuth to the filters of the rule`,
+      );
       return [{ listener, index, reason }];
     });
 }

@@ -1,4 +1,12 @@
 import {
+  absentGrant,
+  absentObject,
+  atField,
+  type Message,
+  msg,
+  namedObject,
+} from '../../../../shared/causes/problem-message.js';
+import {
   type References,
   type ServiceSettings,
   type ServiceSpec,
@@ -8,7 +16,6 @@ import type { FilterControl } from '../../../../controls/filter/config.js';
 import type { BackendObjectReference } from '../../../apis/gateway/references.js';
 import { TRICKSTER_GROUP } from '../../../apis/groups.js';
 import type { Scope } from '../../context.js';
-import { describeAbsent, describeAbsentGrant } from '../../references/absence.js';
 import { resolveBackend } from '../../references/backend-ref.js';
 import { readCaBundle } from '../../references/ca-bundle.js';
 import { decodeBase64 } from '../../references/certificate-secret.js';
@@ -28,9 +35,9 @@ import type { BackendTarget } from '../../references/resolved-backend.js';
 export class PolicyReferences implements References {
   readonly namespace: string;
   /** The last problem that does not stop the policy. */
-  warning: string | undefined = undefined;
+  warning: Message | undefined = undefined;
   /** The first reference that cannot be resolved and does not stop the policy. */
-  missing: string | undefined = undefined;
+  missing: Message | undefined = undefined;
   readonly #scope: Scope;
   readonly #watchedSecrets: readonly string[];
 
@@ -47,9 +54,10 @@ export class PolicyReferences implements References {
   secret(name: string, field: string): Readonly<Record<string, string>> {
     const key = `${this.namespace}/${name}`;
     // Files provide every Secret, so a definition that omits `secrets` would fail only in a cluster.
-    if (!this.#watchedSecrets.includes(name)) throw new Unresolved(`${field}: Secret ${key} is not watched`);
+    if (!this.#watchedSecrets.includes(name))
+      throw new Unresolved(atField(field, msg`${namedObject('Secret', key)} is not watched`));
     const secret = this.#scope.lookup.find('secrets', key);
-    if (!secret) throw new Unresolved(describeAbsent('Secret', key, ` in ${field}`));
+    if (!secret) throw new Unresolved(absentObject('Secret', key, field));
     return Object.fromEntries(
       Object.entries(secret.data ?? {}).map(([entry, value]) => [
         entry,
@@ -61,7 +69,7 @@ export class PolicyReferences implements References {
   configMap(name: string, field: string): Readonly<Record<string, string>> {
     const key = `${this.namespace}/${name}`;
     const configMap = this.#scope.lookup.find('configMaps', key);
-    if (!configMap) throw new Unresolved(describeAbsent('ConfigMap', key, ` in ${field}`));
+    if (!configMap) throw new Unresolved(absentObject('ConfigMap', key, field));
     return configMap.data ?? {};
   }
 
@@ -73,13 +81,15 @@ export class PolicyReferences implements References {
     const data = kind === 'Secret' ? this.secret(name, field) : this.configMap(name, field);
     const value = Object.hasOwn(data, key) ? data[key] : undefined;
     if (value === undefined)
-      throw new Unresolved(`${field}: ${kind} ${this.namespace}/${name} has no key ${key}`);
+      throw new Unresolved(
+        atField(field, msg`${namedObject(kind, `${this.namespace}/${name}`)} has no key ${key}`),
+      );
     return value;
   }
 
   caBundle(kind: 'Secret' | 'ConfigMap', name: string, field: string): string {
     const bundle = readCaBundle({ group: '', kind, key: `${this.namespace}/${name}` }, this.#scope);
-    if ('fault' in bundle) throw new Unresolved(`${field}: ${bundle.message}`);
+    if ('fault' in bundle) throw new Unresolved(atField(field, bundle));
     return bundle.pem;
   }
 
@@ -97,7 +107,7 @@ export class PolicyReferences implements References {
     } as const;
     const resolved = resolveBackend(ref, from, this.#scope);
     if ('target' in resolved && !resolved.problem) return resolved.target;
-    throw new Unresolved(resolved.problem?.message ?? '');
+    throw new Unresolved(resolved.problem ?? '');
   }
 
   service(
@@ -105,12 +115,12 @@ export class PolicyReferences implements References {
     field: string,
   ): ServiceSettings {
     if (url === undefined) {
-      if (!backendRef) throw new Unresolved(`${field}: backendRef or url is required`);
+      if (!backendRef) throw new Unresolved(atField(field, 'backendRef or url is required'));
       return { target: this.backend(backendRef, field), ...(path !== undefined && { path }) };
     }
-    if (!URL.canParse(url)) throw new Unresolved(`${field}.url: "${url}" is not a valid URL`);
+    if (!URL.canParse(url)) throw new Unresolved(atField(`${field}.url`, `"${url}" is not a valid URL`));
     const destination = resolveUrl(new URL(url), this.namespace, this.#scope);
-    if ('problem' in destination) throw new Unresolved(`${field}.url: ${destination.problem}`);
+    if ('problem' in destination) throw new Unresolved(atField(`${field}.url`, destination.problem));
     return caFrom
       ? { url, ...destination, caBundle: this.caBundle('ConfigMap', caFrom.name, `${field}.caFrom`) }
       : { url, ...destination, isUnverified: insecureSkipVerify };
@@ -135,13 +145,13 @@ export class PolicyReferences implements References {
     return { target: this.#backend(ref, 'its backend', isShared ? service.namespace : this.namespace) };
   }
 
-  reportUnresolved(message: string): void {
+  reportUnresolved(message: Message): void {
     this.missing ??= message;
   }
 
   filter(name: string, field: string): FilterControl {
     const found = findFilter(`${this.namespace}/${name}`, this.#scope.lookup);
-    if (typeof found === 'string') throw new Unresolved(`${field}: ${found}`);
+    if ('message' in found) throw new Unresolved(atField(field, found));
     return found;
   }
 
@@ -149,12 +159,12 @@ export class PolicyReferences implements References {
     return this.#scope.libraries.regexProblem(pattern);
   }
 
-  warn(message: string): void {
+  warn(message: Message): void {
     this.warning = message;
   }
 }
 
-type UrlDestination = { readonly endpoint: NamedEndpoint } | { readonly problem: string };
+type UrlDestination = { readonly endpoint: NamedEndpoint } | { readonly problem: Message };
 
 /** Where a `url` leads, if a policy of the namespace may point there: the rules are those of a `backendRef`. */
 function resolveUrl(url: URL, namespace: string, scope: Scope): UrlDestination {
@@ -190,14 +200,14 @@ function findServiceFault(
   service: ServiceName | undefined,
   namespace: string,
   scope: Scope,
-): string | undefined {
+): Message | undefined {
   if (!service) return undefined;
   const key = `${service.namespace}/${service.name}`;
   if (scope.settings.sharedServices?.includes(key)) return undefined;
   const grants = scope.lookup.find('grants', service.namespace) ?? [];
   const from = { group: TRICKSTER_GROUP, kind: 'TricksterTrafficPolicy', namespace };
   if (!isPermitted(from, { group: '', kind: 'Service', ...service }, grants)) {
-    return describeAbsentGrant(service.namespace, 'Service', key);
+    return absentGrant(service.namespace, 'Service', key);
   }
   // Its name may lead to a Service of any namespace.
   return scope.lookup.find('services', key)?.spec.type === 'ExternalName'

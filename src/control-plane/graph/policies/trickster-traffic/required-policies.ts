@@ -2,6 +2,7 @@
  * Fails closed where a rule names a TricksterTrafficPolicy in an ExtensionRef and that policy does not apply to it
  * (invariant 6). The reference only checks: the policy's own targets decide where it applies.
  */
+import { absentObject, atField, marked, type Message } from '../../../../shared/causes/problem-message.js';
 import { listDifference } from '../../../../shared/util/collections/differences.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import { ingressOfRoute } from '../../../apis/ingress/implied-names.js';
@@ -9,7 +10,6 @@ import { DELETED_ROUTE } from '../../../apis/source-gaps.js';
 import { routeConditions } from '../../conditions/route.js';
 import type { FilterNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
-import { describeAbsent } from '../../references/absence.js';
 import { isRequiredPolicyRef } from '../../references/filter-ref.js';
 import type { Policies } from '../policies.js';
 import {
@@ -94,7 +94,13 @@ function closuresOf({ resolved, requirements }: RequiringRoute, policies: Polici
     requirements.flatMap(({ index, id, field }) => {
       if (id.endsWith(`/${DELETED_ROUTE}`))
         return [
-          { listener, index, reason: `${DELETED_ROUTE} its removal waits until all sources are current` },
+          {
+            listener,
+            index,
+            reason: marked(`${DELETED_ROUTE} its removal waits until all sources are current`, {
+              type: 'deleted-route',
+            }),
+          },
         ];
       const policy = policiesAt(resolved.route.key, { listener, index }, policies).find(
         (one) => one.id === id,
@@ -104,13 +110,13 @@ function closuresOf({ resolved, requirements }: RequiringRoute, policies: Polici
       const problem = refused
         ? `TricksterTrafficPolicy ${id} is not accepted; see its status`
         : describeUnattached(id, policies);
-      return [{ listener, index, reason: `${field}: ${problem}` }];
+      return [{ listener, index, reason: atField(field, problem) }];
     }),
   );
 }
 
-function describeUnattached(id: string, { tricksterTraffic }: Policies): string {
+function describeUnattached(id: string, { tricksterTraffic }: Policies): Message {
   return tricksterTraffic.policies.has(id)
     ? `TricksterTrafficPolicy ${id} does not apply here; correct its targetRefs or targetSelectors`
-    : describeAbsent('TricksterTrafficPolicy', id);
+    : absentObject('TricksterTrafficPolicy', id);
 }

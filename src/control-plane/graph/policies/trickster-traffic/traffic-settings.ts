@@ -1,3 +1,4 @@
+import { type Message, withMessage } from '../../../../shared/causes/problem-message.js';
 import { type PolicyOf, type SettingsByField, Unresolved } from '../../../../controls/control-definition.js';
 import { controlFieldsOf, type KnownControl, secretsOfPolicy } from '../../../../controls/definitions.js';
 import {
@@ -24,10 +25,10 @@ export interface TrafficSettings
 interface TrafficReading {
   readonly settings: TrafficSettings;
   /** Why a reference cannot be resolved. The settings are then empty. */
-  readonly unresolved?: string;
+  readonly unresolved?: Message;
   /** A reference that cannot be resolved, although the settings apply. */
-  readonly missing?: string | undefined;
-  readonly warning?: string | undefined;
+  readonly missing?: Message | undefined;
+  readonly warning?: Message | undefined;
 }
 
 export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope): TrafficReading {
@@ -44,7 +45,7 @@ export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope
     };
     return { settings, warning: references.warning, missing: references.missing };
   } catch (error) {
-    if (error instanceof Unresolved) return { settings: {}, unresolved: error.message };
+    if (error instanceof Unresolved) return { settings: {}, unresolved: withMessage(error) };
     throw error;
   }
 }

@@ -1,3 +1,4 @@
+import { aboutField, type Message } from '../../../../shared/causes/problem-message.js';
 import { controlFieldsOf } from '../../../../controls/definitions.js';
 import {
   acceptsAllTenants,
@@ -35,7 +36,7 @@ export interface TricksterTrafficNode extends Aged {
   /** The policy is valid, but probably allows more than its author intends. */
   readonly warnings: readonly Condition[];
   /** Describes each part that is valid but has no effect, beginning with its field. */
-  readonly ineffective: readonly string[];
+  readonly ineffective: readonly Message[];
   readonly bodyCaps: readonly BodyCap[];
   /**
    * The policy restricts access and cannot be supported, so it fails closed: its targets respond with 500
@@ -82,8 +83,8 @@ type Spec = TricksterTrafficPolicy['spec'];
 
 function ineffectiveParts(
   { metadata, spec, unmatchedSelectors = [] }: TricksterTrafficPolicy & WithUnmatchedSelectors,
-  fault: string | undefined,
-): readonly string[] {
+  fault: Message | undefined,
+): readonly Message[] {
   if (fault !== undefined || isImplied(metadata)) return unmatchedSelectors;
   const isEmpty = Object.entries(spec).every(
     ([field, value]) =>
@@ -91,7 +92,7 @@ function ineffectiveParts(
   );
   return [
     ...unmatchedSelectors,
-    ...(isEmpty ? ['spec has targets but no settings, so the policy restricts nothing'] : []),
+    ...(isEmpty ? [aboutField('spec', 'has targets but no settings, so the policy restricts nothing')] : []),
     ...controlFieldsOf(spec).flatMap(([field, value]) => field.warning?.(value, spec) ?? []),
   ];
 }

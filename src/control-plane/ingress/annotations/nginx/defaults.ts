@@ -66,10 +66,15 @@ export function readDefaults(
   { nginx, settings }: ReadingContext,
 ): IngressFeatures {
   if (nginx && !nginx.values)
-    annotations.refuseDefault(
-      '',
-      'does not exist, so its settings are not applied: create it, or correct kubernetes.ingress.nginx_configmap',
-    );
+    annotations.report({
+      annotation: '',
+      configMap: nginx.from,
+      type: 'invalid',
+      message:
+        'does not exist, so its settings are not applied: create it, or correct kubernetes.ingress.nginx_configmap',
+      isGuard: false,
+      isAbsent: true,
+    });
   const part = (name: string, directives: readonly Directive[]): readonly SnippetPart[] =>
     directives.length > 0 ? [{ context: 'location', origin: annotations.originOf(name), directives }] : [];
   const added = Object.entries(nginx?.addHeaders ?? {});

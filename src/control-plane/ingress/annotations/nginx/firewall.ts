@@ -106,7 +106,7 @@ function readSnippets(
 
 function conflictIn(rules: string, { hasCoreRuleSet }: Settings): string | undefined {
   const read = restrictRules(rules);
-  if ('problem' in read) return read.problem.replace(/^line \d+: /, '');
+  if ('problem' in read) return read.reason;
   return hasCoreRuleSet ? clashWithCoreRuleSet(read.ids) : undefined;
 }
 

@@ -1,3 +1,4 @@
+import { absentObjectName, msg } from '../../../../shared/causes/problem-message.js';
 import { copiedSecretName } from '../../copied-secrets.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
@@ -26,7 +27,12 @@ export function readConfigMapData(
   if (!reference) return undefined;
   const key = `${reference.namespace}/${reference.name}`;
   const configMap = context.configMaps.get(key);
-  if (!configMap) annotations.refuse(annotation, `refers to ConfigMap ${key}, which does not exist`, GUARD);
+  if (!configMap)
+    annotations.refuse(
+      annotation,
+      msg`refers to ${absentObjectName('ConfigMap', key)}, which does not exist`,
+      GUARD,
+    );
   return configMap && (configMap.data ?? {});
 }
 

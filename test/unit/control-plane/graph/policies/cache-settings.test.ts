@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
+import { messageText } from '../../../../../src/shared/causes/problem-message.js';
 import {
   mergeCacheSettings,
   type CacheSettings,
@@ -16,7 +17,7 @@ const parse = (yaml: string): CacheSettings => {
     `spec: {targetRefs: [{kind: Service, name: a}], ${yaml}}`,
   );
   const parsed = parseCacheSettings(spec);
-  if ('problem' in parsed) throw new Error(parsed.problem);
+  if ('problem' in parsed) throw new Error(messageText(parsed.problem));
   return parsed.settings;
 };
 
