@@ -47,6 +47,7 @@ interface BlockScope {
   readonly match?: LocationMatch | undefined;
   /** Set inside the route's own location, for which ingress-nginx writes directives too. */
   readonly isInRoute?: boolean;
+  readonly isInIf?: boolean;
 }
 
 /** What a compiler knows about all snippets of a request. */
@@ -168,14 +169,14 @@ export class BlockCompiler {
   }
 
   #setting(directive: Directive, scope: BlockScope): BlockSettings {
-    const { kind, label } = scope;
+    const { kind, isInIf } = scope;
     const { name, words, block } = directive;
     if (passesToOwnBackend(directive)) return {};
     const special = kind === 'auth' ? this.#authSetting(directive) : this.#backendSetting(directive, scope);
     if (special) return special;
     if (name === 'limit_except' && kind !== 'auth') return compileMethodLimit(directive);
     if (isCacheDirective(directive)) {
-      if (label.startsWith('if ')) throw new Unsupported('nginx does not allow it inside "if"');
+      if (isInIf) throw new Unsupported('nginx does not allow it inside "if"');
       return compileCacheSetting(directive, this.#vocabulary);
     }
     const compile = block ? undefined : SETTINGS.get(name);
@@ -189,7 +190,7 @@ export class BlockCompiler {
     if (name === 'error_page') return { denialPages: [compileDenialPage(words, targets, vocabulary)] };
     if (name === 'auth_request_set' && vocabulary.authenticates) return this.#authSetting(directive);
     if (name === 'auth_request') {
-      if (scope.label.startsWith('if ')) throw new Unsupported('nginx does not allow it inside "if"');
+      if (scope.isInIf) throw new Unsupported('nginx does not allow it inside "if"');
       return compileAuthRequest(words, targets);
     }
     const { kind, label, directives = [], match, isInRoute } = scope;
@@ -244,7 +245,7 @@ export class BlockCompiler {
       throw new Unsupported('nginx allows no "if" or "location" inside "if"');
     // The `if` itself is left out, so that its own `set` counts as unconditional.
     const directives = [...(around.directives ?? []).filter((one) => one !== directive), ...block];
-    const scope = { ...around, label: headOf(directive), directives, match: undefined };
+    const scope = { ...around, label: headOf(directive), directives, match: undefined, isInIf: true };
     const { isClosed, ...own } = this.#settings(block, scope);
     if (outer.proxyPass && block.some(passesToOwnBackend))
       throw new Unsupported('upstream_balancer cannot replace the proxy_pass of the location');

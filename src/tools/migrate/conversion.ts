@@ -29,6 +29,7 @@ export type GeneratedObject = NamespacedObject & Fields;
 export interface ConversionFinding {
   /** `Kind namespace/name`. */
   readonly object: string;
+  readonly isOfGateway?: boolean;
   readonly message: string;
   /** Whether requests fail until the user acts. Otherwise they are served with a difference. */
   readonly isClosed: boolean;
@@ -75,7 +76,12 @@ export class Workspace {
   }
 
   report(object: KubernetesObject, message: string, isClosed = false): void {
-    this.findings.set(`${describe(object)} ${message}`, { object: describe(object), message, isClosed });
+    this.findings.set(`${describe(object)} ${message}`, {
+      object: describe(object),
+      message,
+      isClosed,
+      ...(object.kind === 'Gateway' && { isOfGateway: true }),
+    });
   }
 
   add(object: GeneratedObject): void {

@@ -192,11 +192,11 @@ function draftOf(served: MigratedIngress, source: IngressSource, environment: En
     );
     return { printed, route, rules };
   });
-  for (const { object, message, isClosed: isBlocker } of workspace.findings.values())
+  for (const { object, message, isClosed: isBlocker, isOfGateway } of workspace.findings.values())
     findings.push({
       what: `${object}:`,
       message,
-      effect: isBlocker ? 'closed' : object.startsWith('Gateway ') ? 'none' : 'different',
+      effect: isBlocker ? 'closed' : isOfGateway ? 'none' : 'different',
       isOfMigration: true,
     });
   return { served, source, router, findings, routes };

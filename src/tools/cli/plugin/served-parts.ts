@@ -41,9 +41,9 @@ export function servedParts(configuration: ProxyConfiguration): readonly ServedP
   };
   const ofRoute = (key: string, place: string): readonly ServedPart[] =>
     (routes.get(key)?.rules ?? []).flatMap((rule) => {
-      const subject = subjectOf(key);
-      const name = subject.startsWith('Ingress ') ? `path ${pathOf(rule)}` : `rule ${rule.index}`;
-      return withRefusals(subject, `${name} for ${place}`, refusalsOf(rule));
+      const isIngress = parseObjectKey(routeId(key)).kind === 'Ingress';
+      const name = isIngress ? `path ${pathOf(rule)}` : `rule ${rule.index}`;
+      return withRefusals(subjectOf(key), `${name} for ${place}`, refusalsOf(rule));
     });
   const ofApplication = ({ application, hostname }: Server, socket: string): readonly ServedPart[] => {
     if (application.type === 'http')
