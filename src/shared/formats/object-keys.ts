@@ -40,3 +40,8 @@ export function splitRouteKey(key: string): { readonly route: string; readonly g
 export function withoutSection(key: string): string {
   return key.split('/', 3).join('/');
 }
+
+/** `HTTPRoute/shop/cart` → `HTTPRoute shop/cart` */
+export function describeObjectKey(key: string): string {
+  return key.replace('/', ' ');
+}

@@ -1,3 +1,4 @@
+import { parseObjectKey, withoutSection } from '../formats/object-keys.js';
 import type { Concurrency } from './backend-queue.js';
 import type { UpstreamTls } from './tls.js';
 
@@ -192,8 +193,9 @@ export function backendNameOf(upstream: string): string {
 
 /** `Service/shop/cart/80`, without the suffixes for protocol and settings. */
 export function backendPortOf(upstream: string): string {
-  const name = backendNameOf(upstream);
-  return name.split('/', name.startsWith('XBackend/') ? 3 : 4).join('/');
+  const { kind, section: port } = parseObjectKey(upstream);
+  const object = withoutSection(backendNameOf(upstream));
+  return kind === 'XBackend' || port === undefined ? object : `${object}/${port}`;
 }
 
 /** Whether the upstream needs per-endpoint state in addition to the addresses. */

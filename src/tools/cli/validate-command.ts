@@ -1,3 +1,4 @@
+import { describeObjectKey } from '../../shared/formats/object-keys.js';
 import { leadingFieldOf } from '../../shared/causes/message-facts.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { ingressSettings } from '../../app/translation/translation-settings.js';
@@ -138,7 +139,7 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
     foreign.flatMap(({ line, policy, ...object }) => {
       const keys = (policy && targets.get(describeForeignPolicy(policy))) ?? [];
       return [...keys].toSorted().map((target) => {
-        const message = `is not supported by trickster-gateway: ${target.replace('/', ' ')} is served without it`;
+        const message = `is not supported by trickster-gateway: ${describeObjectKey(target)} is served without it`;
         return { severity: 'warning' as const, file, line, object, path: '', message };
       });
     }),

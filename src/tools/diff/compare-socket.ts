@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 
+import { describeObjectKey } from '../../shared/formats/object-keys.js';
 import { ACME_KEY_PREFIX } from '../../shared/ir/tls.js';
 import type { ListenerTable } from '../../engine/pipeline/routing/routing-tables.js';
 import type { HttpRule } from '../../shared/ir/http.js';
@@ -97,7 +98,7 @@ function streamOf({
   };
   const behavior = side.behaviors.ofStream(application.backends, others);
   return {
-    route: application.route.replace('/', ' '),
+    route: describeObjectKey(application.route),
     behavior: { ...behavior, guards: certificateGuards(server) },
   };
 }

@@ -1,3 +1,4 @@
+import { type ObjectKey, parseObjectKey } from '../../../shared/formats/object-keys.js';
 import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
 import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { X509Certificate } from 'node:crypto';
@@ -95,8 +96,8 @@ const VARIABLES: Readonly<Record<VariableName, Read>> = {
   server_name: host,
   server_port: clientPort,
   server_protocol: ({ exchange }) => `HTTP/${exchange.request.protocol}`,
-  service_name: ({ exchange }) => serviceOf(exchange)[2],
-  service_port: ({ exchange }) => /^\d+/.exec(serviceOf(exchange)[3] ?? '')?.[0],
+  service_name: ({ exchange }) => serviceOf(exchange)?.name,
+  service_port: ({ exchange }) => /^\d+/.exec(serviceOf(exchange)?.section ?? '')?.[0],
   ssl_client_escaped_cert: ({ exchange }) => encodeURIComponent(certificateOf(exchange)?.toString() ?? ''),
   ssl_client_fingerprint: ({ exchange }) =>
     certificateOf(exchange)?.fingerprint.replaceAll(':', '').toLowerCase(),
@@ -196,7 +197,8 @@ function claimedUser({ requestFields }: VariableSources): string | undefined {
   return Buffer.from(credentials, 'base64').toString('latin1').split(':', 1)[0];
 }
 
-/** The parts of an upstream key: `Service`, namespace, name, port. */
-function serviceOf({ backend, rule }: SnippetExchange): readonly string[] {
-  return (backend ?? rule?.backends.entries[0])?.upstream?.key.split('/') ?? [];
+/** The section of an upstream key is the port. */
+function serviceOf({ backend, rule }: SnippetExchange): ObjectKey | undefined {
+  const upstream = (backend ?? rule?.backends.entries[0])?.upstream;
+  return upstream && parseObjectKey(upstream.key);
 }

@@ -2,7 +2,7 @@
  * Lists what a configuration serves, by the objects that users wrote. `validate --cluster` also passes it the
  * `/trickster/config` of an earlier release, so it may read only fields that every release prints.
  */
-import { parseObjectKey } from '../../../shared/formats/object-keys.js';
+import { describeObjectKey, parseObjectKey } from '../../../shared/formats/object-keys.js';
 import { isImplied } from '../../../control-plane/apis/ingress/implied-names.js';
 import type { HttpRule, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Server } from '../../../shared/ir/listener.js';
@@ -90,7 +90,7 @@ function pathOf({ matches: [match] }: HttpRule): string {
 }
 
 function subjectOf(route: string): string {
-  return routeId(route).replace('/', ' ');
+  return describeObjectKey(routeId(route));
 }
 
 function byKey<T extends { readonly key: string }>(all: Iterable<T>): ReadonlyMap<string, T> {

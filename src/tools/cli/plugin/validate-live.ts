@@ -2,6 +2,7 @@
  * `trickster-gateway validate --cluster`: translates the live objects with this version, and compares the result with the
  * configuration of a running pod and with the statuses that the installed version wrote. It changes nothing.
  */
+import { describeObjectKey } from '../../../shared/formats/object-keys.js';
 import { firewallProblems } from '../../../app/translation/firewall-rules.js';
 import { createLibraries } from '../../../app/translation/libraries.js';
 import { publishedService } from '../../../app/translation/published-service.js';
@@ -95,7 +96,7 @@ export async function compareWithLive(
   // Whether an order of steps denies or admits a request depends on services and filters, so it is no certain loss.
   const notes: string[] = [];
   for (const { id, field, message, severity } of orderWarningsOf(next.configuration))
-    (severity === 'note' ? notes : warnings).push(`${id.replace('/', ' ')}: ${field} ${message}`);
+    (severity === 'note' ? notes : warnings).push(`${describeObjectKey(id)}: ${field} ${message}`);
   warnings.push(...implicitOrders(next));
   const isFine = losses.length === 0 && (flags.strict !== true || warnings.length === 0);
   return {

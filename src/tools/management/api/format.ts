@@ -1,4 +1,5 @@
 /** Text for people, the same in the commands and in the dashboard. */
+import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 
 /** `HTTPRoute/shop/cart` → `HTTPRoute shop/cart`; `Service/shop/cart/80` → `Service shop/cart:80`. Other text is unchanged. */
 export function labelOf(id: string): string {
@@ -7,12 +8,12 @@ export function labelOf(id: string): string {
 }
 
 export function partsOf(id: string): { readonly kind: string; readonly name: string } {
-  const [kind = '', ...rest] = id.split('/');
-  if (rest.length === 0 || kind.includes(' ')) return { kind: '', name: id };
-  const [namespace = '', name = '', port] = rest;
+  const { kind, namespace, name, section: port } = parseObjectKey(id);
+  if (!id.startsWith(`${kind}/`) || kind.includes(' ')) return { kind: '', name: id };
   return {
     kind,
-    name: kind === 'Service' && port !== undefined ? `${namespace}/${name}:${port}` : rest.join('/'),
+    name:
+      kind === 'Service' && port !== undefined ? `${namespace}/${name}:${port}` : id.slice(kind.length + 1),
   };
 }
 

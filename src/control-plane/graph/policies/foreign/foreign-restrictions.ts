@@ -3,6 +3,7 @@
  * policy, so its targets stay closed until an access control of ours replaces it, or their owner ignores it by name.
  */
 
+import { describeObjectKey } from '../../../../shared/formats/object-keys.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import { parentRefsOf } from '../../../apis/gateway/default-gateways.js';
@@ -211,7 +212,7 @@ function replaces(
 }
 
 function describe({ policy, parent }: Restriction, route: RouteNode): string {
-  const target = parent === undefined ? 'this route' : `its parent ${parent.replace('/', ' ')}`;
+  const target = parent === undefined ? 'this route' : `its parent ${describeObjectKey(parent)}`;
   const isHttp = route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute';
   const effect = isHttp
     ? 'requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or'
