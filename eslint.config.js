@@ -11,6 +11,31 @@ const filesWithStreams = globSync('{src,controllers,test,hack}/**/*.ts', {
   exclude: ['hack/mutation/node_modules'],
 }).filter((file) => /from 'rxjs|\w\$[.,:;) ]/.test(readFileSync(new URL(file, import.meta.url), 'utf8')));
 
+const UNSAFE_IN_WORKERS = [
+  {
+    selector: ':function :matches(NewExpression, CallExpression)[callee.name="RegExp"]',
+    message:
+      'A pattern that is built at run time cannot be checked. Use a constant, or compilePattern (RE2).',
+  },
+  {
+    selector:
+      'CallExpression:matches([callee.property.name="copy"][arguments.length>1], [callee.property.name="copyWithin"])',
+    message: 'This copy drops what does not fit. Use copyBytes or copyFitting.',
+  },
+];
+
+const MESSAGE = '/^(message|problem|cause)$/';
+const isMessage = (path) => `:matches([${path}.name=${MESSAGE}], [${path}.property.name=${MESSAGE}])`;
+
+/** A message may be compared with another one, but not with a fixed text or pattern. */
+const MATCHES_ON_MESSAGES = [
+  `CallExpression${isMessage('callee.object')}[callee.property.name=/^(includes|startsWith|endsWith|indexOf|lastIndexOf|search|match|matchAll|replace|replaceAll|split)$/]:matches([arguments.0.type=/Literal$/], [arguments.0.name=/^[A-Z_]+$/]):not([arguments.0.value='\\n'])`,
+  `CallExpression${isMessage('arguments.0')}[callee.property.name=/^(test|exec)$/]`,
+].map((selector) => ({
+  selector,
+  message: 'Decide by a cause, a reason or the parts of the message (message-facts.ts), not by its text.',
+}));
+
 export default defineConfig(
   globalIgnores(['dist', 'coverage', 'build', 'node_modules']),
   // Most directives are meant for oxlint.
@@ -21,29 +46,20 @@ export default defineConfig(
     extends: [tseslint.configs.base],
     plugins: { regexp },
     rules: {
+      'no-restricted-syntax': ['error', ...MATCHES_ON_MESSAGES],
       'regexp/no-super-linear-backtracking': ['error', { report: 'potential' }],
       'regexp/no-super-linear-move': ['error', { report: 'potential', ignorePartial: false }],
     },
   },
   {
-    files: ['src/{engine,controls}/**/*.ts'],
+    files: ['src/controls/**/*.ts'],
     ignores: ['src/controls/**/{definition,options}.ts'],
     rules: {
-      'no-restricted-syntax': [
-        'error',
-        {
-          selector: ':function :matches(NewExpression, CallExpression)[callee.name="RegExp"]',
-          message:
-            'A pattern that is built at run time cannot be checked. Use a constant, or compilePattern (RE2).',
-        },
-        {
-          selector:
-            'CallExpression:matches([callee.property.name="copy"][arguments.length>1], [callee.property.name="copyWithin"])',
-          message: 'This copy drops what does not fit. Use copyBytes or copyFitting.',
-        },
-      ],
+      'no-restricted-syntax': ['error', ...UNSAFE_IN_WORKERS, ...MATCHES_ON_MESSAGES],
     },
   },
+  // The engine reads the messages of Redis, OpenSSL and QuickJS.
+  { files: ['src/engine/**/*.ts'], rules: { 'no-restricted-syntax': ['error', ...UNSAFE_IN_WORKERS] } },
   {
     files: filesWithStreams,
     extends: [tseslint.configs.base, rxjs.configs.strict],

@@ -101,6 +101,7 @@ function contentOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDo
 
 /** The library quotes the unexpected text, which may belong to a Secret. */
 function withoutSource(message: string): string {
+  // eslint-disable-next-line no-restricted-syntax -- The message is the YAML parser's.
   return message.replace(/(: | ")[^]*$/, '');
 }
 

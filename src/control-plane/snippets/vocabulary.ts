@@ -118,6 +118,7 @@ export class Vocabulary implements Definitions {
 
 /** RE2 quotes the pattern, which may hold a key that requests are compared with. */
 function withoutQuotation(problem: string): string {
+  // eslint-disable-next-line no-restricted-syntax -- The message is RE2's.
   return problem.split(': `', 1)[0] ?? '';
 }
 

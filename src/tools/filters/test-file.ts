@@ -75,6 +75,7 @@ export function readTestFile(file: string): TestFile {
       .replaceAll(/\/(\d+)/g, '[$1]')
       .replaceAll('/', '.')
       .slice(1);
+    // eslint-disable-next-line no-restricted-syntax -- The message is TypeBox's.
     const problem = message.replace('Expected union value', 'Expected a string or null; quote numbers');
     throw new Error(`${field === '' ? 'the file' : field}: ${problem}`);
   }

@@ -48,6 +48,7 @@ function escapeHtml(text: string): string {
 
 /** The detail may become a `grpc-message` header. */
 function encodeDetail(message: string): string {
+  // eslint-disable-next-line no-restricted-syntax -- This only escapes the text.
   return message.replace(/[^ -~]+/g, ' ');
 }
 

@@ -248,6 +248,7 @@ function versionOf(files: readonly string[]): string {
 
 /** After the position, a syntax error quotes the rest of the line, which may hold a secret. */
 function withoutRuleText(message: string, text?: string): RuleError {
+  // eslint-disable-next-line no-restricted-syntax -- The message is ModSecurity's.
   const [position = '', reason = ''] = message.split(/(?<=Column: \d{1,9}\. )/);
   const where = position.replace(`File: ${NO_FILE}. `, '');
   const line = where.includes('File: ') ? undefined : /Line: (\d+)/.exec(where)?.[1];
