@@ -3,6 +3,7 @@
  * policy, so its targets stay closed until an access control of ours replaces it, or their owner ignores it by name.
  */
 
+import { messageText } from '../../../../shared/causes/problem-message.js';
 import { describeObjectKey } from '../../../../shared/formats/object-keys.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
@@ -237,7 +238,10 @@ function closeRoute(resolved: ResolvedRoute, closures: readonly Closure[]): Reso
     const isWhole = indexes.length >= (ruleCount ?? 1);
     const condition = isWhole
       ? routeConditions.policyNotApplied(first.reason)
-      : routeConditions.partiallyInvalid('PolicyNotApplied', `Rule ${indexes.join(', ')}: ${first.reason}`);
+      : routeConditions.partiallyInvalid(
+          'PolicyNotApplied',
+          `Rule ${indexes.join(', ')}: ${messageText(first.reason)}`,
+        );
     const others = parent.conditions.filter(({ type }) => type !== condition.type);
     return {
       ...parent,
