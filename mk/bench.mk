@@ -61,8 +61,8 @@ stress-control-plane: install ## two replicas under random edits and faults, sim
 	    $(NODE) --import ./hack/register-typescript.mjs hack/stress/control-plane.ts $$state/kubeconfig"
 
 .PHONY: soak
-soak: build ## churn, aborts, certificate rotation; MINUTES=30 SEED=n
-	@npx --no-install tsx hack/stress/soak.ts
+soak: build ## hostile peers, churn, route edits; PARTS="peers churn edits" MINUTES=30 SEED=n
+	@npx --no-install tsx hack/stress/soak.ts $(PARTS)
 
 ##@ Measurements
 

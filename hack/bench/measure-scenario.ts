@@ -99,7 +99,7 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
     mkdirSync(own);
     // The hit ratio is counted at the origin, so each cache needs its own.
     const origin =
-      (usesSite(scenario.traffic) ? undefined : origins[0]) ?? (await startOrigin(scenario, own));
+      (usesSite(scenario.traffic) ? undefined : origins[0]) ?? (await startOrigin(scenario.traffic, own));
     if (!origins.includes(origin)) origins.push(origin);
     const setup = { ...setupOf(scenario), directory: own, origin: origin.port, certificate };
     const contender = await CONTENDERS[name](setup);
@@ -123,7 +123,7 @@ function effortFor({ leastWarmSeconds = 0, leastRounds = 0 }: Scenario, effort: 
   return { ...effort, warmSeconds, ...(effort.rounds < leastRounds && { rounds: leastRounds, seconds: 1 }) };
 }
 
-async function startOrigin({ traffic }: Scenario, directory: string): Promise<Origin> {
+export async function startOrigin(traffic: Traffic, directory: string): Promise<Origin> {
   if (traffic === 'series') return startSeries('series-origin', LOAD_CORE);
   const [port = 0] = await freePorts(1);
   const name = traffic === 'grpc' ? 'grpc-origin' : 'origin';

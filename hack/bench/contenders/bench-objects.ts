@@ -188,25 +188,28 @@ export function hostRoutes(count: number): object[] {
   }));
 }
 
-/** A route whose rule is another one each time, and says so in its responses. */
-export function changingRoute(revision: number): object {
+export const CHANGING_HOST = 'changing.bench.test';
+
+/** A cached route whose rule is another one each time, and says so in its responses. */
+export function changingRoute(revision: number): object[] {
+  const metadata = { name: 'changing', namespace: NAMESPACE };
+  const targetRefs = [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: metadata.name }];
   const responseHeaderModifier = { set: [{ name: 'X-Revision', value: String(revision) }] };
-  return {
-    apiVersion: GATEWAY_API,
-    kind: 'HTTPRoute',
-    metadata: { name: 'changing', namespace: NAMESPACE },
-    spec: {
-      parentRefs: PARENT,
-      hostnames: ['changing.bench.test'],
-      rules: [
-        {
-          matches: [{ path: { type: 'PathPrefix', value: `/revision-${revision}` } }],
-          filters: [{ type: 'ResponseHeaderModifier', responseHeaderModifier }],
-          backendRefs: BACKEND,
-        },
-      ],
-    },
+  const rule = {
+    matches: [`/revision-${revision}`, '/'].map((value) => ({ path: { type: 'PathPrefix', value } })),
+    filters: [{ type: 'ResponseHeaderModifier', responseHeaderModifier }],
+    backendRefs: BACKEND,
   };
+  const spec = { parentRefs: PARENT, hostnames: [CHANGING_HOST], rules: [rule] };
+  return [
+    { apiVersion: GATEWAY_API, kind: 'HTTPRoute', metadata, spec },
+    {
+      apiVersion: OWN_API,
+      kind: 'TricksterCachePolicy',
+      metadata,
+      spec: { targetRefs, handler: 'proxycache' },
+    },
+  ];
 }
 
 /** The usual routes, and the same for a host with a firewall. */

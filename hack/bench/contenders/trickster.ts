@@ -97,7 +97,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     process: child,
     redis,
     change: (revision) => {
-      write(source, 'changing.yaml', [changingRoute(revision)]);
+      write(source, 'changing.yaml', changingRoute(revision));
     },
     rotate: (certificate) => {
       write(source, 'gateway.yaml', gatewayObjects({ http, https, ...setup, certificate }));
