@@ -24,6 +24,11 @@ const UNSAFE_IN_WORKERS = [
   },
 ];
 
+const TUPLE_OF_VARIABLES = {
+  selector: 'VariableDeclarator[id.type="ArrayPattern"] > ArrayExpression.init:not(:has(> SpreadElement))',
+  message: 'This runs an iterator, and its bytecode prevents inlining. Declare each variable on its own.',
+};
+
 const MESSAGE = '/^(message|problem|cause)$/';
 const isMessage = (path) => `:matches([${path}.name=${MESSAGE}], [${path}.property.name=${MESSAGE}])`;
 
@@ -60,6 +65,10 @@ export default defineConfig(
   },
   // The engine reads the messages of Redis, OpenSSL and QuickJS.
   { files: ['src/engine/**/*.ts'], rules: { 'no-restricted-syntax': ['error', ...UNSAFE_IN_WORKERS] } },
+  {
+    files: ['src/engine/{base,backends,cache,observability,pipeline,protocols,transport}/**/*.ts'],
+    rules: { 'no-restricted-syntax': ['error', ...UNSAFE_IN_WORKERS, TUPLE_OF_VARIABLES] },
+  },
   {
     files: filesWithStreams,
     extends: [tseslint.configs.base, rxjs.configs.strict],

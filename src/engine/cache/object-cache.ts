@@ -68,7 +68,9 @@ export class ObjectCache implements ResponseCache {
 
   constructor(options: ObjectCacheOptions) {
     const { background, timers, now = Date.now, sharedTable = OWN_TABLE } = options;
-    const [serve, again, variants] = [this.#serve, this.#respondAgain, this.#variants];
+    const serve = this.#serve;
+    const again = this.#respondAgain;
+    const variants = this.#variants;
     const encoded = new EncodedVariants(now, sharedTable);
     const hits = new HitServer({ encoded, background, readmit: this.#readmit });
     const flights = new Flights({ now, timers, sharedTable });

@@ -32,7 +32,8 @@ export function lookUpInTurn<T>(lookUp: () => Promise<T>): Promise<T> {
 
 async function takeTurn(): Promise<bigint> {
   for (;;) {
-    const [seen, now] = [Atomics.load(expiry, 0), process.hrtime.bigint()];
+    const seen = Atomics.load(expiry, 0);
+    const now = process.hrtime.bigint();
     const turn = now + MAX_TURN_NS;
     if (seen < now && Atomics.compareExchange(expiry, 0, seen, turn) === seen) return turn;
     await setTimeout(RETRY_MS, undefined, { ref: false });

@@ -107,7 +107,8 @@ export class HostDialer {
   }
 
   async #resolveFor(connection: DialedConnection, options: ConnectOptions): Promise<void> {
-    const [{ address: name }, now] = [options, performance.now()];
+    const { address: name } = options;
+    const now = performance.now();
     const host: Host = this.#hosts.get(name) ?? { connections: new Set(), usedAt: now, refreshedAt: now };
     this.#hosts.set(name, host);
     host.connections.add(connection);

@@ -50,7 +50,8 @@ export function headTap(
 ): FallbackTap {
   if (!stored) return new FallbackTap(request, fallback, 'uri-miss; detail=head');
   const { store, plan, exchange } = request;
-  const [requestedAtMs, since] = [now(), store.moment];
+  const requestedAtMs = now();
+  const since = store.moment;
   const before = isSliced(stored) ? wholeOf(stored.response) : stored.response;
   const isOutdated = (refusal: Parameters<typeof isAboutRequest>[0], isCurrent: boolean): boolean =>
     isAboutRequest(refusal) ? !isCurrent && mayRefresh(request, before) : !isForOneUser(request, refusal);

@@ -56,7 +56,8 @@ export class CollapsedForwarding {
     const { now, fetches, variants, again } = this.#services;
     if (!this.#mayCollapse(request, cause.stale)) return fetches.begin(request, cause);
     const { reason, stale } = cause;
-    const [nowMs, staleMs] = [now(), stale?.response.arrivedAtMs ?? 0];
+    const nowMs = now();
+    const staleMs = stale?.response.arrivedAtMs ?? 0;
     // If clocks differ, the unusable response may seem to arrive after this request. It may have been purged softly.
     const sinceMs = staleMs > nowMs ? staleMs + 1 : nowMs;
     const hasMoved = (): boolean => variants.keyNowOf(request).text !== request.key.text;

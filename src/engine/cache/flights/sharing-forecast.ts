@@ -32,7 +32,8 @@ export class SharingForecast {
 
   recordShared({ requester, plan, exchange }: CacheRequest, nowMs: number): void {
     if (requester.consent === 'cookie') {
-      const [{ groups }, group] = [this.#historyOf(plan), groupOf(exchange)];
+      const { groups } = this.#historyOf(plan);
+      const group = groupOf(exchange);
       if ((groups.get(group) ?? 0) <= nowMs) groups.set(group, 0);
     } else if (isAuthorized(requester)) this.#sharingPlans.add(plan);
   }

@@ -56,7 +56,8 @@ export function uriReducerOf({
   keyQuery,
   stripQuery,
 }: Pick<CachePolicy, 'keyQuery' | 'stripQuery'>): (uri: string) => string {
-  const [choice, isStripped] = [queryChoiceOf(keyQuery), stripQuery && anyNameTest(stripQuery)];
+  const choice = queryChoiceOf(keyQuery);
+  const isStripped = stripQuery && anyNameTest(stripQuery);
   return (uri) => withChosenQuery(withoutParameters(uri, isStripped), choice);
 }
 

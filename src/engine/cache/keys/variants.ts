@@ -32,7 +32,8 @@ export class Variants {
   #looks = 0;
 
   /** The key of the variant for this request. `found` holds the objects under the key of the URI. */
-  keyOf(store: CacheStore, uriKey: CacheKey, request: Fields, [first]: readonly StoredObject[]): CacheKey {
+  keyOf(store: CacheStore, uriKey: CacheKey, request: Fields, found: readonly StoredObject[]): CacheKey {
+    const first = found[0];
     if (first?.response.status !== VARIANT_INDEX_STATUS) return uriKey;
     this.#use(store, first);
     let variantIndex = this.#variantIndexes.get(first);

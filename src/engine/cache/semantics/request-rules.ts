@@ -68,7 +68,8 @@ export class RequestStripper {
   }
 
   #stripCookies(request: RequestHead): boolean {
-    const [{ fields }, isStripped] = [request, this.#isStrippedCookie];
+    const { fields } = request;
+    const isStripped = this.#isStrippedCookie;
     if (!isStripped || !hasOrHad(fields, 'cookie')) return true;
     const isKept = (pair: string): boolean => !isStripped(lenientCookieNameOf(pair));
     const pairs = cookiePairsOf(fields.getAll('cookie'));

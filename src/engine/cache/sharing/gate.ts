@@ -390,7 +390,8 @@ function admissionOf(
   response: Description,
   isForError = false,
 ): StalePolicy | undefined {
-  const [{ requester, plan }, { terms }] = [request, response];
+  const { requester, plan } = request;
+  const { terms } = response;
   if (!plan.scope.includes(terms)) return undefined;
   // A release before 0.7.0 may have stored it before the policy was tightened.
   if (!terms.isCookieless && excludesCookies(plan.policy) && !parsed(response).directives.has('public'))
@@ -412,7 +413,8 @@ function admissionWithoutLifetime(
   isForError: boolean,
 ): StalePolicy | undefined {
   if (!isForOthers(request, response)) return policy;
-  const [{ requester }, { terms }] = [request, response];
+  const { requester } = request;
+  const { terms } = response;
   if (isForError ? !mayReplaceError(terms, requester) : !allowsReuse(terms)) return undefined;
   return requester.consent ? { ...policy, staleIfErrorMs: 0 } : policy;
 }

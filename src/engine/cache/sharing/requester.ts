@@ -43,7 +43,8 @@ export class Requester {
   #wantsPart = false;
 
   constructor(exchange: Exchange, rules: RequesterRules) {
-    const [{ caller, request }, { policy }] = [exchange, rules];
+    const { caller, request } = exchange;
+    const { policy } = rules;
     const isKeyed = hasOwnKey(caller, policy);
     this.isIdentified = !isKeyed && isIdentified(exchange);
     if (policy.cookiesRequirePublic && rules.hasCookies(request.fields)) this.consent = 'cookie';
@@ -80,7 +81,8 @@ export class Requester {
 
   /** Call it before anything that can outlive the client, whose request is then reused. */
   readHeaders(): void {
-    const [exchange, rules] = [this.#unread, this.#rules];
+    const exchange = this.#unread;
+    const rules = this.#rules;
     if (!exchange) return;
     this.#unread = undefined;
     const { fields } = exchange.request;

@@ -83,7 +83,8 @@ export class StoredSlices {
     for (let at = first; at <= last && offsets.size < MAX_LOADED_SLICES; at = this.sliceAt(at).last + 1)
       offsets.add(this.sliceAt(at).first);
     const missing = [...offsets].filter((offset) => !this.#has(offset));
-    let [open, found] = [0, 0];
+    let open = 0;
+    let found = 0;
     const arrived = (isFound: boolean): void => {
       if (isFound) found++;
       if (--open === 0) done(found === missing.length ? 'all' : found > 0 ? 'some' : 'none');

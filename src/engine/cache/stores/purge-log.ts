@@ -79,7 +79,8 @@ export class PurgeLog {
     if (this.#cells.get(MOMENT) === since) return false;
     const isRecent = (name: number): boolean => this.#mayHavePurged(name, since);
     const names = namesOf(response).filter(isRecent);
-    const [url, host] = [hashOfUrl(response.uri), hashOfHost(response.uri)];
+    const url = hashOfUrl(response.uri);
+    const host = hashOfHost(response.uri);
     const isOnHost = isRecent(url) && this.#mayHavePurged(host, since, positionOfHost(host));
     if (isOnHost && ownersOf(response).some((owner) => isRecent(hashOf(`urls ${owner}`)))) names.push(url);
     return names.length > 0 && this.#ringMatches(response, names, since);
@@ -94,7 +95,8 @@ export class PurgeLog {
   #ringMatches(response: PurgeSubject, names: readonly number[], since: number): boolean {
     const end = this.#cells.get(RING_END);
     const tags = new Set([0, ...response.tags.map(hashOf)]);
-    let [read, compared] = [0, 0];
+    let read = 0;
+    let compared = 0;
     for (let moment = this.#cells.get(MOMENT); moment > since; moment--) {
       const trailer = end - (read += TRAILER_BYTES);
       const length = this.#wordAt(trailer) >>> 0;

@@ -32,7 +32,8 @@ export function encodeRecord(key: string, { response, body }: StoredRecord): Buf
 
 /** A record of the tier's own bookkeeping. It has the form of a response, because every release reads all records as such. */
 export function encodeNote(key: string, text: string): Buffer {
-  const [body, nowMs] = [Buffer.from(text), Date.now()];
+  const body = Buffer.from(text);
+  const nowMs = Date.now();
   const terms = restoredTerms({
     lifetimeMs: 0,
     alwaysValidate: true,

@@ -87,7 +87,8 @@ function listOf(names: readonly string[]): string {
 
 /** Recognizes the range queries of time-series databases. */
 function providerOf({ request: { path, queryStart, fields } }: Exchange): ProviderName | undefined {
-  const [name, query] = [path.slice(0, queryStart), path.slice(queryStart).toLowerCase()];
+  const name = path.slice(0, queryStart);
+  const query = path.slice(queryStart).toLowerCase();
   if (name.endsWith('/api/v1/query_range')) return 'prometheus';
   if (name.endsWith('/api/v2/query') || (name.endsWith('/query') && query.includes('db='))) return 'influxdb';
   if (name.endsWith('/render') && (query.includes('target=') || query === '')) return 'graphite';

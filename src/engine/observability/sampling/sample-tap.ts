@@ -143,7 +143,8 @@ export class SampleTap implements ResponseTap {
   }
 
   onEnd(): void {
-    const [request, response] = [this.#request, this.#response];
+    const request = this.#request;
+    const response = this.#response;
     this.#done({
       ...this.#selection,
       ...request,

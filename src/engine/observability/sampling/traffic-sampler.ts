@@ -67,7 +67,8 @@ export class TrafficSampler implements ExchangeSampler {
   #sample(exchange: Exchange, route: string, { seed, urlRate, requestRate, observation }: Sampling): void {
     const { target, tracking, names } = splitTracking(exchange.originalPath);
     const urlHash = hashText(target, hashText(exchange.originalAuthority, seed));
-    const [urlLot, requestLot] = [urlHash / 2 ** 32, Math.random()];
+    const urlLot = urlHash / 2 ** 32;
+    const requestLot = Math.random();
     const isUrlSampled = urlLot < urlRate && !this.#isRepeat(exchange, hashText(tracking, urlHash));
     if (!isUrlSampled && requestLot >= requestRate) return;
     // As in the cache key, each rule and backend has entries of its own.
@@ -130,7 +131,9 @@ const INDEXES: ReadonlyMap<string, number> = new Map(TRACKING_PARAMETERS.map((na
 function splitTracking(target: string): SplitTarget {
   const start = target.indexOf('?');
   if (start < 0) return { target, tracking: '', names: 0 };
-  let [kept, tracking, names] = ['', '', 0];
+  let kept = '';
+  let tracking = '';
+  let names = 0;
   for (const pair of target.slice(start + 1).split('&')) {
     const [name = ''] = pair.split('=', 1);
     const index = INDEXES.get(name.startsWith('utm_') ? 'utm_*' : name);

@@ -82,7 +82,8 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
   const lowest = TRUST_LEVELS.find((level) => levels.includes(level)) ?? 'route';
   const requestSteps = steps.flatMap((step, position) => {
     if (step.type === 'seal') return [SEAL, ...authenticators.map(({ releaseStep }) => releaseStep)];
-    const [level, removal] = [levels[position], identityRemoval(identities, position + 1)];
+    const level = levels[position];
+    const removal = identityRemoval(identities, position + 1);
     const own = [...interactions.compile(step, position), ...(removal ? [continuing(removal)] : [])];
     return level && level !== (levels[position - 1] ?? lowest) ? [showingTo(level), ...own] : own;
   });

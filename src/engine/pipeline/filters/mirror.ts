@@ -42,7 +42,8 @@ export class Mirror implements RequestStep {
   }
 
   #isChosen(): boolean {
-    const [numerator, denominator] = [this.#numerator, this.#denominator];
+    const numerator = this.#numerator;
+    const denominator = this.#denominator;
     if (numerator >= denominator) return numerator > 0;
     const position = (Atomics.add(this.#counts, 0, 1) >>> 0) % denominator;
     return (

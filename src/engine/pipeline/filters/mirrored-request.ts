@@ -111,7 +111,8 @@ export class MirroredRequest
   #sendQueued(): void {
     this.#isBlocked = false;
     this.#unsent.release();
-    const [bytes, isLast] = [this.#queue.join(), this.#isEndQueued];
+    const bytes = this.#queue.join();
+    const isLast = this.#isEndQueued;
     this.#queue.release();
     this.#isEndQueued = false;
     if (bytes.length > 0 || isLast) this.#send(bytes, isLast);

@@ -22,7 +22,8 @@ export class HostTable<T> {
   #any: T | undefined;
 
   constructor(entries: Iterable<readonly [hostname: string, value: T]>) {
-    const [exact, wildcards] = [new Map<string, T>(), new Map<string, T>()];
+    const exact = new Map<string, T>();
+    const wildcards = new Map<string, T>();
     for (const [hostname, value] of entries) {
       if (hostname === '') this.#any = value;
       else if (hostname.startsWith('*.')) wildcards.set(hostname.slice(2), value);

@@ -197,7 +197,8 @@ const TYPES = ['exact', 'regex', 'prefix'];
 
 function moreSpecific<R>(a: Candidate<R> | undefined, b: Candidate<R> | undefined): Candidate<R> | undefined {
   if (!a || !b) return a ?? b;
-  const [first, second] = [a.source.match.path, b.source.match.path];
+  const first = a.source.match.path;
+  const second = b.source.match.path;
   const order = TYPES.indexOf(first.type) - TYPES.indexOf(second.type);
   return (order || second.value.length - first.value.length) > 0 ? b : a;
 }

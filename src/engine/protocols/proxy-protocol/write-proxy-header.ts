@@ -28,7 +28,8 @@ function lineOf({ source, destination }: ProxyEnds): string {
 }
 
 function blockOf({ source, destination }: ProxyEnds): Buffer {
-  const [from, to] = [parseIp(source.address), parseIp(destination.address)];
+  const from = parseIp(source.address);
+  const to = parseIp(destination.address);
   if (!from || from.version !== to?.version) return Buffer.concat([SIGNATURE, Buffer.of(COMMAND, 0, 0, 0)]);
   const size = from.version === 4 ? 4 : 16;
   const ports = Buffer.alloc(4);

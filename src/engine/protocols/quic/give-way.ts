@@ -27,7 +27,8 @@ export function evictIdle(connections: Iterable<OpenSslConnection>, excessBytes:
  * not help, because OpenSSL keeps the receive buffers of a connection until it ends.
  */
 export function evictUnread(connections: Iterable<OpenSslConnection>, now: number): void {
-  let [overStalled, overUnread] = [-roomBelow(MARK.stalled), -roomBelow(MARK.unread)];
+  let overStalled = -roomBelow(MARK.stalled);
+  let overUnread = -roomBelow(MARK.unread);
   if (overStalled <= 0) return;
   const holders = [...connections]
     .filter(({ received, isClosing }) => isClosing || received.isBehind)

@@ -285,7 +285,8 @@ function interceptWriteErrors(socket: Socket, isSurvived: (error: Error) => bool
     (error) => {
       if (!error || !isSurvived(error)) callback(error);
     };
-  const [write, writev] = [socket._write.bind(socket), socket._writev?.bind(socket)];
+  const write = socket._write.bind(socket);
+  const writev = socket._writev?.bind(socket);
   socket._write = (chunk, encoding, callback) => {
     write(chunk, encoding, filtered(callback));
   };

@@ -183,7 +183,8 @@ export class DescriptionReader {
 
   constructor(memory: StoreMemory, slot: number) {
     const start = memory.textNodeOf(slot) * NODE_CELLS;
-    const [tags, strings] = [memory.words.get(start), memory.words.get(start + 1)];
+    const tags = memory.words.get(start);
+    const strings = memory.words.get(start + 1);
     const textAt = textOffsetOf(tags, strings);
     this.#memory = memory;
     this.#start = start;
@@ -221,7 +222,8 @@ export class DescriptionReader {
     const { namespace, uri, tags, arrivedAtMs } = this.facts();
     const ownKey = this.#string();
     if (key !== undefined && key !== ownKey) return undefined;
-    const [etag, lastModified] = [this.#string(), this.#string()];
+    const etag = this.#string();
+    const lastModified = this.#string();
     const selectors = this.#selectors();
     const terms = this.#terms();
     if ((this.#number(FLAGS) & WRITABLE) !== 0) this.fieldLines = this.#text.slice(this.#offset);
@@ -272,7 +274,9 @@ export class DescriptionReader {
     if (count === 0) return NONE;
     const selectors: Selector[] = [];
     while (selectors.length < count) {
-      const [name = '', value, line] = [this.#string(), this.#string(), this.#string()];
+      const name = this.#string() ?? '';
+      const value = this.#string();
+      const line = this.#string();
       selectors.push(line === undefined ? { name, value } : { name, value, line });
     }
     return selectors;

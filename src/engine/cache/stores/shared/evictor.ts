@@ -118,7 +118,11 @@ export class Evictor {
   #bestStretch(units: number): Stretch | undefined {
     const runs: Region[] = [];
     let best: readonly [cost: number, from: number, to: number] | undefined;
-    let [at, covered, first, size, cost] = [this.#space.largest(), 0, 0, 0, 0];
+    let at = this.#space.largest();
+    let covered = 0;
+    let first = 0;
+    let size = 0;
+    let cost = 0;
     const goesOn = (): boolean =>
       runs.length < MAX_LOOKS_BY_UNIT * units &&
       covered < Math.min(best ? SEARCH_FACTOR * units : Infinity, this.#memory.units + units);

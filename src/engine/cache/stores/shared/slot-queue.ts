@@ -48,7 +48,8 @@ export class SlotQueue implements Fifo<number> {
 
   remove(slot: number): void {
     const { header, older, newer, queue } = this.#memory;
-    const [before, after] = [older.get(slot), newer.get(slot)];
+    const before = older.get(slot);
+    const after = newer.get(slot);
     if (before > 0) newer.set(before, after);
     else header.set(this.#at + OLDEST, after);
     if (after > 0) older.set(after, before);

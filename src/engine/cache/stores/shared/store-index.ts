@@ -78,7 +78,9 @@ export class StoreIndex {
    */
   enlarge(slot: number, bytes: number): boolean {
     const { header, bodyAt, bodyUnits, slab } = this.#memory;
-    const [before, had, units] = [bodyAt.get(slot), bodyUnits.get(slot), unitsFor(bytes) + TEXT_UNITS];
+    const before = bodyAt.get(slot);
+    const had = bodyUnits.get(slot);
+    const units = unitsFor(bytes) + TEXT_UNITS;
     if (!this.#mayBePending(units, had)) return false;
     if (this.#evictor.extend({ at: before, units: had, slot }, units - had)) {
       bodyUnits.set(slot, units);
@@ -179,8 +181,10 @@ export class StoreIndex {
    */
   shrink(slot: number, body: Buffer, text: EncodedDescription): void {
     const { stamp, bodyAt, bodyUnits, textAt, textUnits, textLength, slab } = this.#memory;
-    const [liveStamp, had] = [stamp.get(slot), { at: bodyAt.get(slot), units: bodyUnits.get(slot) }];
-    const [forBody, forText] = [unitsFor(body.length), unitsFor(text.bytes)];
+    const liveStamp = stamp.get(slot);
+    const had = { at: bodyAt.get(slot), units: bodyUnits.get(slot) };
+    const forBody = unitsFor(body.length);
+    const forText = unitsFor(text.bytes);
     const units = forBody + forText;
     // With this margin, the allocator is sure to find the run that is freed below.
     if (2 * units > had.units) return;
@@ -209,7 +213,8 @@ export class StoreIndex {
     const { stamp, bodyAt, bodyUnits, textAt, textUnits, slab } = this.#memory;
     const body = { slot, at: bodyAt.get(slot), units: bodyUnits.get(slot) };
     const text = { slot, at: textAt.get(slot), units: textUnits.get(slot) };
-    const [liveStamp, units] = [stamp.get(slot), body.units + text.units];
+    const liveStamp = stamp.get(slot);
+    const units = body.units + text.units;
     const at = this.space.take(units, slot);
     if (at === NONE) return [];
     this.setState(slot, GONE);
@@ -319,7 +324,8 @@ export class StoreIndex {
 
   #forgetText(slot: number): void {
     const { textAt, textUnits } = this.#memory;
-    const [at, units] = [textAt.get(slot), textUnits.get(slot)];
+    const at = textAt.get(slot);
+    const units = textUnits.get(slot);
     textUnits.set(slot, 0);
     this.space.give(at, units);
   }

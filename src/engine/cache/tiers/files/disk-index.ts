@@ -245,7 +245,8 @@ export class DiskIndex {
     const list = new PurgeList();
     for (const purge of stored) list.add(purge);
     const kept = list.all();
-    const [before, after] = [new Set(stored), new Set(kept)];
+    const before = new Set(stored);
+    const after = new Set(kept);
     const added = kept.filter((purge) => !before.has(purge));
     for (const purge of added) this.#database.addPurge(purge);
     // An added purge may have updated the row of a stored one.

@@ -45,7 +45,8 @@ export class PurgeSweep {
   }
 
   #begin(): { readonly purges: readonly Purge[]; readonly list: PurgeList } {
-    const [purges, list] = [this.#store.index.compactPurges(), new PurgeList()];
+    const purges = this.#store.index.compactPurges();
+    const list = new PurgeList();
     for (const purge of purges) list.add(purge);
     this.#purges = this.#patterns = 0;
     return { purges, list };

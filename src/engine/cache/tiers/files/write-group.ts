@@ -42,7 +42,8 @@ export class WriteGroup {
   /** Writes the waiting objects before it returns. */
   flush(): void {
     if (this.#objects.length === 0) return;
-    const [objects, written] = [this.#objects, this.#written];
+    const objects = this.#objects;
+    const written = this.#written;
     this.#objects = [];
     this.#bytes = 0;
     this.#written = Promise.withResolvers();

@@ -65,7 +65,8 @@ export class RecordSweep {
   }
 
   #add(purge: Purge): void {
-    const [pending, name] = [this.#pending, nameOf(purge)];
+    const pending = this.#pending;
+    const name = nameOf(purge);
     const replaced =
       pending.get(name) ?? (pending.size < MIN_PURGES ? undefined : pending.values().next().value);
     if (replaced && !isAfter(purge, replaced.position)) return;

@@ -57,7 +57,9 @@ export class RedisRecords {
   }
 
   async write({ key, uri }: TierAddress, { bytes, usefulMs }: TierRecord): Promise<void> {
-    const [hash, field, ttlMs] = [this.#hashOf(uri), digestOf(key), Math.ceil(usefulMs)];
+    const hash = this.#hashOf(uri);
+    const field = digestOf(key);
+    const ttlMs = Math.ceil(usefulMs);
     const isSeries = isSeriesKey(key);
     if (!isSeries && this.#isFull.get(hash) !== true) {
       const [, size] = await Promise.all([

@@ -32,7 +32,8 @@ function revertAdditions(exchange: PipelineExchange, edits: readonly Edit[]): vo
   const { written } = historyOf(exchange);
   const current = snapshotOf(request);
   for (const edit of edits) {
-    const [before, after] = [partsOf(edit.before.path), partsOf(edit.after.path)];
+    const before = partsOf(edit.before.path);
+    const after = partsOf(edit.after.path);
     const path = partsOf(request.path)
       .map((part, index) => (part === after[index] ? before[index] : part))
       .join('');

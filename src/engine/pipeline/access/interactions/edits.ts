@@ -92,7 +92,8 @@ export function movingOnce(key: string, step: RequestStep): RequestStep {
     run: (exchange) => {
       if (exchange.isFirstPass(key)) return step.run(exchange);
       const { request } = exchange;
-      const [path, authority] = [request.path.slice(0, request.queryStart), request.authority];
+      const path = request.path.slice(0, request.queryStart);
+      const authority = request.authority;
       const outcome = step.run(exchange);
       request.path = path + request.path.slice(request.queryStart);
       request.authority = authority;
@@ -104,7 +105,8 @@ export function movingOnce(key: string, step: RequestStep): RequestStep {
 /** If a snippet sends the request to another rule, the step runs again there, and needs what it has deleted. */
 export function undoneOnReroute(step: RequestStep): RequestStep {
   return comparing(step, (exchange, before) => {
-    const [history, after] = [historyOf(exchange), snapshotOf(exchange.request)];
+    const history = historyOf(exchange);
+    const after = snapshotOf(exchange.request);
     const undo = (request: Snapshot): void => {
       revertHeaders(request.fields, { before, after }, () => false);
       restore(request, removals(before, after));

@@ -151,10 +151,8 @@ type Call = Pick<Grant, 'request' | 'admission'>;
 /** Replaces the identity of the earlier call. A header that another step has changed since stays as it is. */
 function renew(exchange: AuthExchange, grant: Grant, call: Call): Denial | undefined {
   const { request, history, caller = ANONYMOUS } = exchange;
-  const [former, result] = [
-    resultOf(grant),
-    new FieldList([...selectHeaders(resultOf(call), headersOf(call))]),
-  ];
+  const former = resultOf(grant);
+  const result = new FieldList([...selectHeaders(resultOf(call), headersOf(call))]);
   const changed = [...new Set([grant, call].flatMap(headersOf))].filter(
     (name) => !hasSameValues(former, result, name),
   );

@@ -233,7 +233,8 @@ export class StepInteractions {
     const limit = withoutFilterEdits(slot);
     if (!counts) return this.#steps.some(isPrecheck) ? limit : slot;
     const isIdentified = counts === 'identified';
-    const [services, pending] = [this.#servicesAfter(-1), isIdentified ? this.#servicesAfter(position) : []];
+    const services = this.#servicesAfter(-1);
+    const pending = isIdentified ? this.#servicesAfter(position) : [];
     const isIdentityHeader = (name: string): boolean =>
       this.#isSetByControl(name) || maySetHeader(services, name);
     const isPending = (name: string): boolean => maySetHeader(pending, name);
@@ -257,7 +258,8 @@ export class StepInteractions {
   }
 
   #concealed(position: number, run: RequestStep, isHidden = listsHeader): RequestStep {
-    const [services, isUnsealed] = [this.#pendingServices(position), this.#isUnsealed(position)];
+    const services = this.#pendingServices(position);
+    const isUnsealed = this.#isUnsealed(position);
     if (!isUnsealed && services.length === 0) return run;
     return concealing(
       run,

@@ -86,7 +86,8 @@ export class CompressedStream extends StreamWrapper {
 
   /** Returns whether the exchange may continue. */
   #send(): boolean {
-    const [head, trailers] = [this.#head, this.#trailers];
+    const head = this.#head;
+    const trailers = this.#trailers;
     const bytes = Buffer.concat(this.#output.splice(0));
     this.#head = undefined;
     this.#isDue = false;

@@ -88,7 +88,8 @@ function withoutPort(hop: string): string {
 function originOf(peer: Client, fields: Fields, first: ForwardedElement | undefined): Origin {
   const stated = (header: string, parameter: string): string =>
     firstOf(fields.get(header)) ?? first?.get(parameter) ?? '';
-  const [proto, host] = [stated('x-forwarded-proto', 'proto'), stated('x-forwarded-host', 'host')];
+  const proto = stated('x-forwarded-proto', 'proto');
+  const host = stated('x-forwarded-host', 'host');
   const scheme = SCHEMES.get(proto.toLowerCase()) ?? peer.scheme;
   const authority = isAuthority(host) ? host : peer.authority;
   const port = portOf(firstOf(fields.get('x-forwarded-port')) ?? '');
