@@ -1,5 +1,6 @@
 import type { FieldBlock } from '../../pipeline/exchange/message/fields.js';
 import {
+  bitOfName,
   FieldList,
   Removals,
   writeFieldLine,
@@ -43,6 +44,8 @@ export class RawFields implements Fields {
   readonly #addedNames: string[] = [];
   readonly #addedValues: (string | FieldBlock)[] = [];
   #added = 0;
+  /** See {@link bitOfName}. Removed names keep their bits. */
+  #addedBits = 0;
   #underscored: string[] | undefined = undefined;
   #removals: Removals | undefined = undefined;
 
@@ -60,6 +63,7 @@ export class RawFields implements Fields {
     this.#underscored = undefined;
     this.#removals = undefined;
     this.#added = 0;
+    this.#addedBits = 0;
     this.#end = 0;
   }
 
@@ -121,12 +125,7 @@ export class RawFields implements Fields {
 
   get(name: string): string | undefined {
     const index = this.#find(name, 0);
-    if (index >= 0) return this.#value(index);
-    for (let i = 0; i < this.#added; i++) {
-      const value = this.#addedAt(i, name);
-      if (value !== undefined) return value;
-    }
-    return undefined;
+    return index >= 0 ? this.#value(index) : this.#firstAdded(name);
   }
 
   getAll(name: string): string[] {
@@ -141,9 +140,7 @@ export class RawFields implements Fields {
   }
 
   has(name: string): boolean {
-    if (this.#find(name, 0) >= 0) return true;
-    for (let i = 0; i < this.#added; i++) if (this.#addedAt(i, name) !== undefined) return true;
-    return false;
+    return this.#find(name, 0) >= 0 || this.#firstAdded(name) !== undefined;
   }
 
   hasAny(names: FieldNames): boolean {
@@ -160,13 +157,11 @@ export class RawFields implements Fields {
   isExactly(name: string, value: string): boolean {
     const index = this.#find(name, 0);
     if (index < 0) {
-      if (this.#added === 0) return false;
-      const values = this.getAll(name);
-      return values.length === 1 && values[0] === value;
+      if (this.#firstAdded(name) !== value) return false;
+      return this.getAll(name).length === 1;
     }
     if (this.#find(name, index + 1) >= 0 || !this.#hasValue(index, value)) return false;
-    for (let i = 0; i < this.#added; i++) if (this.#addedAt(i, name) !== undefined) return false;
-    return true;
+    return this.#firstAdded(name) === undefined;
   }
 
   #hasValue(index: number, value: string): boolean {
@@ -181,11 +176,13 @@ export class RawFields implements Fields {
   add(name: string, value: string): void {
     this.#addedNames[this.#added] = name;
     this.#addedValues[this.#added++] = value;
+    this.#addedBits |= bitOfName(name);
   }
 
   addBlock(block: FieldBlock): void {
     this.#addedNames[this.#added] = '';
     this.#addedValues[this.#added++] = block;
+    this.#addedBits |= block.nameBits;
   }
 
   set(name: string, value: string): void {
@@ -211,7 +208,7 @@ export class RawFields implements Fields {
       this.#offsets[i * STRIDE + ID] = DROPPED;
       this.mask &= ~(1 << idOf(name));
     }
-    if (this.#added > 0) this.#removeAdded(name);
+    if ((this.#addedBits & bitOfName(name)) !== 0) this.#removeAdded(name);
   }
 
   removeUnderscored(): void {
@@ -315,11 +312,14 @@ export class RawFields implements Fields {
     return -1;
   }
 
-  #addedAt(index: number, name: string): string | undefined {
-    const value = this.#addedValues[index];
-    if (typeof value !== 'object') return this.#addedNames[index] === name ? value : undefined;
-    const { flat } = value;
-    for (let k = 0; k + 1 < flat.length; k += 2) if (flat[k] === name) return flat[k + 1];
+  #firstAdded(name: string): string | undefined {
+    if ((this.#addedBits & bitOfName(name)) === 0) return undefined;
+    for (let i = 0; i < this.#added; i++) {
+      const added = this.#addedValues[i];
+      const value =
+        typeof added === 'object' ? added.get(name) : this.#addedNames[i] === name ? added : undefined;
+      if (value !== undefined) return value;
+    }
     return undefined;
   }
 

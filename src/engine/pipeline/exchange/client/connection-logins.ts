@@ -7,10 +7,9 @@
  */
 import { randomUUID } from 'node:crypto';
 
-import { FieldNames, type Fields } from '../message/fields.js';
+import type { Fields } from '../message/fields.js';
 import type { Client } from './client.js';
 
-const AUTHORIZATION = new FieldNames(['authorization']);
 const CONNECTION_SCHEME = /^(?:ntlm|negotiate)(?:\s|$)/i;
 const CONNECTION_CHALLENGE = /(?:^|,)[ \t]*(?:ntlm|negotiate)(?:[ \t,]|$)/i;
 const MARK = 'connection-login ';
@@ -20,7 +19,7 @@ const MAX_CONNECTIONS = 256;
 /** Whether a request authenticates the connection that carries it. */
 export function logsInConnection(request: Fields): boolean {
   return (
-    request.hasAny(AUTHORIZATION) &&
+    request.has('authorization') &&
     request.getAll('authorization').some((value) => CONNECTION_SCHEME.test(value))
   );
 }

@@ -3,7 +3,7 @@
  * once more than the client's request did. The field is read before any filter runs and written after the last one, so a
  * route cannot remove it.
  */
-import { FieldBlock, FieldNames, type Fields } from './fields.js';
+import { FieldBlock, type Fields } from './fields.js';
 import { PSEUDONYM } from './own-fields.js';
 
 /** Gateways may be stacked, and a route may lead to another route of the same gateway, so one pass is not yet a loop. */
@@ -11,12 +11,11 @@ const MAX_PASSES = 5;
 export const LOOP_DETECTED = 508;
 
 const NAME = 'cdn-loop';
-const NAMES = new FieldNames([NAME]);
 const FIRST_PASS = new FieldBlock([NAME, PSEUDONYM]);
 
 /** `''` for nearly every request. */
 export function readCdnLoop(fields: Fields): string {
-  return fields.hasAny(NAMES) ? fields.getAll(NAME).join(', ') : '';
+  return fields.has(NAME) ? fields.getAll(NAME).join(', ') : '';
 }
 
 /** Counts the name wherever it occurs: with a parser, an unclosed quote could hide the entries after it. */

@@ -91,12 +91,19 @@ export class Removals {
 
 const POOLED_BYTES = 256;
 
+/** One of 32 bits. A union of such bits rules out most names that a message does not have. */
+export function bitOfName(name: string): number {
+  return 1 << (name.length + name.charCodeAt(0));
+}
+
 /** Immutable fields with their HTTP/1.1 form: made once per configuration, connection or stored response. */
 export class FieldBlock {
   /** name, value, name, value, … */
   readonly flat: readonly string[];
   /** `name: value\r\n` for each. */
   readonly http1: Buffer;
+  /** See {@link bitOfName}. */
+  readonly nameBits: number;
   #requestedFor: FieldNames | undefined;
   #hasAny = false;
 
@@ -108,10 +115,17 @@ export class FieldBlock {
     // twice its size.
     const bytes = length <= POOLED_BYTES ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length);
     let at = 0;
+    let nameBits = 0;
     for (let i = 0; i + 1 < flat.length; i += 2) {
       at = writeFieldLine(bytes, at, flat[i] ?? '', flat[i + 1] ?? '');
+      nameBits |= bitOfName(flat[i] ?? '');
     }
     this.http1 = bytes;
+    this.nameBits = nameBits;
+  }
+
+  get(name: string): string | undefined {
+    return (this.nameBits & bitOfName(name)) === 0 ? undefined : valueIn(this.flat, name);
   }
 
   /** As {@link Fields.writeHttp1}. */
@@ -134,8 +148,8 @@ export class FieldBlock {
 
   /** Returns the same block if it has no header with this name. */
   without(name: string): FieldBlock {
+    if (this.get(name) === undefined) return this;
     const { flat } = this;
-    if (valueIn(flat, name) === undefined) return this;
     const kept: string[] = [];
     for (let i = 0; i + 1 < flat.length; i += 2) {
       if (flat[i] !== name) kept.push(flat[i] ?? '', flat[i + 1] ?? '');
@@ -191,7 +205,7 @@ export class FieldList implements Fields {
   }
 
   get(name: string): string | undefined {
-    return (this.#base && valueIn(this.#base.flat, name)) ?? valueIn(this.#flat, name) ?? this.#inTail(name);
+    return this.#base?.get(name) ?? valueIn(this.#flat, name) ?? this.#inTail(name);
   }
 
   getAll(name: string): string[] {
@@ -244,7 +258,7 @@ export class FieldList implements Fields {
 
   remove(name: string): void {
     this.#removals &&= this.#removals.with(name, this.getAll(name));
-    if (this.#base && valueIn(this.#base.flat, name) !== undefined) this.#dissolve();
+    if (this.#base?.get(name) !== undefined) this.#dissolve();
     if (this.#inTail(name) !== undefined) this.#flattenTail();
     const flat = this.#flat;
     let kept = 0;
@@ -316,8 +330,8 @@ export class FieldList implements Fields {
 
   #inTail(name: string): string | undefined {
     if (this.#tail) {
-      for (const { flat } of this.#tail) {
-        const value = valueIn(flat, name);
+      for (const block of this.#tail) {
+        const value = block.get(name);
         if (value !== undefined) return value;
       }
     }
