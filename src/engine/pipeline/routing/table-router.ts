@@ -36,7 +36,8 @@ export class TableRouter implements Router {
   #match(hosts: VirtualHosts<RuleEntry>, head: RequestHead): RouteEntry | typeof NO_ROUTE {
     const found = hosts.match(head);
     if (!found) return NO_ROUTE;
-    if (!isAmbiguous(head.path, head.queryStart) || !hosts.find(head.hostname)?.paths.hasGuards) return found;
+    if (!hosts.mayGuard || !isAmbiguous(head.path, head.queryStart)) return found;
+    if (!hosts.find(head.hostname)?.paths.hasGuards) return found;
     return guardReadings(found, hosts.matchReadings(head), { head, mergeGuards: this.#mergeGuards });
   }
 

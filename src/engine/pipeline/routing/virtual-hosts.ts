@@ -84,18 +84,23 @@ function roomOf(table: VirtualHostTable<unknown> | undefined): number {
 export class VirtualHosts<R> {
   /** False if no host has listener filters, so that requests need not look for them. */
   readonly mayFilter: boolean;
+  /** False if no rule restricts access, so that the other readings of a path do not matter. */
+  readonly mayGuard: boolean;
   readonly #layout: HostLayout<R>;
   /** False if no rule matches decoded paths. */
   readonly #mayDecode: boolean;
 
-  constructor(layout: HostLayout<R>, mayFilter: boolean, mayDecode: boolean) {
-    this.#mayDecode = mayDecode;
-    this.mayFilter = mayFilter;
+  /** `added` are the tables that `earlier` does not have. */
+  constructor(layout: HostLayout<R>, added: readonly VirtualHostTable<R>[], earlier?: VirtualHosts<R>) {
+    this.mayFilter = earlier?.mayFilter === true || added.some(({ filters }) => filters !== undefined);
+    this.mayGuard = earlier?.mayGuard === true || added.some(({ paths }) => paths.hasGuards);
+    this.#mayDecode =
+      (earlier !== undefined && earlier.#mayDecode) || added.some(({ paths }) => paths.mayDecode);
     this.#layout = layout;
   }
 
   static of<R>(tables: readonly VirtualHostTable<R>[]): VirtualHosts<R> {
-    return new VirtualHosts(layOut(tables), tables.some(hasFilters), tables.some(decodes));
+    return new VirtualHosts(layOut(tables), tables);
   }
 
   /** Returns a new version in which some hosts are changed, added or removed. */
@@ -103,11 +108,7 @@ export class VirtualHosts<R> {
     const changes = new Map<string, VirtualHostTable<R> | undefined>();
     for (const hostname of left) changes.set(hostname, undefined);
     for (const table of changed) changes.set(table.virtualHost.hostname, table);
-    return new VirtualHosts(
-      updateLayout(this.#layout, changes),
-      this.mayFilter || changed.some(hasFilters),
-      this.#mayDecode || changed.some(decodes),
-    );
+    return new VirtualHosts(updateLayout(this.#layout, changes), changed, this);
   }
 
   /** The table of the hostname itself, `''` or `*.suffix` included. */
@@ -177,14 +178,6 @@ export class VirtualHosts<R> {
     const paths = special.size > 0 ? special.get(row) : undefined;
     return paths ? paths.match(request, prefix) : prefix;
   }
-}
-
-function decodes({ paths }: VirtualHostTable<unknown>): boolean {
-  return paths.mayDecode;
-}
-
-function hasFilters({ filters }: VirtualHostTable<unknown>): boolean {
-  return filters !== undefined;
 }
 
 function withPath(request: RequestHead, path: string): RequestHead {

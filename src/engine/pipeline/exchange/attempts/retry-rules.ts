@@ -46,7 +46,7 @@ export function isSafe(method: string): boolean {
 }
 
 export function isIdempotent(method: string): boolean {
-  return IDEMPOTENT.has(method);
+  return method === 'GET' || IDEMPOTENT.has(method);
 }
 
 /** The number of attempts that a request has, including the first. */
