@@ -46,7 +46,10 @@ export class ReceiveLimit {
   }
 
   onRead(bytes: number, nowMs: number): void {
-    if (this.#bytes === 0 || nowMs - this.#sinceMs > FAST.ms) [this.#bytes, this.#sinceMs] = [0, nowMs];
+    if (this.#bytes === 0 || nowMs - this.#sinceMs > FAST.ms) {
+      this.#bytes = 0;
+      this.#sinceMs = nowMs;
+    }
     this.#bytes += bytes;
     this.#responseBytes += bytes;
     if (this.#bytes < FAST.bytes) return;

@@ -87,6 +87,8 @@ export class Http1UpstreamConnection
   readonly #response: ResponseReader;
   #transport: Connection | undefined;
   #receiveLimit: ReceiveLimit | undefined;
+  /** A response has taken more than one read, and may have changed the receive limit. */
+  #hasStreamed = false;
   #state = CONNECTING;
   #handler: UpstreamHandler | undefined;
   #namespace: string | undefined;
@@ -315,12 +317,12 @@ export class Http1UpstreamConnection
     const { head, chunk } = this.#worker;
     switch (this.#response.read(length, handler)) {
       case HEAD:
-        this.#receiveLimit?.restart();
         if (this.#response.phase === TUNNEL) this.#request.beginTunnel();
         this.#deliver(head, chunk);
         this.#worker.expireHead();
         return;
       case BODY:
+        this.#hasStreamed = true;
         this.#receiveLimit?.onRead(length, this.#worker.wheel.elapsedMs);
         this.#deliver(undefined, chunk);
         return;
@@ -442,7 +444,7 @@ export class Http1UpstreamConnection
     if (this.#state !== CONNECTED) return;
     if (outcome === PENDING) this.#response.leaveBuffer();
     const { done, pending } = this.#request;
-    if (!this.#response.keeps || this.#ended || !done || pending || this.#isTooLargeToKeep()) {
+    if (!this.#response.keeps || this.#ended || !done || pending || this.#endsTooLargeToKeep()) {
       this.#destroy();
       return;
     }
@@ -452,7 +454,10 @@ export class Http1UpstreamConnection
   }
 
   /** A grown receive buffer must not pass to another client, but closing a bound connection would end its login. */
-  #isTooLargeToKeep(): boolean {
+  #endsTooLargeToKeep(): boolean {
+    if (!this.#hasStreamed) return false;
+    this.#hasStreamed = false;
+    this.#receiveLimit?.restart();
     if (!this.#receiveLimit?.isLifted) return false;
     this.#receiveLimit.release();
     return !this.isBound;
