@@ -27,6 +27,16 @@ export abstract class HandledConnection {
     }
   }
 
+  /** Returns false if the handler wants the bytes through `onRead`. */
+  protected lend(buffer: Buffer, start: number, end: number): boolean {
+    try {
+      return this.handler.onLent?.(buffer, start, end) === true;
+    } catch (error) {
+      this.#fault(error);
+      return true;
+    }
+  }
+
   notify(event: 'onConnect' | 'onSecure' | 'onDrain' | 'onEnd'): void {
     try {
       this.handler[event]();

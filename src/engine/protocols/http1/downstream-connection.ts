@@ -152,6 +152,18 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     this.#requests.setReading();
   }
 
+  /** Like the shared read buffer, these bytes are consumed within the call. */
+  onLent(bytes: Buffer, start: number, end: number): boolean {
+    const { buffer } = this.#requests;
+    if (buffer.own || buffer.ahead) return false;
+    this.#hasRead = true;
+    buffer.put(bytes, start, end);
+    this.#process();
+    expireBytes(bytes, start, end);
+    this.#requests.setReading();
+    return true;
+  }
+
   onEnd(): void {
     this.#ended = true;
     if (this.#requests.phase === SERVING) {

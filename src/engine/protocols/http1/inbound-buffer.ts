@@ -54,10 +54,10 @@ export class InboundBuffer {
   }
 
   /** Sets the input to these bytes. */
-  put(bytes: Buffer): void {
+  put(bytes: Buffer, from = 0, to = bytes.length): void {
     this.bytes = bytes;
-    this.from = 0;
-    this.to = bytes.length;
+    this.from = from;
+    this.to = to;
   }
 
   /** Discards the rest. */

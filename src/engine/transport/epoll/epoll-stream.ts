@@ -203,7 +203,7 @@ export abstract class EpollStream
     this.#isAheadLent = false;
     const start = this.#aheadStart;
     const isWhole = this.#readable === AHEAD && this.#aheadResult > 0 && this.#mayRead();
-    if (isWhole && this.handler.onLent?.(this.#ahead, start, start + this.#aheadResult) === true) {
+    if (isWhole && this.lend(this.#ahead, start, start + this.#aheadResult)) {
       this.#readable = this.#aheadResult = 0;
       return;
     }
