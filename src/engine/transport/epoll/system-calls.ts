@@ -166,8 +166,9 @@ export class SystemCalls {
   readonly #offset: Pinned<Uint32Array>;
   readonly #message: Pinned<Buffer>;
   readonly #vectors = new BigUint64Array(2 * MAX_VECTORS);
-  /** The buffer whose address was read last, usually that of a batch. */
+  /** The last two buffers whose addresses were read, usually those of the batched reads and writes. */
   #addressed: Pinned<Buffer> | undefined = undefined;
+  #addressedBefore: Pinned<Buffer> | undefined = undefined;
 
   constructor(koffi: typeof Koffi) {
     const library = koffi.load(null);
@@ -271,7 +272,11 @@ export class SystemCalls {
   addressOf(buffer: Buffer, start: number, end: number): number {
     if (!(start >= 0 && start <= end && end <= buffer.length))
       throw new RangeError('the bytes are not within the buffer');
-    if (buffer !== this.#addressed?.view) this.#addressed = this.pin(buffer);
+    if (buffer !== this.#addressed?.view) {
+      const before = this.#addressedBefore;
+      this.#addressedBefore = this.#addressed;
+      this.#addressed = buffer === before?.view ? before : this.pin(buffer);
+    }
     return this.#addressed.address + start;
   }
 
