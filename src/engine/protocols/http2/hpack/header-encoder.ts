@@ -136,7 +136,8 @@ export class HeaderEncoder {
     }
   }
 
-  /** @param value undefined if the value never repeats, so indexing it would be useless. */
+  /** @param value undefined if the value never repeats, so indexing it would be useless. It is copied, because
+   * Huffman coding would save a few bytes of an identifier at several times the cost. */
   #line(seen: SeenName, value: string | undefined): void {
     const { text, policy } = seen.name;
     if (value !== undefined) {
@@ -147,7 +148,7 @@ export class HeaderEncoder {
     const { bytes, start, end } = lines;
     this.#reserve(text.length + end - start + 16);
     this.#name(policy === NEVER ? 0x10 : 0, seen);
-    this.#string(bytes, start, end);
+    this.#raw(bytes, start, end);
   }
 
   #indexable(seen: SeenName, value: string): void {
@@ -237,19 +238,17 @@ export class HeaderEncoder {
 
   #text(text: string): void {
     if (text.length > plain.length) plain = Buffer.allocUnsafeSlow(text.length);
-    this.#string(plain, 0, latin1Write(plain, text, 0));
-  }
-
-  #string(bytes: Buffer, start: number, end: number): void {
-    const length = end - start;
-    const coded = huffmanLength(bytes, start, end);
+    const length = latin1Write(plain, text, 0);
+    const coded = huffmanLength(plain, 0, length);
     if (coded < length) {
       this.#integer(0x80, 0x7f, coded);
-      this.length = encodeHuffman(bytes, start, end, { target: scratch, offset: this.length });
-    } else {
-      this.#integer(0, 0x7f, length);
-      this.length = copyBytes(bytes, scratch, this.length, start, end);
-    }
+      this.length = encodeHuffman(plain, 0, length, { target: scratch, offset: this.length });
+    } else this.#raw(plain, 0, length);
+  }
+
+  #raw(bytes: Buffer, start: number, end: number): void {
+    this.#integer(0, 0x7f, end - start);
+    this.length = copyBytes(bytes, scratch, this.length, start, end);
   }
 
   #integer(flags: number, mask: number, value: number): void {
