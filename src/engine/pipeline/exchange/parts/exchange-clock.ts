@@ -1,5 +1,5 @@
 import { type Carrier, IdleWatch } from '../../../base/time/idle-watch.js';
-import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
+import type { Timer, TimerWheel } from '../../../base/time/timer-wheel.js';
 import type { RuleEntry, StepExchange } from '../exchange.js';
 import type { UpstreamStream } from '../contracts/upstream.js';
 import { grpcTimeoutOf } from '../message/grpc-timeout.js';
@@ -19,7 +19,13 @@ interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend
 }
 
 /** The deadlines of an exchange on one timer, in ms of `performance.now()`. 0 means unset. */
-export class ExchangeClock extends Timer {
+export class ExchangeClock implements Timer {
+  // Most requests create a clock, and V8 inlines its creation only if the class has no base class.
+  dueTick = 0;
+  armedTick = 0;
+  slotTick = 0;
+  previousTimer: Timer | undefined = undefined;
+  nextTimer: Timer | undefined = undefined;
   /** The deadline of the whole request. */
   #request = 0;
   #attempt = 0;
@@ -40,7 +46,6 @@ export class ExchangeClock extends Timer {
   readonly #wheel: TimerWheel;
 
   constructor(exchange: TimedExchange, wheel: TimerWheel) {
-    super();
     this.#exchange = exchange;
     this.#wheel = wheel;
   }
@@ -135,7 +140,7 @@ export class ExchangeClock extends Timer {
     this.endAttempt();
   }
 
-  override expire(): void {
+  expire(): void {
     const now = this.#wheel.now();
     const { fetch } = this.#exchange;
     if (isDue(this.#request, now)) {
