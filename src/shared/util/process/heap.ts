@@ -30,6 +30,9 @@ export const V8_FLAGS = [
   // cheaper (`make bench-engine`).
   '--max-inlined-bytecode-size-cumulative=3000',
   '--max-inlined-bytecode-size=1000',
+  // The parts of an exchange call each other through methods of a line or two. V8 inlines a function beyond those limits
+  // only if it has at most 27 bytes, and one access to a private field takes half of that.
+  '--max-inlined-bytecode-size-small=80',
   // Copies of loop bodies take time to compile, and room in the CPU cache. The loops of a request are short.
   '--no-turbo-loop-peeling',
   '--no-turboshaft-loop-unrolling',
