@@ -82,6 +82,12 @@ const RESPONSE_FAULTS: Readonly<Record<FieldFault, ResponseFault>> = {
   'transfer-encoding-unsupported': 'response-transfer-encoding-unsupported',
 };
 
+/** Renames a fault of headers, chunks or trailers, which their parsers name as for a request. */
+export function responseFaultOf(fault: RequestFault): ResponseFault {
+  const faults: Partial<Record<RequestFault, ResponseFault>> = RESPONSE_FAULTS;
+  return faults[fault] ?? 'response-chunk-invalid';
+}
+
 /**
  * Parses a request head in `buffer[start, end)`. Returns the offset after it, {@link INCOMPLETE}, or {@link REFUSED} with
  * `head.problem` set. The caller sets `head.scheme` and `head.trusted` first.

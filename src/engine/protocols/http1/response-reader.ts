@@ -6,7 +6,7 @@ import { HEADROOM, type PooledBuffer, WIDE_READ_BYTES } from '../../transport/bu
 import type { Connection } from '../../transport/transport.js';
 import { ChunkedDecoder } from './chunked-decoder.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
-import { parseResponseHead } from './parse-head.js';
+import { parseResponseHead, responseFaultOf } from './parse-head.js';
 import type { RawResponseHead } from './raw-heads.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
@@ -226,9 +226,7 @@ export class ResponseReader {
     } else if (this.phase === BODY_CHUNKED && this.#decoder) {
       behind = this.#decoder.decode(own.full, start, end);
       if (behind < 0) {
-        this.problem = this.#decoder.problem.startsWith('header')
-          ? 'response-header-invalid'
-          : 'response-chunk-invalid';
+        this.problem = responseFaultOf(this.#decoder.problem);
         return false;
       }
       from = this.#decoder.from;
