@@ -54,6 +54,11 @@ export const CONNECTION_CAUSES = {
     fix: 'Have clients send `Expect: 100-continue` with large uploads.',
     isRoutine: true,
   },
+  'upload-unneeded': {
+    text: 'the response is complete, but the client has not ended its side of the HTTP/2 stream',
+    fix: 'Nothing is lost. This ends a gRPC call, or a request that got its response instead of 100 Continue.',
+    isRoutine: true,
+  },
   'keep-alive-timeout': {
     text: 'the client sent no request in time',
     fix: 'Set `keep_alive_timeout` higher than the idle timeout of a load balancer in front. The first request has `read_header_timeout`.',

@@ -1,14 +1,12 @@
-import { reportCause } from '../../../shared/causes/report-cause.js';
+import type { CauseId } from '../../../shared/causes/causes.js';
 import { LINGER_PERIOD_MS, lingerPeriods } from '../../base/time/lingering.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 
 interface Upload {
-  readonly context: DownstreamContext;
   /** Of the response. */
   readonly status: number;
   readonly receivedLength: number;
-  stopUpload(): void;
+  stopUpload(cause: CauseId): void;
 }
 
 /**
@@ -35,13 +33,12 @@ export class RefusedUpload extends Timer {
   }
 
   override expire(): void {
-    const { receivedLength, context } = this.#upload;
+    const { receivedLength } = this.#upload;
     if (receivedLength !== this.#receivedLength && --this.#periodsLeft > 0) {
       this.#receivedLength = receivedLength;
       this.#wheel.arm(this, LINGER_PERIOD_MS);
       return;
     }
-    reportCause('lingering-timeout', context);
-    this.#upload.stopUpload();
+    this.#upload.stopUpload('lingering-timeout');
   }
 }

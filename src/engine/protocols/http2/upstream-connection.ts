@@ -284,7 +284,6 @@ export class Http2UpstreamConnection
   }
 
   onIdle(): void {
-    reportCause('backend-connection-unused');
     this.finish();
   }
 
@@ -310,6 +309,7 @@ export class Http2UpstreamConnection
   #closeIfDone(): void {
     if (this.isForLargeHeads && this.load === 0) this.#retire();
     if (this.#usable || this.load > 0 || this.stopped) return;
+    reportCause('backend-connection-unused');
     this.stopped = true;
     this.endTransport();
   }

@@ -210,6 +210,13 @@ describe('the timers of an HTTP/2 client', () => {
     expect(causes).to.deep.equal(['http2-header-timeout']);
   });
 
+  it('reset a gRPC call whose response is complete, and name the cause', () => {
+    const { socket, runner } = connect();
+    receive(socket, grpcCall(1));
+    runner.exchanges[0]?.stream.sendHead(new PlainResponseHead(200), new BodyChunk().clear(true));
+    expect(causes).to.deep.equal(['upload-unneeded']);
+  });
+
   for (const [status, seconds, isSending] of [
     [307, 15, false],
     [307, 300, true],
@@ -300,7 +307,7 @@ describe('the timers of an HTTP/2 backend', () => {
     await pass(55);
     receive(socket, settingsOf(), OK);
     expect(call).to.include({ status: 200, failure: undefined });
-    expect(causes).to.deep.equal([]);
+    expect(causes).to.deep.equal(['backend-connection-unused']);
   });
 
   it('let a live backend leave an upload unread, and send other requests past it', async () => {
@@ -313,7 +320,7 @@ describe('the timers of an HTTP/2 backend', () => {
     expect(sockets).to.have.length(2);
     receive(socket, credit(0, WIDE), credit(1, WIDE), OK);
     expect(call).to.include({ status: 200, failure: undefined });
-    expect(causes).to.deep.equal([]);
+    expect(causes).to.deep.equal(['backend-connection-unused']);
   });
 
   it('send a body past an upload that has just used up the window of its connection', async () => {
@@ -353,6 +360,15 @@ describe('the timers of an HTTP/2 backend', () => {
     const { pass, socket } = connect();
     receive(socket, settingsOf(), OK);
     await pass(100);
+    expect(causes).to.deep.equal(['backend-connection-unused']);
+  });
+
+  it('name the cause when a retired connection closes', () => {
+    const { socket, connector } = connect();
+    receive(socket, settingsOf());
+    connector.retire();
+    expect(causes).to.deep.equal([]);
+    receive(socket, OK);
     expect(causes).to.deep.equal(['backend-connection-unused']);
   });
 
