@@ -271,7 +271,7 @@ describeWithModSecurity('the web application firewall', () => {
       const headers = { connection: 'upgrade', upgrade: 'websocket' };
       received.length = 0;
       expect(await statusOf('plain', { path: `/chat?${SQL_QUERY}`, headers })).to.equal(403);
-      expect(received).to.deep.equal([]);
+      expect(receivedBy('plain')).to.deep.equal([]);
     });
 
     it('mirrors no blocked request', async () => {
