@@ -50,7 +50,8 @@ export class Reachability {
   #respondedAt = 0;
   /** The requests whose clients have left since the latest response, and the last of their deadlines. */
   #abandoned = 0;
-  #abandonedDueAt = 0;
+  /** Not 0, because a field that turns from an integer into a fraction discards the code that reads its object. */
+  #abandonedDueAt = -Infinity;
   /** The requests since the latest response, and the times of the first and the last of them. */
   #requests = 0;
   #firstRequestAt = 0;

@@ -186,7 +186,8 @@ export class ExchangeClock implements Timer {
 
   #arm(now: number): void {
     const due = earlier(earlier(this.#request, this.#attempt), earlier(this.#head, this.#drain));
-    if (due > 0) this.#wheel.arm(this, Math.max(due - now, 0));
+    // The difference is nearly always whole. A rare fraction would discard the compiled code of the request path.
+    if (due > 0) this.#wheel.arm(this, Math.max(Math.ceil(due - now), 0));
   }
 }
 
