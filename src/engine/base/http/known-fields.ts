@@ -14,6 +14,7 @@ export const KEEP_ALIVE = 8;
 export const NEVER_FORWARDED = 9;
 /** Headers that describe the origin of a request. They are forwarded only for trusted peers. */
 export const FORWARDED = 10;
+/** The IDs from here on need no attention from the parser: see {@link isEndToEnd}. */
 export const DATE = 11;
 export const CACHE_CONTROL = 12;
 export const COOKIE = 13;
@@ -162,6 +163,11 @@ export function knownId(view: DataView, start: number, length: number): number {
     known = known.next;
   }
   return 0;
+}
+
+/** Whether the ID is that of a header which says nothing about the connection or the framing, and is always passed on. */
+export function isEndToEnd(id: number): boolean {
+  return id >= DATE && id !== RESULT;
 }
 
 /** Returns the bit mask for some names. Each must have an ID, which requires listing it above. */

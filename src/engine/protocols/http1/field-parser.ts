@@ -104,7 +104,8 @@ export class FieldParser {
       at += 2;
       if (!fields.append(nameStart, nameEnd, valueStart, valueEnd)) return this.#refuse('headers-too-large');
       const id = known.knownId(view, nameStart, nameEnd - nameStart);
-      if (id !== 0) {
+      if (known.isEndToEnd(id)) fields.identify(id);
+      else if (id !== 0) {
         if (!this.#record(id, buffer, fields)) return REFUSED;
       } else if (
         this.#section === 'request' &&
@@ -211,7 +212,6 @@ export class FieldParser {
         if (this.#section === 'request' && !this.trusted) fields.dropLast();
         return;
       default:
-        fields.identify(id);
     }
   }
 
