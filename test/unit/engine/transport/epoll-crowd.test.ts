@@ -118,6 +118,21 @@ describeNeeding('Linux with epoll and asynchronous I/O', () => hasEpoll() && has
       expect(untouched).to.deep.equal(Buffer.alloc(1_000));
     });
 
+    it('closes only the connection whose handler throws on lent bytes', async () => {
+      const faulty = pairs.slice(0, 3);
+      for (const { client, server } of faulty) {
+        server.connection.handler = Object.assign(new Mirror(server, new Float64Array(2)), {
+          onLent: unexpected,
+        });
+        client.connection.write(Buffer.from('x'));
+      }
+      await expectEchoes(() => 500, pairs.slice(3));
+      await until(() => faulty.every(({ server }) => server.closes > 0));
+      expect(bench.faults.splice(0).map(({ code }) => code)).to.deep.equal(
+        faulty.map(() => 'ERR_HANDLER_FAULT'),
+      );
+    });
+
     it('keeps what was read ahead for who pauses, while others are read', async () => {
       const paused = pairs.slice(0, 20);
       for (const { client, server, seed } of paused) {

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import fc from 'fast-check';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { Http1Server } from '../../../../../src/engine/protocols/http1/http1-server.js';
@@ -98,5 +99,53 @@ describe('the timers of an HTTP/1.1 client', () => {
     socket.kernel = { stalledMs: Infinity, quietMs: 5_000 };
     expect(server.abortRequests('a', 1)).to.equal(1);
     expect(causes).to.deep.equal(['open-files-share']);
+  });
+});
+
+describe('an HTTP/1.1 client whose bytes arrive in a batched read', () => {
+  const request = fc.record({ body: fc.stringMatching(/^[a-z]{0,40}$/), isChunked: fc.boolean() });
+  const read = fc.record({ length: fc.integer({ min: 1, max: 150 }), isLent: fc.boolean() });
+
+  function encode(index: number, body: string, isChunked: boolean): string {
+    const start = `PUT /${index} HTTP/1.1\r\nHost: a\r\nX-Body: ${body}\r\n`;
+    if (!isChunked) return `${start}Content-Length: ${body.length}\r\n\r\n${body}`;
+    const chunk = body && `${body.length.toString(16)}\r\n${body}\r\n`;
+    return `${start}Transfer-Encoding: chunked\r\n\r\n${chunk}0\r\n\r\n`;
+  }
+
+  it('gets each request served whole, however the reads are split and mixed', () => {
+    fc.assert(
+      fc.property(
+        fc.array(request, { maxLength: 5 }),
+        fc.array(read, { minLength: 1 }),
+        (requests, reads) => {
+          const served: string[] = [];
+          const runner = new RespondingRunner(({ head, body, stream }) => {
+            served.push(`${head.path} ${head.fields.get('x-body')} ${Buffer.concat(body).toString()}`);
+            toRelease.push(stream);
+            return { status: 204 };
+          });
+          const toRelease: { release(): void }[] = [];
+          const socket = new FakeConnection();
+          new Http1Server({ runner, wheel: manualWheel().wheel, buffers: new BufferPool() }).serve(
+            socket,
+            contextOf({}),
+          );
+          let rest = requests.map(({ body, isChunked }, index) => encode(index, body, isChunked)).join('');
+          for (let count = 0; rest !== ''; count++) {
+            const { length, isLent } = reads[count % reads.length]!;
+            const text = rest.slice(0, length);
+            rest = rest.slice(length);
+            // The bytes around the range belong to other clients.
+            const shared = Buffer.from(`${GET}${text}\r\n\r\n${GET}`);
+            if (!isLent || !socket.handler.onLent!(shared, GET.length, GET.length + text.length))
+              socket.receive(text);
+            shared.fill('!');
+            while (toRelease.length > 0) toRelease.shift()!.release();
+          }
+          expect(served).to.deep.equal(requests.map(({ body }, index) => `/${index} ${body} ${body}`));
+        },
+      ),
+    );
   });
 });
