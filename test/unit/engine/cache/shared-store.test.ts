@@ -1,3 +1,6 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { cacheKeyOf } from '../../../../src/engine/cache/stores/cache-key.js';
@@ -388,5 +391,33 @@ describe('a body that moves to disk', () => {
     move();
     expect([body.length, worker.lookup(KEY)[0]?.placement]).to.deep.equal([MAX_OBJECT, 'either']);
     expect(bodyOf(tier, tier.lookup(KEY)[0])).to.equal('b'.repeat(MAX_OBJECT));
+  });
+});
+
+describe("a thread's views of a shared store", () => {
+  const create = () =>
+    new SharedStore({ memory: memoryOf(1_000_000), thread: 0, maxObjectBytes: MAX_OBJECT });
+
+  const entryOf = (bytes: number) => ({ response: storedOf('a', bytes), body: 'x'.repeat(bytes) });
+
+  it('are released after their objects were evicted', async () => {
+    const cache = create();
+    const views = Array.from({ length: 2_000 }, (_, index) => {
+      store(cache, `key-${index}`, entryOf(10_000));
+      return new WeakRef(cache.lookup(cacheKeyOf(`key-${index}`))[0]!);
+    });
+    await nextTurn();
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+    expect(views.filter((view) => view.deref()).length).to.be.at.most(2 * cache.statistics.objects + 1);
+  });
+
+  it('are kept for everything that is stored', () => {
+    const cache = create();
+    const keys = Array.from({ length: 500 }, (_, index) => `key-${index}`);
+    for (const key of keys) store(cache, key, entryOf(100));
+    const look = () => keys.map((key) => cache.lookup(cacheKeyOf(key))[0]!);
+    expect(look()).to.have.ordered.members(look());
+    expect(cache.statistics.objects).to.equal(keys.length);
   });
 });

@@ -44,8 +44,9 @@ export class SharedObject implements StoredObject {
   }
 }
 
-/** The number of keys in each generation of recent lookups. */
-const GENERATION_KEYS = 8192;
+/** The least and the most keys in each generation of recent lookups. A view takes about 2.5 KB. */
+const MIN_GENERATION_KEYS = 64;
+const MAX_GENERATION_KEYS = 8192;
 
 /** The objects that a thread found under a key, and the version at the time of that lookup. */
 interface KeyView {
@@ -56,11 +57,17 @@ interface KeyView {
 
 /**
  * Caches a thread's recent lookups in a shared store, so that they need not be decoded again. They are found by the hash that a
- * key has already, and keys with the same hash replace each other.
+ * key has already, and keys with the same hash replace each other. A thread does not learn of evictions, so a generation
+ * has no more keys than the store has objects. Otherwise the views of evicted objects would pile up for hours.
  */
 export class RecentViews {
   #recent = new Map<number, KeyView>();
   #before = new Map<number, KeyView>();
+  readonly #countObjects: () => number;
+
+  constructor(countObjects: () => number) {
+    this.#countObjects = countObjects;
+  }
 
   get(key: CacheKey): KeyView | undefined {
     const recent = this.#recent.get(key.hash | 0);
@@ -71,7 +78,8 @@ export class RecentViews {
   }
 
   set({ hash }: CacheKey, view: KeyView): void {
-    if (this.#recent.size >= GENERATION_KEYS) {
+    const { size } = this.#recent;
+    if (size >= MAX_GENERATION_KEYS || (size >= MIN_GENERATION_KEYS && size >= this.#countObjects())) {
       this.#before = this.#recent;
       this.#recent = new Map();
     }

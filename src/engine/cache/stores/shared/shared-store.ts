@@ -54,7 +54,7 @@ export class SharedStore implements CacheStore {
   readonly #memory: StoreMemory;
   readonly #index: GuardedIndex;
   readonly #purges: PurgeLog;
-  readonly #views = new RecentViews();
+  readonly #views = new RecentViews(() => this.#memory.header.get(OBJECTS));
   readonly #rareKeys = new RecentKeys(RARE_KEYS);
   /** The number of leases that this thread currently holds on each slot. */
   readonly #readers: Uint32Array;
