@@ -54,11 +54,6 @@ export const CONNECTION_CAUSES = {
     fix: 'Have clients send `Expect: 100-continue` with large uploads.',
     isRoutine: true,
   },
-  'upload-unneeded': {
-    text: 'the response is complete, but the client has not ended its side of the HTTP/2 stream',
-    fix: 'Nothing is lost. This ends a gRPC call, or a request that got its response instead of 100 Continue.',
-    isRoutine: true,
-  },
   'keep-alive-timeout': {
     text: 'the client sent no request in time',
     fix: 'Set `keep_alive_timeout` higher than the idle timeout of a load balancer in front. The first request has `read_header_timeout`.',
@@ -70,7 +65,7 @@ export const CONNECTION_CAUSES = {
     isRoutine: true,
   },
   'backend-connection-unused': {
-    text: 'a connection to a backend is idle, or no longer needed',
+    text: 'a connection to a backend is idle, or takes no new requests (after GOAWAY, a silence or a change) and has finished its last',
     fix: 'Nothing is lost. The gateway opens a new connection when it needs one.',
     isRoutine: true,
   },

@@ -1,5 +1,4 @@
 import type { CauseId } from '../../../shared/causes/causes.js';
-import { reportCause } from '../../../shared/causes/report-cause.js';
 import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
 import type { InboundExchange } from '../../pipeline/exchange/exchange.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
@@ -162,7 +161,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     // RFC 9113 §8.1: the response is complete, so the rest of the request is not needed.
     this.discardInput();
     // A gRPC client may keep its direction open for as long as the call lasts.
-    if (this.#isUploadWithheld || isGrpc(this.#head)) this.stopUpload('upload-unneeded');
+    if (this.#isUploadWithheld || isGrpc(this.#head)) this.stopUpload();
     else this.#discardUpload();
   }
 
@@ -175,8 +174,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     this.#refusedUpload = new RefusedUpload(this, this.#wheel);
   }
 
-  stopUpload(cause: CauseId): void {
-    reportCause(cause, this.context);
+  stopUpload(): void {
     this.end(NO_ERROR);
   }
 

@@ -1,12 +1,14 @@
-import type { CauseId } from '../../../shared/causes/causes.js';
+import { reportCause } from '../../../shared/causes/report-cause.js';
 import { LINGER_PERIOD_MS, lingerPeriods } from '../../base/time/lingering.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
+import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 
 interface Upload {
+  readonly context: DownstreamContext;
   /** Of the response. */
   readonly status: number;
   readonly receivedLength: number;
-  stopUpload(cause: CauseId): void;
+  stopUpload(): void;
 }
 
 /**
@@ -33,12 +35,13 @@ export class RefusedUpload extends Timer {
   }
 
   override expire(): void {
-    const { receivedLength } = this.#upload;
+    const { receivedLength, context } = this.#upload;
     if (receivedLength !== this.#receivedLength && --this.#periodsLeft > 0) {
       this.#receivedLength = receivedLength;
       this.#wheel.arm(this, LINGER_PERIOD_MS);
       return;
     }
-    this.#upload.stopUpload('lingering-timeout');
+    reportCause('lingering-timeout', context);
+    this.#upload.stopUpload();
   }
 }

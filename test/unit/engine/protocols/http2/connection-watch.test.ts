@@ -210,11 +210,13 @@ describe('the timers of an HTTP/2 client', () => {
     expect(causes).to.deep.equal(['http2-header-timeout']);
   });
 
-  it('reset a gRPC call whose response is complete, and name the cause', () => {
-    const { socket, runner } = connect();
+  it('count no failure when a gRPC call ends with its response', async () => {
+    const { pass, socket, runner } = connect();
     receive(socket, grpcCall(1));
     runner.exchanges[0]?.stream.sendHead(new PlainResponseHead(200), new BodyChunk().clear(true));
-    expect(causes).to.deep.equal(['upload-unneeded']);
+    await pass(1);
+    expect(causes).to.deep.equal([]);
+    expect(socket.text).to.include(resetOf(1, frame.NO_ERROR));
   });
 
   for (const [status, seconds, isSending] of [
