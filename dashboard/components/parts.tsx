@@ -2,6 +2,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
+import { withoutSection } from '../../src/shared/formats/object-keys.js';
 import { partsOf, percentText } from '../../src/tools/management/api/format.js';
 import type { Setting } from '../../src/tools/management/api/routes.js';
 import { type RequestError, storeToken } from '../data/request.js';
@@ -108,7 +109,7 @@ export function ObjectName({ id }: { id: string }): VNode {
 function linkTo(id: string): string | undefined {
   const { kind } = partsOf(id);
   // A policy's target can have a section as its fourth part.
-  const object = id.split('/', 3).join('/');
+  const object = withoutSection(id);
   if (isRoute(id)) return `#/routes/${object}`;
   if (kind === 'Gateway' || kind === 'ListenerSet') return `#/gateways/${object}`;
   if (kind === 'Service' || kind === 'XBackend') return `#/backends/${/\/\d+$/.test(id) ? id : object}`;
