@@ -42,8 +42,6 @@ export interface Measured {
 export interface Effort extends Durations {
   /** Contenders take turns within a round: ratios of CPU time get steadier, and latencies lose their meaning. */
   readonly isInterleaved?: boolean;
-  /** Ends the rounds early, given the results so far. */
-  readonly isDecided?: (results: readonly Result[]) => boolean;
 }
 
 interface Sample extends LoadResult {
@@ -139,12 +137,10 @@ export async function startOrigin(traffic: Traffic, directory: string): Promise<
 async function alternate(
   scenario: Scenario,
   contenders: ReadonlyMap<ContenderName, Contender>,
-  { rounds, seconds, warmSeconds, isInterleaved, isDecided }: Effort,
+  { rounds, seconds, warmSeconds, isInterleaved }: Effort,
 ): Promise<readonly Result[]> {
   const { lanes } = scenario;
   const samples = new Map<string, Sample[]>(lanes.map(({ name }) => [name, []]));
-  const results = (): readonly Result[] =>
-    lanes.map((lane) => summarise(scenario, lane, contenders, samples));
   for (const lane of lanes)
     await load(lane, contenderOf(lane, contenders), warmSecondsOf(scenario, lane, warmSeconds));
   for (let round = 0; round < rounds; round++) {
@@ -157,9 +153,8 @@ async function alternate(
       const tail = sample.p99 === undefined ? '' : `, p99 ${sample.p99} µs`;
       console.log(`  ${lane.name}: ${Math.round(sample.perSecond)}/s, ${micros} µs CPU each${tail}`);
     }
-    if (isDecided?.(results()) === true) break;
   }
-  return results();
+  return lanes.map((lane) => summarise(scenario, lane, contenders, samples));
 }
 
 /** nginx and Envoy compile nothing at run time, so they need a long warm-up only to fill a cache. */

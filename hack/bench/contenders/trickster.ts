@@ -40,10 +40,11 @@ const SETTINGS: Partial<Record<Traffic, object>> = {
 /**
  * The product as shipped: built, started by its own command, configured by files, metrics on. One worker, as its peers.
  * Only `production` has the access log. It and the site's scenarios have the product's own warm-up.
- * `TRANSPORT=net`, `handle` or `epoll` forces a transport, `CPU_PROFILE=DIRECTORY` makes Node profile it.
+ * `TRANSPORT=net`, `handle` or `epoll` forces a transport, `CPU_PROFILE=DIRECTORY` makes Node profile it, and
+ * `CANDIDATE=DIRECTORY` takes the place of `dist`.
  */
 export function startTrickster(setup: Setup): Promise<Contender> {
-  return start('trickster', path.join(ROOT, 'dist'), setup);
+  return start('trickster', path.resolve(process.env['CANDIDATE'] ?? path.join(ROOT, 'dist')), setup);
 }
 
 /** Another build of the product: what `npm run build` made, in the directory that `BASELINE` names. */

@@ -1,0 +1,28 @@
+/**
+ * For each scenario of `make bench-guard`, the commit that needed the least CPU time. Move a record to a commit that the guard
+ * reports as faster. Move it to a slower one only for a cost that is intended, and say what it buys.
+ */
+const V0_4_2 = 'b01d2ba5';
+const V0_7_0 = '9b78b300';
+/** Shortly before 0.8.1. */
+const V0_8_1 = '090ca8f2';
+
+export const RECORDS: Readonly<Record<string, string>> = {
+  production: V0_8_1,
+  'h1-1k': V0_8_1,
+  'h1-100k': V0_4_2,
+  'hit-1k': V0_8_1,
+  'h2-1k': V0_8_1,
+  'disk-100k': V0_4_2,
+  'disk-100k-tls': V0_4_2,
+  'disk-50m': V0_4_2,
+  'new-connection': V0_4_2,
+  'tls-1k': V0_8_1,
+  'tls-handshake-full': V0_4_2,
+  websocket: V0_4_2,
+  'tcp-relay': V0_4_2,
+  'udp-relay': V0_4_2,
+  'site-gzip-hit': V0_7_0,
+  'site-zipf': V0_7_0,
+  'site-miss': V0_7_0,
+};
