@@ -3,6 +3,4 @@
 # `site`, `request` (optional) and `change` are regular expressions for the parts of a reported line:
 #   FAIL site | request | change
 # `corrects` states the wrong result of the previous release. If that result was safe and right, fix the code instead.
-- site: ^cache-\w+ (public-expired|no-lifetime) analytics$
-  change: '^(fetched-for|cache|status): '
-  corrects: An analytics cookie made a request personal, so the backend sent the whole body instead of a 304.
+[]
