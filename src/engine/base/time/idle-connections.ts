@@ -1,8 +1,8 @@
 import { reportCause } from '../../../shared/causes/report-cause.js';
-import type { Timer, TimerWheel } from './timer-wheel.js';
+import type { TimerWheel, WheelEntry } from './timer-wheel.js';
 
 /** The timer of a connection that can be closed early without losing a request that is in progress. */
-export interface Evictable extends Timer {
+export interface Evictable extends WheelEntry {
   /** How long the timer must have been running before the connection may be closed; `Infinity` while it is busy. */
   readonly evictableAfterMs: number;
   evict(): void;
@@ -38,6 +38,6 @@ export function evictIdle(wheel: TimerWheel, count: number): number {
   return evicted.length;
 }
 
-function isEvictable(timer: Timer): timer is Evictable {
+function isEvictable(timer: WheelEntry): timer is Evictable {
   return 'evict' in timer;
 }

@@ -1,15 +1,25 @@
 /** A deadline of a connection or an exchange. The list is intrusive, so arming a timer allocates nothing. */
-export abstract class Timer {
+export interface WheelEntry {
   /** Tick at which it expires; 0: not armed. Owned by the wheel. */
-  dueTick = 0;
+  dueTick: number;
   /** Tick at which it was armed. Owned by the wheel. */
-  armedTick = 0;
+  armedTick: number;
   /** Tick of the slot that holds it. Owned by the wheel. */
-  slotTick = 0;
-  previousTimer: Timer | undefined = undefined;
-  nextTimer: Timer | undefined = undefined;
-
+  slotTick: number;
+  previousTimer: WheelEntry | undefined;
+  nextTimer: WheelEntry | undefined;
   /** Called when the timer expires. It is no longer armed. */
+  expire(): void;
+}
+
+/** The usual way to become an entry. */
+export abstract class Timer implements WheelEntry {
+  dueTick = 0;
+  armedTick = 0;
+  slotTick = 0;
+  previousTimer: WheelEntry | undefined = undefined;
+  nextTimer: WheelEntry | undefined = undefined;
+
   abstract expire(): void;
 }
 
@@ -149,7 +159,7 @@ export class TimerWheel {
    * Arms the timer to expire in `ms`, replacing any earlier deadline. It fires at most two ticks late, and never early
    * by more than {@link TOLERANCE_MS}.
    */
-  arm(timer: Timer, ms: number): void {
+  arm(timer: WheelEntry, ms: number): void {
     if (this.#isAsleep) this.#wake();
     this.#quietTicks = 0;
     // One tick more, since the current one has partly passed.
@@ -164,25 +174,25 @@ export class TimerWheel {
   }
 
   /** Cheap for timers that are armed again soon: the entry is dropped when its slot comes. */
-  disarm(timer: Timer): void {
+  disarm(timer: WheelEntry): void {
     timer.dueTick = 0;
   }
 
   /** For timers that are discarded. Afterwards the wheel holds no reference to the timer. */
-  remove(timer: Timer): void {
+  remove(timer: WheelEntry): void {
     timer.dueTick = 0;
     if (timer.slotTick !== 0) unlink(timer);
   }
 
   /** Every timer that is armed. The caller must not arm or remove any until the iteration has ended. */
-  *armed(): Generator<Timer> {
+  *armed(): Generator<WheelEntry> {
     for (const ring of this.#rings)
       for (let timer = ring.nextTimer; timer && timer !== ring; timer = timer.nextTimer)
         if (timer.dueTick !== 0) yield timer;
   }
 
   /** Time since the timer was armed. */
-  ageMs(timer: Timer): number {
+  ageMs(timer: WheelEntry): number {
     return this.elapsedMs - timer.armedTick * this.#tickMs;
   }
 
@@ -208,7 +218,7 @@ export class TimerWheel {
     ring.previousTimer = ring;
     ring.nextTimer = ring;
     for (timer = first; timer;) {
-      const next: Timer | undefined = timer.nextTimer;
+      const next: WheelEntry | undefined = timer.nextTimer;
       timer.nextTimer = undefined;
       timer.previousTimer = undefined;
       timer.slotTick = 0;
@@ -218,7 +228,7 @@ export class TimerWheel {
     for (const due of pending.splice(0)) this.#fire(due);
   }
 
-  #fire(timer: Timer): void {
+  #fire(timer: WheelEntry): void {
     // The timer was removed or rearmed by one that expired before it.
     if (timer.dueTick === 0 || timer.slotTick !== 0) return;
     if (timer.dueTick <= this.#tick) this.#postpone(timer);
@@ -231,12 +241,12 @@ export class TimerWheel {
   }
 
   /** Postpones a timer, once, by the stall during which it was armed. */
-  #postpone(timer: Timer): void {
+  #postpone(timer: WheelEntry): void {
     timer.dueTick += this.#stalls.get(timer.armedTick) ?? 0;
     timer.armedTick = 0;
   }
 
-  #link(timer: Timer, due: number): void {
+  #link(timer: WheelEntry, due: number): void {
     const slotTick = Math.min(due, this.#tick + SLOTS - 1);
     const ring = this.#rings[slotTick % SLOTS];
     if (!ring) return;
@@ -254,9 +264,9 @@ function onTick(wheel: TimerWheel): void {
 }
 
 /** Scratch space for the slot that is being processed. */
-const pending: Timer[] = [];
+const pending: WheelEntry[] = [];
 
-function unlink(timer: Timer): void {
+function unlink(timer: WheelEntry): void {
   if (timer.previousTimer) timer.previousTimer.nextTimer = timer.nextTimer;
   if (timer.nextTimer) timer.nextTimer.previousTimer = timer.previousTimer;
   timer.previousTimer = undefined;

@@ -1,5 +1,5 @@
 import { type Carrier, IdleWatch } from '../../../base/time/idle-watch.js';
-import type { Timer, TimerWheel } from '../../../base/time/timer-wheel.js';
+import type { TimerWheel, WheelEntry } from '../../../base/time/timer-wheel.js';
 import type { RuleEntry, StepExchange } from '../exchange.js';
 import type { UpstreamStream } from '../contracts/upstream.js';
 import { grpcTimeoutOf } from '../message/grpc-timeout.js';
@@ -19,13 +19,13 @@ interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend
 }
 
 /** The deadlines of an exchange on one timer, in ms of `performance.now()`. 0 means unset. */
-export class ExchangeClock implements Timer {
+export class ExchangeClock implements WheelEntry {
   // Most requests create a clock, and V8 inlines its creation only if the class has no base class.
   dueTick = 0;
   armedTick = 0;
   slotTick = 0;
-  previousTimer: Timer | undefined = undefined;
-  nextTimer: Timer | undefined = undefined;
+  previousTimer: WheelEntry | undefined = undefined;
+  nextTimer: WheelEntry | undefined = undefined;
   /** The deadline of the whole request. */
   #request = 0;
   #attempt = 0;
