@@ -14,6 +14,11 @@ const MAX_TABLE_SIZE = 4096;
 const RING = 128;
 /** The number of names that a connection remembers for indexing. Past this limit, the list is pruned. */
 const MAX_NAMES = 256;
+/**
+ * A value up to this length that never repeats, such as a request ID, is copied: Huffman coding would save a few bytes at
+ * several times the cost. Longer values must be coded, because nginx applies its limit to the encoded length.
+ */
+const MAX_COPIED_BYTES = 64;
 
 /** The indexing state of a name on one connection. */
 interface SeenName {
@@ -136,8 +141,7 @@ export class HeaderEncoder {
     }
   }
 
-  /** @param value undefined if the value never repeats, so indexing it would be useless. It is copied, because
-   * Huffman coding would save a few bytes of an identifier at several times the cost. */
+  /** @param value undefined if the value never repeats, so indexing it would be useless. */
   #line(seen: SeenName, value: string | undefined): void {
     const { text, policy } = seen.name;
     if (value !== undefined) {
@@ -148,7 +152,8 @@ export class HeaderEncoder {
     const { bytes, start, end } = lines;
     this.#reserve(text.length + end - start + 16);
     this.#name(policy === NEVER ? 0x10 : 0, seen);
-    this.#raw(bytes, start, end);
+    if (end - start <= MAX_COPIED_BYTES) this.#raw(bytes, start, end);
+    else this.#string(bytes, start, end);
   }
 
   #indexable(seen: SeenName, value: string): void {
@@ -238,12 +243,16 @@ export class HeaderEncoder {
 
   #text(text: string): void {
     if (text.length > plain.length) plain = Buffer.allocUnsafeSlow(text.length);
-    const length = latin1Write(plain, text, 0);
-    const coded = huffmanLength(plain, 0, length);
+    this.#string(plain, 0, latin1Write(plain, text, 0));
+  }
+
+  #string(bytes: Buffer, start: number, end: number): void {
+    const length = end - start;
+    const coded = huffmanLength(bytes, start, end);
     if (coded < length) {
       this.#integer(0x80, 0x7f, coded);
-      this.length = encodeHuffman(plain, 0, length, { target: scratch, offset: this.length });
-    } else this.#raw(plain, 0, length);
+      this.length = encodeHuffman(bytes, start, end, { target: scratch, offset: this.length });
+    } else this.#raw(bytes, start, end);
   }
 
   #raw(bytes: Buffer, start: number, end: number): void {

@@ -165,3 +165,13 @@ describe('fields that were received in HTTP/1.1, as header blocks', () => {
     }
   });
 });
+
+describe('a long credential in a header block', () => {
+  it('stays below the 8 KB that nginx allows for the encoded value', () => {
+    const hop = new Hop();
+    const value = 'c2luZ2xlLXNpZ24tb24'.repeat(480);
+    expect(hop.pass(received([`Cookie: ${value}`], 'request'))).to.deep.equal(['cookie', value]);
+    expect(value.length).to.be.above(8_192);
+    expect(hop.length).to.be.below(8_192);
+  });
+});
