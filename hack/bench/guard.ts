@@ -5,7 +5,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { type Loss, lossOf, RESOLUTION } from './loss.js';
+import { type Loss, lossOf } from './loss.js';
 import { type Effort, measureScenario } from './measure-scenario.js';
 import { ROOT } from './paths.js';
 import { stopAll } from './pinned-process.js';
@@ -29,14 +29,11 @@ async function guard(scenario: Scenario, commit: string): Promise<boolean> {
     samples.push(await sampleOf(scenario, samples.length % 2 === 1));
     loss = lossOf(samples);
   } while (loss.verdict === 'open');
-  const isFaster = samples.every((sample) => sample < -RESOLUTION);
-  const word = loss.verdict === 'fail' ? 'FAIL  ' : isFaster ? 'faster' : 'ok    ';
-  const noise = loss.noise === Infinity ? '' : `, noise ${percent(loss.noise).slice(1)}`;
-  const all = samples.map(percent).join(' ');
-  console.log(
-    `${word} ${scenario.name}: ${percent(loss.mean)} CPU time beside ${BASELINE ?? commit}${noise} (${all})`,
-  );
-  return loss.verdict === 'pass';
+  const { verdict, mean, noise } = loss;
+  const details = verdict === 'equal' ? '' : `, noise ${percent(noise).slice(1)}`;
+  const result = `${percent(mean)} CPU time beside ${BASELINE ?? commit}${details} (${samples.map(percent).join(' ')})`;
+  console.log(`${verdict === 'slower' ? 'FAIL' : 'ok  '} ${scenario.name}: ${verdict}, ${result}`);
+  return verdict !== 'slower';
 }
 
 /** The additional CPU time of the candidate, in one pair of new processes. */
