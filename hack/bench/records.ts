@@ -5,7 +5,7 @@
 const V0_4_2 = 'b01d2ba5';
 const V0_7_0 = '9b78b300';
 /** Shortly before 0.8.1. */
-const V0_8_1 = '090ca8f2';
+const V0_8_1 = 'cba27e36';
 
 export const RECORDS: Readonly<Record<string, string>> = {
   production: V0_8_1,
