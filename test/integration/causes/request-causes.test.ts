@@ -318,9 +318,11 @@ describe('the cause of a failed request', function () {
 
     // All requests come first, because tail and the access log arrive in batches.
     before(async () => {
-      for (const [cause, one] of Object.entries(CASES)) {
+      for (const [index, [cause, one]] of Object.entries(CASES).entries()) {
         await one.prepare?.((sent = {}) => send(`${cause}.test`, sent));
         received.set(cause, await send(`${cause}.test`, one));
+        // Tail drops what exceeds the size of a batch.
+        if (index % 8 === 7) await until(() => gateway.tail.some(({ host }) => host === `${cause}.test`));
       }
       await send('last.test', {});
       await until(() => gateway.accessLog.some(({ authority }) => authority === 'last.test'));
