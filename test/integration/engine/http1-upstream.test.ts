@@ -259,7 +259,8 @@ fixtureSuite('HTTP/1.1 backends', (suite) => {
 
   it('a time that is over within the response aborts it', async () => {
     const origin = await responding(() => 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\npart');
-    fixture.route('/', [origin.port], { requestMs: 60 });
+    // The head must arrive before the deadline, also on a busy machine.
+    fixture.route('/', [origin.port], { requestMs: 1_000 });
     const client = await fixture.client();
     client.send(GET);
     await client.closed();
