@@ -6,6 +6,7 @@
  */
 import { Agent, request as plain, type IncomingMessage } from 'node:http';
 import { Agent as SecureAgent, request as secure } from 'node:https';
+import { createSecureContext } from 'node:tls';
 import { parseArgs } from 'node:util';
 
 const { values, positionals } = parseArgs({
@@ -23,7 +24,12 @@ const routes = [changing, ...Array.from({ length: Number(values.routes) }, (_, i
 const agents = {
   kept: new Agent({ keepAlive: true, maxSockets: 20 }),
   fresh: new Agent({ keepAlive: false }),
-  tls: new SecureAgent({ keepAlive: false, rejectUnauthorized: false, maxCachedSessions: 0 }),
+  tls: new SecureAgent({
+    keepAlive: false,
+    rejectUnauthorized: false,
+    maxCachedSessions: 0,
+    secureContext: createSecureContext(),
+  }),
 };
 
 interface Response {
@@ -100,11 +106,13 @@ function send(route: string, kind: keyof typeof agents, again = false): Promise<
 }
 
 const kinds = ['kept', 'fresh', 'tls'] as const;
+const MAX_PER_TICK = 10;
 const open = new Set<Promise<void>>();
 const begin = performance.now();
 const ticker = setInterval(() => {
-  // The rate holds even when a tick comes late.
-  const due = ((performance.now() - begin) / 1000) * Number(values.rate);
+  // The rate holds even when a tick comes late. Catching up at once would keep the open requests waiting, and make the
+  // next tick later still.
+  const due = Math.min(((performance.now() - begin) / 1000) * Number(values.rate), sent + MAX_PER_TICK);
   for (; sent < due; sent++) {
     // Half of all go to the route that changes.
     const route = sent % 2 === 0 ? changing : (routes[sent % routes.length] ?? changing);
