@@ -9,10 +9,10 @@ const V0_8_1 = 'cba27e36';
 
 export const RECORDS: Readonly<Record<string, string>> = {
   production: V0_8_1,
-  'h1-1k': V0_8_1,
+  'h1-1k': V0_4_2,
   'h1-100k': V0_4_2,
   'hit-1k': V0_8_1,
-  'h2-1k': V0_8_1,
+  'h2-1k': V0_4_2,
   'disk-100k': V0_4_2,
   'disk-100k-tls': V0_4_2,
   'disk-50m': V0_4_2,
