@@ -15,8 +15,8 @@ const RING = 128;
 /** The number of names that a connection remembers for indexing. Past this limit, the list is pruned. */
 const MAX_NAMES = 256;
 /**
- * A value up to this length that never repeats, such as a request ID, is copied: Huffman coding would save a few bytes at
- * several times the cost. Longer values must be coded, because nginx applies its limit to the encoded length.
+ * A request ID or trace context up to this length is copied: Huffman coding would save a few bytes at several times the
+ * cost. Other values must be coded, because nginx applies its limits to the encoded length.
  */
 const MAX_COPIED_BYTES = 64;
 
@@ -152,7 +152,7 @@ export class HeaderEncoder {
     const { bytes, start, end } = lines;
     this.#reserve(text.length + end - start + 16);
     this.#name(policy === NEVER ? 0x10 : 0, seen);
-    if (end - start <= MAX_COPIED_BYTES) this.#raw(bytes, start, end);
+    if (policy === PLAIN && end - start <= MAX_COPIED_BYTES) this.#raw(bytes, start, end);
     else this.#string(bytes, start, end);
   }
 

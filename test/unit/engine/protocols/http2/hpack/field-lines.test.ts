@@ -175,3 +175,12 @@ describe('a long credential in a header block', () => {
     expect(hop.length).to.be.below(8_192);
   });
 });
+
+describe('many short cookies in a header block', () => {
+  it('take less room than their values, so that they fit into the buffer of nginx', () => {
+    const hop = new Hop();
+    const values = Array.from({ length: 70 }, (_, index) => `c${index}=`.padEnd(64, 'session'));
+    hop.pass(received(values.map((value) => `Set-Cookie: ${value}`)));
+    expect(hop.length).to.be.below(4_096);
+  });
+});
