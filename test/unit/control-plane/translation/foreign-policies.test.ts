@@ -148,6 +148,63 @@ describe('an access policy of another implementation', () => {
     expect(isClosed([onRoute], { gateway: ignoring('SecurityPolicy/login') })).to.equal(true);
   });
 
+  it('selects a Gateway of ours only by a label for the pods of a gateway', () => {
+    const gateway = { labels: { app: 'shop', istio: 'ingressgateway', chart: 'istio-ingress' } };
+    const closes = (matchLabels: object) =>
+      isClosed([manifest(ISTIO, 'shop/p', { selector: { matchLabels } })], { gateway });
+    expect(closes({ app: 'shop' })).to.equal(false);
+    expect(closes({ app: 'shop', 'istio.io/gateway-name': 'edge' })).to.equal(true);
+    expect(closes({ istio: 'ingressgateway' })).to.equal(true);
+    expect(closes({ chart: 'istio-ingress' })).to.equal(true);
+    expect(closes({ istio: 'egressgateway' })).to.equal(false);
+  });
+
+  const all = { namespaces: { from: 'All' } };
+  const ofTeam = (team: string) => ({
+    namespaces: { from: 'Selector', selector: { matchLabels: { team } } },
+  });
+  for (const [title, listener, asDefault, asNamed] of [
+    ['all namespaces', { allowedRoutes: all }, true, true],
+    ['only its own namespace', {}, false, false],
+    ["the route's namespace", { allowedRoutes: ofTeam('shop') }, true, true],
+    ['other namespaces', { allowedRoutes: ofTeam('blog') }, false, false],
+    ['another kind', { allowedRoutes: { ...all, kinds: [{ kind: 'GRPCRoute' }] } }, false, false],
+    ['TCP', { allowedRoutes: all, protocol: 'TCP' }, false, false],
+    ['an unknown protocol', { allowedRoutes: all, protocol: 'example.com/Web' }, true, true],
+    ['another host', { allowedRoutes: all, hostname: 'blog.test' }, false, true],
+  ] as const) {
+    it(`closes only routes that it could guard, on a Gateway for ${title}`, () => {
+      const closes = (policy: Readonly<Record<string, unknown>>, parents: object) =>
+        new TranslatedManifests([
+          OUR_CLASS,
+          { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop', labels: { team: 'shop' } } },
+          gatewayManifest('shop/edge', { defaultScope: 'All' }),
+          gatewayManifest(
+            'other/old',
+            {
+              gatewayClassName: 'other',
+              defaultScope: 'All',
+              listeners: [{ name: 'a', port: 80, protocol: 'HTTP', ...listener }],
+            },
+            { labels: { app: 'old' } },
+          ),
+          manifest('HTTPRoute', 'shop/admin', { hostnames: ['admin.test'], ...parents }),
+          policy,
+        ])
+          .statusOf('HTTPRoute shop/admin')
+          .includes('PolicyNotApplied');
+      for (const policy of [
+        manifest(ENVOY, 'other/p', { ...OLD, ...DENY }),
+        manifest(ISTIO, 'other/p', { selector: { matchLabels: { app: 'old' } } }),
+      ]) {
+        expect(closes(policy, { useDefaultGateways: 'All' })).to.equal(asDefault);
+        expect(
+          closes(policy, { parentRefs: [{ name: 'edge' }, { namespace: 'other', name: 'old' }] }),
+        ).to.equal(asNamed);
+      }
+    });
+  }
+
   it('detaches a TCPRoute', () => {
     const { translation } = new TranslatedManifests([
       OUR_CLASS,

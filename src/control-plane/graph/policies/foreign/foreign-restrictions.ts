@@ -9,6 +9,7 @@ import type { List } from '../../../../shared/util/collections/list.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import { parentRefsOf } from '../../../apis/gateway/default-gateways.js';
 import { type ForeignPolicy, describeForeignPolicy } from '../../../apis/foreign-policy.js';
+import type { Listener } from '../../../apis/gateway/listener.js';
 import type { ParentRef } from '../../../apis/gateway/references.js';
 import type { ObjectsByKind } from '../../../apis/objects.js';
 import type { ObjectRef } from '../../../apis/object-ref.js';
@@ -21,6 +22,7 @@ import type { ListenerNode } from '../../nodes/listener-node.js';
 import { parentOf } from '../../nodes/listener-set.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import { intersectHostnames } from '../../references/hostname.js';
+import { selects } from '../../references/label-selector.js';
 import type { Policies } from '../policies.js';
 import { type ClosedRoute, type Closure, policiesAt, RuleClosures } from '../rule-closures.js';
 import type { TricksterTrafficNode } from '../trickster-traffic/trickster-traffic-node.js';
@@ -69,9 +71,10 @@ export class ForeignRestrictions {
   readonly #unapplied = new StableValues<readonly UnappliedPolicy[]>();
 
   apply(input: RestrictionInput): Restricted {
-    const { cluster, routes, policies } = input;
+    const { cluster, tables, routes, policies } = input;
     if (!cluster.foreignPolicies) return { routes, policies, unappliedPolicies: NONE };
-    const environment = { ...input, attachments: foreignAttachments(cluster) };
+    const attachments = foreignAttachments(cluster, (id) => tables.gateways.has(id));
+    const environment = { ...input, attachments };
     const closed: ClosedRoute[] = [];
     for (const resolved of routes) {
       const closures = closuresOf(resolved, environment);
@@ -134,28 +137,61 @@ function ofOtherParent(
   if (ref.kind !== 'Gateway' && !isSet) return [];
   if ((isSet ? tables.listenerSets : tables.gateways).has(id)) return [];
   const set = isSet ? cluster.ListenerSet.get(id) : undefined;
-  const usesListener = listenerTest(ref, set ?? cluster.Gateway.get(id), cluster[route.kind].get(route.id));
+  const usesListener = listenerTest(ref, isSet ? set : cluster.Gateway.get(id), route, cluster);
   const own = `${ref.kind}/${id}`;
   return [own, ...(set ? [`Gateway/${parentOf(set) ?? ''}`] : [])].flatMap((parent) =>
     (attachments.get(parent) ?? [])
-      .filter(({ sectionName }) => sectionName === undefined || (parent === own && usesListener(sectionName)))
+      .filter(({ sectionName }) => (sectionName === undefined || parent === own) && usesListener(sectionName))
       .map(({ policy }) => ({ policy, parent })),
   );
 }
 
-/** Tells whether a route attaches to a listener of a parent that is not served here. If that is unknown, it does. */
+/**
+ * Tells whether a route can attach to a parent that is not served here: to the named listener, or else to any. If that is
+ * unknown, it can.
+ */
 function listenerTest(
   ref: ParentRef,
   parent: ObjectsByKind['Gateway' | 'ListenerSet'] | undefined,
-  route: ObjectsByKind[RouteNode['kind']] | undefined,
-): (name: string) => boolean {
-  const hostnames = route && 'hostnames' in route.spec ? (route.spec.hostnames ?? []) : [];
+  route: RouteNode,
+  cluster: ClusterSnapshot,
+): (name: string | undefined) => boolean {
+  const spec = cluster[route.kind].get(route.id)?.spec;
+  const hostnames = spec && 'hostnames' in spec ? (spec.hostnames ?? []) : [];
+  const listeners = parent?.spec.listeners ?? [];
+  const matches = ({ name, port, hostname = '' }: Listener): boolean =>
+    (ref.sectionName ?? name) === name &&
+    (ref.port ?? port) === port &&
+    (hostnames.length === 0 || hostnames.some((one) => intersectHostnames(one, hostname) !== undefined));
+  const attaches = (listener: Listener): boolean =>
+    matches(listener) && mayAllow(listener, parent?.metadata.namespace, route, cluster);
   return (name) => {
-    const { port = ref.port, hostname = '' } = parent?.spec.listeners.find((one) => one.name === name) ?? {};
-    const hasHost =
-      hostnames.length === 0 || hostnames.some((one) => intersectHostnames(one, hostname) !== undefined);
-    return (ref.sectionName ?? name) === name && (ref.port ?? port) === port && hasHost;
+    // If the route names a parent without a matching listener, that listener may just have been moved here.
+    if (name === undefined)
+      return listeners.some(matches) ? listeners.some(attaches) : spec?.parentRefs?.includes(ref) === true;
+    const listener = listeners.find((one) => one.name === name);
+    return listener ? attaches(listener) : (ref.sectionName ?? name) === name;
   };
+}
+
+/** Returns false only if the listener's protocol or `allowedRoutes` excludes the route in every implementation. */
+function mayAllow(
+  { protocol, allowedRoutes: { kinds = [], namespaces } }: Listener,
+  ownNamespace: string | undefined,
+  route: RouteNode,
+  cluster: ClusterSnapshot,
+): boolean {
+  const isHttp = route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute';
+  const hasKind =
+    kinds.length > 0
+      ? kinds.some(({ kind }) => kind === route.kind)
+      : !(isHttp ? ['TCP', 'UDP'] : ['HTTP', 'HTTPS']).includes(protocol);
+  if (!hasKind) return false;
+  if (namespaces.from === 'Same') return route.namespace === ownNamespace;
+  const labels = cluster.Namespace.get(route.namespace)?.metadata.labels;
+  return (
+    namespaces.from !== 'Selector' || !namespaces.selector || !labels || selects(namespaces.selector, labels)
+  );
 }
 
 function closeOnListener(

@@ -35,9 +35,13 @@ const ISTIO_ROOT = 'istio-system';
 /** The annotation with which the owner of an object accepts that it is served without the listed policies. */
 export const IGNORE_POLICIES = 'trickstercache.org/ignore-policies';
 
-/** By `kind/namespace/name` of the target, which need not exist if it is named. */
+/**
+ * By `kind/namespace/name` of the target, which need not exist if it is named.
+ * @param isServed whether this controller serves a Gateway, by `namespace/name`.
+ */
 export function foreignAttachments(
   cluster: ClusterSnapshot,
+  isServed: (gateway: string) => boolean = () => false,
 ): ReadonlyMap<string, readonly ForeignAttachment[]> {
   const indexes = new Map<string, ReadonlyMap<string, readonly KubernetesObject[]>>();
   const candidatesOf = (
@@ -64,7 +68,7 @@ export function foreignAttachments(
         policy,
         ...section,
       })),
-      ...[...selected, ...selectedWorkloads(policy, cluster)].map((object) => ({
+      ...[...selected, ...selectedWorkloads(policy, cluster, isServed)].map((object) => ({
         key: `${object.kind}/${keyOf(object)}`,
         policy,
       })),
@@ -94,11 +98,13 @@ function isSelected(
 
 /**
  * The Gateways whose pods an Istio policy selects. A policy without a selector is meant for the whole mesh or namespace,
- * so it counts only for the Gateways that Istio serves.
+ * so it counts only for the Gateways that Istio serves. A Gateway of ours has no pods with its labels, but its class may have
+ * been Istio's. There, a selector counts only if it has a label that is meant for the pods of a gateway.
  */
 function selectedWorkloads(
   { metadata, workloadLabels }: ForeignPolicy,
   cluster: ClusterSnapshot,
+  isServed: (gateway: string) => boolean,
 ): readonly Gateway[] {
   if (!workloadLabels) return [];
   return [...cluster.Gateway.values()].filter(({ metadata: { namespace, name, labels }, spec }) => {
@@ -107,6 +113,15 @@ function selectedWorkloads(
       cluster.GatewayClass.get(spec.gatewayClassName)?.spec.controllerName ?? spec.gatewayClassName;
     const isOfIstio = controller.startsWith('istio');
     if (Object.keys(workloadLabels).length === 0) return isOfIstio;
+    const gatewayPodLabels = {
+      ...spec.infrastructure?.labels,
+      'gateway.networking.k8s.io/gateway-name': name,
+      'istio.io/gateway-name': name,
+    };
+    const isForGateways = Object.entries(workloadLabels).some(
+      ([key, value]) => Object.hasOwn(gatewayPodLabels, key) || key === 'istio' || value.startsWith('istio-'),
+    );
+    if (!isForGateways && isServed(`${namespace}/${name}`)) return false;
     const podLabels = {
       // A Gateway that names a Service in spec.addresses is served by the pods of Istio's own chart.
       ...(isOfIstio &&
@@ -115,9 +130,7 @@ function selectedWorkloads(
           app: 'istio-ingressgateway',
         }),
       ...labels,
-      ...spec.infrastructure?.labels,
-      'gateway.networking.k8s.io/gateway-name': name,
-      'istio.io/gateway-name': name,
+      ...gatewayPodLabels,
     };
     return selects({ matchLabels: workloadLabels }, podLabels);
   });
