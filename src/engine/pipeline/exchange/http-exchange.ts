@@ -321,8 +321,12 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   onRequestTrailers(received: Fields): void {
     if (this.closed || this.response.awaitsPage) return;
     const trailers = withoutForgedTrailers(received);
+    // As with a chunk, an attempt that starts within `receiveTrailers` has them already.
+    const upstream = this.#fetch?.stream;
     this.body.receiveTrailers(trailers, new BodyChunk().clear(true));
-    this.#fetch?.stream?.sendTrailers(trailers);
+    if (!upstream) return;
+    this.clock.requestSent();
+    upstream.sendTrailers(trailers);
   }
 
   pauseBody(): void {
