@@ -11,6 +11,8 @@ export const EVENT_REASONS = {
     'The Gateway asks for an address or a load balancer that its class cannot provide. The message names the fix.',
   CacheInvalidated:
     'A version has left the Service, so its cached responses are [stale](../guides/rollouts.md).',
+  CacheNotBypassed:
+    "`bypass.cookies: ['*']` does not match the route's OpenID Connect cookies, so users share public responses.",
   Conflicted: 'An older policy has the same target, so this one is not applied there.',
   EndpointsFailing:
     'All endpoints of a Service are failing health checks or requests. They still receive requests.',

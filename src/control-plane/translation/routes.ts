@@ -213,6 +213,11 @@ export class RouteWriter {
     return [...this.#requests.usersOf(upstream)].flatMap((key) => this.#served.get(key)?.written ?? []);
   }
 
+  /** The routes that have a cache policy. */
+  usersOfPolicy(policy: string): readonly WrittenRoute[] {
+    return [...this.#policies.usersOf(policy)].flatMap((key) => this.#served.get(key)?.written ?? []);
+  }
+
   /** The keys of the upstreams for which `usersOf` may have changed since the last call. */
   takeChangedUsage(): ReadonlySet<string> {
     const keys = this.#changedUsage;

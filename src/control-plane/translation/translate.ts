@@ -44,6 +44,7 @@ import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayFeatureTable } from './gateway-features.js';
 import { HttpsOnlyHosts } from './https-only-hosts.js';
+import { CachedLogins } from './cached-logins.js';
 import { OrderConditions } from './implicit-order.js';
 import { ListenerWriter } from './listeners.js';
 import type { ReplicaIdentity } from './locality.js';
@@ -146,6 +147,7 @@ class TranslatorState {
   readonly #upstreams: UpstreamWriter;
   readonly #outside = new OutsideUpstreams();
   readonly #events = new EventSet();
+  readonly #cachedLogins = new CachedLogins();
   readonly #noEndpoints = new NoEndpointsEvents();
   readonly #certificates = new Memo<Certificate | undefined>();
   readonly #defaultServers: DefaultServers;
@@ -181,6 +183,10 @@ class TranslatorState {
     const accessControls = withElements(configuration.accessControls, ofClasses);
     const services = this.#upstreams.write(requests, input.cluster, graph.policies.backendTls.winners);
     const upstreams = withElements(services, this.#outside.of(accessControls));
+    this.#events.set(
+      'logins',
+      this.#cachedLogins.eventsOf({ routes, policies, accessControls }, this.#routes),
+    );
     this.#events.follow('endpoints', this.#noEndpoints.of(upstreams, this.#routes));
     return {
       configuration: {

@@ -156,7 +156,9 @@ function ineffectivePolicies(
       reason,
       message,
     } = event;
-    const tracked = reason === 'NoEffect' ? objects.get(`${kind}/${namespace}/${name}`) : undefined;
+    // All Events of an Ingress are reported with its other problems.
+    const isReported = reason === 'NoEffect' || (reason === 'CacheNotBypassed' && kind !== 'Ingress');
+    const tracked = isReported ? objects.get(`${kind}/${namespace}/${name}`) : undefined;
     if (!tracked) return [];
     const { found, object } = tracked;
     const line = lineOf(found, leadingFieldOf(event));
