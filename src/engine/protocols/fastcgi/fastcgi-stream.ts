@@ -119,6 +119,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
 
   sendData(chunk: BodyChunk): WriteOutcome {
     if (!this.#handler || this.#isComplete || this.#request.refusal !== undefined) return WRITTEN;
+    if (this.#request.isEnded) return WRITTEN;
     const bytes = this.#request.encode(chunk);
     if (bytes.length === 0) {
       if (this.#request.isCollected) this.#connection ??= this.#connect();

@@ -19,7 +19,10 @@ const CRLF = Buffer.from('\r\n', 'latin1');
 const LAST_CHUNK = Buffer.from('0\r\n\r\n', 'latin1');
 const DATA_END_AND_LAST_CHUNK = Buffer.from('\r\n0\r\n\r\n', 'latin1');
 
-/** The request direction of a backend connection. Until the connection is established, writes are copied and queued. */
+/**
+ * The request direction of a backend connection. Until the connection is established, writes are copied and queued.
+ * Nothing is written after the end of a message, because the backend would take it for another client's request.
+ */
 export class RequestWriter {
   /** The whole request was written (or queued). */
   done = false;
@@ -34,6 +37,8 @@ export class RequestWriter {
   readonly #connectionField: Buffer;
   #transport: Connection | undefined;
   #chunked = false;
+  /** What is left of the announced length. */
+  #bytesLeft = 0;
   #queue: Buffer[] = [];
 
   constructor(worker: Http1UpstreamWorker, isSingleUse: boolean) {
@@ -64,9 +69,10 @@ export class RequestWriter {
   /** Writes the head and the available part of the body, in one write unless the body is large. */
   begin(head: RequestHead, chunk: BodyChunk): WriteOutcome {
     const { scratch } = this.#worker;
-    this.done = chunk.last;
+    this.done = false;
     this.tunnel = false;
     this.#chunked = head.contentLength < 0;
+    this.#bytesLeft = head.contentLength;
     let end = encodeRequestHead(head, scratch, 0, this.connected ? undefined : this.#connectionField);
     if (end < 0) return this.#fail();
     const { length } = chunk;
@@ -75,13 +81,15 @@ export class RequestWriter {
       // The caller reuses the first chunk whatever the outcome, so a pending write needs a copy.
       return this.data(this.connected ? new BodyChunk().set(chunk.copy(), 0, length, chunk.last) : chunk);
     }
+    if (!this.#admits(chunk)) return this.#fail();
     end = this.#chunked ? writeChunk(scratch, end, chunk) : end + chunk.copyTo(scratch, end);
     return this.#writeScratch(scratch, end);
   }
 
   data(chunk: BodyChunk): WriteOutcome {
     const { length, buffer } = chunk;
-    if (chunk.last) this.done = true;
+    if (this.done) return length === 0 ? WRITTEN : FAILED;
+    if (!this.#admits(chunk)) return this.#fail();
     if (!this.#chunked || this.tunnel) return length === 0 ? WRITTEN : this.#write(chunk.view());
     if (length === 0) return chunk.last ? this.#write(LAST_CHUNK) : WRITTEN;
     const ending = chunk.last ? DATA_END_AND_LAST_CHUNK : CRLF;
@@ -101,6 +109,7 @@ export class RequestWriter {
   }
 
   trailers(fields: Fields): void {
+    if (this.done) return;
     this.done = true;
     if (!this.#chunked) return;
     const { scratch } = this.#worker;
@@ -108,6 +117,13 @@ export class RequestWriter {
     this.hasRefusedTrailers = end < 0 || end + CRLF.length > scratch.length;
     if (this.hasRefusedTrailers) this.#fail();
     else this.#writeScratch(scratch, writeBytes(scratch, end, CRLF));
+  }
+
+  /** Returns false if the chunk exceeds the announced length. */
+  #admits({ length, last }: BodyChunk): boolean {
+    if (!this.#chunked && !this.tunnel && (this.#bytesLeft -= length) < 0) return false;
+    this.done = last;
+    return true;
   }
 
   /** A request that cannot be encoded whole fails with its connection. */

@@ -57,6 +57,26 @@ const LARGE = 'x'.repeat(140_000);
 const bodyOf = (text: string): string => text.slice(text.indexOf('\r\n\r\n') + 4);
 
 describe('RequestWriter', () => {
+  for (const [length, ending] of [
+    [2, 'ab'],
+    [-1, '2\r\nab\r\n0\r\n\r\n'],
+  ] as const)
+    it(`writes nothing after the end of a body of length ${length}`, () => {
+      const { transport, writer } = connected();
+      writer.begin(head(length), part('ab', true));
+      expect(writer.data(part('cd'))).to.equal(FAILED);
+      writer.data(part('', true));
+      writer.trailers(new FieldList(['x-sum', '1']));
+      expect(bodyOf(transport.text)).to.equal(ending);
+    });
+
+  it('ends the connection rather than exceed the announced length', () => {
+    const { transport, writer } = connected();
+    writer.begin(head(3), part('ab'));
+    expect(writer.data(part('cd', true))).to.equal(FAILED);
+    expect([bodyOf(transport.text), transport.calls.at(-1)]).to.eql(['ab', 'destroy']);
+  });
+
   it('queues until the connection is there', () => {
     const { transport, writer } = setUp();
     expect(writer.begin(head(4), part('ab'))).to.equal(PENDING);
