@@ -171,7 +171,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     // This covers the bytes that were received and will never be consumed.
     this.receiveWindow += this.receiveLimit;
     this.host.writer.windowUpdate(this.id, this.receiveLimit);
-    this.#refusedUpload = new RefusedUpload(this, this.#wheel);
+    this.#refusedUpload = new RefusedUpload(this, this.#head, this.#wheel);
   }
 
   stopUpload(): void {

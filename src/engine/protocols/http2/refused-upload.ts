@@ -2,6 +2,10 @@ import { reportCause } from '../../../shared/causes/report-cause.js';
 import { LINGER_PERIOD_MS, lingerPeriods } from '../../base/time/lingering.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
+
+/** Lets a short upload end without a reset. */
+const BROWSER_LINGER_MS = 1_000;
 
 interface Upload {
   readonly context: DownstreamContext;
@@ -13,21 +17,25 @@ interface Upload {
 
 /**
  * Limits how long the rest of an upload is discarded after its response is complete. RFC 9113 §8.1 allows a reset
- * at once, but the client of Java 17 then never reports the response.
+ * at once, but the client of Java 17 then never reports the response. Chromium does the opposite, and reports it only
+ * after the reset or the whole upload. Browsers are recognized by `Sec-Fetch-Dest`, because scripts often copy their
+ * `User-Agent`.
  */
 export class RefusedUpload extends Timer {
   readonly #upload: Upload;
   readonly #wheel: TimerWheel;
+  readonly #isBrowser: boolean;
   #receivedLength: number;
   #periodsLeft: number;
 
-  constructor(upload: Upload, wheel: TimerWheel) {
+  constructor(upload: Upload, { fields }: RequestHead, wheel: TimerWheel) {
     super();
     this.#upload = upload;
     this.#wheel = wheel;
     this.#receivedLength = upload.receivedLength;
-    this.#periodsLeft = lingerPeriods(upload.status);
-    wheel.arm(this, LINGER_PERIOD_MS);
+    this.#isBrowser = fields.get('sec-fetch-dest') !== undefined;
+    this.#periodsLeft = this.#isBrowser ? 1 : lingerPeriods(upload.status);
+    wheel.arm(this, this.#isBrowser ? BROWSER_LINGER_MS : LINGER_PERIOD_MS);
   }
 
   cancel(): void {
@@ -41,7 +49,7 @@ export class RefusedUpload extends Timer {
       this.#wheel.arm(this, LINGER_PERIOD_MS);
       return;
     }
-    reportCause('lingering-timeout', context);
+    if (!this.#isBrowser) reportCause('lingering-timeout', context);
     this.#upload.stopUpload();
   }
 }

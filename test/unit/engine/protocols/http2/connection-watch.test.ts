@@ -240,6 +240,18 @@ describe('the timers of an HTTP/2 client', () => {
     });
   }
 
+  it('reset the refused upload of a browser after a second, which is no failure', async () => {
+    const { pass, socket, runner } = connect();
+    const block = Buffer.concat([BLOCK, Buffer.from('\0\x0esec-fetch-dest\x05empty')]);
+    receive(socket, frameOf(frame.HEADERS, frame.FLAG_END_HEADERS, 1, block));
+    runner.exchanges[0]?.stream.sendHead(new PlainResponseHead(401), new BodyChunk().clear(true));
+    await pass(3, () => {
+      receive(socket, data(1, 1_000));
+    });
+    expect(socket.text).to.include(resetOf(1, frame.NO_ERROR));
+    expect(causes).to.deep.equal([]);
+  });
+
   function cancelCall(socket: FakeConnection, id: number): void {
     receive(socket, request(id, false));
     receive(socket, frameOf(frame.RST_STREAM, 0, id, uint32(frame.CANCEL)));
