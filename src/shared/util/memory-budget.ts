@@ -3,6 +3,9 @@
  *
  * Each thread writes only its own row of a shared table, and the usage is the sum of the rows. A thread can therefore
  * die at any instruction: clearing its row returns exactly what it held.
+ *
+ * Optional copies cannot be taken back, so required ones are admitted as if there were none. The sum may then exceed the
+ * limit, and no optional copy is made until it has fallen.
  */
 import { fairRoom, isWithinFairShare } from './fair-share.js';
 import { fnv1a } from './hash.js';
@@ -46,10 +49,12 @@ const LIMIT = 0;
 const ROW_COUNT = 1;
 const HEADER = 2;
 
-const TOTAL = 0;
-const BY_USE = 1;
-const BY_NAMESPACE = BY_USE + MEMORY_USES.length;
-const LARGE_SOCKETS = BY_NAMESPACE + NAMESPACE_CELLS;
+/** A tally is a total, followed by its parts by namespace. */
+const TALLY = 1 + NAMESPACE_CELLS;
+const ALL = 0;
+const REQUIRED = ALL + TALLY;
+const BY_USE = REQUIRED + TALLY;
+const LARGE_SOCKETS = BY_USE + MEMORY_USES.length;
 /** These cells are counters, not gauges, so they survive the thread. */
 const REFUSALS = LARGE_SOCKETS + 1;
 const ROW = REFUSALS + MEMORY_USES.length;
@@ -68,6 +73,8 @@ interface Account {
 }
 
 export class MemoryBudget {
+  /** False while the container has no room for more than the limit. Each thread sets its own. */
+  mayExceedLimit = true;
   #memory = new SharedArrayBuffer((HEADER + MAX_THREADS * ROW) * Int32Array.BYTES_PER_ELEMENT);
   #cells = new Int32Array(this.#memory);
   #row = 0;
@@ -88,13 +95,18 @@ export class MemoryBudget {
   }
 
   usedBytes(use?: MemoryUse): number {
-    return this.#sum(use === undefined ? TOTAL : BY_USE + MEMORY_USES.indexOf(use)) * UNIT;
+    return this.#sum(use === undefined ? ALL : BY_USE + MEMORY_USES.indexOf(use)) * UNIT;
   }
 
   /** How much more a namespace may take now. It is negative beyond its share. */
-  roomOf(namespace: string | undefined): number {
-    const free = Atomics.load(this.#cells, LIMIT) - this.#sum(TOTAL);
-    return fairRoom(namespace === undefined ? 0 : this.#sum(BY_NAMESPACE + cellOf(namespace)), free) * UNIT;
+  roomOf(namespace: string | undefined, isOptional = true): number {
+    const tally = this.#tallyFor(isOptional);
+    const free = Atomics.load(this.#cells, LIMIT) - this.#sum(tally);
+    return fairRoom(namespace === undefined ? 0 : this.#sum(tally + cellOf(namespace)), free) * UNIT;
+  }
+
+  #tallyFor(isOptional: boolean): number {
+    return isOptional || !this.mayExceedLimit ? ALL : REQUIRED;
   }
 
   refusals(use: MemoryUse): number {
@@ -142,8 +154,9 @@ export class MemoryBudget {
     const limit = Atomics.load(this.#cells, LIMIT);
     if (units <= limit) {
       this.charge(account, units);
-      const free = limit - this.#sum(TOTAL) - (account.isOptional ? Math.floor(limit * RESERVE) : 0);
-      const held = account.namespace === NO_NAMESPACE ? 0 : this.#sum(BY_NAMESPACE + account.namespace);
+      const tally = this.#tallyFor(account.isOptional);
+      const free = limit - this.#sum(tally) - (account.isOptional ? Math.floor(limit * RESERVE) : 0);
+      const held = account.namespace === NO_NAMESPACE ? 0 : this.#sum(tally + account.namespace);
       if (isWithinFairShare(held, free)) return true;
       this.charge(account, -units);
     }
@@ -161,11 +174,16 @@ export class MemoryBudget {
   }
 
   /** For {@link MemoryLease}. Negative units are returned. */
-  charge({ use, namespace }: Account, units: number): void {
+  charge({ use, namespace, isOptional }: Account, units: number): void {
     const base = HEADER + this.#row * ROW;
-    Atomics.add(this.#cells, base + TOTAL, units);
     Atomics.add(this.#cells, base + BY_USE + use, units);
-    if (namespace !== NO_NAMESPACE) Atomics.add(this.#cells, base + BY_NAMESPACE + namespace, units);
+    this.#addToTally(base + ALL, namespace, units);
+    if (!isOptional) this.#addToTally(base + REQUIRED, namespace, units);
+  }
+
+  #addToTally(tally: number, namespace: number, units: number): void {
+    Atomics.add(this.#cells, tally, units);
+    if (namespace !== NO_NAMESPACE) Atomics.add(this.#cells, tally + namespace, units);
   }
 
   #sum(cell: number): number {
@@ -181,7 +199,7 @@ export const memoryBudget = new MemoryBudget(DEFAULT_BUDGET_BYTES);
 
 /** The part of the budget that one holder has. The holder must release it, however its work ends. */
 export class MemoryLease {
-  readonly #account: Account;
+  #account: Account;
   readonly #budget: MemoryBudget;
   #bytes = 0;
 
@@ -197,6 +215,15 @@ export class MemoryLease {
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** For a copy that the request could do without, although its use is usually required. */
+  makeOptional(): void {
+    if (this.#account.isOptional) return;
+    const bytes = this.#bytes;
+    this.#resize(0);
+    this.#account = { ...this.#account, isOptional: true };
+    this.#resize(bytes);
   }
 
   /** Returns false, and takes nothing, if the budget or the share of the namespace is used up. */
@@ -232,6 +259,7 @@ function unitsOf(bytes: number): number {
   return Math.ceil(bytes / UNIT);
 }
 
+/** The offset within a tally. */
 function cellOf(namespace: string): number {
-  return fnv1a(namespace) % NAMESPACE_CELLS;
+  return 1 + (fnv1a(namespace) % NAMESPACE_CELLS);
 }

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect } from 'chai';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { watchCauses } from '../../../src/shared/causes/report-cause.js';
-import { memoryBudget } from '../../../src/shared/util/memory-budget.js';
+import { memoryBudget, MemoryLease } from '../../../src/shared/util/memory-budget.js';
 import { digestOf, patterned } from '../../support/engine/http3-fixture.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { StreamFixture } from '../../support/engine/stream-fixture.js';
@@ -33,6 +33,15 @@ describe('buffering between slow clients and backends', function () {
   ): Promise<void> {
     backend = server.on('connection', (socket) => sockets.push(socket.on('error', () => socket.destroy())));
     await once(backend.listen(0, '127.0.0.1'), 'listening');
+    await configure(protocol, maxRequestBodyBytes);
+  }
+
+  /** `suffix` changes the key of the upstream. With `~`, it is the same backend with other settings. */
+  async function configure(
+    protocol: 'fastcgi' | 'http',
+    maxRequestBodyBytes = -1,
+    suffix = '',
+  ): Promise<void> {
     const origins = [{ address: '127.0.0.1', port: (backend.address() as AddressInfo).port }];
     const plain = simpleConfiguration({ port, origins });
     await fixture.serve({
@@ -41,10 +50,15 @@ describe('buffering between slow clients and backends', function () {
         ...one,
         settings: { ...one.settings, maxRequestBodyBytes },
       })),
-      upstreams: plain.upstreams.map((upstream) => ({ ...upstream, protocol })),
+      upstreams: plain.upstreams.map((upstream) => ({ ...upstream, key: upstream.key + suffix, protocol })),
       routes: plain.routes.map((route) => ({
         ...route,
-        rules: route.rules.map((rule) => ({ ...rule, buffersRequests: protocol === 'http', timeouts })),
+        rules: route.rules.map((rule) => ({
+          ...rule,
+          backends: rule.backends.map((one) => ({ ...one, upstream: `${one.upstream}${suffix}` })),
+          buffersRequests: protocol === 'http',
+          timeouts,
+        })),
       })),
     });
   }
@@ -124,6 +138,38 @@ describe('buffering between slow clients and backends', function () {
       expect(String(await buffer(await response))).to.equal(`${body.length} ${digestOf(body)}`);
     });
 
+    it(`keeps buffering over ${protocol} when an edit changes the settings, and uses the newest endpoints`, async () => {
+      await serve(createServer(), protocol);
+      const { sent, response } = open({ 'content-length': body.length });
+      sent.write(body.subarray(0, MIB));
+      await until(() => memoryBudget.usedBytes('request-body') >= MIB);
+      await configure(protocol, -1, '~edited');
+      backend.close();
+      await serve(DIGESTERS[protocol](), protocol);
+      sent.end(body.subarray(MIB));
+      expect(String(await buffer(await response))).to.equal(`${body.length} ${digestOf(body)}`);
+    });
+
+    it(`connects over ${protocol} while the backend that an edit has removed still listens`, async () => {
+      await serve(DIGESTERS[protocol](), protocol);
+      const { sent, response } = open({ 'content-length': body.length });
+      sent.write(body.subarray(0, MIB));
+      await until(() => memoryBudget.usedBytes('request-body') >= MIB);
+      await configure(protocol, -1, '-other');
+      sent.write(body.subarray(MIB, 2 * MIB));
+      await until(() => sockets.length === 1);
+      sent.end(body.subarray(2 * MIB));
+      expect(String(await buffer(await response))).to.equal(`${body.length} ${digestOf(body)}`);
+    });
+
+    it(`leaves the room of a buffered upload over ${protocol} to required copies`, async () => {
+      await serve(DIGESTERS[protocol](), protocol);
+      const room = memoryBudget.roomOf(undefined, false);
+      open().sent.write(body);
+      await until(() => memoryBudget.usedBytes('request-body') >= body.length);
+      expect(memoryBudget.roomOf(undefined, false)).to.equal(room);
+    });
+
     it(`sends neither an abandoned nor an oversized upload over ${protocol}`, async () => {
       await serve(DIGESTERS[protocol](), protocol, MIB);
       const abandoned = open().sent;
@@ -136,6 +182,33 @@ describe('buffering between slow clients and backends', function () {
       expect([(await response).statusCode, sockets.length]).to.eql([413, 0]);
     });
   }
+
+  it('ends a buffered body with trailers once', async () => {
+    let received = '';
+    const recorder = createHttpServer((incoming, response) =>
+      incoming.resume().on('end', () => response.end()),
+    );
+    recorder.on('connection', (socket) => socket.on('data', (bytes) => (received += String(bytes))));
+    await serve(recorder, 'http');
+    const { sent, response } = open({ expect: '100-continue' });
+    await once(sent, 'continue');
+    sent.write('body');
+    sent.addTrailers({ 'x-sum': '1' });
+    sent.end();
+    expect((await response).statusCode).to.equal(200);
+    expect(received.slice(received.indexOf('\r\n\r\n') + 4)).to.equal('4\r\nbody\r\n0\r\nx-sum: 1\r\n\r\n');
+  });
+
+  it('collects a FastCGI upload without a length while optional copies fill the budget', async () => {
+    await serve(DIGESTERS.fastcgi(), 'fastcgi');
+    const neighbors = new MemoryLease('response-body');
+    neighbors.force(limitBytes);
+    const { sent, response } = open({ 'transfer-encoding': 'chunked' });
+    sent.end(patterned(3 * MIB));
+    const { statusCode } = await response;
+    neighbors.release();
+    expect(statusCode).to.equal(200);
+  });
 
   it('does not count the reading of a buffered body as a late response [extended]', async () => {
     timeouts = { answerMs: 2_000 };

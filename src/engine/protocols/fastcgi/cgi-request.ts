@@ -33,6 +33,8 @@ export class CgiRequest {
     this.#settings = settings;
     this.#held = new BodyStore('request-body', sender?.rule?.namespace);
     this.#unsent = new MemoryLease('request-body', sender?.rule?.namespace);
+    // A body with a length could have been streamed.
+    if (head.contentLength >= 0) this.#unsent.makeOptional();
   }
 
   /** Why a body of unknown length cannot be buffered. Undefined while it can be. */

@@ -28,5 +28,5 @@ export function quicLease(): MemoryLease {
 /** How much the QUIC connections of all workers may take before they reach the mark. It is negative above the mark. */
 export function roomBelow(mark: number): number {
   const held = memoryBudget.usedBytes('http3');
-  return (held + memoryBudget.roomOf(NAMESPACE)) * mark - held;
+  return (held + memoryBudget.roomOf(NAMESPACE, false)) * mark - held;
 }

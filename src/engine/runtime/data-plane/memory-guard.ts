@@ -1,3 +1,4 @@
+import { memoryBudget } from '../../../shared/util/memory-budget.js';
 import type { ContainerMemory } from '../../../shared/util/process/container-memory.js';
 
 /** With less than this share of the limit left, the namespaces with the most transfers are refused, and then all. */
@@ -36,6 +37,7 @@ export class MemoryGuard {
 
   close(): void {
     clearTimeout(this.#timer);
+    memoryBudget.mayExceedLimit = true;
   }
 
   #checkAfter(ms: number): void {
@@ -44,6 +46,8 @@ export class MemoryGuard {
 
   readonly #check = (): void => {
     const memory = this.#options.read();
+    memoryBudget.mayExceedLimit =
+      !memory || memory.availableBytes >= memory.limitBytes * AVAILABLE_SHARE.largest;
     const isRefused = memory && this.#refusedAt(memory);
     if (isRefused || this.#wasRefusing) this.#options.refuse(isRefused);
     this.#wasRefusing = isRefused !== undefined;

@@ -19,11 +19,15 @@ export class BodyStore {
     this.#namespace = namespace;
   }
 
-  /** Always stores the chunk. Returns false if that exceeded the memory budget: the caller must then stop adding. */
-  add(chunk: BodyChunk): boolean {
+  /**
+   * Always stores the chunk. Returns false if that exceeded the memory budget: the caller must then stop adding.
+   * `isOptional` says that the request would now succeed without the copy, whatever its use.
+   */
+  add(chunk: BodyChunk, isOptional = false): boolean {
     if (chunk.length === 0) return true;
     const needed = this.bytes + chunk.length;
-    const isGranted = needed <= this.#buffer.length || this.#grow(Math.max(needed, 2 * this.#buffer.length));
+    const isGranted =
+      needed <= this.#buffer.length || this.#grow(Math.max(needed, 2 * this.#buffer.length), isOptional);
     chunk.copyTo(this.#buffer, this.bytes);
     this.bytes = needed;
     return isGranted;
@@ -41,12 +45,13 @@ export class BodyStore {
     this.bytes = 0;
   }
 
-  #grow(capacity: number): boolean {
+  #grow(capacity: number, isOptional: boolean): boolean {
     const larger = Buffer.allocUnsafe(capacity);
     if (this.bytes > 0) copyBytes(this.#buffer, larger, 0, 0, this.bytes);
     this.#buffer = larger;
     if (capacity <= FREE_BYTES) return true;
     const lease = (this.#lease ??= new MemoryLease(this.#use, this.#namespace));
+    if (isOptional) lease.makeOptional();
     const more = capacity - lease.bytes;
     if (lease.grow(more)) return true;
     lease.force(more);

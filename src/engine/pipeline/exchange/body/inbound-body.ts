@@ -2,11 +2,10 @@ import { BodyStore } from './body-store.js';
 import type { RequestBodyTap } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import { BodyChunk } from './body-chunk.js';
-import { mayBuffer } from './buffering.js';
 
 interface Collection {
-  /** Undefined: as much as may be buffered. */
-  readonly limit: number | undefined;
+  /** The most bytes that a step needs, or for optional buffering, whether it may go on. */
+  readonly limit: number | (() => boolean);
   readonly done: (body: Buffer | undefined, start?: Buffer) => void;
 }
 
@@ -28,6 +27,8 @@ export class InboundBody {
   /** The last byte and any trailers have arrived. */
   done = false;
   trailers: Fields | undefined = undefined;
+  /** When the request last stopped waiting for its body, or 0. */
+  collectedAt = 0;
   /** First part, valid within `begin` only. */
   #first: BodyChunk | undefined;
   /** The body from its first byte, or undefined once it is no longer complete. */
@@ -94,7 +95,8 @@ export class InboundBody {
     this.bytes += chunk.length;
     if (chunk.last) this.done = true;
     const isKept = wasComplete && retention !== 'none';
-    const isGranted = isKept && this.#keep(chunk);
+    const isOptional = typeof this.#collection?.limit === 'function';
+    const isGranted = isKept && this.#keep(chunk, isOptional);
     if (!isKept || (!isGranted && retention === 'for-retry')) this.#dropStore();
     if (this.#taps) for (const tap of this.#taps) tap.onBody(chunk);
     this.#checkCollection(!isGranted);
@@ -135,8 +137,11 @@ export class InboundBody {
     collection?.done(undefined);
   }
 
-  #keep(chunk: BodyChunk): boolean {
-    return (this.#store ??= new BodyStore('request-body', this.#owner.rule?.namespace)).add(chunk);
+  #keep(chunk: BodyChunk, isOptional = false): boolean {
+    return (this.#store ??= new BodyStore('request-body', this.#owner.rule?.namespace)).add(
+      chunk,
+      isOptional,
+    );
   }
 
   #dropStore(): void {
@@ -148,11 +153,11 @@ export class InboundBody {
     const collection = this.#collection;
     if (!collection) return;
     const { limit } = collection;
-    const fits =
-      limit === undefined ? mayBuffer(this.bytes, this.#owner.rule?.namespace) : this.bytes <= limit;
+    const fits = typeof limit === 'number' ? this.bytes <= limit : limit();
     const isTooLarge = !fits || isOverBudget;
     if (!isTooLarge && !this.done) return;
     this.#collection = undefined;
+    this.collectedAt = performance.now();
     const received = this.#store?.join() ?? EMPTY;
     if (isTooLarge) collection.done(undefined, received);
     else collection.done(received);

@@ -115,6 +115,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     this.#state = 'unsent';
     if (this.#search) [exchange.backend, this.#search] = [this.#search.backend, undefined];
+    const newest = exchange.bodyCollectedAt > 0 ? exchange.backend?.upstream?.newest : undefined;
+    if (newest) this.#useUpstream(newest);
     const target = exchange.backend?.upstream;
     if (target?.hasQueue === true) this.#joinQueue(target);
     const unavailable = this.#attempts.begin(exchange.backend?.upstream, exchange.preferred, this.#place);

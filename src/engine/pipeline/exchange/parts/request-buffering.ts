@@ -19,13 +19,23 @@ export function buffersRequest({ rule, backend, request, attempts }: ExchangeSta
 /** The fetch begins when the body is complete, or when there is no room for more of it. */
 export function fetchAfterBody(exchange: BufferedExchange, stages: RequestStages): void {
   const { body } = exchange;
-  const isWaiting = body.collect(undefined, (whole, start) => {
+  const isWaiting = body.collect(mayGoOn.bind(undefined, exchange), (whole, start) => {
     const hasClientLeft = !whole && !start;
     if (hasClientLeft || exchange.closed || exchange.response.responded || !stages.checkBodySize()) return;
     if (whole && exchange.request.contentLength < 0 && !body.trailers) announceLength(exchange, whole.length);
     exchange.fetch.begin();
   });
   if (isWaiting) exchange.resumeBody();
+}
+
+/**
+ * The pods of a backend that has left the configuration may stop soon, so the request connects as a streamed one has. It
+ * keeps waiting if the backend relies on that for the body's length, or for its concurrency limit.
+ */
+function mayGoOn({ body, rule, backend, request }: ExchangeState): boolean {
+  const upstream = backend?.upstream?.newest;
+  if (upstream?.isRemoved === true && upstream.hasQueue !== true && request.contentLength >= 0) return false;
+  return mayBuffer(body.bytes, rule?.namespace);
 }
 
 /** As behind nginx, a backend that cannot read a chunked body gets one with a length. */
