@@ -3,10 +3,10 @@
 
 ##@ Other programs
 
-INTEROP := $(RUN_TYPESCRIPT) hack/interop/main.ts
+INTEROP := { [ -n "$$PREVIOUS" ] || test/e2e/upgrade/prepare.sh; } && $(RUN_TYPESCRIPT) hack/interop/main.ts
 
 .PHONY: interop
-interop: $(if $(CHECKOUT),install,build) ## generated traffic of real clients and backends; SEED=n DURATION=seconds ONLY=id CHECKOUT=dir
+interop: $(if $(CHECKOUT),install,build) ## generated traffic of real clients and backends; SEED=n DURATION=seconds ONLY=id CHECKOUT=dir PREVIOUS=dir
 	@$(INTEROP)
 
 .PHONY: interop-long

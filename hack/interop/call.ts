@@ -12,6 +12,8 @@ export const DEFAULT_CALL = {
   upload: 0,
   uploadChunk: 65_536,
   uploadGapMs: 0,
+  /** A Go client ends a body without a length with a trailer. */
+  trailer: 0,
   /** The size of a request header, as for a JWT. */
   tokenBytes: 20,
   /** The backend waits before it reads the body. */

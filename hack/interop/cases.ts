@@ -65,7 +65,56 @@ export const SHORT_CASES = named({
   },
 });
 
+export const FEATURE_CASES = named({
+  'edit-during-buffered-upload': {
+    client: 'go/http',
+    backend: 'go/fastcgi',
+    features: ['concurrency limit'],
+    edit: 'service',
+    call: { upload: MB, uploadGapMs: 250, sized: 1 },
+  },
+  'buffered-trailers': {
+    client: 'go/http',
+    backend: 'node/http',
+    features: ['buffering'],
+    rounds: 5,
+    call: { upload: 2000, uploadChunk: 1000, uploadGapMs: 20, trailer: 1 },
+  },
+  'refusal-in-browser': {
+    client: 'chromium/h2',
+    backend: 'go/h2c',
+    features: [],
+    bytesPerSecond: MB,
+    call: { upload: 70 * MB, earlyAfter: 1, status: 403 },
+  },
+  'uploads-beside-full-budget': {
+    client: 'go/http',
+    backend: 'go/fastcgi',
+    features: [],
+    neighbors: true,
+    parallel: 4,
+    call: { upload: 10 * MB, uploadGapMs: 5 },
+  },
+});
+
 export const LONG_CASES = named({
+  'edit-during-inspected-upload': {
+    client: 'go/h2',
+    backend: 'go/http',
+    features: ['firewall', 'authentication'],
+    edit: 'service',
+    call: { upload: MB, uploadGapMs: 2000, sized: 1 },
+  },
+  // The kernel takes these responses whole, so the timeout does not end them.
+  'slow-downloads-with-timeout': {
+    client: 'go/http',
+    backend: 'go/http',
+    features: ['timeouts'],
+    timeoutMs: 20_000,
+    parallel: 70,
+    staggerMs: 50,
+    call: { size: 1.4 * MB, sized: 1, readPauseMs: 25_000 },
+  },
   'blocked-grpc-upload': {
     client: 'node/grpc',
     backend: 'go/grpc',

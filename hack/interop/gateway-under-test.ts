@@ -1,5 +1,7 @@
 /** The built gateway with a route to every backend, and the counters that honest traffic must not move. */
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 
 import { CAUSE_IDS, CAUSES } from '../../src/shared/causes/causes.js';
 import { freePort } from '../../test/support/free-port.js';
@@ -8,7 +10,18 @@ import { Gateway } from '../apps/support/gateway.js';
 import { type Manifest, service } from '../apps/support/manifests.js';
 import type { TestRun } from '../apps/support/test-run.js';
 import type { Backend } from './backend.js';
-import type { Endpoint, Transport } from './stacks.js';
+import {
+  AUTHENTICATION_SERVICE,
+  featureObjects,
+  GATEWAY_API,
+  inShop,
+  plainObjects,
+  route,
+} from './route-objects.js';
+import type { Scenario } from './scenarios.js';
+import { startSlowLink } from './slow-link.js';
+import { type Endpoint, type Transport, transportOf } from './stacks.js';
+import type { Stage } from './trial.js';
 
 const ABUSE_COUNTERS = [
   ...CAUSE_IDS.filter((id) => CAUSES[id].isAbuse).map((id) => `trickster_failures_total{cause="${id}"`),
@@ -18,6 +31,25 @@ const ABUSE_COUNTERS = [
   'trickster_proxy_upstream_connections_total{result="poisoned"',
 ];
 
+/** A Gateway and a class of Ingresses never share an address. Clients know only localhost, so a relay leads here. */
+const INGRESS_ADDRESS = '127.0.0.9';
+const RELAY_BYTES_PER_SECOND = 1e10;
+const INGRESS_CONTROLLER = 'k8s.io/ingress-nginx';
+const FOR_INGRESSES: readonly Manifest[] = [
+  {
+    apiVersion: 'trickstercache.org/v1alpha1',
+    kind: 'AddressPool',
+    metadata: { name: 'loopback' },
+    spec: { addresses: ['127.0.0.1', INGRESS_ADDRESS] },
+  },
+  {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'IngressClass',
+    metadata: { name: 'nginx' },
+    spec: { controller: INGRESS_CONTROLLER },
+  },
+];
+
 type Ports = Readonly<Record<'http' | 'https' | 'grpc' | 'grpcs', number>>;
 
 interface Setup {
@@ -25,20 +57,32 @@ interface Setup {
   /** The `dist` directory of another checkout. */
   readonly build: string | undefined;
   readonly testsTimeouts: boolean;
+  /** A gateway whose certificate the clients trust already. */
+  readonly twin?: Gateway;
 }
 
 export class GatewayUnderTest {
   readonly process: Gateway;
   readonly #ports: Ports;
   readonly #counted = new Map<string, number>();
+  readonly #run: TestRun;
+  /** The objects of the start, and those of each backend's latest scenario. */
+  readonly #objects = new Map<Backend | 'start', readonly Manifest[]>();
+  #lastEdit: Promise<void> = Promise.resolve();
+  #routes = 0;
 
-  private constructor(gateway: Gateway, ports: Ports) {
+  private constructor(run: TestRun, gateway: Gateway, ports: Ports, objects: readonly Manifest[]) {
+    this.#run = run;
     this.process = gateway;
     this.#ports = ports;
+    this.#objects.set('start', objects);
   }
 
-  static async start(run: TestRun, { backends, build, testsTimeouts }: Setup): Promise<GatewayUnderTest> {
-    const gateway = await Gateway.create(run);
+  static async start(
+    run: TestRun,
+    { backends, build, testsTimeouts, twin }: Setup,
+  ): Promise<GatewayUnderTest> {
+    const gateway = await Gateway.create(run, twin);
     const { http, https } = gateway.ports;
     const ports = { http, https, grpc: await freePort(), grpcs: await freePort() };
     const authority = readFileSync(gateway.caFile, 'utf8');
@@ -47,16 +91,43 @@ export class GatewayUnderTest {
       { apiVersion: 'v1', kind: 'ConfigMap', metadata: inShop('backend-ca'), data: { 'ca.crt': authority } },
       // Replaces the sample's route, which would claim the hostnames on the gRPC listeners too.
       route('HTTPRoute', 'shop', {}),
-      ...backends.flatMap(objectsOf),
+      ...backends.flatMap(plainObjects),
+      ...FOR_INGRESSES,
+      service(AUTHENTICATION_SERVICE, await startAuthentication(run)),
     ];
     const configuration = {
+      kubernetes: { ingress: { controllers: [INGRESS_CONTROLLER], http_port: http, https_port: https } },
       // With one worker, all clients share the connections to a backend. A busy machine must not cause load shedding.
-      engine: { workers: 1, ...NO_LOAD_SHEDDING },
+      // The budget is that of the default container.
+      engine: { workers: 1, memory_budget_bytes: '256Mi', ...NO_LOAD_SHEDDING },
       // Nor must it cause a timeout in a client's handshake, unless timeouts are the subject.
       listeners: { default: testsTimeouts ? {} : { read_header_timeout: '60s' } },
     };
     await gateway.start({ objects, configuration, build });
-    return new GatewayUnderTest(gateway, ports);
+    return new GatewayUnderTest(run, gateway, ports, objects);
+  }
+
+  /** Adds a route with the scenario's features, if it has any. */
+  async prepare(scenario: Scenario, backend: Backend): Promise<Pick<Stage, 'front' | 'route'>> {
+    const front = this.endpoint(transportOf(scenario.client));
+    if (!scenario.features) return { front };
+    const path = `/features-${++this.#routes}`;
+    const apply = (isEdited: boolean): Promise<void> =>
+      this.#apply(backend, featureObjects(path, backend, scenario, isEdited));
+    await apply(false);
+    const own = { path, edit: () => apply(true), plainFront: this.endpoint(transportOf('go/http')) };
+    if (!scenario.features.includes('buffering')) return { front, route: own };
+    const relay = await startSlowLink(front, RELAY_BYTES_PER_SECOND, INGRESS_ADDRESS);
+    this.#run.onClose(relay.close.bind(relay));
+    return { front: relay.endpoint, route: own };
+  }
+
+  /** One edit at a time, so that each can tell when it is served. */
+  #apply(backend: Backend, objects: readonly Manifest[]): Promise<void> {
+    return (this.#lastEdit = this.#lastEdit.then(() => {
+      this.#objects.set(backend, objects);
+      return this.process.apply({ objects: [...this.#objects.values()].flat() });
+    }));
   }
 
   endpoint({ protocol, tls }: Transport): Endpoint {
@@ -79,9 +150,14 @@ export class GatewayUnderTest {
   }
 }
 
-const GATEWAY_API = 'gateway.networking.k8s.io/v1';
-
-const inShop = (name: string): Manifest['metadata'] => ({ name, namespace: 'shop' });
+/** The port of an authentication service that allows every request. */
+async function startAuthentication(run: TestRun): Promise<number> {
+  const server = createServer((request, response) => request.resume().on('end', () => response.end()));
+  const port = await freePort();
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  run.onClose(() => server.close());
+  return port;
+}
 
 function listeners(ports: Ports): Manifest {
   const secure = { protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'shop-tls' }] } };
@@ -91,63 +167,12 @@ function listeners(ports: Ports): Manifest {
     metadata: { ...inShop('shop'), annotations: { 'trickstercache.org/http3': 'true' } },
     spec: {
       gatewayClassName: 'trickster',
+      addresses: [{ value: '127.0.0.1' }],
       listeners: Object.entries(ports).map(([name, port]) => ({
         name,
         port,
         ...(name.endsWith('s') ? secure : { protocol: 'HTTP' }),
       })),
-    },
-  };
-}
-
-function route(kind: 'HTTPRoute' | 'GRPCRoute', name: string, rule: object): Manifest {
-  const sections = kind === 'HTTPRoute' ? ['http', 'https'] : ['grpc', 'grpcs'];
-  const parentRefs = sections.map((sectionName) => ({ name: 'shop', sectionName }));
-  const spec = { parentRefs, hostnames: ['localhost', 'shop.example.com'], rules: [rule] };
-  return { apiVersion: GATEWAY_API, kind, metadata: inShop(name), spec };
-}
-
-/** The path of a call. Every gRPC backend has the same method, so the metadata `x-backend` selects one. */
-export function pathTo({ service: name, endpoint }: Backend, compress = false): string {
-  if (endpoint.protocol === 'grpc') return '/interop.Peer/Call';
-  return compress ? `/${name}-compressed` : `/${name}`;
-}
-
-function objectsOf(backend: Backend): readonly Manifest[] {
-  const { service: name, endpoint } = backend;
-  const backendRefs = [{ name, port: 80 }];
-  const objects = [
-    service(name, endpoint.port, endpoint.protocol === 'h1' ? {} : { appProtocol: 'kubernetes.io/h2c' }),
-    ...(endpoint.tls ? [backendTls(name)] : []),
-  ];
-  if (endpoint.protocol === 'grpc') {
-    const matches = [{ headers: [{ name: 'x-backend', value: name }] }];
-    return [...objects, route('GRPCRoute', name, { matches, backendRefs })];
-  }
-  const httpRoute = (path: string): Manifest =>
-    route('HTTPRoute', path.slice(1), { matches: [{ path: { value: path } }], backendRefs });
-  const compressed = httpRoute(pathTo(backend, true));
-  const policy = {
-    apiVersion: 'trickstercache.org/v1alpha1',
-    kind: 'TricksterTrafficPolicy',
-    metadata: inShop(name),
-    spec: {
-      targetRefs: [{ kind: 'HTTPRoute', name: compressed.metadata.name }],
-      compression: { codings: ['zstd', 'br', 'gzip'] },
-    },
-  };
-  return [...objects, httpRoute(pathTo(backend)), compressed, policy];
-}
-
-function backendTls(name: string): Manifest {
-  const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'backend-ca' }];
-  return {
-    apiVersion: GATEWAY_API,
-    kind: 'BackendTLSPolicy',
-    metadata: inShop(name),
-    spec: {
-      targetRefs: [{ group: '', kind: 'Service', name }],
-      validation: { hostname: 'backend.example.com', caCertificateRefs },
     },
   };
 }

@@ -8,10 +8,22 @@ import {
   BACKENDS,
   type ClientName,
   CLIENTS,
+  FASTCGI_BACKEND,
   isGrpc,
   stackOf,
   transportOf,
 } from './stacks.js';
+
+const FEATURES = [
+  'buffering',
+  'firewall',
+  'authentication',
+  'cache',
+  'timeouts',
+  'retries',
+  'concurrency limit',
+] as const;
+export type Feature = (typeof FEATURES)[number];
 
 export interface Scenario {
   /** Selects the scenario in `ONLY`. */
@@ -38,6 +50,14 @@ export interface Scenario {
   readonly mayTimeOut?: boolean;
   /** The bystanders make no calls meanwhile, and their streams have an event only this often. */
   readonly quietMs?: number;
+  /** If present, the calls have a route of their own, and the previous release is the only control. */
+  readonly features?: readonly Feature[];
+  /** The value of the feature `timeouts`. */
+  readonly timeoutMs?: number;
+  /** During the calls, that route names another Service, or the backend's settings change. */
+  readonly edit?: 'service' | 'settings' | undefined;
+  /** Other clients fill the memory budget with downloads that they do not read. */
+  readonly neighbors?: boolean;
 }
 
 type Behavior = Omit<Scenario, 'id' | 'behavior' | 'client' | 'backend'>;
@@ -175,3 +195,68 @@ export function generateScenario(seed: number, number: number): Scenario {
   const habits = { sized: dice.roll(2), buffer: dice.pick(4096, 32_768) };
   return { id: String(number), behavior, client, backend, call: { ...habits, ...call }, ...rest };
 }
+
+/** Transfers that are still under way when an edit is served, within the body limits of every feature. */
+const LASTING_BEHAVIORS: typeof BEHAVIORS = {
+  'slow uploads'({ dice }) {
+    const upload = between(dice, 100_000, 10 * MB);
+    return { bytesPerSecond: upload / 2, parallel: dice.pick(1, 4), call: { upload } };
+  },
+  'paused downloads': ({ dice }) => ({
+    parallel: 4,
+    call: { size: between(dice, 300_000, 10 * MB), readPauseMs: 2000 },
+  }),
+  'small uploads'({ dice }) {
+    const call = { upload: between(dice, 10, 100_000), status: dice.pick(200, 200, 500) };
+    return { parallel: 3, rounds: 8, roundGapMs: 200, call };
+  },
+  'blocked uploads': ({ dice }) => ({
+    parallel: 4,
+    call: { upload: between(dice, MB, 10 * MB), stallMs: 2000 },
+  }),
+  'refused upload'(choice) {
+    const upload = between(choice.dice, MB, 10 * MB);
+    return { bytesPerSecond: upload / 3, call: { upload, earlyAfter: 1, status: refusal(choice) } };
+  },
+};
+
+function drawFeatures({ dice, client }: Choice): readonly Feature[] {
+  const features = new Set(FEATURES.filter(() => dice.chance(35)));
+  // Only an Ingress can ask for buffering. It has neither HTTP/3 here, nor the fields of a rule.
+  if (transportOf(client).protocol === 'h3') features.delete('buffering');
+  if (features.has('buffering'))
+    for (const one of ['authentication', 'timeouts', 'retries'] as const) features.delete(one);
+  // A request that waits while a backend with a limit is removed gets the documented 503.
+  if (features.has('authentication') || features.has('firewall') || features.has('retries'))
+    features.delete('concurrency limit');
+  return [...features];
+}
+
+/** Like {@link generateScenario}, on a route with features. */
+export function generateFeatureScenario(seed: number, number: number): Scenario {
+  const id = `f${number}`;
+  const dice = new Dice(crc32(`${seed}/${id}`));
+  const behaviors = Object.entries(LASTING_BEHAVIORS);
+  const [behavior, generate] = behaviors[number % behaviors.length] ?? pickFrom(dice, behaviors);
+  const trailer = Number(dice.chance(30));
+  const clients = CLIENTS.filter((name) => !isGrpc(name) && reachesRelease(name));
+  const client = pickFrom(dice, trailer ? clients.filter((name) => stackOf(name) === 'go') : clients);
+  const backend = dice.chance(30)
+    ? FASTCGI_BACKEND
+    : pickFrom(
+        dice,
+        BACKENDS.filter((name) => !isGrpc(name)),
+      );
+  const choice: Choice = { dice, client, backend };
+  const { call, ...rest } = generate(choice);
+  return {
+    ...{ id, behavior, client, backend, ...rest },
+    call: { sized: trailer ? 0 : dice.roll(2), trailer, ...call },
+    features: drawFeatures(choice),
+    edit: dice.pick<Scenario['edit']>(undefined, 'service', 'settings'),
+    neighbors: dice.chance(25),
+  };
+}
+
+/** Chromium is told to use QUIC for one port, which is that of the gateway under test. */
+export const reachesRelease = (client: ClientName): boolean => client !== 'chromium/h3';

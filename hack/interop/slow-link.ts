@@ -14,7 +14,11 @@ const SEGMENT_MS = 20;
 const CATCH_UP_MS = 100;
 
 /** Relays to `target` with a limited bandwidth for each connection and direction. Over QUIC, it loses datagrams. */
-export async function startSlowLink(target: Endpoint, bytesPerSecond: number): Promise<Link> {
+export async function startSlowLink(
+  target: Endpoint,
+  bytesPerSecond: number,
+  host = '127.0.0.1',
+): Promise<Link> {
   if (target.protocol === 'h3') {
     const relay = new LossyRelay();
     const port = await relay.start(target.port, 0.01);
@@ -23,7 +27,7 @@ export async function startSlowLink(target: Endpoint, bytesPerSecond: number): P
   const sockets: Socket[] = [];
   const options = { allowHalfOpen: true, noDelay: true };
   const server = createServer(options, (client) => {
-    const upstream = connect({ ...options, port: target.port, host: '127.0.0.1' });
+    const upstream = connect({ ...options, port: target.port, host });
     sockets.push(client, upstream);
     const segment = Math.ceil((bytesPerSecond * SEGMENT_MS) / 1000);
     relaySlowly(client, upstream, segment);

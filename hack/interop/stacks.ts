@@ -1,6 +1,6 @@
 /** The programs that take part, with the protocols that each speaks. */
 
-export type Protocol = 'h1' | 'h2' | 'h3' | 'grpc';
+export type Protocol = 'h1' | 'h2' | 'h3' | 'grpc' | 'fastcgi';
 
 export interface Transport {
   readonly protocol: Protocol;
@@ -20,6 +20,7 @@ const TRANSPORTS = {
   h3: { protocol: 'h3', tls: true },
   grpc: { protocol: 'grpc', tls: false },
   grpcs: { protocol: 'grpc', tls: true },
+  fastcgi: { protocol: 'fastcgi', tls: false },
 } as const satisfies Record<string, Transport>;
 
 /** Go is net/http, quic-go or grpc-go. Python is requests or grpcio. Node.js is fetch, node:http2 or grpc-js. */
@@ -42,8 +43,11 @@ export const BACKENDS = [
   ...(['nginx/http', 'nginx/h2'] as const),
 ] as const;
 
+/** Only scenarios with route features use it, because nginx and HAProxy are not set up for it. */
+export const FASTCGI_BACKEND = 'go/fastcgi';
+
 export type ClientName = (typeof CLIENTS)[number];
-export type BackendName = (typeof BACKENDS)[number];
+export type BackendName = (typeof BACKENDS)[number] | typeof FASTCGI_BACKEND;
 
 type StackOf<Name> = Name extends `${infer Stack}/${string}` ? Stack : never;
 

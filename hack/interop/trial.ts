@@ -4,7 +4,7 @@ import type { Backend } from './backend.js';
 import { type Call, DEFAULT_CALL, faultOf, type Outcome, PATTERN, pause, queryOf } from './call.js';
 import type { Session } from './clients/client.js';
 import type { Clients } from './clients/clients.js';
-import { pathTo } from './gateway-under-test.js';
+import { pathTo } from './route-objects.js';
 import type { Scenario } from './scenarios.js';
 import { startSlowLink } from './slow-link.js';
 import { type ClientName, type Endpoint, isGrpc, stackOf } from './stacks.js';
@@ -14,12 +14,19 @@ export interface Stage {
   readonly backend: Backend;
   /** The proxy's listener for the scenario's client. */
   readonly front: Endpoint;
+  /** The route with the scenario's features. `plainFront` leads to the routes without any. */
+  readonly route?: { readonly path: string; readonly plainFront: Endpoint; edit(): Promise<void> };
+  /** The FastCGI backend from which neighbors download. */
+  readonly neighborsBackend?: Backend;
   /** A scenario that takes longer hangs. */
   readonly limitMs: number;
 }
 
 const EVENT_GAP_MS = 200;
 const CALLS_AFTERWARDS = 3;
+/** Their buffered responses take all that the memory budget allows. */
+const NEIGHBORS = { count: 8, call: { size: 30_000_000, readPauseMs: 100_000 }, fillMs: 2000 };
+const EDIT_AFTER_MS = 300;
 
 let requests = 0;
 
@@ -78,10 +85,30 @@ class Trial {
       await this.#standBy(own, 'the bystander in the same client'),
       await this.#standBy(other, 'the bystander in another client'),
     ];
+    if (this.#scenario.neighbors) await this.#startNeighbors();
     this.#enter('the calls');
-    await this.#act(own);
+    await Promise.all([this.#act(own), this.#edit()]);
     this.#enter('the bystanders');
     await Promise.all(bystanders.map((finish) => finish()));
+  }
+
+  async #startNeighbors(): Promise<void> {
+    const { route, neighborsBackend } = this.#stage;
+    if (!route || !neighborsBackend) throw new Error('only a scenario with features can have neighbors');
+    const session = await this.#open('go/http', route.plainFront);
+    for (let count = 0; count < NEIGHBORS.count; count++)
+      await this.#start(session, NEIGHBORS.call, pathTo(neighborsBackend)).started;
+    await pause(NEIGHBORS.fillMs);
+  }
+
+  async #edit(): Promise<void> {
+    if (!this.#scenario.edit) return;
+    await pause(EDIT_AFTER_MS);
+    await this.#stage.route?.edit();
+  }
+
+  #pathOf(compress?: boolean): string {
+    return this.#stage.route?.path ?? pathTo(this.#stage.backend, compress);
   }
 
   /** Stops a trial that has failed from going on. */
@@ -118,7 +145,7 @@ class Trial {
     const { call, parallel = 1, staggerMs = 0, compress, restart } = this.#scenario;
     const calls: RunningCall[] = [];
     while (calls.length < parallel) {
-      calls.push(this.#start(session, call, compress));
+      calls.push(this.#start(session, call, this.#pathOf(compress)));
       await pause(staggerMs);
     }
     if (restart) {
@@ -141,7 +168,8 @@ class Trial {
       watch: 1,
       type: 'text/event-stream',
     };
-    const stream = this.#start(session, events);
+    // The timeout of a route with features would end the stream.
+    const stream = this.#start(session, events, pathTo(this.#stage.backend));
     void stream.fault.then((fault) => {
       this.#verdict.resolve(`${name} lost its stream: ${fault}`);
     });
@@ -174,7 +202,7 @@ class Trial {
     return restart ? {} : { upload: 100, sized: 1 };
   }
 
-  #start(session: Session, fields: Partial<Call>, compress?: boolean): RunningCall {
+  #start(session: Session, fields: Partial<Call>, path = this.#pathOf()): RunningCall {
     const { backend } = this.#stage;
     const call = { ...DEFAULT_CALL, ...(isGrpc(this.#scenario.backend) ? { status: 0 } : {}), ...fields };
     const number = ++requests;
@@ -183,7 +211,7 @@ class Trial {
     const startedAt = performance.now();
     const outcome: Promise<Outcome> = session.perform({
       call,
-      path: pathTo(backend, compress),
+      path,
       query: queryOf({ ...call, number }),
       backend: backend.service,
       token: PATTERN.toString('latin1', number, number + call.tokenBytes),

@@ -42,21 +42,26 @@ export class Gateway {
   readonly managementToken = 'management-token-of-the-tests';
   readonly #run: TestRun;
   readonly #folder: string;
-  readonly #authority = new TestAuthority();
-  readonly certificate = this.#authority.server(CERTIFICATE_NAMES);
+  readonly #authority: TestAuthority;
+  readonly certificate: ReturnType<TestAuthority['server']>;
   #server: Server | undefined;
 
-  private constructor(run: TestRun, ports: Ports) {
+  private constructor(run: TestRun, ports: Ports, twin: Gateway | undefined) {
+    this.#authority = twin ? twin.#authority : new TestAuthority();
+    this.certificate = twin?.certificate ?? this.#authority.server(CERTIFICATE_NAMES);
     this.#run = run;
     this.ports = ports;
     this.#folder = `gateway-${ports.http}`;
     this.caFile = this.#write('ca/ca.crt', this.#authority.certificate);
   }
 
-  /** Chooses the ports, for applications that must know their public URL before the gateway starts. */
-  static async create(run: TestRun): Promise<Gateway> {
+  /**
+   * Chooses the ports, for applications that must know their public URL before the gateway starts. The certificate is that
+   * of `twin`, if given.
+   */
+  static async create(run: TestRun, twin?: Gateway): Promise<Gateway> {
     const [http, https] = [await freePort(), await freePort()];
-    return new Gateway(run, { http, https, management: await freePort(), metrics: await freePort() });
+    return new Gateway(run, { http, https, management: await freePort(), metrics: await freePort() }, twin);
   }
 
   static async start(run: TestRun, setup: GatewaySetup): Promise<Gateway> {

@@ -121,6 +121,8 @@ func overHTTP(transport http.RoundTripper) func(context.Context, *exchange) erro
 			request.Method, request.Body = "POST", must(request.GetBody())
 			if e.has("sized") {
 				request.ContentLength = int64(e.number("upload"))
+			} else if e.has("trailer") {
+				request.Trailer = http.Header{"X-Sent": {e.Get("upload")}}
 			}
 		}
 		response, err := (&http.Client{Transport: transport}).Do(request)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/fcgi"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -33,6 +34,15 @@ func serve(port, protocol string, secure bool) {
 	signal.Notify(terminated, syscall.SIGTERM)
 	fmt.Println("listening")
 
+	if protocol == "fastcgi" {
+		go fcgi.Serve(listener, http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+			// Unlike net/http, this server does not recover from an aborted handler.
+			defer func() { recover() }()
+			handleHTTP(response, request)
+		}))
+		<-terminated
+		return
+	}
 	if protocol == "grpc" {
 		options := []grpc.ServerOption{grpc.ForceServerCodec(plainCodec{}), grpc.UnknownServiceHandler(handleGRPC)}
 		if secure {
