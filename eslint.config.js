@@ -32,13 +32,13 @@ const TUPLE_OF_VARIABLES = {
 const MESSAGE = '/^(message|problem|cause)$/';
 const isMessage = (path) => `:matches([${path}.name=${MESSAGE}], [${path}.property.name=${MESSAGE}])`;
 
-/** A message may be compared with another one, but not with a fixed text or pattern. */
+/** A message is not compared with a fixed text or pattern. */
 const MATCHES_ON_MESSAGES = [
   `CallExpression${isMessage('callee.object')}[callee.property.name=/^(includes|startsWith|endsWith|indexOf|lastIndexOf|search|match|matchAll|replace|replaceAll|split)$/]:matches([arguments.0.type=/Literal$/], [arguments.0.name=/^[A-Z_]+$/]):not([arguments.0.value='\\n'])`,
   `CallExpression${isMessage('arguments.0')}[callee.property.name=/^(test|exec)$/]`,
 ].map((selector) => ({
   selector,
-  message: 'Decide by a cause, a reason or the parts of the message (message-facts.ts), not by its text.',
+  message: 'Decide by a cause, a reason or the record of the problem (problem-message.ts), not by its text.',
 }));
 
 export default defineConfig(

@@ -4,16 +4,19 @@ import { useState } from 'preact/hooks';
 import { countText } from '../../src/tools/management/api/format.js';
 import type { Problem } from '../../src/tools/management/api/overview.js';
 import { ObjectName, ObjectNames } from './parts.js';
+import { remedyText } from '../../src/shared/causes/object-problems.js';
 
 const SHOWN_AT_FIRST = 4;
 const MAX_SEPARATE_MESSAGES = 3;
 
 /** Messages often name their object, but the fix depends only on the cause. Many messages with one fix share a row. */
 function groupsOf(problems: readonly Problem[]): readonly (readonly [string, readonly Problem[]])[] {
-  return [...Map.groupBy(problems, ({ severity, fix }) => `${severity} ${fix}`)].flatMap(([key, similar]) => {
-    const byMessage = Map.groupBy(similar, ({ cause }) => `${key} ${cause}`);
-    return byMessage.size > MAX_SEPARATE_MESSAGES ? [[key, similar] as const] : [...byMessage];
-  });
+  return [...Map.groupBy(problems, (one) => `${one.severity} ${remedyText(one)}`)].flatMap(
+    ([key, similar]) => {
+      const byMessage = Map.groupBy(similar, ({ cause }) => `${key} ${cause}`);
+      return byMessage.size > MAX_SEPARATE_MESSAGES ? [[key, similar] as const] : [...byMessage];
+    },
+  );
 }
 
 export function ProblemList({ problems, total }: { problems: readonly Problem[]; total: number }): VNode {
@@ -73,7 +76,7 @@ function Cause({ problems }: { problems: readonly Problem[] }): VNode | null {
           </details>
         )}
         <p class="muted">
-          <b>Fix:</b> {first.fix} {replicas.length > 0 && `Reported by ${replicas.join(', ')}.`}
+          <b>Fix:</b> {remedyText(first)} {replicas.length > 0 && `Reported by ${replicas.join(', ')}.`}
         </p>
         {routes.length > 0 && (
           <div class="affected">

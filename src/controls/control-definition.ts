@@ -4,14 +4,7 @@
  */
 import type { StaticDecode, TRecord, TSchema, TString } from '@sinclair/typebox';
 
-import {
-  type Message,
-  type MessagePart,
-  messageText,
-  PARTS,
-  partsOf,
-  type WithMessage,
-} from '../shared/causes/problem-message.js';
+import { type Message, messageText, problemsIn, type WithMessage } from '../shared/causes/problem-message.js';
 import type { BackendObjectReference } from '../control-plane/apis/gateway/references.js';
 import type { Described } from '../control-plane/apis/schema.js';
 import type { FieldProblem } from '../control-plane/apis/validation/field-problem.js';
@@ -22,6 +15,7 @@ import type { ControlRole, Stage } from '../shared/ir/request-order.js';
 import type { Upstream } from '../shared/ir/upstream.js';
 import { isRecord } from '../shared/util/is-record.js';
 import type { FilterControl } from './filter/config.js';
+import type { ProblemId } from '../shared/causes/object-problems.js';
 
 export interface ControlDefinition {
   readonly stage: Stage;
@@ -101,11 +95,11 @@ type TypedPolicyField<F, S extends TSchema, Settings> = PolicyField<Described<S>
 
 /** A reference is missing or unusable. The policy is not applied, and fails closed if it restricts access. */
 export class Unresolved extends Error implements WithMessage {
-  readonly [PARTS]: readonly MessagePart[];
+  readonly problems: ReturnType<typeof problemsIn>;
 
   constructor(message: Message) {
     super(messageText(message));
-    this[PARTS] = partsOf(message);
+    this.problems = problemsIn(message);
   }
 }
 
@@ -136,8 +130,8 @@ export interface References {
   regexProblem(pattern: string): string | undefined;
   /** Sets `ResolvedRefs` to false for a reference without which the rest of the policy still applies. */
   reportUnresolved(message: Message): void;
-  /** Reports a problem that does not stop the policy, in its `ResolvedRefs` condition. */
-  warn(message: Message): void;
+  /** Reports a part that is not applied, although the rest of the policy is. */
+  reportSkipped(id: ProblemId, message: Message): void;
 }
 
 /** A port of a Service, as {@link References} returned it. Pass it on unchanged. */

@@ -173,3 +173,10 @@ function settingsByPort(listeners: Options['listeners']): (port: number) => List
   const { default: fallback = DEFAULT_LISTENER_SETTINGS } = listeners;
   return (port) => listeners[String(port)] ?? fallback;
 }
+
+/** The same options, with the classes of further controllers served. */
+export function servingControllers(options: Options, controllers: readonly string[]): Options {
+  const { kubernetes } = options;
+  const ingress = { ...kubernetes.ingress, controllers: [...kubernetes.ingress.controllers, ...controllers] };
+  return { ...options, kubernetes: { ...kubernetes, ingress } };
+}

@@ -1,4 +1,4 @@
-import type { WithMessage } from '../../shared/causes/problem-message.js';
+import type { ProblemRecord, WithMessage } from '../../shared/causes/problem-message.js';
 
 /** The parts of Kubernetes' meta/v1 that are read, and the Condition that is written. */
 export interface ObjectMeta {
@@ -26,7 +26,7 @@ export interface KubernetesObject {
   readonly prunedFields?: readonly string[];
 }
 
-export interface Condition extends WithMessage {
+export interface Condition extends WithMessage<ProblemRecord> {
   readonly type: string;
   readonly status: 'True' | 'False' | 'Unknown';
   /** CamelCase. */

@@ -4,6 +4,7 @@ import { keyOf, type KubernetesObject, type ObjectMeta } from '../apis/meta.js';
 import { isOfKind, type AnyObject } from '../apis/objects.js';
 import type { ReadObject } from './read-document.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import { type FileProblem, problemNameOf } from './file-problem.js';
 
 /**
  * The creation time of served objects that state none. It is the same for all, so that conflicts are decided by name
@@ -93,4 +94,12 @@ function uidOf(key: string, createdAt: string): string {
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join(
     '-',
   );
+}
+
+/** Where a field of an object is. The message is left to name the field. */
+export function locate(
+  { found, object }: TrackedObject,
+  field: string,
+): Omit<FileProblem, 'severity' | 'message'> {
+  return { file: found.file, line: lineOf(found, field), object: problemNameOf(object), path: '' };
 }

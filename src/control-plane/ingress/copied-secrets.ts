@@ -1,5 +1,4 @@
-import { mapFacts } from '../../shared/causes/message-facts.js';
-import type { ComposedMessage, Message } from '../../shared/causes/problem-message.js';
+import type { ProblemRecord } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { Secret } from '../apis/core/secret.js';
 import { impliedName, isImplied, shownName } from '../apis/ingress/implied-names.js';
@@ -44,13 +43,13 @@ export function copiedSecrets(members: readonly ServedIngress[], secrets: Secret
   );
 }
 
-/** Makes a message name the original of a copy. */
-export function withOriginalSecrets(message: Message): ComposedMessage {
-  return mapFacts(message, (fact) => {
-    if (!('key' in fact) || fact.kind !== 'Secret') return fact;
-    const { name } = parseNamespacedName(fact.key);
-    return isCopy(name) ? { ...fact, key: originalOf(name) } : fact;
-  });
+/** Makes a problem name the original of a copy. */
+export function withOriginalSecret(problem: ProblemRecord): ProblemRecord {
+  const { reference, cause } = problem;
+  const { name } = parseNamespacedName(reference?.key ?? '');
+  if (reference?.kind !== 'Secret' || !isCopy(name)) return problem;
+  const key = originalOf(name);
+  return { ...problem, reference: { ...reference, key }, cause: cause.replace(reference.key, () => key) };
 }
 
 function isCopy(name: string): boolean {

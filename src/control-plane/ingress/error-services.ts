@@ -1,4 +1,4 @@
-import { absentObjectName, msg } from '../../shared/causes/problem-message.js';
+import { absentObject, detailed } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { Service } from '../apis/core/service.js';
 import { chunksOf } from '../../shared/util/collections/collections.js';
@@ -35,7 +35,10 @@ function withPages(
     const problem = {
       annotation: `nginx.ingress.kubernetes.io/${statuses.includes('unavailable') ? 'default-backend' : 'custom-http-errors'}`,
       type: 'invalid',
-      message: msg`needs ${absentObjectName('Service', key)}, which does not exist, has no TCP port or is of type ExternalName; errors are not replaced`,
+      message: detailed(absentObject('Service', key), {
+        location: 'needs ',
+        cause: `Service ${key}, which does not exist, has no TCP port or is of type ExternalName; errors are not replaced`,
+      }),
       isGuard: false,
     } as const;
     return { ...features, problems: [...(features.problems ?? []), problem] };

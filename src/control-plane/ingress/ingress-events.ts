@@ -1,13 +1,16 @@
 import {
   aboutField,
   absentObject,
-  absentObjectName,
   atField,
+  detailed,
   type Message,
-  msg,
+  messageText,
+  prefixed,
+  reportedAs,
+  suffixed,
 } from '../../shared/causes/problem-message.js';
 import { isImpliedMirror } from './implied-policies.js';
-import type { ProblemCase } from '../../shared/causes/object-problems.js';
+import type { ProblemId } from '../../shared/causes/object-problems.js';
 import { ingressOfRoute, isImplied } from '../apis/ingress/implied-names.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { objectRefOf } from '../apis/object-ref.js';
@@ -52,14 +55,8 @@ function messagesOfIngress(
     const made = INGRESS_KINDS.has(kind) ? ingressOfRoute(name) : undefined;
     const one = made && byKey.get(`${namespace}/${made.name}`);
     if (!one || isAboutStandIn(event, one, made.index)) return [];
-    return [
-      {
-        ...event,
-        object: objectRefOf('Ingress', one.ingress),
-        ...withFieldsOf(one, made.index, event),
-        ...(isImpliedMirror(name) && { problem: 'MirrorUnusable' as const }),
-      },
-    ];
+    const moved = { ...withFieldsOf(one, made.index, event), object: objectRefOf('Ingress', one.ingress) };
+    return [isImpliedMirror(name) ? withRemedy(moved, 'MirrorUnusable') : moved];
   });
 }
 
@@ -97,24 +94,30 @@ function ownEvents({
         'InvalidCertificate',
         atField(
           'spec.tls',
-          msg`${absentObject('Secret', `${ref.namespace}/${name}`)}; its hosts have the default certificate until it is created`,
+          suffixed(
+            absentObject('Secret', `${ref.namespace}/${name}`),
+            '; its hosts have the default certificate until it is created',
+          ),
         ),
+        'InvalidCertificate',
       ),
     ),
     ...withoutCertificate.map((field) => warning(ref, 'InvalidCertificate', aboutField(field, NO_DEFAULT))),
   ];
 }
 
-function caseOf({ isGuard, isPartlyClosed }: AnnotationProblem): ProblemCase | undefined {
+function caseOf({ isGuard, isPartlyClosed }: AnnotationProblem): ProblemId | undefined {
   if (isGuard) return 'IngressClosed';
   return isPartlyClosed === true ? 'LocationClosed' : undefined;
 }
 
 function describe({ annotation, configMap, message, isGuard, isAbsent }: AnnotationProblem): Message {
-  const problem = isGuard ? msg`${message}. Requests get 503 until this is fixed` : message;
+  const problem = isGuard ? suffixed(message, '. Requests get 503 until this is fixed') : message;
   if (configMap === undefined) return aboutField(`metadata.annotations["${annotation}"]`, problem);
-  const source = isAbsent ? absentObjectName('ConfigMap', configMap) : `ConfigMap ${configMap}`;
-  return msg`${source}${annotation === '' ? '' : `: ${annotation}`} ${problem}`;
+  const cause = `ConfigMap ${configMap}${annotation && `: ${annotation}`}`;
+  return isAbsent
+    ? detailed(absentObject('ConfigMap', configMap), { cause: `${cause} ${messageText(problem)}` })
+    : prefixed(cause, problem, ' ');
 }
 
 /** Ingresses by the hosts for which they have certificates. An entry without hosts counts for every host. */
@@ -138,5 +141,10 @@ function certificateEvents(
 ): readonly PlannedEvent[] {
   const { namespace } = event.object;
   const concerned = [ANY, event.part ?? ANY].flatMap((host) => certified.get(`${namespace} ${host}`) ?? []);
-  return [...new Set(concerned)].map((ingress) => ({ ...event, object: objectRefOf('Ingress', ingress) }));
+  const moved = event.reason === 'InvalidCertificate' ? withRemedy(event, event.reason) : event;
+  return [...new Set(concerned)].map((ingress) => ({ ...moved, object: objectRefOf('Ingress', ingress) }));
+}
+
+function withRemedy(event: PlannedEvent, id: ProblemId): PlannedEvent {
+  return { ...event, problems: reportedAs(id, detailed(event, { id })).problems };
 }

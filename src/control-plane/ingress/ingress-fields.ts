@@ -1,6 +1,10 @@
-import { renameFields } from '../../shared/causes/message-facts.js';
-import type { ComposedMessage, Message } from '../../shared/causes/problem-message.js';
-import { withOriginalSecrets } from './copied-secrets.js';
+import {
+  mapProblems,
+  type ProblemRecord,
+  renameFields,
+  type WithMessage,
+} from '../../shared/causes/problem-message.js';
+import { withOriginalSecret } from './copied-secrets.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /** Fields of the implied policies, and the annotations that they come from. */
@@ -12,11 +16,11 @@ const ANNOTATIONS: readonly (readonly [field: RegExp, annotation: string])[] = [
 ];
 
 /** Makes a message about an implied route or policy name the fields and annotations of the Ingress. */
-export function withFieldsOf(
+export function withFieldsOf<T extends WithMessage<ProblemRecord>>(
   { ingress, hosts }: ServedIngress,
   host: number,
-  message: Message,
-): ComposedMessage {
+  report: T,
+): T {
   const paths = hosts[host]?.paths ?? [];
   const fieldOf = (rule: number, backend: string | undefined): string => {
     // The rules after those of the paths are the default backend, or else copies of them for redirects and canaries.
@@ -24,7 +28,7 @@ export function withFieldsOf(
     const path = paths[rule] ?? (paths.length === 1 ? paths[0] : undefined);
     return path ? `${path.field}${backend === undefined ? '' : '.backend'}` : 'spec.rules';
   };
-  return renameFields(withOriginalSecrets(message), (field) => {
+  const rename = (field: string): string => {
     const [implied, annotation] = ANNOTATIONS.find(([pattern]) => pattern.test(field)) ?? [];
     if (implied)
       return field.replace(
@@ -33,5 +37,6 @@ export function withFieldsOf(
       );
     const [, rule, backend] = /^spec\.rules\[(\d+)\](\.backendRefs\[0\])?$/.exec(field) ?? [];
     return rule === undefined ? field : fieldOf(Number(rule), backend);
-  });
+  };
+  return mapProblems(report, (problem) => renameFields(withOriginalSecret(problem), rename));
 }

@@ -112,7 +112,7 @@ function conditionsOf({ object, status }: PlannedStatus, served: ServedIngress):
   const host = ingressOfRoute(object.name)?.index ?? 0;
   return (status.shape === 'route' ? status.parents : [])
     .flatMap(({ conditions }) => conditions)
-    .map((condition) => ({ ...condition, ...withFieldsOf(served, host, condition) }));
+    .map((condition) => withFieldsOf(served, host, condition));
 }
 
 /** A failing condition of any route wins. Its message names the field. */

@@ -1,4 +1,10 @@
-import { aboutField, absentObject, type Message, msg } from '../../shared/causes/problem-message.js';
+import {
+  aboutField,
+  absentObject,
+  type Message,
+  prefixed,
+  suffixed,
+} from '../../shared/causes/problem-message.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import type { IngressClass } from '../apis/ingress/ingress-class.js';
@@ -85,7 +91,10 @@ function readEntry(
     );
   if (!found) {
     report(
-      msg`is not served: ${absentObject('Service', `${namespace}/${name}`)} or has no such ${protocol} port`,
+      prefixed(
+        'is not served',
+        suffixed(absentObject('Service', `${namespace}/${name}`), ` or has no such ${protocol} port`),
+      ),
     );
     return undefined;
   }

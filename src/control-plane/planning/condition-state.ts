@@ -22,9 +22,9 @@ export function isWarning({ type }: Condition): boolean {
   return WARNINGS.has(type);
 }
 
-/** The Gateway is served as written, but is not as separate from others as its author may assume. */
-export function isSharingNote({ type }: Condition): boolean {
-  return type === 'SharedAddress';
+/** The condition informs, and requires no action. */
+export function isNote({ type }: Condition): boolean {
+  return ['SharedAddress', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode'].includes(type);
 }
 
 export function isBad({ type, status }: Condition): boolean {

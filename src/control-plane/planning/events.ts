@@ -1,5 +1,11 @@
-import { type Message, withMessage, type WithMessage } from '../../shared/causes/problem-message.js';
-import { type ProblemCase, problemOf } from '../../shared/causes/object-problems.js';
+import {
+  detailed,
+  type Message,
+  type ProblemRecord,
+  reportedAs,
+  type WithMessage,
+} from '../../shared/causes/problem-message.js';
+import { type ProblemId, PROBLEMS } from '../../shared/causes/object-problems.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 
@@ -29,7 +35,7 @@ export const EVENT_REASONS = {
   InvalidParameters:
     'The class parameters are invalid. No Gateway of the class is served until you fix them.',
   NoEffect:
-    'A selector of the policy matches nothing, its IP ACL allows every client, or it has no settings.',
+    'A selector of the policy matches nothing, its IP ACL allows every client, it has no settings, or a directive or a user is skipped.',
   NoEndpoints: 'A Service has had no ready pod for 30 seconds. Its share of requests gets 503.',
   NoValidCACertificate: "None of the policy's CAs is usable. Requests to its target get 5xx.",
   PathConflict:
@@ -58,9 +64,10 @@ export const EVENT_REASONS = {
 } as const;
 
 export type EventReason = keyof typeof EVENT_REASONS;
+export type WarningReason = EventReason & ProblemId;
 
 /** A Kubernetes Event to record when it first appears; it is not repeated while it stays in the plan. */
-export interface PlannedEvent extends WithMessage {
+export interface PlannedEvent extends WithMessage<ProblemRecord> {
   readonly object: ObjectRef;
   readonly type: 'Warning' | 'Normal';
   readonly reason: EventReason;
@@ -68,31 +75,28 @@ export interface PlannedEvent extends WithMessage {
   readonly part?: string;
   /** Of a route's Event: the name of the parent's listener that it is about. `translate` does not print it. */
   readonly listener?: string;
-  /** Set if the effect or the fix differs from that of the reason. */
-  readonly problem?: ProblemCase;
-}
-
-/** Whether some requests fail until the cause of a Warning is fixed. */
-export function failsRequests(event: PlannedEvent): boolean {
-  return problemOf(event).effect === 'closed';
 }
 
 /** Reports something that cannot be done, or will not work as its author expects. */
 export function warning(
   object: ObjectRef,
-  reason: EventReason,
+  reason: WarningReason,
   message: Message,
-  problem?: ProblemCase,
+  id?: ProblemId,
 ): PlannedEvent {
-  return { object, type: 'Warning', reason, ...withMessage(message), ...(problem && { problem }) };
+  // A condition that only follows from another adds no problem.
+  if (typeof message !== 'string' && 'status' in message && !message.problems)
+    return { object, type: 'Warning', reason, message: message.message };
+  return { object, type: 'Warning', reason, ...reportedAs(reason, id ? detailed(message, { id }) : message) };
 }
 
 /** Says what a condition says. */
 export function warningOf(object: ObjectRef, condition: Condition): PlannedEvent {
-  const { reason } = condition;
+  const reason =
+    condition.status === 'True' ? (condition.problems?.[0]?.id ?? condition.reason) : condition.reason;
   return warning(object, isEventReason(reason) ? reason : 'Rejected', condition);
 }
 
-function isEventReason(reason: string): reason is EventReason {
-  return Object.hasOwn(EVENT_REASONS, reason);
+function isEventReason(reason: string): reason is WarningReason {
+  return Object.hasOwn(EVENT_REASONS, reason) && Object.hasOwn(PROBLEMS, reason);
 }

@@ -1,4 +1,4 @@
-import { type Message, msg, namedField, prefixed } from '../../shared/causes/problem-message.js';
+import { detailed, type Message, messageText, prefixed } from '../../shared/causes/problem-message.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
@@ -9,9 +9,9 @@ import {
   type HostRefusal,
   type ResolvedRoute,
 } from '../graph/nodes/route.js';
-import { namedFields, type WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
+import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
 import { isCertified } from '../graph/references/certified-hosts.js';
-import { type EventReason, type PlannedEvent, warning, warningOf } from './events.js';
+import { type WarningReason, type PlannedEvent, warning, warningOf } from './events.js';
 
 /** Everything a pass could not do with an object is a Warning on it. Those of routes are for {@link routeEvents}. */
 export function planEvents(graph: Graph): readonly PlannedEvent[] {
@@ -50,11 +50,14 @@ function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway):
   for (const key of address.service ? Object.keys(node.infrastructure.annotations) : []) {
     if (address.service?.annotations[key] !== undefined) continue;
     const message = `Annotation ${key} is not put on the Service unless service_annotations of the GatewayClass lists it`;
-    events.push(warning(node.ref, 'Rejected', message));
+    events.push(warning(node.ref, 'Rejected', message, 'AnnotationNotCopied'));
   }
   for (const key of address.notInherited ?? []) {
-    const message = msg`Annotation ${key} of the published Service is not inherited, because it may identify one load balancer. If it restricts access or selects a private address, set an equivalent in ${namedField('spec.infrastructure.annotations')}`;
-    events.push(warning(node.ref, 'Rejected', message));
+    const message = detailed(
+      `Annotation ${key} of the published Service is not inherited, because it may identify one load balancer. If it restricts access or selects a private address, set an equivalent in spec.infrastructure.annotations`,
+      { field: 'spec.infrastructure.annotations' },
+    );
+    events.push(warning(node.ref, 'Rejected', message, 'AnnotationNotCopied'));
   }
   if (node.unresolved) events.push(warning(node.ref, 'InvalidCertificate', node.unresolved));
   return [...events, ...ignoredFieldEvents(node)];
@@ -72,7 +75,10 @@ export function ignoredFieldEvents({
   ignoredFields = [],
 }: WithIgnoredFields & { readonly ref: ObjectRef }): readonly PlannedEvent[] {
   if (ignoredFields.length === 0) return [];
-  const message = msg`This version does not support ${namedFields(ignoredFields)}; the setting is ignored`;
+  const message = detailed(
+    `This version does not support ${ignoredFields.join(', ')}; the setting is ignored`,
+    { field: ignoredFields[0] ?? '' },
+  );
   return [warning(ref, 'UnsupportedField', message)];
 }
 
@@ -84,8 +90,9 @@ const CERTIFICATE_REASONS: ReadonlySet<string> = new Set([
 ]);
 
 function listenerEvents(object: ObjectRef, { node, verdict, unreachable }: ResolvedListener): PlannedEvent[] {
-  const say = (reason: EventReason, message: Message): PlannedEvent => ({
-    ...warning(object, reason, prefixed(`Listener ${node.name}`, message)),
+  const say = (reason: WarningReason, message: Message): PlannedEvent => ({
+    ...warning(object, reason, message),
+    message: `Listener ${node.name}: ${messageText(message)}`,
     part: node.name,
   });
   const events: PlannedEvent[] = [];
@@ -104,7 +111,9 @@ export function routeEvents(resolved: ResolvedRoute): readonly PlannedEvent[] {
   const { route, parents, refusals } = resolved;
   const events = [...ignoredFieldEvents(route), ...uncertifiedHostEvents(resolved)];
   if (route.rules.faults.length > 0)
-    events.push(warning(route.ref, 'UnsupportedFilter', msg`Dropped ${describeFaults(route.rules)}`));
+    events.push(
+      warning(route.ref, 'UnsupportedFilter', prefixed('Dropped', describeFaults(route.rules), ' ')),
+    );
   const references = parents.flatMap(({ conditions }) =>
     conditions.filter(({ type, status }) => type === 'ResolvedRefs' && status === 'False'),
   );
@@ -131,16 +140,7 @@ function lostHostEvents(object: ObjectRef, refusals: readonly HostRefusal[]): re
   const toOtherKind = refusals.filter(({ reason }) => reason === 'RouteConflict');
   const toOthers = refusals.filter(({ reason }) => reason !== 'RouteConflict');
   return [
-    ...(toOthers.length > 0
-      ? [
-          warning(
-            object,
-            'HostnameConflict',
-            describeRefusals(toOthers),
-            toOthers.find(({ problem }) => problem)?.problem,
-          ),
-        ]
-      : []),
+    ...(toOthers.length > 0 ? [warning(object, 'HostnameConflict', describeRefusals(toOthers))] : []),
     ...(toOtherKind.length > 0 ? [warning(object, 'RouteConflict', describeRefusals(toOtherKind))] : []),
   ];
 }

@@ -1,4 +1,4 @@
-import type { Message } from '../../shared/causes/problem-message.js';
+import { joinMessages, type Message, problemsIn } from '../../shared/causes/problem-message.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
@@ -34,6 +34,7 @@ import {
 } from './policy-statuses.js';
 import type { AncestorStatus, PlannedStatus } from './status-plan.js';
 import { disabledFiltersKey } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
+import { withEffect } from '../graph/conditions/condition.js';
 
 /** The API server takes no more of them. */
 const MAX_ANCESTORS = 16;
@@ -155,7 +156,11 @@ export class PolicyStatusPlanner {
       this.#entry(
         node,
         [...accepted].map(([gateway, verdict]) =>
-          gatewayAncestor(gateway, this.#controllerName, [verdict, node.resolvedRefs]),
+          gatewayAncestor(
+            gateway,
+            this.#controllerName,
+            [verdict, node.resolvedRefs].map((one) => withEffect(one, 'ignored')),
+          ),
         ),
       ),
     );
@@ -193,7 +198,13 @@ function planPolicy(
     // A policy without targets has no status entry that could hold a condition.
     events: [
       ...policyEvents(node, ancestors),
-      ...(node.ineffective ?? []).map((message) => warning(node.ref, 'NoEffect', message)),
+      ...(node.ineffective ?? []).map((message) =>
+        warning(
+          node.ref,
+          problemsIn(message).some(({ effect }) => effect === 'closed') ? 'Rejected' : 'NoEffect',
+          message,
+        ),
+      ),
     ],
   };
 }
@@ -233,19 +244,30 @@ function tricksterTrafficAncestors(
       ? node.warnings
       : [...node.warnings, tricksterTrafficConditions.loginConflict(conflict)];
   return entryForEach(node.targets, controllerName, (target, index) => {
-    const absence = missing[index];
-    const verdict =
-      node.refused ??
-      (absence === undefined
-        ? tricksterTrafficConditions.accepted()
-        : tricksterTrafficConditions.targetNotFound(absence));
+    const verdict = verdictOf(node, target, missing[index]);
     const cap = node.bodyCaps.find(({ key }) => reach.find('reached', key));
     const warnings = cap ? [...general, cap.warning] : general;
     const effective = reach.find('reached', disabledFiltersKey(node.id))
       ? tricksterTrafficConditions.filtersDisabled()
       : effectiveOf(placements, target, verdict, reach);
-    return [verdict, effective, node.resolvedRefs, ...warnings];
+    const effect = effective.reason === 'NotAccepted' ? 'ignored' : 'closed';
+    const resolvedRefs = node.refused ? withEffect(node.resolvedRefs, effect) : node.resolvedRefs;
+    return [withEffect(verdict, effect), effective, resolvedRefs, ...warnings];
   });
+}
+
+/** A policy in the wrong namespace lacks its Secrets and its target, so the target is named too. */
+function verdictOf(
+  { refused }: TricksterTrafficNode,
+  target: PolicyTarget,
+  absence: Message | undefined,
+): Condition {
+  if (absence === undefined) return refused ?? tricksterTrafficConditions.accepted();
+  const notFound = tricksterTrafficConditions.targetNotFound(absence);
+  if (!refused) return notFound;
+  return target.fault === undefined
+    ? tricksterTrafficConditions.invalid(joinMessages([notFound, refused]))
+    : refused;
 }
 
 /** Distinguishes a policy that has no effect from a working one, and from one that denies every request. */

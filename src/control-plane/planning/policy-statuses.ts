@@ -12,6 +12,7 @@ import { gatewayAncestor } from './gateway-ancestor.js';
 import { ignoredFieldEvents } from './plan-events.js';
 import { warningOf, type PlannedEvent } from './events.js';
 import type { AncestorStatus } from './status-plan.js';
+import { withEffect } from '../graph/conditions/condition.js';
 
 /** By key of the target. */
 export interface ReachRows {
@@ -44,7 +45,7 @@ export function cachePolicyAncestors(
     const verdict = node.refused ?? evaluate(target, missing[index]);
     const effective =
       verdict.status === 'True' ? effectiveOf(target, node, reach) : cachePolicyConditions.notAccepted();
-    return [verdict, effective, node.resolvedRefs];
+    return [verdict, effective, node.resolvedRefs].map((one) => withEffect(one, 'ignored'));
   });
 }
 
@@ -88,7 +89,9 @@ export function trafficPolicyAncestors(
   { accepted, gateways }: TrafficPolicyNode,
   controllerName: string,
 ): readonly AncestorStatus[] {
-  return gateways.map((gateway) => gatewayAncestor(gateway, controllerName, [accepted]));
+  return gateways.map((gateway) =>
+    gatewayAncestor(gateway, controllerName, [withEffect(accepted, 'ignored')]),
+  );
 }
 
 /** A Warning for each ancestor at which the policy is not accepted or has a bad reference. */
@@ -99,7 +102,7 @@ export function policyEvents(
   if (ancestors.length === 0) return [];
   const faults = ancestors.flatMap(({ conditions }): readonly PlannedEvent[] => {
     const bad = (type: string): Condition | undefined =>
-      conditions.find((one) => one.type === type && one.status === 'False');
+      conditions.find((one) => one.type === type && one.problems);
     const fault = bad('Accepted') ?? bad('ResolvedRefs');
     return fault ? [warningOf(node.ref, fault)] : [];
   });

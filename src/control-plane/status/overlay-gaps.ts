@@ -1,5 +1,4 @@
-import { absentGrantOf, factsOf, finalAbsenceOf } from '../../shared/causes/message-facts.js';
-import { type ComposedMessage, type Message, msg } from '../../shared/causes/problem-message.js';
+import { mapProblems, type ProblemRecord } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Condition } from '../apis/meta.js';
@@ -9,6 +8,7 @@ import type { PlannedEvent } from '../planning/events.js';
 import type { DesiredStatus, StatusPlan } from '../planning/status-plan.js';
 import { KINDS } from '../apis/kinds.js';
 import { mapSame, mapStatuses } from './statuses-of-kind.js';
+import { PROBLEMS } from '../../shared/causes/object-problems.js';
 
 /** A longer message would not be read. */
 const MAX_SENTENCES = 5;
@@ -19,10 +19,11 @@ type Knowledge = Pick<ClusterSnapshot, 'gaps'>;
 export function overlayGaps(plan: StatusPlan, { gaps: all = [] }: Knowledge): StatusPlan {
   const gaps = all.filter(isReported);
   if (gaps.length === 0) return plan;
-  const correct = (one: Condition): Condition => {
-    const message = unknownObjectIn(one, gaps);
-    return message ? { ...one, ...message } : one;
-  };
+  const correct = (one: Condition): Condition =>
+    mapProblems(one, (problem) => {
+      const cause = unknownCause(problem, gaps);
+      return cause === undefined ? problem : { ...problem, cause, fix: PROBLEMS.Stale.fix };
+    });
   const kinds = KINDS.map(({ kind }) => kind);
   const corrected = mapStatuses(plan, kinds, (status) => mapConditions(status, correct));
   // A single object is named in the conditions of the objects that refer to it.
@@ -42,37 +43,30 @@ export function withoutUnfounded(
   { gaps = [] }: Knowledge,
 ): readonly PlannedEvent[] {
   if (gaps.length === 0) return events;
-  return events.filter((event) => !isAboutDeletedRoute(event) && !unknownObjectIn(event, gaps));
-}
-
-/** A deleted route is closed by a requirement, or by backends that have no object's name. */
-function isAboutDeletedRoute(message: Message): boolean {
-  return factsOf(message).some(
-    (fact) => fact.type === 'deleted-route' || ('key' in fact && isStandIn(fact.key)),
+  return events.filter(({ problems = [] }) =>
+    problems.every((one) => !isAboutDeletedRoute(one) && unknownCause(one, gaps) === undefined),
   );
 }
 
-function isStandIn(key: string): boolean {
-  return parseNamespacedName(key).name === DELETED_ROUTE;
+/** A deleted route is closed by a requirement, or by backends that have no object's name. */
+function isAboutDeletedRoute({ id, reference }: ProblemRecord): boolean {
+  return id === 'RouteDeleted' || parseNamespacedName(reference?.key ?? '').name === DELETED_ROUTE;
 }
 
-/** The corrected message, if it says that an object does not exist although its source is not current. */
-function unknownObjectIn(message: Message, gaps: readonly SourceGap[]): ComposedMessage | undefined {
-  const absent = finalAbsenceOf(message);
-  if (!absent) return unknownGrantsIn(message, gaps);
-  const { kind, key, context } = absent;
-  if (isStandIn(key)) return undefined;
+/** The corrected cause, if an object or a grant seems absent while its source is not current. */
+function unknownCause(problem: ProblemRecord, gaps: readonly SourceGap[]): string | undefined {
+  if (!problem.reference || problem.reference.state === 'invalid' || isAboutDeletedRoute(problem))
+    return undefined;
+  const { kind, key, state } = problem.reference;
   const { namespace, name } = parseNamespacedName(key);
-  const gap = gapOf({ gaps }, { kind, namespace, name });
-  return gap && msg`${context}${kind} ${key} is unknown, because its source is ${gap.state}`;
-}
-
-function unknownGrantsIn(message: Message, gaps: readonly SourceGap[]): ComposedMessage | undefined {
-  const grant = absentGrantOf(message);
-  if (!grant) return undefined;
-  const { namespace, context } = grant;
-  const gap = gapOf({ gaps }, { kind: 'ReferenceGrant', namespace });
-  return gap && msg`${context}the ReferenceGrants of namespace ${namespace} are ${gap.state}`;
+  const gap = gapOf(
+    { gaps },
+    state === 'absent' ? { kind, namespace, name } : { kind: 'ReferenceGrant', namespace },
+  );
+  if (!gap) return undefined;
+  return state === 'absent'
+    ? `${kind} ${key} is unknown, because its source is ${gap.state}`
+    : `the ReferenceGrants of namespace ${namespace} are ${gap.state}`;
 }
 
 /** Returns the same status if no condition changed. */

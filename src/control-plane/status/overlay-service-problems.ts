@@ -1,9 +1,9 @@
-import { msg } from '../../shared/causes/problem-message.js';
 import type { Condition } from '../apis/meta.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { StatusPlan } from '../planning/status-plan.js';
 import { textOfObject } from './status-key.js';
 import { mapStatuses } from './statuses-of-kind.js';
+import { reportedAs, suffixed } from '../../shared/causes/problem-message.js';
 
 /** A plan knows only that a Gateway waits for its Service. This adds why the Service cannot be written. */
 export function overlayServiceProblems(plan: StatusPlan, problems: readonly PlannedEvent[]): StatusPlan {
@@ -14,7 +14,7 @@ export function overlayServiceProblems(plan: StatusPlan, problems: readonly Plan
     if (problem === undefined || status.shape !== 'gateway' || !status.conditions.some(isWaiting))
       return status;
     const conditions = status.conditions.map((one) =>
-      isWaiting(one) ? { ...one, ...msg`${one}. ${problem}` } : one,
+      isWaiting(one) ? { ...one, ...reportedAs('AddressNotAssigned', suffixed(one, `. ${problem}`)) } : one,
     );
     return { ...status, conditions };
   });

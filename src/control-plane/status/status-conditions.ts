@@ -1,20 +1,20 @@
 import type { Condition } from '../apis/meta.js';
-import { condition } from '../graph/conditions/condition.js';
+import { condition, reporting } from '../graph/conditions/condition.js';
 
 /** Conditions that only the status layer can determine, because they depend on the result from the engine. */
 export const servingConditions = {
   portUnavailable: (socket: string, problem: string): Condition =>
-    condition('Programmed', 'False', 'PortUnavailable', `${socket} cannot be opened: ${problem}`),
+    reporting('Programmed', 'False', 'PortUnavailable', `${socket} cannot be opened: ${problem}`),
   addressNotUsable: (socket: string, problem: string): Condition =>
-    condition('Programmed', 'False', 'AddressNotUsable', `${socket} cannot be opened: ${problem}`),
+    reporting('Programmed', 'False', 'AddressNotUsable', `${socket} cannot be opened: ${problem}`),
   invalid: (socket: string, problem: string): Condition =>
-    condition('Programmed', 'False', 'Invalid', `${socket} cannot be served: ${problem}`),
+    reporting('Programmed', 'False', 'Invalid', `${socket} cannot be served: ${problem}`),
   pending: (socket: string): Condition =>
-    condition('Programmed', 'False', 'Pending', `${socket} is not being served yet`),
+    reporting('Programmed', 'False', 'Pending', `${socket} is not being served yet`),
   noListenerServes: (): Condition =>
     condition('Programmed', 'False', 'Invalid', 'No listener could be opened; see the listener conditions'),
   rejected: (problem: string): Condition =>
-    condition(
+    reporting(
       'Programmed',
       'False',
       'Pending',
@@ -28,7 +28,7 @@ export const servingConditions = {
       'The rules of the firewall have an error, so requests get 500, or with failOpen may pass uninspected; see the Accepted condition',
     ),
   nothingStored: (refusal: string): Condition =>
-    condition(
+    reporting(
       'Effective',
       'False',
       'NothingStored',

@@ -1,4 +1,4 @@
-import { msg, namedField } from '../../shared/causes/problem-message.js';
+import { aboutField, detailed, prefixed } from '../../shared/causes/problem-message.js';
 import { ingressOfRoute } from '../apis/ingress/implied-names.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { RouteNode } from '../graph/nodes/route.js';
@@ -86,10 +86,12 @@ function hasSeveralRules({ rules }: RouteNode): boolean {
 function conflict({ route, rule }: Holder, holder: Holder, hostname: string): PlannedEvent {
   const { kind, id, namespace, name } = holder.route;
   const ingress = ingressOfRoute(name)?.name;
+  const relatedField = `spec.rules[${holder.rule}]`;
   const whose =
     holder.route === route
-      ? msg`of ${namedField(`spec.rules[${holder.rule}]`)}`
+      ? `of ${relatedField}`
       : `of the older ${ingress === undefined ? `${kind} ${id}` : `Ingress ${namespace}/${ingress}`} on host ${hostname}`;
-  const message = msg`A match in ${namedField(`spec.rules[${rule}]`)} duplicates one ${whose}, which takes precedence`;
+  const cause = detailed(`duplicates one ${whose}, which takes precedence`, { relatedField });
+  const message = prefixed('A match in', aboutField(`spec.rules[${rule}]`, cause), ' ');
   return warning(route.ref, 'PathConflict', message);
 }

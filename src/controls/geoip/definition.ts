@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { aboutField, type Message } from '../../shared/causes/problem-message.js';
+import { aboutField, detailed, type Message } from '../../shared/causes/problem-message.js';
 import { atomicList, type Described } from '../../control-plane/apis/schema.js';
 import { defineControl, type References, resolvedField, Unresolved } from '../control-definition.js';
 import { header } from '../schema-parts.js';
@@ -105,7 +105,7 @@ function resolveGeo(spec: Spec, references: References): Settings {
       `needs geoip.${rule.database}_database in the gateway's configuration file`,
     );
     if (restricts(rule)) throw new Unresolved(problem);
-    references.reportUnresolved(problem);
+    references.reportUnresolved(detailed(problem, { effect: 'ignored' }));
   }
   return { rules, status: spec.status ?? 403 };
 }

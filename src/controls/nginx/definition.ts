@@ -2,10 +2,11 @@ import { Type } from '@sinclair/typebox';
 
 import {
   aboutField,
+  detailed,
   joinMessages,
   type Message,
-  msg,
   prefixed,
+  suffixed,
   type WithMessage,
 } from '../../shared/causes/problem-message.js';
 import type { SnippetSupport } from '../../control-plane/snippets/vocabulary.js';
@@ -33,6 +34,7 @@ import { credentialFields, credentialsOf, header, flag } from '../schema-parts.j
 const MAX_LENGTH = 262_144;
 /** Every Ingress of a host resolves the backends of all its server snippets. */
 const MAX_BACKENDS = 64;
+const MAX_REPORTED = 10;
 
 const snippet = (description: string) => Type.Optional(Type.String({ maxLength: MAX_LENGTH, description }));
 
@@ -112,7 +114,11 @@ export const nginxSnippets = defineControl({
     resolve: (spec, references) => {
       const settings = readNginxSettings(spec, references);
       if ('message' in settings) throw new Unresolved(settings);
-      if (settings.warning !== undefined) references.warn(settings.warning);
+      for (const problem of settings.skipped)
+        references.reportSkipped(
+          problem.closes === undefined ? 'DirectiveIgnored' : 'LocationClosed',
+          aboutField('spec.nginx', describeSnippetProblem(problem)),
+        );
       return { ...settings, backends: resolveBackends(settings.origins, references) };
     },
     build: ({ program, servers }, { id, keepsPath }): readonly AccessControl[] =>
@@ -154,7 +160,10 @@ function resolveBackends(
     } catch (error) {
       if (!(error instanceof Unresolved)) throw error;
       references.reportUnresolved(
-        prefixed(`proxy_pass ${origin}`, msg`${error}. Its requests get 503 until this is fixed`),
+        detailed(
+          prefixed(`proxy_pass ${origin}`, suffixed(error, '. Its requests get 503 until this is fixed')),
+          { field: 'spec.nginx' },
+        ),
       );
       return [];
     }
@@ -269,8 +278,8 @@ export interface NginxSettings
   readonly auth?: CompiledSnippets['auth'];
   /** The backends of `proxy_pass`. The list ends after the first that exceeds the limit. */
   readonly origins: readonly string[];
-  /** Names the first directive that is not applied. */
-  readonly warning?: Message;
+  /** The first directives that are not applied, beginning with those that fail requests. */
+  readonly skipped: CompiledSnippets['problems'];
 }
 
 /** Returns a message if a snippet has a syntax error. */
@@ -297,7 +306,9 @@ export function readNginxSettings(spec: NginxSpec, support: SnippetSupport): Ngi
   const compiled = compileSnippets(snippets, support);
   const { program, auth, servers, patterns, hasAuthRequest } = compiled;
   const parts = [...servers, compiled];
-  const problem = parts.find(({ problems }) => problems.length > 0)?.problems[0];
+  const skipped = parts
+    .flatMap(({ problems }) => problems)
+    .sort((a, b) => Number(a.closes === undefined) - Number(b.closes === undefined));
   const origins = new Set(parts.flatMap((part) => part.origins.slice(0, MAX_BACKENDS + 1)));
   return {
     ...flags,
@@ -307,6 +318,6 @@ export function readNginxSettings(spec: NginxSpec, support: SnippetSupport): Ngi
     origins: [...origins].slice(0, MAX_BACKENDS + 1),
     ...((httpSnippet ?? serverSnippets ?? locationSnippet) !== undefined && { program }),
     ...(authSnippet !== undefined && { auth }),
-    ...(problem && { warning: aboutField('spec.nginx', describeSnippetProblem(problem)) }),
+    skipped: skipped.slice(0, MAX_REPORTED),
   };
 }

@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { atField, type Message, namedField, prefixed } from '../../shared/causes/problem-message.js';
+import { atField } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { isImplied } from '../../control-plane/apis/ingress/implied-names.js';
 import { size } from '../../control-plane/apis/policy/cache-policy-parts.js';
@@ -213,28 +213,30 @@ function resolveWaf(
   { rules: inline, rulesFrom, maxBodySize = '', maxUploadSize = '', ...spec }: WafSpec,
   references: References,
 ): WafInput {
-  const sources: [field: Message, text: string][] =
-    inline === undefined ? [] : [[namedField('spec.waf.rules'), inline]];
+  const sources: [field: string, origin: string, text: string][] =
+    inline === undefined ? [] : [['spec.waf.rules', '', inline]];
   if (rulesFrom)
     sources.push([
-      atField(
-        'spec.waf.rulesFrom',
-        `ConfigMap ${references.namespace}/${rulesFrom.name}, key ${rulesFrom.key}`,
-      ),
+      'spec.waf.rulesFrom',
+      `ConfigMap ${references.namespace}/${rulesFrom.name}, key ${rulesFrom.key}: `,
       references.value('ConfigMap', rulesFrom, 'spec.waf.rulesFrom'),
     ]);
   const ids = new Set<number>();
-  const texts = sources.map(([field, source]) => {
+  const texts = sources.map(([field, origin, source]) => {
     const read = restrictRules(source);
-    if ('problem' in read) throw new Unresolved(prefixed(field, read.problem));
+    if ('problem' in read) throw new Unresolved(atField(field, origin + read.problem));
     const [setting] = read.settings;
     const repeated = [...read.ids].find((id) => ids.has(id));
     const problem =
       (setting && `line ${setting.line}: ${SETTING_PROBLEMS[setting.name] ?? BODY_SETTING_PROBLEM}`) ??
       (repeated === undefined ? undefined : `the rule ID ${repeated} is used twice`) ??
       (spec.coreRuleSet === false ? undefined : clashWithCoreRuleSet(read.ids));
-    if (problem !== undefined) throw new Unresolved(prefixed(field, problem));
-    if (read.ignored.length > 0) references.warn(prefixed(field, `not applied: ${read.ignored.join(', ')}`));
+    if (problem !== undefined) throw new Unresolved(atField(field, origin + problem));
+    if (read.ignored.length > 0)
+      references.reportSkipped(
+        'DirectiveIgnored',
+        atField(field, `${origin}not applied: ${read.ignored.join(', ')}`),
+      );
     for (const id of read.ids) ids.add(id);
     return read.text;
   });

@@ -1,36 +1,55 @@
-/** What can be wrong with an object, what that means for its requests, and the fix. `status` and `validate` read this table. */
+/** What can be wrong with an object, what that means for its requests, and the fix. The dashboard imports this file. */
 
-/**
- * - `closed`: some or all requests fail.
- * - `degraded`: requests are served, but not quite as written.
- * - `ignored`: a setting has no effect.
- */
-export type ProblemEffect = 'closed' | 'degraded' | 'ignored';
+const EFFECTS = {
+  closed: 'Until then, the affected requests fail.',
+  degraded: 'Requests are still served.',
+  ignored: 'Until then, the setting has no effect.',
+  rejected: 'Until then, this version is not applied.',
+};
 
-export interface ObjectProblem {
+export type ProblemEffect = keyof typeof EFFECTS;
+
+export interface Remedy {
   readonly effect: ProblemEffect;
   readonly fix: string;
+  /** Replaces a fix that needs a cluster. */
+  readonly standaloneFix?: string;
 }
 
-const closed = (fix: string): ObjectProblem => ({ effect: 'closed', fix });
-const degraded = (fix: string): ObjectProblem => ({ effect: 'degraded', fix });
-const ignored = (fix: string): ObjectProblem => ({ effect: 'ignored', fix });
+/** The fix and the effect, in the words of every command and of the dashboard. */
+export function remedyText({
+  fix,
+  effect,
+}: {
+  readonly fix: string;
+  readonly effect?: ProblemEffect | undefined;
+}): string {
+  return effect ? `${fix} ${EFFECTS[effect]}` : fix;
+}
 
-const NO_ADDRESS =
-  'Check that the gateway’s Service has a load balancer address. Without a load balancer, change its type to NodePort, or see “Run on bare metal” in the manual.';
+const closed = (fix: string): Remedy => ({ effect: 'closed', fix });
+const degraded = (fix: string): Remedy => ({ effect: 'degraded', fix });
+const ignored = (fix: string): Remedy => ({ effect: 'ignored', fix });
+
+const NO_ADDRESS: Remedy = {
+  effect: 'closed',
+  fix: 'Check that the gateway’s Service has a load balancer address. Without a load balancer, change its type to NodePort, or see “Run on bare metal” in the manual.',
+  standaloneFix: 'Use a class with addressing: pool, and an AddressPool that has a free address.',
+};
 const CERTIFICATE = 'Create or correct the Secret: it needs type kubernetes.io/tls, tls.crt and tls.key.';
 const NO_BACKEND = 'Create the Service, or correct its name and port in the route.';
-const CONFLICT = 'Remove or change one of the conflicting objects. Until then the older one applies.';
+const CONFLICT = 'Remove or change one of the conflicting objects. The older one takes precedence.';
 const CA = 'Create or correct the referenced object: it needs a PEM certificate in ca.crt.';
-const LISTENERS = 'Correct the listeners that the message names. Their conditions give the details.';
 const PARENT = 'Correct the problems of the parent Gateway first.';
 const OVERLAP = 'Give the listeners distinct hostnames and certificates, or move one to another port.';
-const FIELD =
-  'Change the field in the message to a supported value, or remove it. trickster-gateway validate checks the file before you apply it.';
+const FIELD = 'Change the field in the message to a supported value, or remove it.';
+const FOREIGN =
+  'Replace that policy with a TricksterTrafficPolicy, or list it in the annotation trickstercache.org/ignore-policies.';
+const API_SERVER = 'Check the connection to the API server, and the gateway’s RBAC rules.';
 
 /** By the reason of a condition or Event. */
 const BY_REASON = {
-  AddressNotAssigned: closed(NO_ADDRESS),
+  AddressNotAssigned: NO_ADDRESS,
   AddressNotUsable: closed(
     'Give the Gateway a class that can provide the address (addressing: service or pool), or remove the request.',
   ),
@@ -40,13 +59,11 @@ const BY_REASON = {
   ),
   CacheNotFound: degraded('Define the cache under caches in the configuration file, or correct cacheName.'),
   CallFailed: closed('Correct the filter at the line in the message, and check it with test-filter.'),
-  Closed: closed(
-    'Correct the error in the policy’s Accepted condition. Until then its targets respond with 500.',
-  ),
   ConfigurationChanged: degraded(
     'Remove AllowInsecureFallback, unless clients without a valid certificate may connect.',
   ),
   Conflicted: ignored(CONFLICT),
+  ConflictingPolicy: degraded('Change one of the two policies, as the message describes.'),
   EndpointsFailing: degraded('Check the backend’s logs, and the health check in its policy.'),
   FilterNotFound: closed('Create or correct the TricksterFilter in the namespace of the route.'),
   FiltersDisabled: closed('Set the class parameter filters to true, or remove the filter.'),
@@ -76,22 +93,20 @@ const BY_REASON = {
   ListenerLimit: degraded(
     'Lower requestBody.maxSize, or raise max_request_body_size_bytes in the configuration file.',
   ),
-  ListenersNotResolved: closed(LISTENERS),
-  ListenersNotValid: closed(LISTENERS),
   NoAudienceOrClaim: degraded('Set audiences or requiredClaims in the policy.'),
   NoEffect: ignored(
     'Correct the field in the message, or delete the policy. A key without a value is ignored.',
   ),
+  NoEndpoints: closed('Give the Service a ready endpoint.'),
   NoIssuerOrTenant: degraded('Set issuer in the policy, or require the claim tid.'),
   NoMatchingListenerHostname: closed('Use a hostname that the listener’s hostname covers.'),
   NoMatchingParent: closed('Set sectionName and port in parentRefs to those of a listener of the Gateway.'),
   NoSettings: ignored('Add settings, such as handler: proxycache, or delete the policy.'),
   NoValidCACertificate: closed(CA),
   NoValues: degraded('List the accepted values of the required claim.'),
-  NotAccepted: closed('Correct the error in the policy’s Accepted condition.'),
   NotAllowed: closed('Allow this namespace in spec.allowedListeners of the Gateway.'),
   NotAllowedByListeners: closed('Allow the route’s namespace and kind in allowedRoutes of the listener.'),
-  NotAssigned: closed(NO_ADDRESS),
+  NotAssigned: NO_ADDRESS,
   NotCaching: ignored('Add handler: proxycache to the policy.'),
   NotClaimed: ignored('Target an object that a route of this gateway uses, or delete the policy.'),
   NothingStored: degraded('Change the backend’s response headers or the policy, as the message describes.'),
@@ -103,26 +118,35 @@ const BY_REASON = {
   PartiallyAssigned: degraded(
     'Remove the listed entries from spec.addresses, or use a class that can provide them.',
   ),
-  PathConflict: degraded(CONFLICT),
+  PathConflict: ignored(CONFLICT),
   Pending: closed(
     'If this lasts, look in the gateway’s log for a rejected configuration or a port that cannot be opened.',
   ),
-  PolicyNotApplied: closed(
-    'Replace that policy with a TricksterTrafficPolicy, or list it in the annotation trickstercache.org/ignore-policies.',
-  ),
-  PortUnavailable: closed(
-    'Free the port, add it to the gateway’s Service, or give the listener another port.',
-  ),
+  PhaseNotSet: degraded('Set phase in the policy that the message names.'),
+  PolicyNotApplied: closed(FOREIGN),
+  PortUnavailable: {
+    ...closed('Free the port, add it to the gateway’s Service, or give the listener another port.'),
+    standaloneFix: 'Free the port, or give the listener another port.',
+  },
   ProtocolConflict: closed(CONFLICT),
-  RefNotFound: closed('Create or correct the ConfigMap or Secret, in the namespace of the policy.'),
+  RefNotFound: closed('Correct the field in the message, or what it refers to.'),
   RefNotPermitted: closed('Add a ReferenceGrant in the namespace of the referenced object.'),
   Rejected: closed(FIELD),
+  RequiredPolicyMissing: closed('Correct the required policy, and make it target this route.'),
   RouteConflict: closed(CONFLICT),
   ServiceNotFound: closed(NO_BACKEND),
-  SharedAddress: degraded('To separate the Gateways, use a class with addressing: service.'),
+  ServiceNotWritten: degraded('Remove the obstacle that the message names. The write is retried.'),
+  ServiceRetained: degraded('Delete the Service if it is no longer needed.'),
+  SharedAddress: {
+    ...degraded('To separate the Gateways, use a class with addressing: service.'),
+    standaloneFix: 'To separate the Gateways, give them different ports or addresses.',
+  },
+  Stale: degraded(API_SERVER),
+  StatusNotWritten: degraded(API_SERVER),
   TLSSecret: degraded('Put a valid certificate for this hostname into the Secret.'),
   TargetNotFound: closed('Create the target, or correct the name in the reference.'),
   Unavailable: degraded('Free the UDP port and use a runtime with QUIC, or turn off HTTP/3.'),
+  Unreadable: degraded(API_SERVER),
   UnsupportedAddress: closed('Use the type IPAddress or Hostname in spec.addresses.'),
   UnsupportedAnnotation: degraded('Follow the message, or replace the annotation with a policy.'),
   UnsupportedField: ignored('Remove the field, or upgrade the gateway to a version that supports it.'),
@@ -133,16 +157,19 @@ const BY_REASON = {
   UnsupportedValue: closed(FIELD),
 };
 
-/** Cases that differ from the others of their reason. Reasons are public, so an Event names its case beside the reason. */
-const SPECIAL_CASES = {
-  IngressClosed: closed('Correct or remove the annotation. Until then the Ingress responds with 503.'),
-  LocationClosed: closed('Replace or remove the directive. Until then the requests that it covers get 503.'),
-  MirrorUnusable: degraded(
-    'Correct or remove the annotation. Until then requests are served, but not mirrored.',
-  ),
-  ForeignPolicyIgnored: ignored(
-    'Replace that policy with a TricksterTrafficPolicy, or list it in the annotation trickstercache.org/ignore-policies.',
-  ),
+/** Reasons are public and fixed, so a problem that differs from the others of its reason has an id of its own. */
+export const PROBLEMS = {
+  ...BY_REASON,
+  IngressClosed: closed('Correct or remove the annotation.'),
+  LocationClosed: closed('Replace or remove the directive.'),
+  DirectiveIgnored: ignored('Correct or remove the directive.'),
+  UserIgnored: ignored('Correct or remove that entry of the Secret, because its user cannot log in.'),
+  MirrorUnusable: ignored('Correct or remove the annotation.'),
+  AnnotationNotCopied: ignored('Follow the message, or remove the annotation.'),
+  InvalidManifest: closed('Correct the manifest of the policy.'),
+  RouteDeleted: closed(API_SERVER),
+  UnsupportedExtension: closed('Replace the filter with a TricksterFilter or a policy, or remove it.'),
+  ForeignPolicyIgnored: ignored(FOREIGN),
   WildcardOwned: closed(
     'Use a hostname outside that wildcard, or have its owner narrow it. The class parameter cross_namespace_paths lets namespaces share it.',
   ),
@@ -151,22 +178,4 @@ const SPECIAL_CASES = {
   ),
 };
 
-export type ProblemCase = keyof typeof SPECIAL_CASES;
-
-const PROBLEMS: ReadonlyMap<string, ObjectProblem> = new Map(
-  Object.entries({ ...BY_REASON, ...SPECIAL_CASES }),
-);
-
-/** Looks up a condition or an Event. A reason without a row counts as a failure. */
-export function problemOf({
-  reason,
-  problem,
-}: {
-  readonly reason: string;
-  readonly problem?: ProblemCase | undefined;
-}): ObjectProblem {
-  return (
-    PROBLEMS.get(problem ?? reason) ??
-    closed(`Look up the reason ${reason} in the manual’s page “Conditions and Events”.`)
-  );
-}
+export type ProblemId = keyof typeof PROBLEMS;

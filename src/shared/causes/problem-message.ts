@@ -1,150 +1,142 @@
 /**
- * The message of a problem keeps what it names as data: fields, objects, and what is absent. Code reads and replaces
- * these parts (`message-facts.ts`), and never the text.
+ * A problem of an object is one record. The check that detects it states what it knows, and the condition or Event that
+ * reports it supplies the rest from its reason. Every message is printed from such records, and none is parsed.
  */
-import type { ProblemCase } from './object-problems.js';
+import { type ProblemId, PROBLEMS, type Remedy } from './object-problems.js';
 
-export type MessagePart =
-  | string
-  | { readonly type: 'field'; readonly field: string }
-  | ({ readonly type: 'object' } & NamedObject)
-  | ({ readonly type: 'absent'; readonly field?: string; readonly isNameOnly?: boolean } & NamedObject)
-  /** No ReferenceGrant permits the object. */
-  | ({ readonly type: 'grant'; readonly namespace: string } & NamedObject)
-  /** A colon precedes a cause, and a semicolon another problem. */
-  | { readonly type: 'colon' | 'semicolon' }
-  | UnprintedPart;
+export interface ProblemRecord extends Remedy {
+  readonly id: ProblemId;
+  /** The field at fault, or `''`. */
+  readonly field: string;
+  /** What is printed before the cause, such as `Listener https: tls.certificateRefs: `. */
+  readonly location: string;
+  readonly cause: string;
+  /** A field that the cause names. */
+  readonly relatedField?: string;
+  readonly reference?: Reference;
+}
 
-export interface NamedObject {
+/** Another object that the problem is about. Its absence may be no fault: files can be partial, and a watch stale. */
+export interface Reference {
   readonly kind: string;
   /** `namespace/name`, or `name`. */
   readonly key: string;
+  /** `forbidden`: no ReferenceGrant permits it. */
+  readonly state: 'absent' | 'forbidden' | 'invalid';
 }
 
-type UnprintedPart =
-  | { readonly type: 'case'; readonly problem: ProblemCase }
-  | { readonly type: 'deleted-route' | 'unsupported-extension' };
+type Detected = Partial<ProblemRecord> & Pick<ProblemRecord, 'field' | 'location' | 'cause'>;
 
-/** A symbol, so that the parts reach no JSON or YAML: the API server and every output get only the text. */
-export const PARTS = Symbol('parts');
-
-/** A condition, an Event or a message on its own. To replace the text, spread a {@link ComposedMessage} over it. */
-export interface WithMessage {
+/** Problems with their text. The API server gets only the text. */
+export interface WithMessage<P extends Detected = Detected> {
   readonly message: string;
-  readonly [PARTS]?: readonly MessagePart[];
+  readonly problems?: readonly P[];
 }
 
-export type ComposedMessage = Required<WithMessage>;
-
-/** A plain string names no field and no absent object. */
+/** A string is a problem of which only the cause is known. */
 export type Message = string | WithMessage;
 
 export function messageText(message: Message): string {
   return typeof message === 'string' ? message : message.message;
 }
 
-export function partsOf(message: Message): readonly MessagePart[] {
-  return typeof message === 'string' ? [message] : (message[PARTS] ?? [message.message]);
+export function problemsIn(message: Message): readonly Detected[] {
+  const known = typeof message === 'string' ? undefined : message.problems;
+  return known ?? [{ field: '', location: '', cause: messageText(message) }];
 }
 
-export function composeMessage(parts: readonly MessagePart[]): ComposedMessage {
-  return { message: parts.map(printPart).join(''), [PARTS]: parts };
+export function toMessage<P extends Detected>(problems: readonly P[]): Required<WithMessage<P>> {
+  return { message: problems.map(({ location, cause }) => location + cause).join('; '), problems };
 }
 
-/** The properties that give a new object this message. */
-export function withMessage(message: Message): WithMessage {
-  return typeof message === 'string' ? { message } : composeMessage(partsOf(message));
+/** Sets what the caller knows about each problem. An `id` brings its effect and fix. */
+export function detailed(message: Message, details: Partial<ProblemRecord> = {}): WithMessage {
+  const remedy = details.id && PROBLEMS[details.id];
+  return toMessage(problemsIn(message).map((problem) => ({ ...problem, ...remedy, ...details })));
 }
 
-function printPart(part: MessagePart): string {
-  if (typeof part === 'string') return part;
-  switch (part.type) {
-    case 'field':
-      return part.field;
-    case 'object':
-      return `${part.kind} ${part.key}`;
-    case 'absent':
-      return `${part.kind} ${part.key}${part.field === undefined ? '' : ` in ${part.field}`}${part.isNameOnly ? '' : ' does not exist'}`;
-    case 'grant':
-      return `no ReferenceGrant in namespace ${part.namespace} permits ${part.kind} ${part.key}`;
-    case 'colon':
-      return ': ';
-    case 'semicolon':
-      return '; ';
-    default:
-      return '';
-  }
+/** Completes the records for a condition or an Event with this reason. */
+export function reportedAs(id: ProblemId, message: Message): Required<WithMessage<ProblemRecord>> {
+  return toMessage(problemsIn(message).map((problem) => ({ id, ...PROBLEMS[problem.id ?? id], ...problem })));
 }
 
-/** A template literal that keeps the parts of the messages in it. */
-export function msg(texts: TemplateStringsArray, ...values: readonly (Message | number)[]): ComposedMessage {
-  const parts = texts.flatMap((text, index) => {
-    const value = values[index] ?? '';
-    return [text, ...partsOf(typeof value === 'number' ? String(value) : value)];
-  });
-  return composeMessage(parts.filter((part) => part !== ''));
+/** A condition or an Event with changed problems; the same object if none has changed. */
+export function mapProblems<T extends WithMessage<ProblemRecord>>(
+  report: T,
+  change: (problem: ProblemRecord) => ProblemRecord,
+): T {
+  const { problems = [] } = report;
+  const changed = problems.map(change);
+  return changed.every((one, index) => one === problems[index])
+    ? report
+    : { ...report, ...toMessage(changed) };
 }
 
-export function namedField(field: string): ComposedMessage {
-  return composeMessage([{ type: 'field', field }]);
-}
-
-export function namedObject(kind: string, key: string): ComposedMessage {
-  return composeMessage([{ type: 'object', kind, key }]);
-}
-
-/** `Secret shop/users in spec.usersFrom does not exist`. Pass the field if nothing before it names it. */
-export function absentObject(kind: string, key: string, field?: string): ComposedMessage {
-  return composeMessage([{ type: 'absent', kind, key, ...(field !== undefined && { field }) }]);
-}
-
-/** `Secret shop/users`, for a sentence that says in its own words that the object is absent. */
-export function absentObjectName(kind: string, key: string): ComposedMessage {
-  return composeMessage([{ type: 'absent', kind, key, isNameOnly: true }]);
-}
-
-export function absentGrant(namespace: string, kind: string, key: string): ComposedMessage {
-  return composeMessage([{ type: 'grant', namespace, kind, key }]);
+/** For a problem of a derived object, whose author wrote other fields. */
+export function renameFields(problem: ProblemRecord, rename: (field: string) => string): ProblemRecord {
+  const { field, relatedField, location, cause } = problem;
+  return {
+    ...problem,
+    field: rename(field),
+    location: location.replace(field, rename),
+    cause: relatedField ? cause.replace(relatedField, rename) : cause,
+  };
 }
 
 /** `context: cause` */
-export function prefixed(context: Message, cause: Message): ComposedMessage {
-  return composeMessage([...partsOf(context), { type: 'colon' }, ...partsOf(cause)]);
+export function prefixed(context: string, cause: Message, separator = ': '): WithMessage {
+  return toMessage(
+    problemsIn(cause).map((one, index) =>
+      index > 0 ? one : { ...one, location: context + separator + one.location },
+    ),
+  );
+}
+
+export function suffixed(cause: Message, suffix: string): WithMessage {
+  return toMessage(problemsIn(cause).map((one) => ({ ...one, cause: one.cause + suffix })));
 }
 
 /** `spec.rules[0]: cause` */
-export function atField(field: string, cause: Message): ComposedMessage {
-  return prefixed(namedField(field), cause);
+export function atField(field: string, cause: Message): WithMessage {
+  return detailed(prefixed(field, cause), { field });
 }
 
 /** `spec.tracing is required` */
-export function aboutField(field: string, predicate: Message): ComposedMessage {
-  return msg`${namedField(field)} ${predicate}`;
+export function aboutField(field: string, predicate: Message): WithMessage {
+  return detailed(prefixed(field, predicate, ' '), { field });
 }
 
-export function marked(message: Message, mark: UnprintedPart): ComposedMessage {
-  return composeMessage([...partsOf(message), mark]);
+/** `Secret shop/users in spec.usersFrom does not exist`. Pass the field if nothing before it names it. */
+export function absentObject(kind: string, key: string, field = ''): WithMessage {
+  return detailed(`${kind} ${key}${field && ` in ${field}`} does not exist`, {
+    field,
+    relatedField: field,
+    reference: { kind, key, state: 'absent' },
+    fix: `Create the ${kind}, or correct the name or the namespace.`,
+  });
+}
+
+/** `rest` follows the name of the object directly: `Secret shop/ca` and ` has no ca.crt`. */
+export function invalidObject(kind: string, key: string, rest: string): WithMessage {
+  return detailed(`${kind} ${key}${rest}`, {
+    reference: { kind, key, state: 'invalid' },
+    fix: `Correct the ${kind}, or refer to another.`,
+  });
+}
+
+export function absentGrant(namespace: string, kind: string, key: string): WithMessage {
+  return detailed(`no ReferenceGrant in namespace ${namespace} permits ${kind} ${key}`, {
+    id: 'RefNotPermitted',
+    reference: { kind, key, state: 'forbidden' },
+  });
 }
 
 /** `one; another` */
-export function joinMessages(messages: readonly Message[]): ComposedMessage {
-  return composeMessage(
-    messages.flatMap((message): MessagePart[] => [{ type: 'semicolon' }, ...partsOf(message)]).slice(1),
-  );
+export function joinMessages(messages: readonly Message[]): WithMessage {
+  return toMessage(messages.flatMap(problemsIn));
 }
 
 /** Each text once, in the order of first occurrence. */
 export function distinctMessages(messages: readonly Message[]): readonly Message[] {
   return [...new Map(messages.map((message) => [messageText(message), message])).values()];
-}
-
-/** A longer message ends in `…`, and keeps the parts that fit. */
-export function cutMessage(message: Message, maxLength: number): Message {
-  const text = messageText(message);
-  if (text.length <= maxLength) return message;
-  let length = 0;
-  const kept = composeMessage(
-    partsOf(message).filter((part) => (length += printPart(part).length) < maxLength),
-  );
-  return msg`${kept}${text.slice(kept.message.length, maxLength - 1)}…`;
 }

@@ -1,7 +1,5 @@
 /** Translates what `migrate` prints, and finds what the gateway would refuse. */
 
-import { absentGrantOf, factsOf, fieldsOf, firstAbsenceOf } from '../../shared/causes/message-facts.js';
-import type { Message } from '../../shared/causes/problem-message.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
@@ -10,6 +8,7 @@ import type { Options } from '../../options/options.js';
 import { overlay, withDefaultAge } from '../diff/apply-objects.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
+import { plannedProblems } from '../../control-plane/planning/planned-problems.js';
 
 export interface ConvertedFault {
   /** `Kind namespace/name` of a printed object. */
@@ -44,26 +43,20 @@ export function findConvertedFaults(
   const { statuses, events } = translateSnapshot(options, withDefaultAge(cluster, NEWEST), {
     assumesOwnServices: true,
   });
-  const problems = [
-    ...[...state.problems, ...statuses.flatMap((status) => statusProblems(status, state))].filter(
-      // The input of a migration has its ReferenceGrants.
-      (problem) => problem.severity === 'error' || absentGrantOf(problem) !== undefined,
-    ),
+  const faults = plannedProblems(statuses, events)
+    // The filter that closes a rule on purpose has its own line in the report.
+    .filter(({ id, field }) => id !== 'UnsupportedExtension' && !field.endsWith('.extensionRef'))
+    .filter(({ reference }) => reference?.state !== 'absent')
     // A route that keeps some of its hostnames is accepted.
-    ...events.filter(({ reason }) => reason === 'HostnameConflict'),
-  ];
-  return problems.flatMap((problem) => {
-    const { object, message } = problem;
-    return !object || isAboutClosingFilter(problem) || firstAbsenceOf(problem)
-      ? []
-      : [{ object: `${object.kind} ${object.namespace ?? ''}/${object.name ?? ''}`, message }];
-  });
-}
-
-/** The filter that closes a rule on purpose has its own line in the report. */
-function isAboutClosingFilter(problem: Message): boolean {
-  return (
-    factsOf(problem).some(({ type }) => type === 'unsupported-extension') ||
-    fieldsOf(problem).some((field) => field.endsWith('.extensionRef'))
+    .filter(({ event }) => !event || event.reason === 'HostnameConflict')
+    .flatMap((problem) =>
+      statusProblems([problem], state).filter(
+        // The input of a migration has its ReferenceGrants.
+        ({ id, severity }) => severity === 'error' || id === 'RefNotPermitted' || problem.event,
+      ),
+    );
+  return [...state.problems.filter(({ severity }) => severity === 'error'), ...faults].flatMap(
+    ({ object, message }) =>
+      object ? [{ object: `${object.kind} ${object.namespace ?? ''}/${object.name ?? ''}`, message }] : [],
   );
 }

@@ -8,7 +8,7 @@ import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { loadOptions } from '../../options/load-options.js';
 import type { Options } from '../../options/options.js';
 import type { ReadIngresses } from '../../app/environment/read-ingresses.js';
-import { ingressSettings } from '../../app/translation/translation-settings.js';
+import { ingressSettings, servingControllers } from '../../app/translation/translation-settings.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
@@ -30,7 +30,6 @@ import { withForeignClasses } from '../migrate/ingress-annotations.js';
 import { MIDDLEWARES } from '../migrate/traefik/router-annotations.js';
 import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
-import { servingControllers } from './ingress-faults.js';
 import {
   convertGateways,
   type GatewayFlags,

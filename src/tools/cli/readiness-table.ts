@@ -1,12 +1,11 @@
-import { firstAbsenceOf, mapFacts } from '../../shared/causes/message-facts.js';
 import type { Ingress } from '../../control-plane/apis/ingress/ingress.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import type { MigratedIngress, Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import type { IngressSettings } from '../../control-plane/ingress/settings.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
-import { type IngressFault, ingressFaults } from './ingress-faults.js';
 import { count } from './left-alone.js';
+import { type ObjectProblem, plannedProblems } from '../../control-plane/planning/planned-problems.js';
 
 type Verdict = 'needs action' | 'differs' | 'unchanged';
 
@@ -27,9 +26,10 @@ export function readinessTable(
 ): string {
   if (migration.served.length + migration.others.length === 0) return 'no Ingress found\n';
   // A missing object fails in the same way under ingress-nginx, and Secrets are not read at all.
-  const all = ingressFaults(events.filter(({ reason }) => reason !== 'TLSSecret')).filter(
-    (fault) => !firstAbsenceOf(fault),
-  );
+  const all = plannedProblems(
+    [],
+    events.filter(({ reason }) => reason !== 'TLSSecret'),
+  ).filter(({ reference }) => reference?.state !== 'absent');
   const faults = groupBy(all, ({ object }) => `${object.kind} ${object.namespace}/${object.name}`);
   const rows = migration.served
     .map((one) => toRow(one, faults.get(`Ingress ${keyOf(one.ingress)}`) ?? [], settings))
@@ -46,14 +46,16 @@ export function readinessTable(
     '',
     ...all
       .filter(({ object }) => object.kind === 'ConfigMap')
-      .map(({ object, message }) => `ConfigMap ${object.namespace}/${object.name}: ${message}`),
+      .map(
+        ({ object, location, cause }) => `ConfigMap ${object.namespace}/${object.name}: ${location}${cause}`,
+      ),
     `${count(rows.length, 'Ingress', 'Ingresses')}: ${counts.join(', ')}${others}\n`,
   ].join('\n');
 }
 
 function toRow(
   { ingress, findings }: MigratedIngress,
-  faults: readonly IngressFault[],
+  faults: readonly ObjectProblem[],
   settings: IngressSettings,
 ): Row {
   const unreported = findings.filter(({ hasNoEvent }) => hasNoEvent);
@@ -65,12 +67,11 @@ function toRow(
   const ofConversion = findings
     .filter(({ isOfMigration, hasNoEvent }) => isOfMigration === true && hasNoEvent !== true)
     .map(({ what, message }) => `only when converted to the Gateway API: ${what} ${message}`);
-  const verdict =
-    faults.some(({ failsRequests }) => failsRequests) || unreported.some(({ effect }) => effect === 'closed')
-      ? 'needs action'
-      : differences.length > 0
-        ? 'differs'
-        : 'unchanged';
+  const verdict = [...faults, ...unreported].some(({ effect }) => effect === 'closed')
+    ? 'needs action'
+    : differences.length > 0
+      ? 'differs'
+      : 'unchanged';
   return { name: keyOf(ingress), verdict, details: [...new Set([...differences, ...ofConversion])] };
 }
 
@@ -95,18 +96,9 @@ function deliberateDifferences({ metadata, spec }: Ingress, settings: IngressSet
 }
 
 /** An annotation at the start of a message is named by its key alone. */
-function shortened(fault: IngressFault): string {
-  return mapFacts(fault, (fact, position) =>
-    position === 0 && fact.type === 'field'
-      ? {
-          ...fact,
-          field: fact.field.replace(
-            /^metadata\.annotations\["(?:nginx\.ingress\.kubernetes\.io\/)?(.*?)"\]/,
-            '$1',
-          ),
-        }
-      : fact,
-  ).message;
+function shortened({ listener, field, location, cause }: ObjectProblem): string {
+  const key = field.replace(/^metadata\.annotations\["(?:nginx\.ingress\.kubernetes\.io\/)?(.*?)"\]/, '$1');
+  return (listener ? `Listener ${listener}: ` : '') + location.replace(field, () => key) + cause;
 }
 
 function format(rows: readonly Row[]): readonly string[] {

@@ -2,13 +2,15 @@ import { stringify } from 'yaml';
 
 import { parseObjectKey } from '../../shared/formats/object-keys.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
-import { isBad, isSharingNote } from '../../control-plane/planning/condition-state.js';
+import { isBad, isNote } from '../../control-plane/planning/condition-state.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { objectId } from '../diagnostics/object-ids.js';
 import { ageText, labelOf } from '../management/api/format.js';
 import type { Overview, Problem } from '../management/api/overview.js';
 import { type ManagementAccess, ManagementRefusal, queryManagement } from './query-management.js';
 import { type ShownStatus, type StatusRow, statusRows } from './status-rows.js';
+import { remedyText } from '../../shared/causes/object-problems.js';
+import type { Condition } from '../../control-plane/apis/meta.js';
 
 /** As kubectl knows them. */
 const SHORT_NAMES: Readonly<Record<string, string>> = {
@@ -97,7 +99,9 @@ async function readEntries(
 ): Promise<{ readonly entries: readonly Entry[]; readonly undescribed: number }> {
   const kind = name === undefined ? undefined : kindNamed(name);
   const { problems, problemCount } = await readProblems(options);
-  const shown = new Set(statuses.map(({ object }) => objectId(object)));
+  const shown = new Set(
+    statuses.filter((one) => statusRows(one).length > 0).map(({ object }) => objectId(object)),
+  );
   const bySubject = Map.groupBy(problems, ({ subject }) => subject);
   const uses = problems.flatMap((problem) => (problem.routes ?? []).map((route) => ({ route, problem })));
   const byRoute = Map.groupBy(uses, ({ route }) => route);
@@ -146,26 +150,29 @@ function isSelected(
 }
 
 function entryOf(
-  { title, conditions, isPart }: StatusRow,
+  { title, conditions, listener }: StatusRow,
   own: readonly Problem[],
   backends: readonly Problem[],
   isWide: boolean,
 ): Entry {
-  const bad = conditions.filter(isBad);
-  const notes = conditions.filter(isSharingNote);
-  const fixes = own.filter(
-    ({ isCondition, cause }) => isCondition && bad.some(({ message }) => cause.endsWith(message)),
+  const reports = (one: Condition, { condition }: Problem): boolean =>
+    condition?.type === one.type && condition.reason === one.reason && condition.listener === listener;
+  const notable = conditions.filter(
+    (one) => isBad(one) || isNote(one) || own.some((problem) => reports(one, problem)),
   );
-  const others = isPart ? [] : own.filter(({ isCondition }) => !isCondition);
-  const verdict = bad.length > 0 ? 'BAD' : verdictOf([...others, ...backends]);
+  const fixes = own.filter((problem) =>
+    notable.some((one) => (problem.condition ? reports(one, problem) : problem.isCondition)),
+  );
+  const others = listener === undefined ? own.filter(({ isCondition }) => !isCondition) : [];
+  const verdict = notable.some(isBad) ? 'BAD' : verdictOf([...others, ...backends]);
   return {
-    verdict: verdict === 'ok' && notes.length > 0 ? 'WARN' : verdict,
+    verdict: verdict === 'ok' && notable.length > 0 ? 'WARN' : verdict,
     title,
     details: [
-      ...(isWide ? conditions : [...bad, ...notes]).map(
+      ...(isWide ? conditions : notable).map(
         ({ type, status, reason, message }) => `${type}=${status} ${reason}: ${message}`,
       ),
-      ...new Set(fixes.map(({ fix }) => `Fix: ${fix}`)),
+      ...new Set(fixes.map((problem) => `Fix: ${remedyText(problem)}`)),
       ...others.flatMap(detailsOf),
       ...backends.map(({ subject }) => `Its backend ${labelOf(subject)} is unhealthy.`),
     ],
@@ -177,11 +184,11 @@ function verdictOf(problems: readonly Problem[]): Entry['verdict'] {
   return problems.some(({ severity }) => severity === 'error') ? 'BAD' : 'WARN';
 }
 
-function detailsOf({ cause, fix, atMs, replicas }: Problem): readonly string[] {
+function detailsOf({ cause, fix, effect, atMs, replicas }: Problem): readonly string[] {
   return [
     ...(atMs === undefined ? cause : `${cause} (${ageText((Date.now() - atMs) / 1000)} ago)`).split('\n'),
     ...(replicas ? [`Reported by ${replicas.join(', ')}.`] : []),
-    `Fix: ${fix}`,
+    `Fix: ${remedyText({ fix, effect })}`,
   ];
 }
 

@@ -30,8 +30,8 @@ interface Part {
 export interface StatusRow {
   readonly title: string;
   readonly conditions: readonly StoredCondition[];
-  /** A listener. Problems of the whole object are shown in the object's own row. */
-  readonly isPart: boolean;
+  /** Problems of the whole object are shown in the object's own row. */
+  readonly listener?: string | undefined;
 }
 
 /** One row for the object, and one for each of its listeners, parents and ancestors. */
@@ -45,16 +45,15 @@ export function statusRows({ object, status }: ShownStatus): readonly StatusRow[
           {
             title: addresses.length > 0 ? `${name} at ${addresses.join(', ')}` : name,
             conditions: [],
-            isPart: false,
           },
         ]
       : []),
     // The top-level conditions of a policy repeat those of its ancestors.
-    ...(conditions && ancestors.length === 0 ? [{ title: name, conditions, isPart: false }] : []),
+    ...(conditions && ancestors.length === 0 ? [{ title: name, conditions }] : []),
     ...[...listeners, ...parents, ...ancestors].map((part) => ({
       title: `${name} ${describePart(part)}`,
       conditions: part.conditions ?? [],
-      isPart: part.name !== undefined,
+      listener: part.name,
     })),
   ];
 }

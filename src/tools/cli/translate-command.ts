@@ -37,8 +37,13 @@ export function translateCommand(
     text: print(
       {
         configuration: printedConfiguration(configuration),
-        statuses,
-        events: events.map(({ listener: _listener, ...printed }) => printed),
+        statuses: JSON.parse(
+          JSON.stringify(statuses, (key, value: unknown) => (key === 'problems' ? undefined : value)),
+        ) as unknown,
+        events: events.map(({ listener: _listener, problems: all, ...printed }) => ({
+          ...printed,
+          problem: all?.find(({ id }) => id !== printed.reason)?.id,
+        })),
       },
       options.output ?? 'yaml',
     ),

@@ -1,26 +1,19 @@
 import { describeObjectKey } from '../../shared/formats/object-keys.js';
-import { leadingFieldOf } from '../../shared/causes/message-facts.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
-import { ingressSettings } from '../../app/translation/translation-settings.js';
+import { ingressSettings, servingControllers } from '../../app/translation/translation-settings.js';
 import { describeForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
 import { externalAuthWarnings } from '../../control-plane/files/external-auth-warnings.js';
-import {
-  type FileProblem,
-  formatProblem,
-  problemNameOf,
-  sortProblems,
-} from '../../control-plane/files/file-problem.js';
+import { type FileProblem, formatProblem, sortProblems } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { missingParents } from '../../control-plane/files/missing-parents.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
-import { lineOf, NEWEST } from '../../control-plane/files/tracked-object.js';
+import { NEWEST } from '../../control-plane/files/tracked-object.js';
 import {
   foreignAttachments,
   ignoresPolicy,
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-in-files.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
-import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import { controlWarnings } from '../../options/access-controls/configured-controls.js';
 import { loadOptions } from '../../options/load-options.js';
 import type { Options } from '../../options/options.js';
@@ -33,8 +26,7 @@ import { withDefaultAge } from '../diff/apply-objects.js';
 import { acmeHints } from './acme-hints.js';
 import { EXIT } from './exit-codes.js';
 import { firewallProblems } from '../../app/translation/firewall-rules.js';
-import { servingControllers } from './ingress-faults.js';
-import { ingressClassProblems, ingressEventProblems } from './ingress-problems.js';
+import { ingressClassProblems } from './ingress-problems.js';
 import { count, leftAlone } from './left-alone.js';
 import { likelyMistakes } from './likely-mistakes.js';
 import { addMissingParents } from './missing-resources.js';
@@ -42,6 +34,8 @@ import { statusProblems } from './status-problems.js';
 import { stepOrderWarnings } from './step-order-warnings.js';
 import { unsafeCaching } from './unsafe-caching.js';
 import { reorderedRules } from './reordered-rules.js';
+import { plannedProblems } from '../../control-plane/planning/planned-problems.js';
+import { remedyText } from '../../shared/causes/object-problems.js';
 
 export interface ValidateOptions {
   readonly config?: string;
@@ -77,13 +71,11 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     servingControllers({ ...loaded, classDefaults }, [NGINX_CONTROLLER]),
     withDefaultAge(cluster, NEWEST),
   );
-  const ofStatuses = statuses.flatMap((planned) => statusProblems(planned, state));
   const problems = sortProblems([
     ...state.problems,
     ...authenticatorWarnings(loaded, options.config),
     ...externalAuthWarnings(state),
     ...inertPolicies(state),
-    ...ineffectivePolicies(events, state),
     ...ineffectiveControls(loaded, options.config),
     ...firewallProblems(state, configuration, loaded.engine.waf, options.config),
     ...likelyMistakes(state),
@@ -93,18 +85,21 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...reorderedRules(state, configuration),
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),
-    ...ofStatuses,
-    ...lostHostnames(events, state, ofStatuses),
-    ...ingressEventProblems(events, state, ofStatuses),
+    ...statusProblems(plannedProblems(statuses, events), state),
   ]);
   const numberOf = (wanted: string): number => problems.filter(({ severity }) => severity === wanted).length;
   const [errors, warnings] = [numberOf('error'), numberOf('warning')];
-  const lines = problems.map((problem) => `${formatProblem(problem)}\n`).join('');
+  const lines = problems.map(print).join('');
   const isFine = errors === 0 && (options.strict !== true || warnings === 0);
   return {
     text: `${lines}${leftAlone(state)}${verdict(state, errors, warnings)}\n`,
     exitCode: isFine ? EXIT.fine : EXIT.input,
   };
+}
+
+function print(problem: FileProblem): string {
+  const { fix, effect } = problem;
+  return `${formatProblem(problem)}\n${fix === undefined ? '' : `  Fix: ${remedyText({ fix, effect })}\n`}`;
 }
 
 function verdict({ objects, problems }: FilesState, errors: number, warnings: number): string {
@@ -146,64 +141,8 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
   );
 }
 
-function ineffectivePolicies(
-  events: readonly PlannedEvent[],
-  { objects }: FilesState,
-): readonly FileProblem[] {
-  return events.flatMap((event): FileProblem[] => {
-    const {
-      object: { kind, namespace, name },
-      reason,
-      message,
-    } = event;
-    // All Events of an Ingress are reported with its other problems.
-    const isReported = reason === 'NoEffect' || (reason === 'CacheNotBypassed' && kind !== 'Ingress');
-    const tracked = isReported ? objects.get(`${kind}/${namespace}/${name}`) : undefined;
-    if (!tracked) return [];
-    const { found, object } = tracked;
-    const line = lineOf(found, leadingFieldOf(event));
-    return [
-      { severity: 'warning', file: found.file, line, object: problemNameOf(object), path: '', message },
-    ];
-  });
-}
-
 function ineffectiveControls(options: Options, file = ''): readonly FileProblem[] {
   return controlWarnings(options).map((message) => ({ severity: 'warning', file, path: '', message }));
-}
-
-/** A route that keeps some of its hostnames is accepted, so only an Event names those that it loses. */
-function lostHostnames(
-  events: readonly PlannedEvent[],
-  { objects }: FilesState,
-  known: readonly FileProblem[],
-): readonly FileProblem[] {
-  return events.flatMap(({ object: { kind, namespace, name }, reason, message }) => {
-    const tracked =
-      reason === 'HostnameConflict' && kind.endsWith('Route')
-        ? objects.get(`${kind}/${namespace}/${name}`)
-        : undefined;
-    if (!tracked) return [];
-    const isKnown = known.some(
-      ({ object, severity }) =>
-        severity === 'error' &&
-        object?.kind === kind &&
-        object.namespace === namespace &&
-        object.name === name,
-    );
-    const location = { file: tracked.found.file, line: lineOf(tracked.found, 'spec.hostnames') };
-    return isKnown
-      ? []
-      : [
-          {
-            severity: 'warning' as const,
-            ...location,
-            object: problemNameOf(tracked.object),
-            path: '',
-            message,
-          },
-        ];
-  });
 }
 
 /** Authenticators of the configuration file that admit more clients than they appear to. */

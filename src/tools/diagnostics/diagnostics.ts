@@ -1,6 +1,3 @@
-import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
-import type { PlannedEvent } from '../../control-plane/planning/events.js';
-import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { overlayStoring } from '../../control-plane/status/overlay-storing.js';
 import type { TierState } from '../../engine/cache/tiers/tier-state.js';
 import type { EndpointFailure } from '../../engine/runtime/data-plane/backend-watch.js';
@@ -16,17 +13,14 @@ import type { KnownFailure } from './backend-failures.js';
 import { type EndpointState, EndpointStates } from './endpoint-states.js';
 import { type ExplainedRequest, explainRequest } from './explain.js';
 import { backendId } from './object-ids.js';
-import { objectProblems } from './object-problems.js';
+import { objectProblems, type PlannedObjects } from './object-problems.js';
 import { PolicyIndex } from './policy-index.js';
 import { backendSummaries, gatewaySummaries } from './related-objects.js';
 import { RouteIndex } from './route-index.js';
 
 /** The result of the last pass of the control plane. */
-interface Served {
-  readonly cluster: ClusterSnapshot;
+interface Served extends PlannedObjects {
   readonly configuration: ProxyConfiguration;
-  readonly statuses: StatusPlan;
-  readonly events: readonly PlannedEvent[];
 }
 
 export interface DiagnosticSources {
@@ -61,7 +55,10 @@ export class Diagnostics {
     const served = this.#sources.served();
     const general = [...inputProblems(), ...tiers().flatMap(tierProblems)];
     if (!served) return general;
-    const ofObjects = objectProblems(overlayStoring(served.statuses, storing()), served.events);
+    const ofObjects = objectProblems(
+      { ...served, statuses: overlayStoring(served.statuses, storing()) },
+      this.#sources.isStandalone,
+    );
     return [
       ...general,
       ...this.#backendProblems(served),
@@ -134,11 +131,11 @@ export class Diagnostics {
     const reported = new Set(
       known.filter(({ severity }) => severity === 'error').map(({ subject }) => subject),
     );
-    const fix = 'Correct the policy or reference that the message names. Until then the rule fails closed.';
+    const fix = 'Correct the policy or reference that the message names.';
     return this.#index(served)
       .refusals()
       .filter(({ id }) => !reported.has(id))
-      .map(({ id, text }) => ({ severity: 'error', subject: id, cause: text, fix }));
+      .map(({ id, text }) => ({ severity: 'error', subject: id, cause: text, effect: 'closed', fix }));
   }
 
   #expiring(configuration: ProxyConfiguration): readonly InventoryEntry[] {

@@ -1,96 +1,66 @@
-/** Problems that follow from the objects alone: failing conditions, Warning Events and missing addresses. */
-import { problemCaseOf } from '../../shared/causes/message-facts.js';
-import { problemOf } from '../../shared/causes/object-problems.js';
-import type { Condition } from '../../control-plane/apis/meta.js';
+/** Problems that follow from the objects alone, as the management port shows them. */
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { KINDS } from '../../control-plane/apis/kinds.js';
+import { isBad, isNote } from '../../control-plane/planning/condition-state.js';
+import { type PlannedEvent, warning } from '../../control-plane/planning/events.js';
+import { type ObjectProblem, plannedProblems } from '../../control-plane/planning/planned-problems.js';
+import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
+import { detailed } from '../../shared/causes/problem-message.js';
+import { nearestKey } from '../../shared/util/text/nearest-key.js';
 import type { Problem } from '../management/api/overview.js';
-import { isBad } from '../../control-plane/planning/condition-state.js';
-import { failsRequests, type PlannedEvent } from '../../control-plane/planning/events.js';
-import type { DesiredStatus, PlannedStatus, StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { objectId } from './object-ids.js';
 
-/** Conditions that do not keep requests from being served. */
-const WARNING_TYPES: ReadonlySet<string> = new Set([
-  'OverlappingTLSConfig',
-  'InsecureFrontendValidationMode',
-  'Effective',
-]);
-/** Reasons that only repeat what another condition of the object says. */
-const CONSEQUENCES: ReadonlySet<string> = new Set([
-  'ListenersNotValid',
-  'ListenersNotResolved',
-  'NotAccepted',
-  'Pending',
-  'Closed',
-  'Invalid',
-]);
+/** Each suggestion compares a name with all objects of its kind. */
+const MAX_SUGGESTIONS = 20;
+const NO_ADDRESS = detailed('The Ingress has no address.', { effect: 'degraded' });
 
-export function objectProblems(statuses: StatusPlan, events: readonly PlannedEvent[]): readonly Problem[] {
-  // Missing endpoints are reported from the configuration, without the Event's delay.
-  const warnings = events.filter(({ type, reason }) => type === 'Warning' && reason !== 'NoEndpoints');
-  const byObject = Map.groupBy(warnings, ({ object }) => objectId(object));
-  const repeated = new Set<PlannedEvent>();
-  const ofStatuses = statuses.flatMap((planned) => {
-    const own = byObject.get(objectId(planned.object)) ?? [];
-    for (const fault of own.length > 0 ? faultsOf(planned.status) : [])
-      for (const event of own.filter((one) => repeats(one, fault))) repeated.add(event);
-    return [...conditionProblems(planned), ...addressProblems(planned)];
-  });
-  return [...ofStatuses, ...warnings.filter((event) => !repeated.has(event)).map(eventProblem)];
+export interface PlannedObjects {
+  readonly cluster: ClusterSnapshot;
+  readonly statuses: StatusPlan;
+  readonly events: readonly PlannedEvent[];
 }
 
-function repeats(event: PlannedEvent, fault: Condition): boolean {
-  return event.message.includes(fault.message);
-}
-
-/** Other kinds than Ingress have a failing condition for whatever closes them. An invalid certificate is an error although requests are served. */
-function eventProblem(event: PlannedEvent): Problem {
-  const { object, reason, message } = event;
-  const isFailing = object.kind === 'Ingress' ? failsRequests(event) : reason === 'Rejected';
-  return {
-    severity: isFailing || reason === 'InvalidCertificate' ? 'error' : 'warning',
-    subject: objectId(object),
-    cause: message,
-    fix: problemOf(event).fix,
-  };
-}
-
-function conditionProblems({ object, status }: PlannedStatus): readonly Problem[] {
-  const faults = faultsOf(status);
-  const causes = faults.filter(({ reason }) => !CONSEQUENCES.has(reason));
-  // One cause often shows in several conditions, and on several parents.
-  const distinct = new Map(
-    (causes.length > 0 ? causes : faults).map((fault) => [fault.part + fault.message, fault]),
+export function objectProblems(
+  { cluster, statuses, events }: PlannedObjects,
+  isStandalone: boolean,
+): readonly Problem[] {
+  const withoutAddress = statuses.flatMap(({ object, status }) =>
+    status.shape === 'ingress' && status.addresses.length === 0
+      ? [warning(object, 'AddressNotAssigned', NO_ADDRESS)]
+      : [],
   );
-  return [...distinct.values()].map((fault) => ({
-    severity: WARNING_TYPES.has(fault.type) ? 'warning' : 'error',
-    subject: objectId(object),
-    cause: `${fault.part}${fault.message}`,
-    fix: problemOf({ reason: fault.reason, problem: problemCaseOf(fault) }).fix,
-    // The status of an Ingress has no conditions.
-    isCondition: status.shape !== 'ingress',
-  }));
-}
-
-function addressProblems({ object, status }: PlannedStatus): readonly Problem[] {
-  if (status.shape !== 'ingress' || status.addresses.length > 0) return [];
-  return [
-    {
-      severity: 'warning',
+  return plannedProblems(statuses, [...events, ...withoutAddress]).map((problem, index) => {
+    const { id, object, field, effect, fix, standaloneFix = fix, listener, condition } = problem;
+    const part = listener ? `Listener ${listener}: ` : '';
+    return {
+      severity: isError(problem) ? 'error' : 'warning',
       subject: objectId(object),
-      cause: 'The Ingress has no address.',
-      fix: problemOf({ reason: 'AddressNotAssigned' }).fix,
-    },
-  ];
+      cause: part + problem.location + problem.cause,
+      id,
+      field,
+      effect,
+      fix:
+        (isStandalone ? standaloneFix : fix) + (index < MAX_SUGGESTIONS ? suggestion(problem, cluster) : ''),
+      // The status of an Ingress has no conditions.
+      ...(condition &&
+        object.kind !== 'Ingress' && {
+          isCondition: true,
+          condition: { type: condition.type, reason: condition.reason, listener },
+        }),
+    };
+  });
 }
 
-function faultsOf(status: DesiredStatus): readonly (Condition & { readonly part: string })[] {
-  const of = (conditions: readonly Condition[], part = '') =>
-    conditions.filter(isBad).map((condition) => ({ ...condition, part }));
-  if (status.shape === 'route') return status.parents.flatMap(({ conditions }) => of(conditions));
-  if (status.shape === 'policy') return status.ancestors.flatMap(({ conditions }) => of(conditions));
-  const listeners = 'listeners' in status ? status.listeners : [];
-  return [
-    ...of(status.conditions),
-    ...listeners.flatMap(({ name, conditions }) => of(conditions, `Listener ${name}: `)),
-  ];
+/** An invalid certificate is an error although requests are served. */
+function isError({ object, effect, condition, event }: ObjectProblem): boolean {
+  if (condition) return isBad(condition) && !isNote(condition) && condition.type !== 'Effective';
+  if (event?.reason === 'InvalidCertificate') return true;
+  return object.kind === 'Ingress' ? effect === 'closed' : event?.reason === 'Rejected';
+}
+
+function suggestion({ reference }: ObjectProblem, cluster: ClusterSnapshot): string {
+  if (reference?.state !== 'absent') return '';
+  const kind = KINDS.find((one) => one.kind === reference.kind)?.kind;
+  const meant = kind && nearestKey(reference.key, cluster[kind].keys())?.key;
+  return meant === undefined || meant === reference.key ? '' : ` Did you mean ${meant}?`;
 }

@@ -372,7 +372,7 @@ statuses:
           name: gone
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False Invalid: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
+          - "Accepted False Invalid: HTTPRoute shop/gone in spec.targetRefs does not exist; ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
           - "Effective False NotAccepted: The policy is not in effect; see its Accepted condition"
           - "ResolvedRefs False RefNotFound: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
   - object: TricksterTrafficPolicy shop/nobodys
@@ -430,4 +430,5 @@ events:
   - "Warning HTTPRoute shop/web NoEndpoints: Service shop/pages has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning HTTPRoute shop/web NoEndpoints: Service shop/web has no ready endpoint for port 80; its share of requests gets 503"
   - "Warning TricksterTrafficPolicy shop/no-list Invalid: ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
+  - "Warning TricksterTrafficPolicy shop/no-list Invalid: HTTPRoute shop/gone in spec.targetRefs does not exist; ConfigMap shop/missing in spec.ipACL.allowFrom does not exist"
   - "Warning TricksterTrafficPolicy shop/nobodys TargetNotFound: HTTPRoute shop/gone in spec.targetRefs does not exist"

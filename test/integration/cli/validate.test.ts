@@ -114,14 +114,16 @@ describe('trickster-gateway validate', () => {
   it('checks a route whose Gateway and Services the cluster has; --strict requests all of them', () => {
     const text =
       route('web', 'backendRefs: [{name: web, port: 80}]') +
-      route('bad', 'backendRefs: [{kind: Widget, name: web}]');
+      route('bad', '{matches: [{method: PUT}], backendRefs: [{kind: Widget, name: web}]}');
     const standardInput = Buffer.from(text);
     const report = validateCommand(['-'], { standardInput });
     expect(report.text).to.equal(
       [
         'standard input:7: warning: HTTPRoute team/web: spec.parentRefs[0]: Gateway infra/gw is not in these files (referenced by 1 more)',
         'standard input:9: warning: HTTPRoute team/web: spec.rules[0].backendRefs[0]: Service team/web is not in these files',
+        '  Fix: Create the Service, or correct the name or the namespace. Until then, the affected requests fail.',
         'standard input:18: HTTPRoute team/bad: ResolvedRefs would be False (InvalidKind): spec.rules[0].backendRefs[0]: Widget of group "" is not a supported backend; use a core Service or an XBackend',
+        '  Fix: Correct the group and kind of the reference, such as Service for a backend or ConfigMap for a CA. Until then, the affected requests fail.',
         '2 objects, 1 problem, 2 warnings',
         '',
       ].join('\n'),

@@ -7,6 +7,7 @@ import { type StandaloneGateway, startStandalone } from '../../support/app/stand
 import { BASICS } from '../../support/basic-objects.js';
 import { selfSigned } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
+import { EMPTY_CLUSTER } from '../../../src/control-plane/apis/cluster-snapshot.js';
 
 const ingress = (name: string, secret: string): string => `---
 apiVersion: networking.k8s.io/v1
@@ -67,8 +68,12 @@ ${ingress('good', 'until-tomorrow')}${ingress('bad', 'absent')}`;
   it('warns of a missing address', () => {
     const object = { kind: 'Ingress', namespace: 'shop', name: 'a', uid: 'a' } as const;
     const [problem] = objectProblems(
-      [{ object, generation: 1, status: { shape: 'ingress', addresses: [], conditions: [] } }],
-      [],
+      {
+        cluster: EMPTY_CLUSTER,
+        events: [],
+        statuses: [{ object, generation: 1, status: { shape: 'ingress', addresses: [], conditions: [] } }],
+      },
+      false,
     );
     expect(problem).to.include({ subject: 'Ingress/shop/a', cause: 'The Ingress has no address.' });
   });

@@ -14,9 +14,9 @@ import { explainRoute } from '../../../src/engine/pipeline/routing/explain-route
 import { RoutingCompiler, sectionsOf } from '../../../src/engine/pipeline/routing/routing-compiler.js';
 import { loadOptions } from '../../../src/options/load-options.js';
 import type { HttpRule } from '../../../src/shared/ir/http.js';
-import { servingControllers } from '../../../src/tools/cli/ingress-faults.js';
 import { yamlOf } from '../diff.js';
 import { CONTROLLER_NAME } from './settings.js';
+import { servingControllers } from '../../../src/app/translation/translation-settings.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import { aboutField, type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
+import { aboutField, detailed, type Message } from '../../../shared/causes/problem-message.js';
 import type { Backend } from '../../apis/gateway/backend.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import { findSessionFault } from '../nodes/session-fault.js';
@@ -29,10 +29,15 @@ function findDestinationFields({
     const isValid = Object.keys(endpointSelector?.matchLabels ?? {}).length > 0 && !externalHostname;
     return isValid
       ? undefined
-      : msg`type EndpointSelector needs ${namedField('spec.endpointSelector.matchLabels')} and no ${namedField('spec.externalHostname')}`;
+      : detailed(
+          'type EndpointSelector needs spec.endpointSelector.matchLabels and no spec.externalHostname',
+          { field: 'spec.endpointSelector.matchLabels' },
+        );
   }
   if (!externalHostname || endpointSelector)
-    return msg`type ExternalHostname needs ${namedField('spec.externalHostname')} and no ${namedField('spec.endpointSelector')}`;
+    return detailed('type ExternalHostname needs spec.externalHostname and no spec.endpointSelector', {
+      field: 'spec.externalHostname',
+    });
   return sessionPersistence && aboutField('spec.sessionPersistence', 'needs type EndpointSelector');
 }
 

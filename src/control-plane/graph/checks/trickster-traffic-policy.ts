@@ -1,4 +1,4 @@
-import { aboutField, type Message, msg } from '../../../shared/causes/problem-message.js';
+import { aboutField, detailed, type Message } from '../../../shared/causes/problem-message.js';
 import { patternsOfControls } from '../../../controls/definitions.js';
 import {
   ACCESS_CONTROL_FIELDS,
@@ -9,7 +9,7 @@ import {
 import type { KubernetesObject } from '../../apis/meta.js';
 import { trafficPolicyProblems } from '../../apis/rules/trickster-traffic-policy.js';
 import type { Libraries } from '../libraries.js';
-import { describeUnsupported, namedFields, unknownFields } from '../nodes/unsupported-fields.js';
+import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
 import { type PolicyTarget, policyTargetsOf } from '../policies/policy-target.js';
 import type { PolicyCheck } from './checked.js';
 
@@ -43,7 +43,10 @@ function describePruned({ prunedFields = [] }: KubernetesObject): Message | unde
     return ACCESS_CONTROL_FIELDS.includes(field) || !Object.hasOwn(known, field);
   });
   if (lost.length === 0) return undefined;
-  return msg`${namedFields(lost)} ${lost.length === 1 ? 'was' : 'were'} dropped by an older CRD; apply the newer CRDs, and then the policy's manifest again. If an admission policy or webhook removed ${lost.length === 1 ? 'it' : 'them'} instead, replace the policy with a new one`;
+  return detailed(
+    `${lost.join(', ')} ${lost.length === 1 ? 'was' : 'were'} dropped by an older CRD; apply the newer CRDs, and then the policy's manifest again. If an admission policy or webhook removed ${lost.length === 1 ? 'it' : 'them'} instead, replace the policy with a new one`,
+    { field: lost[0] ?? '', fix: 'Apply the newer CRDs, and then the policy again.' },
+  );
 }
 
 /** What this version of the CRD would have refused, and fields of a newer one: they may restrict access as well. */

@@ -1,51 +1,53 @@
-import { type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
+import { detailed, type Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition } from './condition.js';
+import { condition, reporting } from './condition.js';
 
 /** One constructor per outcome of a TricksterCachePolicy at one of its targets. */
 export const cachePolicyConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The policy is accepted'),
   conflicted: (target: string, winner: string): Condition =>
-    condition(
+    reporting(
       'Accepted',
       'False',
       'Conflicted',
       `The older TricksterCachePolicy ${winner} already targets ${target}; merge the two policies`,
     ),
-  targetNotFound: (problem: Message): Condition => condition('Accepted', 'False', 'TargetNotFound', problem),
-  invalid: (problem: Message): Condition => condition('Accepted', 'False', 'Invalid', problem),
+  targetNotFound: (problem: Message): Condition => reporting('Accepted', 'False', 'TargetNotFound', problem),
+  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the policy are resolved'),
   cacheNotFound: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'CacheNotFound', problem),
+    reporting('ResolvedRefs', 'False', 'CacheNotFound', problem),
 
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   notAccepted: (): Condition =>
     condition('Effective', 'False', 'NotAccepted', 'The policy is not in effect; see its Accepted condition'),
   notClaimed: (target: string): Condition =>
-    condition(
+    reporting(
       'Effective',
       'False',
       'NotClaimed',
-      msg`No HTTPRoute served by this controller uses ${target}; check ${namedField('spec.targetRefs')}`,
+      detailed(`No HTTPRoute served by this controller uses ${target}; check spec.targetRefs`, {
+        field: 'spec.targetRefs',
+      }),
     ),
   notCaching: (fields: string, target: string): Condition =>
-    condition(
+    reporting(
       'Effective',
       'False',
       'NotCaching',
       `Caching is off for ${target}, so these fields have no effect: ${fields}; set handler: proxycache`,
     ),
   noSettings: (): Condition =>
-    condition(
+    reporting(
       'Effective',
       'False',
       'NoSettings',
       'The policy has no settings; set handler: proxycache to enable caching',
     ),
   overridden: (target: string): Condition =>
-    condition(
+    reporting(
       'Effective',
       'False',
       'Overridden',

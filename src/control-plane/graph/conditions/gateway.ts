@@ -1,13 +1,12 @@
 import {
   aboutField,
+  detailed,
   joinMessages,
   type Message,
-  msg,
-  namedField,
   prefixed,
 } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition } from './condition.js';
+import { condition, reporting } from './condition.js';
 
 /** One constructor per outcome of a Gateway. */
 export const gatewayConditions = {
@@ -27,20 +26,22 @@ export const gatewayConditions = {
       'The Gateway has no valid listener; see the listener conditions',
     ),
   invalidParameters: (problem: Message): Condition =>
-    condition('Accepted', 'False', 'InvalidParameters', problem),
+    reporting('Accepted', 'False', 'InvalidParameters', problem),
   unsupportedAddress: (type: string): Condition =>
-    condition(
+    reporting(
       'Accepted',
       'False',
       'UnsupportedAddress',
-      msg`Address type ${type} in ${namedField('spec.addresses')} is not supported; use IPAddress or Hostname`,
+      detailed(`Address type ${type} in spec.addresses is not supported; use IPAddress or Hostname`, {
+        field: 'spec.addresses',
+      }),
     ),
 
   programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The Gateway is programmed'),
   addressNotUsable: (problem: Message): Condition =>
-    condition('Programmed', 'False', 'AddressNotUsable', problem),
+    reporting('Programmed', 'False', 'AddressNotUsable', problem),
   addressNotAssigned: (problem: Message): Condition =>
-    condition('Programmed', 'False', 'AddressNotAssigned', problem),
+    reporting('Programmed', 'False', 'AddressNotAssigned', problem),
   noListenerServed: (problems: readonly Message[]): Condition =>
     condition(
       'Programmed',
@@ -54,9 +55,9 @@ export const gatewayConditions = {
   addressesAssigned: (): Condition =>
     condition('AddressesAssigned', 'True', 'AddressesAssigned', 'The Gateway has its addresses'),
   addressesPartiallyAssigned: (problem: Message): Condition =>
-    condition('AddressesAssigned', 'False', 'PartiallyAssigned', problem),
+    reporting('AddressesAssigned', 'False', 'PartiallyAssigned', problem),
   addressesNotAssigned: (problem: Message): Condition =>
-    condition('AddressesAssigned', 'False', 'NotAssigned', problem),
+    reporting('AddressesAssigned', 'False', 'NotAssigned', problem),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the Gateway are resolved'),
@@ -68,12 +69,12 @@ export const gatewayConditions = {
       `Listeners ${listeners.join(', ')} have unresolved references; see the listener conditions`,
     ),
   invalidClientCertificateRef: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'InvalidClientCertificateRef', problem),
+    reporting('ResolvedRefs', 'False', 'InvalidClientCertificateRef', problem),
   clientCertificateNotPermitted: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
+    reporting('ResolvedRefs', 'False', 'RefNotPermitted', problem),
 
   sharedAddress: (ports: readonly string[], others: string): Condition =>
-    condition(
+    reporting(
       'SharedAddress',
       'True',
       'SharedAddress',
@@ -82,7 +83,7 @@ export const gatewayConditions = {
   defaultGateway: (): Condition =>
     condition('DefaultGateway', 'True', 'DefaultGateway', 'The Gateway has default scope All'),
   insecureFrontendValidation: (): Condition =>
-    condition(
+    reporting(
       'InsecureFrontendValidationMode',
       'True',
       'ConfigurationChanged',

@@ -1,5 +1,6 @@
 import type { Condition } from '../../apis/meta.js';
-import { condition } from './condition.js';
+import { condition, reporting } from './condition.js';
+import { detailed } from '../../../shared/causes/problem-message.js';
 
 /** Only on HTTPS listeners for which HTTP/3 is turned on. Whatever it says, TCP is served. */
 export const HTTP3_CONDITION = 'trickstercache.org/HTTP3';
@@ -7,7 +8,13 @@ export const HTTP3_CONDITION = 'trickstercache.org/HTTP3';
 const notOffered = (
   reason: 'UnsupportedValue' | 'ProtocolConflict' | 'PortUnavailable' | 'Unavailable',
   problem: string,
-): Condition => condition(HTTP3_CONDITION, 'False', reason, `HTTP/3 is not offered: ${problem}`);
+): Condition =>
+  reporting(
+    HTTP3_CONDITION,
+    'False',
+    reason,
+    detailed(`HTTP/3 is not offered: ${problem}`, { effect: 'degraded' }),
+  );
 
 /** One constructor per outcome. */
 export const http3Conditions = {

@@ -1,6 +1,6 @@
 import { aboutField } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition } from './condition.js';
+import { condition, reporting } from './condition.js';
 
 /** One constructor per outcome of a ListenerSet (GEP-1713). */
 export const listenerSetConditions = {
@@ -20,7 +20,7 @@ export const listenerSetConditions = {
       'The ListenerSet has no valid listener; see the listener conditions',
     ),
   notAllowed: (gateway: string): Condition =>
-    condition(
+    reporting(
       'Accepted',
       'False',
       'NotAllowed',
@@ -30,7 +30,7 @@ export const listenerSetConditions = {
       ),
     ),
   parentNotAccepted: (gateway: string): Condition =>
-    condition('Accepted', 'False', 'ParentNotAccepted', `Gateway ${gateway} is not accepted`),
+    reporting('Accepted', 'False', 'ParentNotAccepted', `Gateway ${gateway} is not accepted`),
 
   programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The ListenerSet is programmed'),
   notProgrammedAsNotAllowed: (): Condition =>
@@ -41,7 +41,7 @@ export const listenerSetConditions = {
       'The ListenerSet is not served because the Gateway does not allow it',
     ),
   notProgrammedAsParent: (gateway: string): Condition =>
-    condition('Programmed', 'False', 'ParentNotProgrammed', `Gateway ${gateway} is not programmed`),
+    reporting('Programmed', 'False', 'ParentNotProgrammed', `Gateway ${gateway} is not programmed`),
   notProgrammedAsListeners: (): Condition =>
     condition(
       'Programmed',

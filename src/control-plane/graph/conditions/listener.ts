@@ -1,28 +1,28 @@
 import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition } from './condition.js';
+import { condition, reporting } from './condition.js';
 
 /** One constructor per outcome of a listener, of a Gateway or of a ListenerSet. */
 export const listenerConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The listener is accepted'),
   unsupportedProtocol: (protocol: string): Condition =>
-    condition(
+    reporting(
       'Accepted',
       'False',
       'UnsupportedProtocol',
       `Protocol ${protocol} is not supported${/^(?:https?|tls|tcp|udp)$/i.test(protocol) ? `, did you mean ${protocol.toUpperCase()}?` : ''}`,
     ),
   unsupportedValue: (problem: Message): Condition =>
-    condition('Accepted', 'False', 'UnsupportedValue', problem),
+    reporting('Accepted', 'False', 'UnsupportedValue', problem),
   portUnavailable: (port: number): Condition =>
-    condition(
+    reporting(
       'Accepted',
       'False',
       'PortUnavailable',
       `Port ${port} is reserved for the management or metrics endpoint; choose another port`,
     ),
   portDedicated: (port: number, isCertain: boolean): Condition =>
-    condition(
+    reporting(
       'Accepted',
       'False',
       'PortUnavailable',
@@ -33,31 +33,31 @@ export const listenerConditions = {
   noValidCaCertificate: (problem: Message): Condition =>
     condition('Accepted', 'False', 'NoValidCACertificate', problem),
   notAcceptedHostname: (problem: Message): Condition =>
-    condition('Accepted', 'False', 'HostnameConflict', problem),
+    reporting('Accepted', 'False', 'HostnameConflict', problem),
   notAcceptedProtocol: (problem: Message): Condition =>
-    condition('Accepted', 'False', 'ProtocolConflict', problem),
+    reporting('Accepted', 'False', 'ProtocolConflict', problem),
 
   noConflicts: (): Condition =>
     condition('Conflicted', 'False', 'NoConflicts', 'The listener has no conflicts'),
   hostnameConflict: (problem: Message): Condition =>
-    condition('Conflicted', 'True', 'HostnameConflict', problem),
+    reporting('Conflicted', 'True', 'HostnameConflict', problem),
   protocolConflict: (problem: Message): Condition =>
-    condition('Conflicted', 'True', 'ProtocolConflict', problem),
+    reporting('Conflicted', 'True', 'ProtocolConflict', problem),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the listener are resolved'),
   invalidRouteKinds: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'InvalidRouteKinds', problem),
+    reporting('ResolvedRefs', 'False', 'InvalidRouteKinds', problem),
   invalidCertificateRef: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'InvalidCertificateRef', problem),
+    reporting('ResolvedRefs', 'False', 'InvalidCertificateRef', problem),
   refNotPermitted: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
+    reporting('ResolvedRefs', 'False', 'RefNotPermitted', problem),
   invalidFilterRef: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'InvalidListenerFilterRef', problem),
+    reporting('ResolvedRefs', 'False', 'InvalidListenerFilterRef', problem),
   invalidCaCertificateRef: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'InvalidCACertificateRef', problem),
+    reporting('ResolvedRefs', 'False', 'InvalidCACertificateRef', problem),
   invalidCaCertificateKind: (problem: Message): Condition =>
-    condition('ResolvedRefs', 'False', 'InvalidCACertificateKind', problem),
+    reporting('ResolvedRefs', 'False', 'InvalidCACertificateKind', problem),
 
   programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The listener is programmed'),
   /** The Secret has become invalid, and its previous certificate is still served. */
@@ -72,9 +72,9 @@ export const listenerConditions = {
    * The conformance suite expects the conflict reason in all three conditions (ListenerSetHostnameConflict).
    */
   notProgrammedHostname: (problem: Message): Condition =>
-    condition('Programmed', 'False', 'HostnameConflict', problem),
+    reporting('Programmed', 'False', 'HostnameConflict', problem),
   notProgrammedProtocol: (problem: Message): Condition =>
-    condition('Programmed', 'False', 'ProtocolConflict', problem),
+    reporting('Programmed', 'False', 'ProtocolConflict', problem),
   notProgrammed: (): Condition =>
     condition(
       'Programmed',
@@ -83,7 +83,7 @@ export const listenerConditions = {
       'The listener is invalid and is not served; see its other conditions',
     ),
   portNotPublished: (port: string, service: string, ports: readonly string[]): Condition =>
-    condition(
+    reporting(
       'Programmed',
       'False',
       'PortUnavailable',
@@ -100,28 +100,28 @@ export const listenerConditions = {
     condition('Programmed', 'False', 'Pending', 'The Gateway has no usable address yet'),
 
   overlappingHostnames: (hostnames: readonly string[]): Condition =>
-    condition(
+    reporting(
       'OverlappingTLSConfig',
       'True',
       'OverlappingHostnames',
       `The hostname overlaps with ${hostnames.join(', ')} of other listeners on this port; misdirected requests get 421`,
     ),
   overlappingCertificates: (names: readonly string[]): Condition =>
-    condition(
+    reporting(
       'OverlappingTLSConfig',
       'True',
       'OverlappingCertificates',
       `The certificate shares ${names.join(', ')} with other listeners on this port; misdirected requests get 421`,
     ),
   certificatesPreferred: (other: string, hostname: string): Condition =>
-    condition(
+    reporting(
       'OverlappingTLSConfig',
       'True',
       'OverlappingCertificates',
       `The newer ${other} has a different certificate for ${hostname}; this listener's certificate is served`,
     ),
   certificatesNotShown: (older: string, hostname: string): Condition =>
-    condition(
+    reporting(
       'OverlappingTLSConfig',
       'True',
       'OverlappingCertificates',

@@ -1,18 +1,18 @@
 import { absentObject, type Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition } from './condition.js';
+import { condition, reporting } from './condition.js';
 
 /** One constructor per outcome of an XBackendTrafficPolicy at one of its ancestors. */
 export const trafficPolicyConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The policy is accepted'),
   conflicted: (winner: string): Condition =>
-    condition(
+    reporting(
       'Accepted',
       'False',
       'Conflicted',
       `The older XBackendTrafficPolicy ${winner} has the same target; merge the two policies`,
     ),
   targetNotFound: (service: string): Condition =>
-    condition('Accepted', 'False', 'TargetNotFound', absentObject('Service', service, 'spec.targetRefs')),
-  invalid: (problem: Message): Condition => condition('Accepted', 'False', 'Invalid', problem),
+    reporting('Accepted', 'False', 'TargetNotFound', absentObject('Service', service, 'spec.targetRefs')),
+  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
 } as const;

@@ -1,8 +1,8 @@
 import type { Condition } from '../../apis/meta.js';
-import { condition } from './condition.js';
+import { reporting } from './condition.js';
 
 /** Present on GatewayClasses and Gateways only while it is false. */
 export const SOURCES_CONDITION = 'SourcesCurrent';
 
 export const sourcesNotCurrent = (reason: 'Stale' | 'Unreadable', message: string): Condition =>
-  condition(SOURCES_CONDITION, 'False', reason, message);
+  reporting(SOURCES_CONDITION, 'False', reason, message);

@@ -1,27 +1,32 @@
-import { aboutField, type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
+import {
+  aboutField,
+  detailed,
+  joinMessages,
+  type Message,
+  messageText,
+} from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition } from './condition.js';
-
-const RESOLVED = 'All references of the policy are resolved';
+import { condition, reporting } from './condition.js';
 
 /** One constructor per outcome of a TricksterTrafficPolicy at one of its targets. */
 export const tricksterTrafficConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The policy is accepted'),
-  targetNotFound: (problem: Message): Condition => condition('Accepted', 'False', 'TargetNotFound', problem),
-  invalid: (problem: Message): Condition => condition('Accepted', 'False', 'Invalid', problem),
+  targetNotFound: (problem: Message): Condition => reporting('Accepted', 'False', 'TargetNotFound', problem),
+  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
 
-  resolvedRefs: (warning?: Message): Condition =>
+  /** Events report what is skipped. The text is repeated here, because Events expire. */
+  resolvedRefs: (skipped?: Message): Condition =>
     condition(
       'ResolvedRefs',
       'True',
       'ResolvedRefs',
-      warning === undefined ? RESOLVED : msg`${RESOLVED}, but ${warning}`,
+      `All references of the policy are resolved${skipped ? `, but ${messageText(skipped)}` : ''}`,
     ),
-  refNotFound: (problem: Message): Condition => condition('ResolvedRefs', 'False', 'RefNotFound', problem),
+  refNotFound: (problem: Message): Condition => reporting('ResolvedRefs', 'False', 'RefNotFound', problem),
 
   /** A warning: issuers sign the tokens of all their applications with the same keys. */
   unrestrictedAudience: (field: string): Condition =>
-    condition(
+    reporting(
       'UnrestrictedAudience',
       'True',
       'NoAudienceOrClaim',
@@ -32,7 +37,7 @@ export const tricksterTrafficConditions = {
     ),
   /** A warning: the operator's limit is lower, and applies. */
   bodyLimitCapped: (setting: string, bytes: number): Condition =>
-    condition(
+    reporting(
       'BodyLimitCapped',
       'True',
       'ListenerLimit',
@@ -42,16 +47,18 @@ export const tricksterTrafficConditions = {
       ),
     ),
   unrestrictedClaim: (claims: readonly { readonly field: string; readonly claim: string }[]): Condition =>
-    condition(
+    reporting(
       'UnrestrictedClaim',
       'True',
       'NoValues',
-      msg`${claims
-        .map(({ field, claim }) => aboutField(field, `lists no values for ${claim}`))
-        .reduce((all, one) => msg`${all}, and ${one}`)}; almost every account has such a claim`,
+      joinMessages(
+        claims.map(({ field, claim }) =>
+          aboutField(field, `lists no values for ${claim}; almost every account has such a claim`),
+        ),
+      ),
     ),
   unrestrictedTenant: (): Condition =>
-    condition(
+    reporting(
       'UnrestrictedTenant',
       'True',
       'NoIssuerOrTenant',
@@ -61,10 +68,10 @@ export const tricksterTrafficConditions = {
       ),
     ),
   loginConflict: (problem: Message): Condition =>
-    condition('LoginConflict', 'True', 'ConflictingPolicy', problem),
+    reporting('LoginConflict', 'True', 'ConflictingPolicy', problem),
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   filtersDisabled: (): Condition =>
-    condition(
+    reporting(
       'Effective',
       'False',
       'FiltersDisabled',
@@ -80,10 +87,12 @@ export const tricksterTrafficConditions = {
   notAccepted: (): Condition =>
     condition('Effective', 'False', 'NotAccepted', 'The policy is not in effect; see its Accepted condition'),
   notClaimed: (target: string): Condition =>
-    condition(
+    reporting(
       'Effective',
       'False',
       'NotClaimed',
-      msg`No route served by this controller uses ${target}; check ${namedField('spec.targetRefs')}`,
+      detailed(`No route served by this controller uses ${target}; check spec.targetRefs`, {
+        field: 'spec.targetRefs',
+      }),
     ),
 } as const;

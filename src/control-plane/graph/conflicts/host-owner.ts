@@ -1,4 +1,4 @@
-import type { ProblemCase } from '../../../shared/causes/object-problems.js';
+import type { ProblemId } from '../../../shared/causes/object-problems.js';
 import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
 import { compareText } from '../../../shared/util/collections/collections.js';
 import { coversHostname } from '../references/hostname.js';
@@ -51,7 +51,7 @@ export interface HostClaim {
 export interface ClaimRefusal {
   readonly reason: 'HostnameConflict' | 'NotAllowedByListeners';
   readonly message: string;
-  readonly problem?: ProblemCase;
+  readonly problem?: ProblemId;
   /** The refusal also applies to an ACME solver that the owner on the same port trusts. */
   readonly isFinal?: boolean;
 }

@@ -1,5 +1,10 @@
-import { renameFields } from '../../../shared/causes/message-facts.js';
-import { aboutField, atField, type Message } from '../../../shared/causes/problem-message.js';
+import {
+  aboutField,
+  atField,
+  mapProblems,
+  type Message,
+  renameFields,
+} from '../../../shared/causes/problem-message.js';
 import { parseIp } from '../../../shared/formats/network/ip-range.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 import type { Backend } from '../../apis/gateway/backend.js';
@@ -103,7 +108,9 @@ function resolveTls({ metadata, spec }: Backend, scope: Scope): ResolvedTls {
   const { tls, accepted } = resolveBackendTlsPolicy(policy, scope);
   if (!tls)
     return {
-      problem: renameFields(accepted, (field) => field.replace('spec.validation', 'spec.tls.validation')),
+      problem: mapProblems(accepted, (one) =>
+        renameFields(one, (field) => field.replace('spec.validation', 'spec.tls.validation')),
+      ),
     };
   if (!clientCertificateRef) return { tls };
   const from = {

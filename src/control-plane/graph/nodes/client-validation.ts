@@ -1,11 +1,4 @@
-import {
-  aboutField,
-  absentGrant,
-  type Message,
-  msg,
-  namedField,
-  prefixed,
-} from '../../../shared/causes/problem-message.js';
+import { absentGrant, detailed, type Message, prefixed } from '../../../shared/causes/problem-message.js';
 import { readCaBundle, isTrustBundle } from '../references/ca-bundle.js';
 import type { Condition } from '../../apis/meta.js';
 import type { FrontendTlsConfig, Gateway } from '../../apis/gateway/gateway.js';
@@ -20,6 +13,8 @@ import { isPermitted } from '../references/reference-grant.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 import type { ClientValidationNode } from './client-validation-node.js';
 
+const FRONTEND = 'spec.tls.frontend of the Gateway';
+
 interface ResolvedClientValidation {
   readonly validation?: ClientValidationNode;
   /** The first reference that is bad. */
@@ -30,7 +25,7 @@ interface ResolvedClientValidation {
 
 /** The client certificate that a listener requires. */
 interface ClientCertificateRequirement extends NonNullable<FrontendTlsConfig['validation']> {
-  readonly field: Message;
+  readonly field: string;
 }
 
 /** The `tls.frontend` entry for a port: that of `perPort` replaces the default, they are not merged. */
@@ -39,12 +34,12 @@ function requirementOf(
   { port, protocol, tls }: Listener,
 ): ClientCertificateRequirement | undefined {
   const former = tls?.frontendValidation;
-  if (former) return { ...former, mode: 'AllowValidOnly', field: namedField('tls.frontendValidation') };
+  if (former) return { ...former, mode: 'AllowValidOnly', field: 'tls.frontendValidation' };
   const frontend = gateway.spec.tls?.frontend;
   // It is for listeners that carry HTTP.
   if (!frontend || protocol !== 'HTTPS') return undefined;
   const { validation } = frontend.perPort?.find((entry) => entry.port === port)?.tls ?? frontend.default;
-  return validation && { ...validation, field: aboutField('spec.tls.frontend', 'of the Gateway') };
+  return validation && { ...validation, field: FRONTEND };
 }
 
 /** Whether any port of the Gateway accepts clients with an invalid or missing certificate. */
@@ -61,7 +56,7 @@ export function resolveClientValidation(
 ): ResolvedClientValidation {
   const unsupported = narrowingFields(gateway, 'spec.tls');
   if (unsupported.length > 0) {
-    const message = prefixed(aboutField('spec.tls', 'of the Gateway'), describeUnsupported(unsupported));
+    const message = prefixed('spec.tls of the Gateway', describeUnsupported(unsupported));
     return { accepted: listenerConditions.unsupportedValue(message) };
   }
   const validation = requirementOf(gateway, listener);
@@ -78,11 +73,14 @@ export function resolveClientValidation(
   const problem = isShared ? undefined : found.find((one) => typeof one !== 'string');
   const resolvedRefs = problem && { resolvedRefs: problem };
   if (bundles.length === 0) {
-    const message = msg`${validation.field} has no usable CA certificate for the port`;
+    const message = `${validation.field} has no usable CA certificate for the port`;
     return { ...resolvedRefs, accepted: listenerConditions.noValidCaCertificate(message) };
   }
   if (isUnsupported(validation.mode)) {
-    const message = prefixed(validation.field, `mode "${writtenValue(validation.mode)}" is not supported`);
+    const message = atRequirement(
+      validation.field,
+      `mode "${writtenValue(validation.mode)}" is not supported`,
+    );
     return { ...resolvedRefs, accepted: listenerConditions.unsupportedValue(message) };
   }
   const mode = validation.mode === 'AllowValidOnly' ? 'require' : 'insecure-fallback';
@@ -92,13 +90,13 @@ export function resolveClientValidation(
 /** The PEM text, or what is wrong with the reference. */
 function resolveCaBundle(
   ref: ObjectReference,
-  field: Message,
+  field: string,
   gateway: Gateway,
   scope: Scope,
 ): string | Condition {
   if (isTrustBundle(ref) && ref.namespace !== undefined) {
     return listenerConditions.invalidCaCertificateRef(
-      prefixed(field, 'a reference to a ClusterTrustBundle must not have a namespace'),
+      atRequirement(field, 'a reference to a ClusterTrustBundle must not have a namespace'),
     );
   }
   const namespace = ref.namespace ?? gateway.metadata.namespace;
@@ -106,12 +104,16 @@ function resolveCaBundle(
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: gateway.metadata.namespace };
   const to = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
   if (!isPermitted(from, to, scope.lookup.find('grants', namespace) ?? [])) {
-    return listenerConditions.refNotPermitted(prefixed(field, absentGrant(namespace, ref.kind, key)));
+    return listenerConditions.refNotPermitted(atRequirement(field, absentGrant(namespace, ref.kind, key)));
   }
   const bundle = readCaBundle({ group: ref.group, kind: ref.kind, key }, scope);
   if ('pem' in bundle) return bundle.pem;
-  const message = prefixed(field, bundle);
+  const message = atRequirement(field, bundle);
   return bundle.fault === 'kind'
     ? listenerConditions.invalidCaCertificateKind(message)
     : listenerConditions.invalidCaCertificateRef(message);
+}
+
+function atRequirement(field: string, cause: Message): Message {
+  return detailed(prefixed(field, cause), { field: field === FRONTEND ? 'spec.tls.frontend' : field });
 }

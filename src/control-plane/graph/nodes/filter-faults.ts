@@ -1,4 +1,4 @@
-import { atField, marked, type Message } from '../../../shared/causes/problem-message.js';
+import { atField, detailed, type Message } from '../../../shared/causes/problem-message.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HeaderModifier } from '../../apis/gateway/route-filter.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
@@ -136,7 +136,7 @@ function extensionProblem(filter: HttpRouteFilter): Message | undefined {
   const problem = EXTENSION_KINDS.includes(kind)
     ? `ExtensionRef ${kind} needs the group trickstercache.org`
     : `ExtensionRef ${kind} is not supported`;
-  return marked(problem, { type: 'unsupported-extension' });
+  return detailed(problem, { id: 'UnsupportedExtension' });
 }
 
 function withoutSettings({ type, cors, externalAuth }: HttpRouteFilter): string | undefined {

@@ -1,4 +1,4 @@
-import { atField, joinMessages, marked, type Message } from '../../../shared/causes/problem-message.js';
+import { atField, detailed, joinMessages, type Message } from '../../../shared/causes/problem-message.js';
 import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import { type Gateway, HTTP3_ANNOTATION } from '../../apis/gateway/gateway.js';
 import type { Listener, ListenerFilter } from '../../apis/gateway/listener.js';
@@ -242,8 +242,8 @@ function findFault(
   if (protocol !== 'HTTP' && protocol !== 'HTTPS') return `filters are not allowed with protocol ${protocol}`;
   if (isUnsupported(type)) return `type "${writtenValue(type)}" is not supported`;
   if (type === 'ExtensionRef')
-    return marked(`ExtensionRef ${extensionRef?.kind ?? ''} is not supported`, {
-      type: 'unsupported-extension',
+    return detailed(`ExtensionRef ${extensionRef?.kind ?? ''} is not supported`, {
+      id: 'UnsupportedExtension',
     });
   if (!externalAuth) return 'type ExternalAuth needs externalAuth';
   return isUnsupported(externalAuth.protocol)

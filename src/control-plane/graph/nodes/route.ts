@@ -1,5 +1,12 @@
-import { joinMessages, marked, type Message, prefixed } from '../../../shared/causes/problem-message.js';
-import type { ProblemCase } from '../../../shared/causes/object-problems.js';
+import {
+  detailed,
+  distinctMessages,
+  joinMessages,
+  type Message,
+  messageText,
+  prefixed,
+} from '../../../shared/causes/problem-message.js';
+import type { ProblemId } from '../../../shared/causes/object-problems.js';
 import type { WildcardKind } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import type { AttachedListener, ParentNode } from './attachment.js';
@@ -12,6 +19,7 @@ import type { Aged } from '../conflicts/aged.js';
 import type { ObjectRef, ParentReference } from '../../apis/object-ref.js';
 import type { StreamRulesNode } from './stream-route.js';
 import type { WithIgnoredFields } from './unsupported-fields.js';
+import { sortedBy } from '../../../shared/util/collections/collections.js';
 
 /** A route of one of our Gateways, before it is compared with other routes. */
 export type RouteNode = RouteBase &
@@ -43,7 +51,7 @@ export interface HostRefusal {
   readonly hostname: string;
   readonly reason: 'HostnameConflict' | 'NotAllowedByListeners' | 'RouteConflict';
   readonly message: string;
-  readonly problem?: ProblemCase;
+  readonly problem?: ProblemId;
   /** The refusal also applies to an ACME solver that the listeners and routes on its port trust. */
   readonly isFinal?: boolean;
 }
@@ -106,9 +114,7 @@ function withoutRefused(
 /** The reason that all hosts have in common, else HostnameConflict. */
 function lostAll({ attached }: ParentNode, refusals: readonly HostRefusal[]): Condition {
   const relevant = refusals.filter((one) => attached.some(({ listener }) => listener.key === one.listener));
-  const problem = relevant.find((one) => one.problem)?.problem;
-  const text = describeRefusals(relevant);
-  const message = problem ? marked(text, { type: 'case', problem }) : text;
+  const message = describeRefusals(relevant);
   const [reason, ...others] = new Set(relevant.map((one) => one.reason));
   if (others.length > 0) return routeConditions.hostnameConflict(message);
   if (reason === 'RouteConflict') return routeConditions.routeConflict(message);
@@ -118,12 +124,11 @@ function lostAll({ attached }: ParentNode, refusals: readonly HostRefusal[]): Co
 }
 
 /** Lists each hostname once, with its owner. */
-export function describeRefusals(refusals: readonly HostRefusal[]): string {
-  return [
-    ...new Set(refusals.map(({ hostname, message }) => `Hostname ${printHostname(hostname)} ${message}`)),
-  ]
-    .sort()
-    .join('; ');
+export function describeRefusals(refusals: readonly HostRefusal[]): Message {
+  const all = refusals.map(({ hostname, message, reason, problem: id = reason }) =>
+    detailed(`Hostname ${printHostname(hostname)} ${message}`, { id, field: 'spec.hostnames' }),
+  );
+  return joinMessages(sortedBy(distinctMessages(all), messageText));
 }
 
 function evaluate(rules: RulesVerdict): Condition {
@@ -141,5 +146,9 @@ function partiallyInvalid(rules: RulesVerdict): Condition {
 
 /** `Rule 0: matches[0].path: …; Rule 3: filters: …`. */
 export function describeFaults({ faults }: RulesVerdict): Message {
-  return joinMessages(faults.map(({ index, cause }) => prefixed(`Rule ${index}`, cause)));
+  return joinMessages(
+    faults.map(({ index, cause }) =>
+      detailed(prefixed(`Rule ${index}`, cause), { field: `spec.rules[${index}]` }),
+    ),
+  );
 }

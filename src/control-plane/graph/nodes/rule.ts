@@ -1,16 +1,10 @@
-import {
-  atField,
-  distinctMessages,
-  joinMessages,
-  type Message,
-} from '../../../shared/causes/problem-message.js';
+import { atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { BackendRef } from '../../apis/gateway/references.js';
 import type { Condition, KubernetesObject } from '../../apis/meta.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { resolveBackend } from '../references/backend-ref.js';
-import type { ResolvedBackend } from '../references/resolved-backend.js';
-import { reworded } from '../conditions/condition.js';
+import { joinConditions, withEffect } from '../conditions/condition.js';
 import type { Scope } from '../context.js';
 import { findFilterFault } from './filter-faults.js';
 import type { BackendNode, FilterNode, RuleFault, RulesVerdict } from './http-rule.js';
@@ -133,7 +127,7 @@ interface EvaluatedRule {
 /** Combines the faults of the individual rules. */
 export function evaluateRules(rules: readonly EvaluatedRule[]): RulesVerdict {
   const faults = rules.flatMap(({ index, fault }) => (fault ? [{ index, ...fault }] : []));
-  const unresolved = combineProblems(rules.flatMap(referencesOf));
+  const unresolved = joinConditions(rules.flatMap(referenceProblems));
   const verdictOf = (all: RulesVerdict['faults']): RulesVerdict => ({
     ...(unresolved && { unresolved }),
     faults: all,
@@ -147,21 +141,14 @@ export function evaluateRules(rules: readonly EvaluatedRule[]): RulesVerdict {
     : { ...verdictOf(faults), withoutFilters: verdictOf([...faults, ...disabled]) };
 }
 
-type Reference = Pick<ResolvedBackend, 'problem'>;
-
-function referencesOf({ filters, backends }: EvaluatedRule): readonly Reference[] {
+function referenceProblems({ filters, backends }: EvaluatedRule): readonly Condition[] {
+  const ofFilter = ({ filter, backend }: FilterNode): Condition | undefined =>
+    backend?.problem && filter.type === 'RequestMirror'
+      ? withEffect(backend.problem, 'ignored')
+      : backend?.problem;
   return [
-    ...filters.flatMap(({ extension }) =>
-      extension && 'reason' in extension ? [{ problem: extension }] : [],
-    ),
-    ...backends.flatMap((one) => [one.backend, ...one.filters.flatMap(({ backend }) => backend ?? [])]),
-    ...filters.flatMap(({ backend }) => backend ?? []),
-  ];
-}
-
-/** One condition for all references: the reason of the first problem, and what is wrong with each. */
-function combineProblems(references: readonly Reference[]): Condition | undefined {
-  const problems = references.flatMap(({ problem }) => problem ?? []);
-  const [first] = problems;
-  return first && reworded(first, joinMessages(distinctMessages(problems)));
+    ...filters.map(({ extension }) => (extension && 'reason' in extension ? extension : undefined)),
+    ...backends.flatMap((one) => [one.backend.problem, ...one.filters.map(ofFilter)]),
+    ...filters.map(ofFilter),
+  ].filter((problem) => problem !== undefined);
 }

@@ -1,4 +1,4 @@
-import { type Message, namedField, prefixed, withMessage } from '../../../shared/causes/problem-message.js';
+import { detailed, type Message, prefixed } from '../../../shared/causes/problem-message.js';
 import { Unresolved } from '../../../controls/control-definition.js';
 import type { CompiledFilter, FilterProgram } from '../../../shared/ir/filter-program.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
@@ -15,6 +15,7 @@ import { filterConditions } from '../conditions/trickster-filter.js';
 import type { Scope } from '../context.js';
 import { PolicyReferences } from '../policies/trickster-traffic/policy-references.js';
 import type { TricksterFilterNode } from './trickster-filter-node.js';
+import { PROBLEMS } from '../../../shared/causes/object-problems.js';
 
 interface FilterScope extends Scope {
   /** Undefined if the program is not compiled yet. */
@@ -53,7 +54,7 @@ function readProgram(
     return { program: { ...program, secrets: values } };
   } catch (error) {
     if (!(error instanceof Unresolved)) throw error;
-    return { missing: withMessage(error), ...(program && { program: { ...program, isIncomplete: true } }) };
+    return { missing: detailed(error), ...(program && { program: { ...program, isIncomplete: true } }) };
   }
 }
 
@@ -80,8 +81,12 @@ function compile(
   if ('problem' in compiled) {
     const where = sourceFrom
       ? `${sourceFrom.key} in ConfigMap ${namespace}/${sourceFrom.name}`
-      : namedField('spec.source');
-    return { accepted: filterConditions.invalid(prefixed(where, compiled.problem)) };
+      : 'spec.source';
+    return {
+      accepted: filterConditions.invalid(
+        detailed(prefixed(where, compiled.problem), { field: 'spec.source', fix: PROBLEMS.CallFailed.fix }),
+      ),
+    };
   }
   const { parameters } = program;
   return {

@@ -1,4 +1,4 @@
-import { composeMessage, type Message, msg } from '../../../shared/causes/problem-message.js';
+import { detailed, type Message } from '../../../shared/causes/problem-message.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 
 /**
@@ -44,10 +44,8 @@ export function ignoredFieldsOf({ unsupportedFields = [] }: KubernetesObject): W
   return ignored.length > 0 ? { ignoredFields: ignored } : {};
 }
 
-export function namedFields(fields: readonly string[]): Message {
-  return composeMessage(fields.flatMap((field) => [', ', { type: 'field', field } as const]).slice(1));
-}
-
 export function describeUnsupported(fields: readonly string[]): Message {
-  return msg`${namedFields(fields)} ${fields.length === 1 ? 'is' : 'are'} not supported`;
+  return detailed(`${fields.join(', ')} ${fields.length === 1 ? 'is' : 'are'} not supported`, {
+    field: fields[0] ?? '',
+  });
 }

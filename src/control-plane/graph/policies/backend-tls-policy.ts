@@ -6,7 +6,7 @@ import { objectRefOf } from '../../apis/object-ref.js';
 import { checkBackendTlsPolicy } from '../checks/backend-tls-policy.js';
 import type { Checked, PolicyCheck } from '../checks/checked.js';
 import { backendTlsConditions } from '../conditions/backend-tls-policy.js';
-import { reworded } from '../conditions/condition.js';
+import { joinConditions } from '../conditions/condition.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import type { Scope } from '../context.js';
 import { ignoredFieldsOf } from '../nodes/unsupported-fields.js';
@@ -70,10 +70,10 @@ function resolveTrust({ metadata, spec }: BackendTlsPolicy, scope: Scope): Trust
   const bundles = results.flatMap((result) => (typeof result === 'string' ? [result] : []));
   const problems = results.flatMap((result) => (typeof result === 'string' ? [] : [result]));
   const message = joinMessages(problems);
-  const [first] = problems;
+  const unresolved = joinConditions(problems);
   return {
     ...(bundles.length > 0 && { caBundle: bundles.join('\n') }),
-    ...(first && { unresolved: reworded(first, message) }),
+    ...(unresolved && { unresolved }),
     ...(bundles.length === 0 && { refused: backendTlsConditions.noValidCaCertificate(message) }),
   };
 }

@@ -1,4 +1,4 @@
-import { atField, type Message, msg, namedField } from '../../../shared/causes/problem-message.js';
+import { aboutField, atField, type Message } from '../../../shared/causes/problem-message.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { CacheSettings } from './cache-settings.js';
 import { CACHING_FIELDS } from './caching-fields.js';
@@ -116,7 +116,7 @@ class SettingsReader {
       for (const name of Object.keys(made)) {
         const other = this.#pathOf.get(name);
         if (other !== undefined)
-          return msg`${namedField(`spec.${path}`)} and ${namedField(`spec.${other}`)} are the same setting: set only one`;
+          return aboutField(`spec.${path}`, `and spec.${other} are the same setting: set only one`);
         this.#pathOf.set(name, path);
       }
       this.settings = { ...this.settings, ...made };

@@ -1,10 +1,4 @@
-import {
-  aboutField,
-  absentObject,
-  type Message,
-  msg,
-  namedField,
-} from '../../../shared/causes/problem-message.js';
+import { aboutField, absentObject, detailed, type Message } from '../../../shared/causes/problem-message.js';
 import { ingressOfRoute, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ParentReference } from '../../apis/object-ref.js';
 import type { PolicyTargetGroups, PolicyTargetRef } from '../../apis/policy/policy-targets.js';
@@ -77,7 +71,9 @@ export function findMissing(target: PolicyTarget, targets: Lookup<TargetRows>): 
   const table = TARGET_KINDS.find((one) => one === kind);
   if (!table || !targets.find(table, id)) return absentObject(kind, id, 'spec.targetRefs');
   if (sectionName === undefined || sectionsOf(target, targets).includes(sectionName)) return undefined;
-  return msg`${kind} ${id} in ${namedField('spec.targetRefs')} has no ${sectionNoun(kind)} named "${sectionName}"`;
+  return detailed(`${kind} ${id} in spec.targetRefs has no ${sectionNoun(kind)} named "${sectionName}"`, {
+    field: 'spec.targetRefs',
+  });
 }
 
 /** Names of the rules of a route or of the ports of a Service. */

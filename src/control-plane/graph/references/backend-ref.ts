@@ -2,9 +2,9 @@ import {
   absentGrant,
   absentObject,
   atField,
+  detailed,
+  invalidObject,
   type Message,
-  msg,
-  namedObject,
   prefixed,
 } from '../../../shared/causes/problem-message.js';
 import type { Service, ServicePort } from '../../apis/core/service.js';
@@ -111,7 +111,9 @@ function resolveXBackend(
   if (!key.startsWith(`${namespace}/`))
     return refuse(routeConditions.refNotPermitted, [
       field,
-      msg`${namedObject('XBackend', key)} is not in namespace ${namespace}`,
+      detailed(invalidObject('XBackend', key, ` is not in namespace ${namespace}`), {
+        fix: 'Create an XBackend in this namespace.',
+      }),
     ]);
   const target = lookup.find('backends', key)?.target;
   if (!target) return refuse(routeConditions.backendNotFound, [field, absentObject('XBackend', key)]);

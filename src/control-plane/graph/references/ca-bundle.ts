@@ -1,10 +1,4 @@
-import {
-  absentObject,
-  msg,
-  namedObject,
-  prefixed,
-  type WithMessage,
-} from '../../../shared/causes/problem-message.js';
+import { absentObject, invalidObject, type WithMessage } from '../../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { CERTIFICATES_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
@@ -28,9 +22,9 @@ export function readCaBundle(
   if (!object) return { fault: 'reference', ...absentObject(kind, key) };
   const value = object.data?.['ca.crt'];
   const text = kind === 'Secret' ? decodeBase64(value) : value;
-  if (text === undefined) return { fault: 'reference', ...msg`${namedObject(kind, key)} has no ca.crt` };
+  if (text === undefined) return { fault: 'reference', ...invalidObject(kind, key, ' has no ca.crt') };
   const check = libraries.checkCaBundle(text);
-  return check.ok ? check : { fault: 'reference', ...prefixed(namedObject(kind, key), check.problem) };
+  return check.ok ? check : { fault: 'reference', ...invalidObject(kind, key, `: ${check.problem}`) };
 }
 
 export function isTrustBundle({ group, kind }: { readonly group: string; readonly kind: string }): boolean {

@@ -1,14 +1,14 @@
 import {
   absentObject,
+  detailed,
+  invalidObject,
   type Message,
-  msg,
-  namedObject,
-  prefixed,
 } from '../../../shared/causes/problem-message.js';
 import type { Secret } from '../../apis/core/secret.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import type { Libraries } from '../libraries.js';
 import type { CertificateNode } from './certificate-node.js';
+import { PROBLEMS } from '../../../shared/causes/object-problems.js';
 
 /** Reads the pair out of a Secret of type kubernetes.io/tls and has it checked. */
 export function readCertificateSecret(
@@ -17,15 +17,15 @@ export function readCertificateSecret(
   libraries: Libraries,
 ): CertificateNode {
   const id = `Secret/${key}`;
-  const named = namedObject('Secret', key);
+  const named = (rest: string): Message => invalidObject('Secret', key, rest);
   const chain = decodeBase64(secret?.data?.['tls.crt']);
   const privateKey = decodeBase64(secret?.data?.['tls.key']);
   if (secret === undefined) return broken(id, key, absentObject('Secret', key), libraries);
-  if (chain === undefined) return broken(id, key, msg`${named} has no tls.crt`, libraries);
-  if (privateKey === undefined) return broken(id, key, msg`${named} has no tls.key`, libraries);
+  if (chain === undefined) return broken(id, key, named(' has no tls.crt'), libraries);
+  if (privateKey === undefined) return broken(id, key, named(' has no tls.key'), libraries);
 
   const check = libraries.checkCertificate(chain, privateKey);
-  if (!check.ok) return broken(id, key, prefixed(named, check.problem), libraries);
+  if (!check.ok) return broken(id, key, named(`: ${check.problem}`), libraries);
   const pair = {
     chain: check.chain ?? chain,
     privateKey: new SecretBytes(privateKey),
@@ -33,7 +33,7 @@ export function readCertificateSecret(
   };
   return check.warning === undefined
     ? { key: id, pair }
-    : { key: id, pair, warning: prefixed(named, check.warning) };
+    : { key: id, pair, warning: named(`: ${check.warning}`) };
 }
 
 /** The DNS names in the certificate that a Secret puts into service. */
@@ -45,12 +45,18 @@ export function certificateNamesOf(
   return readCertificateSecret(key, secret, libraries).pair?.names ?? [];
 }
 
-function broken(id: string, key: string, problem: Message, libraries: Libraries): CertificateNode {
+function broken(id: string, key: string, cause: Message, libraries: Libraries): CertificateNode {
+  const problem = detailed(cause, { fix: PROBLEMS.InvalidCertificate.fix });
   const last = libraries.lastGoodCertificate?.(key);
   const check = last && libraries.checkCertificate(last.chain, last.privateKey);
   if (!last || !check?.ok) return { key: id, problem };
   const pair = { chain: last.chain, privateKey: new SecretBytes(last.privateKey), names: check.names };
-  return { key: id, pair, problem, kept: `${check.identity}, in use since ${last.since}` };
+  return {
+    key: id,
+    pair,
+    problem: detailed(problem, { effect: 'rejected' }),
+    kept: `${check.identity}, in use since ${last.since}`,
+  };
 }
 
 /** The text of a value of a Secret. */

@@ -1,4 +1,4 @@
-import { absentObject, atField, type Message, msg } from '../../../shared/causes/problem-message.js';
+import { absentObject, atField, type Message, suffixed } from '../../../shared/causes/problem-message.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
@@ -46,7 +46,7 @@ function missedParent(
     if (meant !== undefined)
       return atField(
         `spec.parentRefs[${index}]`,
-        msg`${absentObject('Gateway', `${namespace}/${name}`)}, did you mean ${meant}?`,
+        suffixed(absentObject('Gateway', `${namespace}/${name}`), `, did you mean ${meant}?`),
       );
   }
   return undefined;
@@ -62,7 +62,7 @@ function missedClasses(
     if (meant === undefined) return [];
     const message = atField(
       'spec.gatewayClassName',
-      msg`${absentObject('GatewayClass', name)}, did you mean ${meant}?`,
+      suffixed(absentObject('GatewayClass', name), `, did you mean ${meant}?`),
     );
     return [{ ref: objectRefOf('Gateway', gateway), message }];
   });

@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { atField, type Message, withMessage } from '../../../shared/causes/problem-message.js';
+import { atField, detailed, type Message } from '../../../shared/causes/problem-message.js';
 import { atomicList, type Described, objectName } from '../../../control-plane/apis/schema.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { type References, Unresolved } from '../../control-definition.js';
@@ -97,7 +97,7 @@ function entriesOf(
     });
   } catch (error) {
     if (!(error instanceof Unresolved)) throw error;
-    problems.push(withMessage(error));
+    problems.push(detailed(error));
     return [];
   }
 }

@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { atField, namedObject, prefixed } from '../../../shared/causes/problem-message.js';
+import { atField, invalidObject } from '../../../shared/causes/problem-message.js';
 import { type Described, objectName } from '../../../control-plane/apis/schema.js';
 import {
   parseHtpasswd,
@@ -86,11 +86,11 @@ function resolveBasic({ usersFrom, ...rest }: Spec, references: References): Bas
   const [problem = 'contains no users'] = problems;
   const warning = atField(
     field,
-    prefixed(namedObject('Secret', `${references.namespace}/${usersFrom.name}`), problem),
+    invalidObject('Secret', `${references.namespace}/${usersFrom.name}`, `: ${problem}`),
   );
   // A malformed line denies only its own user. The file is invalid only if no user is left.
   if (users.size === 0) throw new Unresolved(warning);
-  if (problems.length > 0) references.warn(warning);
+  if (problems.length > 0) references.reportSkipped('UserIgnored', warning);
   return { ...rest, users: new SecretBytes(JSON.stringify(Object.fromEntries(users))) };
 }
 

@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { atField, msg, namedObject } from '../../../shared/causes/problem-message.js';
+import { atField, invalidObject } from '../../../shared/causes/problem-message.js';
 import { type Described, objectName } from '../../../control-plane/apis/schema.js';
 import { parseHtdigest } from '../../../shared/formats/credentials/htdigest.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
@@ -57,7 +57,11 @@ function resolveDigest({ usersFrom, realm }: Spec, references: References): Dige
     throw new Unresolved(
       atField(
         field,
-        msg`${namedObject('Secret', `${references.namespace}/${usersFrom.name}`)} has no htdigest entry for the realm "${realm}"`,
+        invalidObject(
+          'Secret',
+          `${references.namespace}/${usersFrom.name}`,
+          ` has no htdigest entry for the realm "${realm}"`,
+        ),
       ),
     );
   return { realm, users: new SecretBytes(JSON.stringify(Object.fromEntries(users))) };

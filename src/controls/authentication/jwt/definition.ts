@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { atField, type Message, namedField, prefixed } from '../../../shared/causes/problem-message.js';
+import { atField } from '../../../shared/causes/problem-message.js';
 import { atomicList, type Described, duration, oneOf } from '../../../control-plane/apis/schema.js';
 import { type FieldProblem, itemPath } from '../../../control-plane/apis/validation/field-problem.js';
 import { toRequirements } from '../../../shared/formats/credentials/claim-checks.js';
@@ -246,20 +246,17 @@ function resolveKeys(
   field: string,
   references: References,
 ): string | ServiceSettings {
-  if (inline !== undefined) return usableKeys(inline, namedField(`${field}.inline`));
+  if (inline !== undefined) return usableKeys(inline, `${field}.inline`);
   const read = (kind: 'ConfigMap' | 'Secret', ref: NonNullable<typeof secret>, path: string): string =>
-    usableKeys(
-      references.value(kind, ref, path),
-      atField(path, `${kind} ${references.namespace}/${ref.name}`),
-    );
+    usableKeys(references.value(kind, ref, path), path, `${kind} ${references.namespace}/${ref.name}: `);
   if (configMap) return read('ConfigMap', configMap, `${field}.configMap`);
   return secret ? read('Secret', secret, `${field}.secret`) : references.service(address, field);
 }
 
 /** Only public parts are kept. */
-function usableKeys(text: string, source: Message): string {
+function usableKeys(text: string, field: string, source = ''): string {
   const keys = publicKeysOf(text);
-  if (typeof keys === 'string') throw new Unresolved(prefixed(source, keys));
+  if (typeof keys === 'string') throw new Unresolved(atField(field, source + keys));
   return JSON.stringify({ keys });
 }
 

@@ -33,7 +33,6 @@ import { messageOf, OperatorError } from '../../../shared/util/errors.js';
 import { productVersion } from '../../../shared/util/version.js';
 import { badConditions } from '../../diff/compare-conditions.js';
 import { EXIT } from '../exit-codes.js';
-import { ingressFaults } from '../ingress-faults.js';
 import { count } from '../left-alone.js';
 import { queryManagement } from '../query-management.js';
 import { orderWarningsOf } from '../step-order-warnings.js';
@@ -42,6 +41,7 @@ import { Kubectl, type KubectlFlags } from './kubectl.js';
 import { gatewayOptions, type LiveCluster, readLiveCluster } from './live-cluster.js';
 import { type PodFlags, PodForwards } from './pod-forwards.js';
 import { type ServedPart, servedParts } from './served-parts.js';
+import { plannedProblems } from '../../../control-plane/planning/planned-problems.js';
 
 type Flags = ValidateOptions & PodFlags;
 
@@ -252,18 +252,21 @@ function newFaults(
 
 /** Only Events say why an Ingress fails, or why a route loses one of its hostnames. A missing address is no fault by itself. */
 function causesOf(lost: readonly Loss[], { events, statuses }: Translation): readonly Loss[] {
-  const known = Map.groupBy(lost, ({ subject }) => subject);
-  return [
-    ...ingressFaults(events).filter(({ failsRequests }) => failsRequests),
-    ...events.filter(({ reason }) => reason === 'HostnameConflict'),
-    ...statuses.flatMap(({ object, status }) =>
-      (status.shape === 'gateway' ? status.conditions : [])
-        .filter(({ reason }) => reason === 'AddressNotAssigned')
-        .map(({ message }) => ({ object, message })),
-    ),
-  ]
-    .map(({ object, message }) => ({ subject: `${object.kind} ${objectKey(object)}`, message }))
-    .filter(({ subject, message }) => known.get(subject)?.every((one) => !one.message.includes(message)));
+  const known = new Set(lost.map(({ subject }) => subject));
+  return plannedProblems(
+    statuses.filter(({ status }) => status.shape === 'gateway'),
+    events,
+  )
+    .filter(({ id, object, effect, event }) =>
+      object.kind === 'Ingress' || object.kind === 'ConfigMap'
+        ? effect === 'closed'
+        : id === 'AddressNotAssigned' || event?.reason === 'HostnameConflict',
+    )
+    .map(({ object, location, cause }) => ({
+      subject: `${object.kind} ${objectKey(object)}`,
+      message: location + cause,
+    }))
+    .filter(({ subject }) => known.has(subject));
 }
 
 /** Translation does not load the rules of firewalls. */

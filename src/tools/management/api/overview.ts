@@ -1,5 +1,6 @@
 /** The JSON of `/trickster/overview`. The files of this folder are shared with the dashboard and import nothing from Node. */
 import type { TrafficSample } from './traffic.js';
+import type { ProblemRecord } from '../../../shared/causes/problem-message.js';
 
 export interface Overview {
   /** `replica`: one pod of a cluster. `replicas`: all pods, merged by the kubectl plugin. */
@@ -24,7 +25,7 @@ export interface ReplicaInfo {
   readonly error?: string;
 }
 
-export interface Problem {
+export interface Problem extends Partial<Pick<ProblemRecord, 'id' | 'field' | 'effect'>> {
   readonly severity: 'error' | 'warning';
   /** An object id (see `labelOf`), or a phrase such as `Configuration file`. */
   readonly subject: string;
@@ -36,6 +37,12 @@ export interface Problem {
   readonly routes?: readonly string[];
   /** The object's status reports it as a condition, too. */
   readonly isCondition?: boolean;
+  /** Which one. Earlier releases do not say. */
+  readonly condition?: {
+    readonly type: string;
+    readonly reason: string;
+    readonly listener?: string | undefined;
+  };
   /** Set if only these replicas report the problem. */
   readonly replicas?: readonly string[];
 }

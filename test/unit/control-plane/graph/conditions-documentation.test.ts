@@ -28,11 +28,13 @@ function constructed(file: string): string[] {
   const source = readFileSync(file, 'utf8')
     .replaceAll('(HTTP3_CONDITION,', `('${HTTP3_CONDITION}',`)
     .replaceAll('(SOURCES_CONDITION,', `('${SOURCES_CONDITION}',`);
-  const fixed = [...source.matchAll(/condition\(\s*'([\w./]+)',\s*'(\w+)',\s*'(\w+)'/g)].map(
+  const fixed = [...source.matchAll(/(?:condition|reporting)\(\s*'([\w./]+)',\s*'(\w+)',\s*'(\w+)'/g)].map(
     ([, type, status, reason]) => `${type ?? ''}=${status ?? ''} ${reason ?? ''}`,
   );
   const given = [
-    ...source.matchAll(/reason: ([^,]+),[^)]*\)[^=]*=>\s*condition\(\s*'([\w./]+)',\s*'(\w+)',\s*reason/g),
+    ...source.matchAll(
+      /reason: ([^,]+),[^)]*\)[^=]*=>\s*(?:condition|reporting)\(\s*'([\w./]+)',\s*'(\w+)',\s*reason/g,
+    ),
   ].flatMap(([, values = '', type = '', status = '']) =>
     [...values.matchAll(/'(\w+)'/g)].map(([, reason = '']) => `${type}=${status} ${reason}`),
   );

@@ -1,66 +1,50 @@
 import { expect } from 'chai';
-import fc from 'fast-check';
-import { stringify } from 'yaml';
 
+import { PROBLEMS } from '../../../../src/shared/causes/object-problems.js';
 import {
-  absentGrantOf,
-  fieldsOf,
-  finalAbsenceOf,
-  firstAbsenceOf,
-  renameFields,
-  splitByField,
-} from '../../../../src/shared/causes/message-facts.js';
-import {
+  aboutField,
   absentGrant,
-  absentObject,
   atField,
-  cutMessage,
   joinMessages,
-  messageText,
-  msg,
+  mapProblems,
+  renameFields,
+  reportedAs,
 } from '../../../../src/shared/causes/problem-message.js';
-import { Interner } from '../../../../src/shared/util/collections/interner.js';
 
-describe('the message of a problem', () => {
-  const service = atField('spec.rules[0]', absentObject('Service', 'shop/cart'));
-  const grant = atField('spec.rules[1]', absentGrant('bank', 'Service', 'bank/pay'));
-  const both = joinMessages([service, grant]);
+describe('the record of a problem', () => {
+  const report = reportedAs(
+    'Invalid',
+    joinMessages([
+      atField('spec.a', absentGrant('auth', 'Service', 'auth/login')),
+      aboutField('spec.b', 'is "x; spec.b: Secret a/b does not exist"'),
+    ]),
+  );
 
-  it('is only its text in JSON and YAML', () => {
-    const printed = { message: 'spec.rules[0]: Service shop/cart does not exist' };
-    expect([JSON.stringify(service), stringify(service)]).to.deep.equal([
-      JSON.stringify(printed),
-      stringify(printed),
-    ]);
+  it('takes from the reason only what its check has not stated', () => {
+    expect(report.problems[0]).to.include({
+      id: 'RefNotPermitted',
+      field: 'spec.a',
+      ...PROBLEMS.RefNotPermitted,
+    });
+    expect(report.problems[1]).to.include({ id: 'Invalid', field: 'spec.b', ...PROBLEMS.Invalid });
   });
 
-  it('keeps its parts when it is joined, interned and split again', () => {
-    const [first = '', second = ''] = splitByField(new Interner().of({ both }).both);
-    expect(finalAbsenceOf(first)).to.include({ kind: 'Service', key: 'shop/cart' });
-    expect(absentGrantOf(second)).to.include({ namespace: 'bank' });
-    expect([first, second].map(fieldsOf)).to.deep.equal([['spec.rules[0]'], ['spec.rules[1]']]);
+  it('is the same in the Event that repeats a condition', () => {
+    expect(reportedAs('NoEffect', report)).to.deep.equal(report);
   });
 
-  it('takes no value that a user wrote for a field or an absence', () => {
-    const quoting = atField('spec.url', `"${both.message}" is not a valid URL`);
-    expect([firstAbsenceOf(quoting), absentGrantOf(quoting)]).to.deep.equal([undefined, undefined]);
-    expect(splitByField(quoting)).to.have.length(1);
-    expect(renameFields(quoting, () => 'url').message).to.equal(`url: "${both.message}" is not a valid URL`);
-  });
-
-  it('ends with no absence if text follows it', () => {
-    const continued = msg`${service}, so requests fail`;
-    expect(finalAbsenceOf(continued)).to.equal(undefined);
-    expect(messageText(firstAbsenceOf(continued)?.context ?? '')).to.equal('spec.rules[0]: ');
-  });
-
-  it('is cut like its text', () => {
-    const text = both.message;
-    fc.assert(
-      fc.property(fc.integer({ min: 1, max: text.length + 1 }), (max) => {
-        const expected = text.length <= max ? text : `${text.slice(0, max - 1)}…`;
-        expect(messageText(cutMessage(both, max))).to.equal(expected);
-      }),
+  it("leaves a user's text alone when its field is renamed", () => {
+    expect(mapProblems(report, (one) => renameFields(one, () => '$&')).message).to.equal(
+      '$&: no ReferenceGrant in namespace auth permits Service auth/login; $& is "x; spec.b: Secret a/b does not exist"',
     );
+  });
+
+  it('keeps the identity of a report that has not changed', () => {
+    expect(mapProblems(report, (one) => one)).to.equal(report);
+  });
+
+  it('has a fix that needs no cluster', () => {
+    const fixes = Object.values(PROBLEMS).map(({ fix, standaloneFix = fix }) => standaloneFix);
+    expect(fixes.filter((fix) => /\bpods?\b|kubectl|NodePort|gateway’s Service/.test(fix))).to.deep.equal([]);
   });
 });

@@ -2,9 +2,9 @@ import {
   absentGrant,
   absentObject,
   atField,
+  detailed,
+  invalidObject,
   type Message,
-  msg,
-  namedObject,
 } from '../../../../shared/causes/problem-message.js';
 import {
   type References,
@@ -30,12 +30,13 @@ import { findFilter } from '../../references/filter-ref.js';
 import type { NamedEndpoint } from '../../references/named-endpoint.js';
 import { isPermitted } from '../../references/reference-grant.js';
 import type { BackendTarget } from '../../references/resolved-backend.js';
+import type { ProblemId } from '../../../../shared/causes/object-problems.js';
 
 /** The objects that one TricksterTrafficPolicy or TricksterFilter may refer to. */
 export class PolicyReferences implements References {
   readonly namespace: string;
-  /** The last problem that does not stop the policy. */
-  warning: Message | undefined = undefined;
+  /** The problems that do not stop the policy. */
+  readonly skipped: Message[] = [];
   /** The first reference that cannot be resolved and does not stop the policy. */
   missing: Message | undefined = undefined;
   readonly #scope: Scope;
@@ -55,7 +56,7 @@ export class PolicyReferences implements References {
     const key = `${this.namespace}/${name}`;
     // Files provide every Secret, so a definition that omits `secrets` would fail only in a cluster.
     if (!this.#watchedSecrets.includes(name))
-      throw new Unresolved(atField(field, msg`${namedObject('Secret', key)} is not watched`));
+      throw new Unresolved(atField(field, invalidObject('Secret', key, ' is not watched')));
     const secret = this.#scope.lookup.find('secrets', key);
     if (!secret) throw new Unresolved(absentObject('Secret', key, field));
     return Object.fromEntries(
@@ -82,7 +83,7 @@ export class PolicyReferences implements References {
     const value = Object.hasOwn(data, key) ? data[key] : undefined;
     if (value === undefined)
       throw new Unresolved(
-        atField(field, msg`${namedObject(kind, `${this.namespace}/${name}`)} has no key ${key}`),
+        atField(field, invalidObject(kind, `${this.namespace}/${name}`, ` has no key ${key}`)),
       );
     return value;
   }
@@ -159,8 +160,8 @@ export class PolicyReferences implements References {
     return this.#scope.libraries.regexProblem(pattern);
   }
 
-  warn(message: Message): void {
-    this.warning = message;
+  reportSkipped(id: ProblemId, message: Message): void {
+    this.skipped.push(detailed(message, { id }));
   }
 }
 

@@ -2,7 +2,7 @@
  * Fails closed where a rule names a TricksterTrafficPolicy in an ExtensionRef and that policy does not apply to it
  * (invariant 6). The reference only checks: the policy's own targets decide where it applies.
  */
-import { absentObject, atField, marked, type Message } from '../../../../shared/causes/problem-message.js';
+import { absentObject, atField, detailed, type Message } from '../../../../shared/causes/problem-message.js';
 import { listDifference } from '../../../../shared/util/collections/differences.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import { ingressOfRoute } from '../../../apis/ingress/implied-names.js';
@@ -97,8 +97,8 @@ function closuresOf({ resolved, requirements }: RequiringRoute, policies: Polici
           {
             listener,
             index,
-            reason: marked(`${DELETED_ROUTE} its removal waits until all sources are current`, {
-              type: 'deleted-route',
+            reason: detailed(`${DELETED_ROUTE} its removal waits until all sources are current`, {
+              id: 'RouteDeleted',
             }),
           },
         ];

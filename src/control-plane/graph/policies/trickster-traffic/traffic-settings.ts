@@ -1,4 +1,4 @@
-import { type Message, withMessage } from '../../../../shared/causes/problem-message.js';
+import { detailed, type Message } from '../../../../shared/causes/problem-message.js';
 import { type PolicyOf, type SettingsByField, Unresolved } from '../../../../controls/control-definition.js';
 import { controlFieldsOf, type KnownControl, secretsOfPolicy } from '../../../../controls/definitions.js';
 import {
@@ -28,7 +28,7 @@ interface TrafficReading {
   readonly unresolved?: Message;
   /** A reference that cannot be resolved, although the settings apply. */
   readonly missing?: Message | undefined;
-  readonly warning?: Message | undefined;
+  readonly skipped?: readonly Message[];
 }
 
 export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope): TrafficReading {
@@ -43,9 +43,9 @@ export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope
       ...Object.fromEntries([...written, ...resolved]),
       ...(spec.backends && { backends: settingsOfBackends(spec.backends) }),
     };
-    return { settings, warning: references.warning, missing: references.missing };
+    return { settings, skipped: references.skipped, missing: references.missing };
   } catch (error) {
-    if (error instanceof Unresolved) return { settings: {}, unresolved: withMessage(error) };
+    if (error instanceof Unresolved) return { settings: {}, unresolved: detailed(error) };
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { aboutField, type Message } from '../../../../shared/causes/problem-message.js';
+import { aboutField, type Message, problemsIn } from '../../../../shared/causes/problem-message.js';
 import { controlFieldsOf } from '../../../../controls/definitions.js';
 import {
   acceptsAllTenants,
@@ -35,7 +35,7 @@ export interface TricksterTrafficNode extends Aged {
   readonly resolvedRefs: Condition;
   /** The policy is valid, but probably allows more than its author intends. */
   readonly warnings: readonly Condition[];
-  /** Describes each part that is valid but has no effect, beginning with its field. */
+  /** Describes each part that is not applied or has no effect, beginning with its field. */
   readonly ineffective: readonly Message[];
   readonly bodyCaps: readonly BodyCap[];
   /**
@@ -54,7 +54,7 @@ export function resolveTricksterTraffic(
   const { metadata } = policy;
   const check = policy.check ?? checkTricksterTrafficPolicy(policy, scope.libraries);
   const { targets, restricts } = check;
-  const { settings, unresolved, warning, missing = unresolved } = readTrafficSettings(policy, scope);
+  const { settings, unresolved, skipped = [], missing = unresolved } = readTrafficSettings(policy, scope);
   const fault =
     unresolved ??
     check.fault ??
@@ -69,12 +69,12 @@ export function resolveTricksterTraffic(
     ...(fault !== undefined && { refused: tricksterTrafficConditions.invalid(fault) }),
     resolvedRefs:
       missing === undefined
-        ? tricksterTrafficConditions.resolvedRefs(warning)
+        ? tricksterTrafficConditions.resolvedRefs(skipped[0])
         : tricksterTrafficConditions.refNotFound(missing),
     restricts,
     bodyCaps: findBodyCaps(policy, scope.settings),
     warnings: authenticationWarnings(policy.spec),
-    ineffective: ineffectiveParts(policy, fault),
+    ineffective: ineffectiveParts(policy, fault, skipped),
     closes: restricts && fault !== undefined,
   };
 }
@@ -84,14 +84,18 @@ type Spec = TricksterTrafficPolicy['spec'];
 function ineffectiveParts(
   { metadata, spec, unmatchedSelectors = [] }: TricksterTrafficPolicy & WithUnmatchedSelectors,
   fault: Message | undefined,
+  skipped: readonly Message[],
 ): readonly Message[] {
-  if (fault !== undefined || isImplied(metadata)) return unmatchedSelectors;
+  if (fault !== undefined) return unmatchedSelectors;
+  // An Ingress reports its annotations itself, but not the contents of other objects.
+  if (isImplied(metadata)) return skipped.filter((one) => problemsIn(one).some(({ reference }) => reference));
   const isEmpty = Object.entries(spec).every(
     ([field, value]) =>
       field === 'targetRefs' || field === 'targetSelectors' || (Array.isArray(value) && value.length === 0),
   );
   return [
     ...unmatchedSelectors,
+    ...skipped,
     ...(isEmpty ? [aboutField('spec', 'has targets but no settings, so the policy restricts nothing')] : []),
     ...controlFieldsOf(spec).flatMap(([field, value]) => field.warning?.(value, spec) ?? []),
   ];

@@ -1,4 +1,4 @@
-import { absentObjectName, msg } from '../../../../shared/causes/problem-message.js';
+import { absentObject, detailed } from '../../../../shared/causes/problem-message.js';
 import { copiedSecretName } from '../../copied-secrets.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
@@ -30,7 +30,10 @@ export function readConfigMapData(
   if (!configMap)
     annotations.refuse(
       annotation,
-      msg`refers to ${absentObjectName('ConfigMap', key)}, which does not exist`,
+      detailed(absentObject('ConfigMap', key), {
+        location: 'refers to ',
+        cause: `ConfigMap ${key}, which does not exist`,
+      }),
       GUARD,
     );
   return configMap && (configMap.data ?? {});

@@ -1,0 +1,58 @@
+/** The problems of a pass, each once. `status`, `validate`, `explain` and the dashboard all show this list. */
+import type { ProblemRecord } from '../../shared/causes/problem-message.js';
+import type { Condition } from '../apis/meta.js';
+import type { ObjectRef } from '../apis/object-ref.js';
+import type { PlannedEvent } from './events.js';
+import type { DesiredStatus, StatusPlan } from './status-plan.js';
+
+export interface ObjectProblem extends ProblemRecord {
+  readonly object: ObjectRef;
+  readonly listener?: string | undefined;
+  /** What reports it: a condition, or else only an Event. */
+  readonly condition?: Condition;
+  readonly event?: PlannedEvent;
+}
+
+export function plannedProblems(
+  statuses: StatusPlan,
+  events: readonly PlannedEvent[],
+): readonly ObjectProblem[] {
+  const ofConditions = statuses.flatMap(({ object, status }) =>
+    partsOf(status).flatMap(({ name: listener, conditions }) =>
+      conditions.flatMap((condition) =>
+        (condition.problems ?? []).map((one) => ({ ...one, object, listener, condition })),
+      ),
+    ),
+  );
+  const ofEvents = events
+    // Endpoints are no property of a manifest, and `status` reports them without the Event's delay.
+    .filter(({ reason }) => reason !== 'NoEndpoints')
+    .flatMap((event) =>
+      (event.problems ?? []).map((one) => ({ ...one, object: event.object, listener: event.part, event })),
+    );
+  const distinct = new Map<string, ObjectProblem>();
+  for (const problem of [...ofConditions, ...ofEvents] satisfies readonly ObjectProblem[]) {
+    const { object, listener, field, cause, reference } = problem;
+    // The hosts and paths of an Ingress repeat their backend.
+    const where = object.kind === 'Ingress' && reference ? '' : field;
+    const key = JSON.stringify([object.kind, object.namespace, object.name, listener, where, cause]);
+    // ResolvedRefs has the more specific reason.
+    if (
+      !distinct.has(key) ||
+      (distinct.get(key)?.condition?.type === 'Accepted' &&
+        'condition' in problem &&
+        problem.condition.type === 'ResolvedRefs')
+    )
+      distinct.set(key, problem);
+  }
+  return [...distinct.values()];
+}
+
+/** Only listeners have a name. */
+function partsOf(
+  status: DesiredStatus,
+): readonly { readonly name?: string; readonly conditions: readonly Condition[] }[] {
+  if (status.shape === 'route') return status.parents;
+  if (status.shape === 'policy') return status.ancestors;
+  return [status, ...('listeners' in status ? status.listeners : [])];
+}
