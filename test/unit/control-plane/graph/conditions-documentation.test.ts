@@ -26,7 +26,7 @@ const DIRECTORY = 'src/control-plane/graph/conditions/';
 /** `Type=Status Reason` of every constructor of a file; a reason that is a parameter counts with each of its values. */
 function constructed(file: string): string[] {
   const source = readFileSync(file, 'utf8')
-    .replaceAll('(HTTP3_CONDITION,', `('${HTTP3_CONDITION}',`)
+    .replaceAll(/\(\s*HTTP3_CONDITION,/g, `('${HTTP3_CONDITION}',`)
     .replaceAll('(SOURCES_CONDITION,', `('${SOURCES_CONDITION}',`);
   const fixed = [...source.matchAll(/(?:condition|reporting)\(\s*'([\w./]+)',\s*'(\w+)',\s*'(\w+)'/g)].map(
     ([, type, status, reason]) => `${type ?? ''}=${status ?? ''} ${reason ?? ''}`,
