@@ -46,14 +46,15 @@ test-all: build ## also stress tests and the repeats over protocols and transpor
 build: dist/.built ## compile to dist/
 
 .PHONY: install
-install: node_modules/.package-lock.json ## install the dependencies
+install: node_modules/.package-lock.json ## install the dependencies and the pinned Node.js
+	@test -x node_modules/.bin/node || node hack/install-node.cjs
 
 # npm writes this file last, so it is as old as the installation.
 node_modules/.package-lock.json: package.json package-lock.json
 	BUILT_BY_MAKE=1 npm ci --no-audit --no-fund --loglevel=error
 	@touch $@
 
-dist/.built: node_modules/.package-lock.json tsconfig.json tsconfig.build.json $(wildcard hack/bundle-*.mjs) $(shell find src controllers dashboard -type f)
+dist/.built: node_modules/.package-lock.json tsconfig.json tsconfig.build.json $(wildcard hack/bundle-*.mjs) $(shell find src controllers dashboard -type f) | install
 	npm run --silent build
 	@touch $@
 

@@ -5,9 +5,8 @@ updates:
     schedule: { interval: weekly }
     groups:
       runtime: { dependency-type: production }
-      development: { dependency-type: development, exclude-patterns: [node] }
+      development: { dependency-type: development }
     ignore:
-      - { dependency-name: node, update-types: ['version-update:semver-major'] }
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
   # A new Node brings OpenSSL's security fixes. A test keeps the image's Node equal to the one in package.json.
   - package-ecosystem: docker

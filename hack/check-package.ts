@@ -4,7 +4,7 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -14,10 +14,6 @@ const URL_OF_DASHBOARD = 'http://127.0.0.1:8484/trickster/dashboard/main.js';
 const URL_OF_SAMPLE = 'http://127.0.0.1:8480/cached/package';
 /** The longest that a start may take on a busy machine, in ms. */
 const START_MS = 60_000;
-
-interface PackageJson {
-  readonly devDependencies: { readonly node: string };
-}
 
 function npm(directory: string, ...words: string[]): string {
   return execFileSync('npm', words, {
@@ -36,7 +32,7 @@ async function responseThrough(directory: string): Promise<string> {
     {
       cwd: directory,
       stdio: 'inherit',
-      env: { ...process.env, PATH: `${bin}:${process.env['PATH'] ?? ''}` },
+      env: { ...process.env, PATH: `${path.dirname(process.execPath)}:${process.env['PATH'] ?? ''}` },
     },
   );
   const ended = new Promise<never>((_, reject) => {
@@ -48,9 +44,9 @@ async function responseThrough(directory: string): Promise<string> {
     const response = await Promise.race([ended, responseWithin(START_MS)]);
     if (!(await fetch(URL_OF_DASHBOARD)).ok) throw new Error('the package has no dashboard');
     await checkFirewall();
-    execFileSync(path.join(bin, 'node'), [path.join(bin, 'kubectl-trickster'), '--version']);
+    execFileSync(process.execPath, [path.join(bin, 'kubectl-trickster'), '--version']);
     const testFilter = [path.join(bin, 'trickster-gateway'), 'test-filter', 'filters/signed-url.test.yaml'];
-    execFileSync(path.join(bin, 'node'), testFilter, { cwd: directory });
+    execFileSync(process.execPath, testFilter, { cwd: directory });
     if (!existsSync(path.join(directory, 'node_modules/trickster-gateway/types/filter.d.ts')))
       throw new Error('the package has no declarations for filters');
     return response;
@@ -90,7 +86,6 @@ async function responseWithin(ms: number): Promise<string> {
 async function check(name: string, source: string): Promise<boolean> {
   const directory = mkdtempSync(path.join(tmpdir(), 'package-'));
   try {
-    const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as PackageJson;
     writeFileSync(path.join(directory, 'package.json'), '{ "private": true }\n');
     cpSync('examples', directory, { recursive: true });
     cpSync('hack/image/firewall.yaml', path.join(directory, 'standalone/firewall.yaml'));
@@ -100,7 +95,8 @@ async function check(name: string, source: string): Promise<boolean> {
       '--no-audit',
       '--no-fund',
       '--loglevel=error',
-      `node@${devDependencies.node}`,
+      // npm 12 refuses git URLs by default.
+      '--allow-git=all',
       source,
     );
     const reply = await responseThrough(directory);
@@ -114,11 +110,13 @@ async function check(name: string, source: string): Promise<boolean> {
   }
 }
 
-const packed = npm(ROOT, 'pack', '--silent', '--pack-destination', tmpdir()).trim().split('\n').at(-1) ?? '';
+const packs = mkdtempSync(path.join(tmpdir(), 'packed-'));
+const packed = npm(ROOT, 'pack', '--silent', '--pack-destination', packs).trim().split('\n').at(-1) ?? '';
 const results = [
-  await check('from a packed file', path.join(tmpdir(), packed)),
+  await check('from a packed file', path.join(packs, packed)),
   await check('from a git URL', `git+file://${ROOT}`),
 ];
+rmSync(packs, { recursive: true });
 const passed = results.filter(Boolean).length;
 console.log(`${String(passed)} passed, ${String(results.length - passed)} failed`);
 process.exitCode = passed === results.length ? 0 : 1;

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 
 const read = (file: string): string => readFileSync(file, 'utf8');
-const { version, devDependencies } = JSON.parse(read('package.json')) as {
+const { version, config } = JSON.parse(read('package.json')) as {
   readonly version: string;
-  readonly devDependencies: { readonly node: string };
+  readonly config: { readonly node: string };
 };
 
 function expectOnly(expected: string, file: string, pattern: RegExp): void {
@@ -42,6 +42,6 @@ describe('versions', () => {
   });
 
   it('the image has the Node.js that the tests run on', () => {
-    expectOnly(devDependencies.node, 'Dockerfile', /^FROM node:([^-\s]+)/gm);
+    expectOnly(config.node, 'Dockerfile', /^FROM node:([^-\s]+)/gm);
   });
 });
