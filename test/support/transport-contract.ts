@@ -11,6 +11,7 @@ import {
 import { pattern, TransportBench, type Probe } from './transport-probe.js';
 import { skipWithout } from './prerequisites.js';
 import { once } from './until.js';
+import { needLoopbackRange } from './loopback.js';
 
 const hexOf = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
 const MEGABYTE = 1024 * 1024;
@@ -264,7 +265,8 @@ export function transportContract(name: string, create: (report: FaultReport) =>
       expect(client.closes).to.equal(0);
     });
 
-    it('knows where a connection was accepted on a socket for every address', async () => {
+    it('knows where a connection was accepted on a socket for every address', async function () {
+      needLoopbackRange(this);
       for (const address of ['0.0.0.0', '127.0.0.1']) {
         const { acceptor, next } = await bench.serve(() => undefined, { address });
         const client = bench.connect(acceptor.port, undefined, { address: '127.0.0.2' });

@@ -12,6 +12,7 @@ import {
 } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { until } from '../../support/until.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 const example = (name: string): string => readFileSync(`examples/filters/${name}.ts`, 'utf8');
 const using = (name: string) => ({
@@ -245,7 +246,8 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         ).not.to.have.property('set-cookie');
       });
 
-      it('reads the user and the forwarded client, but not the password', async () => {
+      it('reads the user and the forwarded client, but not the password', async function () {
+        needLoopbackRange(this);
         const headers = {
           ...passwordOf('ann'),
           'x-forwarded-for': '203.0.113.9',

@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { once } from '../../support/until.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 const CLAIMS =
   `X-Forwarded-Client-Cert X-Forwarded-Tls-Client-Cert-Info X-Forwarded-Prefix Client-Cert Client-Cert-Chain
@@ -34,7 +35,8 @@ describeOverProtocols('X-Forwarded-* and client certificate headers', function (
   after(() => fixture.stop());
 
   for (const isHttp2 of protocol === 'TCP' ? [false, true] : [false])
-    it(`reach the backend only from a trusted proxy${isHttp2 ? ' over HTTP/2' : ''}`, async () => {
+    it(`reach the backend only from a trusted proxy${isHttp2 ? ' over HTTP/2' : ''}`, async function () {
+      needLoopbackRange(this);
       const headers = Object.fromEntries(
         ALL.map((name) => [protocol === 'TCP' ? name : name.toLowerCase(), 'claimed']),
       );

@@ -8,6 +8,7 @@ import {
   TestIssuer,
 } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 const ORIGIN = 'https://app.test';
 
@@ -86,7 +87,8 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
       ],
     },
   ]);
-  it('a redirect keeps the origin that a trusted proxy reports', async () => {
+  it('a redirect keeps the origin that a trusted proxy reports', async function () {
+    needLoopbackRange(this);
     const headers = { 'x-forwarded-proto': 'https', 'x-forwarded-host': 'www.test' };
     expect((await fixture.send({ host: 'moved.test', headers })).headers.location).to.equal(
       'https://www.test/new',

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 const PAGES: Readonly<Record<string, string>> = {
   '/': 'node_list',
@@ -99,7 +100,8 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
       expect(await purge('PURGE /', headers)).to.deep.include({ status: 200, missed: ['/'] });
   });
 
-  it('refuses other clients, a wrong token, and an address that no trusted proxy has reported', async () => {
+  it('refuses other clients, a wrong token, and an address that no trusted proxy has reported', async function () {
+    needLoopbackRange(this);
     for (const headers of [{}, { 'x-purge-token': hash('sha256', 'secret') }, { 'x-forwarded-for': CMS }])
       expect(await purge('PURGE /', headers, true)).to.deep.include({ status: 403, missed: [] });
   });

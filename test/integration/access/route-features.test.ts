@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { until } from '../../support/until.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 const PAGE = Array.from({ length: 30_000 }, (_, index) => index).join(' ');
 const DECODERS = { gzip: gunzipSync, br: brotliDecompressSync, zstd: zstdDecompressSync };
@@ -82,14 +83,16 @@ describeOverProtocols('filters, limits, compression and metrics of a route', fun
     expect([status, mirrored]).to.eql([200, ['/copy']]);
   });
 
-  it('limits the rate of each client address', async () => {
+  it('limits the rate of each client address', async function () {
+    needLoopbackRange(this);
     const statuses = [];
     for (const isDirect of [true, true, true, false])
       statuses.push((await fixture.send({ host: 'limited.test', isDirect })).status);
     expect(statuses).to.eql([200, 200, 429, 200]);
   });
 
-  it('checks the address of the peer, whatever an untrusted one forwards', async () => {
+  it('checks the address of the peer, whatever an untrusted one forwards', async function () {
+    needLoopbackRange(this);
     const request = { host: 'internal.test', headers: { 'x-forwarded-for': '127.0.0.1' } };
     expect((await fixture.send(request)).status).to.equal(200);
     expect((await fixture.send({ ...request, isDirect: true })).status).to.equal(403);

@@ -18,6 +18,7 @@ import {
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
 import { once, until } from '../../support/until.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 const SQL = "1' or '1'='1";
 const SQL_QUERY = `q=${encodeURIComponent(SQL)}`;
@@ -281,7 +282,8 @@ describeWithModSecurity('the web application firewall', () => {
       expect(receivedBy('mirrored').map(({ bytes }) => bytes)).to.deep.equal([7, 7]);
     });
 
-    it('sees the client behind a trusted proxy, and no other forwarded address', async () => {
+    it('sees the client behind a trusted proxy, and no other forwarded address', async function () {
+      needLoopbackRange(this);
       const headers = { 'x-forwarded-for': '192.0.2.7' };
       expect(await statusOf('client', { headers })).to.equal(418);
       expect(await statusOf('client', { headers, isDirect: true })).to.equal(200);

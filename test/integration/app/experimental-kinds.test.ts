@@ -9,6 +9,7 @@ import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { CERTIFICATE, FixtureService } from '../../support/ingress/fixture-service.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 import { until } from '../../support/until.js';
+import { describeWithLoopbackRange } from '../../support/loopback.js';
 
 const API = 'gateway.networking.k8s.io/v1';
 const EXPERIMENTAL = 'gateway.networking.x-k8s.io';
@@ -68,7 +69,7 @@ function zoned(name: string, ports: readonly number[]): readonly object[] {
   ];
 }
 
-describe('XBackend, XTelemetryPolicy and zones', function () {
+describeWithLoopbackRange('XBackend, XTelemetryPolicy and zones', function () {
   this.timeout(60_000);
   const exported = new Map<string, Buffer>();
   const collector = new FixtureService(

@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { echoOf, MigratedSite, siteRoute } from '../../support/app/migrated-site.js';
 import { freePort } from '../../support/free-port.js';
 import { FROM_ALL, manifest, trafficPolicyManifest } from '../../support/translation/manifests.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 const SETTINGS = {
   open: { trusted_hops: 2 },
@@ -107,7 +108,8 @@ describe('trusted_hops', () => {
     expect(statuses).to.deep.equal([200, 429, 200]);
   });
 
-  it('trusts only the peers in trusted_proxies, if it is set', async () => {
+  it('trusts only the peers in trusted_proxies, if it is set', async function () {
+    needLoopbackRange(this);
     const headers = forwarded('10.0.0.1, 192.0.2.1');
     expect(await statusOf('restricted', 'office', headers, { localAddress: '127.0.0.2' })).to.equal(200);
     expect(await statusOf('restricted', 'office', headers)).to.equal(403);

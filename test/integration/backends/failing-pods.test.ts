@@ -19,6 +19,7 @@ import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { NO_LOAD_SHEDDING } from '../../support/no-load-shedding.js';
 import { once, until, waitFor } from '../../support/until.js';
+import { describeWithLoopbackRange } from '../../support/loopback.js';
 
 class Pod {
   /** No other test listens on this address, so the port stays free during a restart. */
@@ -58,7 +59,7 @@ class Pod {
   }
 }
 
-describe('The settings of a Service whose pods fail, with two workers', () => {
+describeWithLoopbackRange('The settings of a Service whose pods fail, with two workers', () => {
   const [bad, good] = [new Pod(), new Pod()];
   const pods = [bad, good, new Pod(), new Pod()];
   const ALGORITHMS = ['rr', 'p2c', 'lc', 'lt'];

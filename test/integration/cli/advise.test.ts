@@ -8,6 +8,7 @@ import { yamlOf } from '../../support/diff.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { until } from '../../support/until.js';
+import { describeWithLoopbackRange } from '../../support/loopback.js';
 
 type Name = keyof typeof WORKLOADS;
 const NAMES = Object.keys(WORKLOADS) as Name[];
@@ -104,7 +105,7 @@ async function replay(
   await Promise.all([client(), client(), client(), client()]).finally(() => pool.close());
 }
 
-describe('advise', function () {
+describeWithLoopbackRange('advise', function () {
   this.timeout(120_000);
   const services = new Map(
     NAMES.map((name) => [

@@ -10,9 +10,10 @@ import { NameResolver } from '../../../src/shared/formats/network/name-resolver.
 import { TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import { silentPort } from '../../support/silent-port.js';
 import { once, until } from '../../support/until.js';
+import { describeWithLoopbackRange } from '../../support/loopback.js';
 
 for (const { name, make } of TRANSPORTS)
-  describe(`connections to a host name over the ${name} transport`, function () {
+  describeWithLoopbackRange(`connections to a host name over the ${name} transport`, function () {
     this.timeout(30_000);
     const servers: Server[] = [];
     const opened: { destroy(): void }[] = [];

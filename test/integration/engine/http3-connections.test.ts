@@ -16,6 +16,7 @@ import { keyOfPort } from '../../support/engine/simple-configuration.js';
 import { StreamFixture } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 interface Described {
   readonly headers: Record<string, string>;
@@ -149,7 +150,8 @@ describeWithHttp3('HTTP/3 connections under pressure and on changing paths', fun
     expect(causes).to.eql([]);
   });
 
-  it('follows neither a repeated or damaged packet to another port, nor a client to another address', async () => {
+  it('follows neither a repeated or damaged packet to another port, nor a client to another address', async function () {
+    needLoopbackRange(this);
     const sent: Buffer[] = [];
     const client = await connect({
       loses: (datagram, isIncoming) => !isIncoming && sent.push(datagram) < 0,

@@ -15,6 +15,7 @@ import {
 import { StreamOrigin } from '../../support/engine/stream-peer.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';
 import { once } from '../../support/until.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e'] as const;
 /** All of the loopback network are this machine's. */
@@ -78,7 +79,8 @@ streamSuite('Balancing by client', ({ fixture, cleanUp }) => {
       expect(moved.length).to.be.at.most(0.02 * others.length);
     };
 
-    it(`keeps ${protocol} clients at their endpoint when another goes, and has them back with it`, async () => {
+    it(`keeps ${protocol} clients at their endpoint when another goes, and has them back with it`, async function () {
+      needLoopbackRange(this);
       await prepare();
       const serve = (names: readonly string[]): Promise<void> => {
         const endpoints = names.map((name) => ports[name] ?? 0);
@@ -97,7 +99,8 @@ streamSuite('Balancing by client', ({ fixture, cleanUp }) => {
       expect(await homes()).to.deep.equal(before);
     });
 
-    it(`keeps ${protocol} clients at their backend of several, and gives each the share of its weight`, async () => {
+    it(`keeps ${protocol} clients at their backend of several, and gives each the share of its weight`, async function () {
+      needLoopbackRange(this);
       await prepare();
       const upstreams = NAMES.map((name): Upstream => streamUpstream(keyOf(name), [ports[name] ?? 0]));
       const serve = (weights: Readonly<Record<string, number>>): Promise<void> => {

@@ -7,6 +7,7 @@ import type { RequestSpec } from '../../support/ingress/send-request.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import { needLoopbackRange } from '../../support/loopback.js';
 
 describeOverProtocols('FastCGI applications behind Ingresses', function (protocol) {
   this.timeout(60_000);
@@ -100,7 +101,8 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
       expect(latest['CONTENT_LENGTH']).to.equal('6000000');
     });
 
-  it('get a large body without a length although another pod refuses connections', async () => {
+  it('get a large body without a length although another pod refuses connections', async function () {
+    needLoopbackRange(this);
     const [headers, body] = [{ 'transfer-encoding': 'chunked' }, randomBytes(500_000)];
     for (let i = 0; i < 4; i++) {
       const echoed = await halfDead.sendRequest('/', { method: 'POST', headers, body });

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
+import { describeWithLoopbackRange } from '../../support/loopback.js';
 
 const CANARY = 'canary';
 
@@ -84,7 +85,7 @@ spec:
 `;
 }
 
-describe('configured header values on the management port', function () {
+describeWithLoopbackRange('configured header values on the management port', function () {
   this.timeout(60_000);
 
   it('are on no page', async () => {

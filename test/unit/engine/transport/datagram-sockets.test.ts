@@ -10,6 +10,7 @@ import type { TransportError } from '../../../../src/engine/transport/transport.
 import { freePort } from '../../../support/free-port.js';
 import { until } from '../../../support/until.js';
 import { TRANSPORT_NAMES } from '../../../support/transports.js';
+import { needLoopbackRange } from '../../../support/loopback.js';
 
 class Hearer implements DatagramHandler {
   readonly datagrams: { readonly bytes: Buffer; readonly from: DatagramPeer }[] = [];
@@ -67,7 +68,8 @@ for (const name of TRANSPORT_NAMES) {
 
     if (name === 'epoll')
       for (const everywhere of ['0.0.0.0', '::'])
-        it(`replies from the address that was asked, when bound to ${everywhere}`, async () => {
+        it(`replies from the address that was asked, when bound to ${everywhere}`, async function () {
+          needLoopbackRange(this);
           const port = await freePort();
           const bound: DatagramSocket = socketOf(
             Object.assign(server, {
