@@ -6,6 +6,10 @@
 check-package: install ## install the package from a file and from git, and get an answer through it
 	@npx --no-install tsx hack/check-package.ts
 
+.PHONY: check-platforms
+check-platforms: ## the README's commands as an ordinary user, with the oldest and newest Node.js and npm; needs root
+	@hack/check-platforms.sh
+
 .PHONY: image
 image: ## build the container image; IMAGE=name:tag PUSH=1 CORE_RULE_SET=4.28.0
 	@hack/image/build-image.sh

@@ -37,8 +37,8 @@ jobs:
           }
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache-dependency-path: gateway/hack/*/go.sum }
-      - uses: azure/setup-kubectl@v4
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: azure/setup-kubectl@v5
+      - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven python3-venv
       # Two tests need user namespaces, and a skip fails here.
@@ -46,5 +46,21 @@ jobs:
       - run: CACHE_TESTS=../cache-tests .ci/run
         working-directory: gateway
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with: { name: logs, path: gateway/build/ci }
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-latest, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: '^24.24.0', package-manager-cache: false }
+      - name: make run
+        run: node hack/check-sample.mjs
+      # Like a user's machine, these lack Redis and the firewall. The job above allows no skip.
+      - run: env -u CI make test
