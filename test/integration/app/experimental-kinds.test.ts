@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { stringify } from 'yaml';
 
-import { readMessage } from '../../../src/engine/pipeline/filters/external-auth/protobuf.js';
+import { readMessage } from '../../../src/shared/formats/protobuf.js';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
 import { freePorts } from '../../support/free-ports.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';

@@ -3,7 +3,7 @@ import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
-import { ProtoWriter, readMessage } from '../../pipeline/filters/external-auth/protobuf.js';
+import { ProtoWriter, readMessage } from '../../../shared/formats/protobuf.js';
 import type { StreamEndpoint } from '../upstream/stream-endpoint.js';
 import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { ConnectionHandler, Transport } from '../../transport/transport.js';

@@ -15,7 +15,7 @@ import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
-import { ProtoWriter } from '../../pipeline/filters/external-auth/protobuf.js';
+import { ProtoWriter } from '../../../shared/formats/protobuf.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 
 export interface CollectorServices {

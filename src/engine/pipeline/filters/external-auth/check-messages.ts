@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { trimControls } from '../../../../shared/formats/http/white-space.js';
 import { escapeHighBytes } from '../../../../shared/formats/http/paths.js';
 import type { AuthExchange } from '../../exchange/exchange.js';
-import { lastOf, ProtoWriter, readMessage, type ProtoField } from './protobuf.js';
+import { lastOf, ProtoWriter, readMessage, type ProtoField } from '../../../../shared/formats/protobuf.js';
 import { shortVersion } from '../../exchange/message/short-version.js';
 
 /**

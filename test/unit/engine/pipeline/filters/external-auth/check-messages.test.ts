@@ -8,7 +8,7 @@ import {
 import {
   ProtoWriter,
   readMessage,
-} from '../../../../../../src/engine/pipeline/filters/external-auth/protobuf.js';
+} from '../../../../../../src/shared/formats/protobuf.js';
 import {
   decodeCheck,
   encodeVerdict,
