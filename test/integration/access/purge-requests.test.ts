@@ -74,6 +74,10 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
     ['BAN /', { 'x-url': '\\.(css|js)$', 'x-host': '.*' }, ['/site.css']],
     ['BAN /', { 'x-url': '^/[a-z]+/[0-9]$' }, ['/news/1']],
     ['PURGE /', { 'x-magento-tags-pattern': '((^|,)node:1(,|$))|((^|,)node:9(,|$))' }, ['/news/1']],
+    ['PURGEKEYS /', { 'xkey-softpurge': 'node:1' }, ['/news/1']],
+    ['URIBAN /news/1', {}, ['/news/1']],
+    ['BAN /', { 'apiplatform-ban-regex': '(node\\:1|/books/1)($|\\,)' }, ['/news/1']],
+    ['BAN /', { 'apiplatform-ban-regex': '((^|\\,)node\\:1($|\\,))|((^|\\,)/books($|\\,))' }, ['/news/1']],
     ['BAN /news', {}, NEWS],
     ['BAN /', {}, OWN],
   ] as const)
@@ -93,6 +97,13 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
       for (const body of ['1', '{"tags":["node:1"]}'])
         expect(await fixture.send({ ...request, headers, body })).to.include({ status: 400 });
     }
+  });
+
+  it('refuses PURGEKEYS without tags', async () => {
+    expect(await purge('PURGEKEYS /', { 'x-forwarded-for': CMS })).to.deep.include({
+      status: 400,
+      missed: [],
+    });
   });
 
   it('accepts a token from any address', async () => {

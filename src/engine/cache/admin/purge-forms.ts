@@ -21,7 +21,7 @@ export interface PurgeMessage {
 
 const TAG_HEADERS =
   `cache-tag cache-tags purge-cache-tags surrogate-key x-cache-tags x-cache-tags-pattern xkey
-  xkey-purge xkey-softpurge`.split(/\s+/);
+  xkey-purge xkey-softpurge apiplatform-ban-regex`.split(/\s+/);
 const METHOD_HEADERS = ['x-purge-method', 'x-vc-purge-method'];
 const PATTERN_HEADERS = ['x-url', 'x-ban-url'];
 const HOST_HEADERS = ['x-ban-host', 'x-purge-host', 'x-vc-purge-host'];
@@ -43,7 +43,8 @@ const MAX_TAGS = 1024;
 const MAX_PATTERN_LENGTH = 1024;
 
 /** For Varnish, a list of tags is a regular expression, so clients put these around the tags. `\\` is none. */
-const TAG_DELIMITERS = /\\\\|\((?:\?:)?\^\|(?:,|\\s| )\)|\((?:\?:)?(?:,|\\s| )\|\$\)|\(,\.\+\)\?\$|\\b/g;
+const TAG_DELIMITERS =
+  /\\\\|\((?:\?:)?\^\|(?:\\?,|\\s| )\)|\((?:\?:)?(?:,|\\s| )\|\$\)|\(\$\|\\?,\)|\(,\.\+\)\?\$|\\b/g;
 /** A tag, in which a backslash makes the next character literal. */
 const TAG = /(?:\\.?|[^ \t,|()\\])+/g;
 /** Each escaped punctuation character is text, not an operator. */
@@ -72,7 +73,7 @@ export function readPurge(message: PurgeMessage, tagHeaders: readonly string[]):
   const tagLines = [...names].flatMap((name) => fields.getAll(name));
   const conflict = conflictOf(fields, tagLines.length > 0);
   if (conflict !== undefined) return conflict;
-  const isPattern = [...names].some((name) => name.endsWith('-pattern') && fields.has(name));
+  const isPattern = [...names].some((name) => /-(?:pattern|regex)$/.test(name) && fields.has(name));
   const selection = tagLines.length > 0 ? byTags(tagLines.join(' '), isPattern) : byUrl(message);
   if (typeof selection === 'string') return selection;
   return { ...NOTHING, ...selection, soft: SOFT_HEADERS.some((name) => fields.has(name)) };
@@ -131,7 +132,7 @@ function byUrl(message: PurgeMessage): Selection {
     names.flatMap((name) => fields.getAll(name));
   const [given] = method === 'BAN' ? valuesOf(PATTERN_HEADERS) : [];
   const kind = valuesOf(METHOD_HEADERS)[0]?.toLowerCase();
-  if (kind === 'tags') return 'a purge by tags needs a header such as X-Cache-Tags';
+  if (kind === 'tags' || method === 'PURGEKEYS') return 'a purge by tags needs a header such as X-Cache-Tags';
   const host = uri.split('/', 3)[2] ?? '';
   const otherHost = HOST_HEADERS.find((name) =>
     fields.getAll(name).some((value) => normalAuthority(value) !== host),

@@ -168,6 +168,7 @@ function respond(exchange: Exchange, status: number, result: object): void {
   );
 }
 
-export function isPurgeMethod(method: string): method is 'PURGE' | 'BAN' {
-  return method === 'PURGE' || method === 'BAN';
+/** FOSHttpCache sends PURGEKEYS with tags, and Drupal's image purger sends URIBAN for one URL. */
+export function isPurgeMethod(method: string): boolean {
+  return method === 'PURGE' || method === 'BAN' || method === 'PURGEKEYS' || method === 'URIBAN';
 }
