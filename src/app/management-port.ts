@@ -32,6 +32,7 @@ import { defaultCacheBytes } from '../options/default-sizes.js';
 import { processLimits } from '../shared/util/process/process-limits.js';
 import type { Environment } from './environment/environment.js';
 import type { CachePurger } from '../shared/ir/purge-request.js';
+import { openThreadedPort } from './management-thread/open-threaded-port.js';
 import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
 import { RuleFailures } from '../tools/diagnostics/rule-failures.js';
 
@@ -68,6 +69,7 @@ export async function openManagementPort(
     port: options.port,
     isMovable: state.isPortMovable,
     advice: portAdvice('mgmt'),
+    open: (address, responder) => openThreadedPort(address, responder, container.get(TOKENS.Logger)),
     handlers: {
       ...managementHandlers({
         readiness: state.readiness,

@@ -8,7 +8,7 @@ import type { List } from '../../shared/util/collections/list.js';
 import { listenerName, routeId } from '../diagnostics/object-ids.js';
 import { labelOf } from '../management/api/format.js';
 import { DASHBOARD_PATH } from '../management/dashboard-files.js';
-import { FALLBACK_ADDRESS } from '../management/management-server.js';
+import { FALLBACK_ADDRESS } from '../management/http-port.js';
 
 /** The start-up banner of the standalone mode: the addresses that are bound, and what they serve. */
 export function welcome(

@@ -1,11 +1,15 @@
-import { once } from 'node:events';
-import type { IncomingHttpHeaders, IncomingMessage, Server, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import type { Writable } from 'node:stream';
+import type { IncomingHttpHeaders } from 'node:http';
 
-import { hasCode, messageOf, OperatorError } from '../../shared/util/errors.js';
-import { createServer } from '../../shared/util/process/node-http.js';
+import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import type { ActionGate } from './action-gate.js';
+import {
+  type HttpPort,
+  openHttpPort,
+  type PortAddress,
+  type PortReply,
+  type PortRequest,
+  type Responder,
+} from './http-port.js';
 
 interface Caller {
   readonly remoteAddress: string | undefined;
@@ -62,22 +66,11 @@ interface HandlerCaller {
 /** Makes a change for an authorized caller. */
 export type Action = (parameters: URLSearchParams, caller: string) => Promise<Reply>;
 
-export interface Reply {
-  readonly status: number;
-  readonly contentType?: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body: string;
-  /** Writes more after `body`, until the output closes. */
-  readonly stream?: (output: Writable) => void;
-}
+export type Reply = PortReply;
 
-export interface ManagementServerOptions {
-  /** `''` is every address of both families. */
-  readonly address: string;
-  /** 0 lets the system choose. */
-  readonly port: number;
-  /** If the port is in use, the system chooses one on {@link FALLBACK_ADDRESS}. */
-  readonly isMovable?: boolean;
+export interface ManagementServerOptions extends PortAddress {
+  /** By default, this thread serves the port. */
+  readonly open?: (address: PortAddress, responder: Responder) => Promise<HttpPort>;
   /** The settings that change the port, for the error message. */
   readonly advice?: string;
   readonly handlers: Readonly<Record<string, Handler>>;
@@ -93,23 +86,17 @@ export interface ManagementServerOptions {
 
 type Paths = Pick<ManagementServerOptions, 'handlers' | 'actions' | 'signedActions' | 'gate'>;
 
-/** No firewall rule covers a port that the system chooses, so it is not opened to the network. */
-export const FALLBACK_ADDRESS = '127.0.0.1';
-
 const OPEN_GATE: ActionGate = { admit: () => Promise.resolve({ caller: 'replica' }) };
-
-/** Longer forms are refused. */
-const MAX_FORM_BYTES = 1024 * 1024;
 
 /**
  * A small HTTP server for operators: health, metrics, configuration and the dashboard. It never carries client traffic.
  * Anyone who reaches it may read. Request data needs loopback or a token, and changes need a token.
  */
 export class ManagementServer {
-  readonly #server: Server;
+  readonly #port: HttpPort;
 
-  private constructor(server: Server) {
-    this.#server = server;
+  private constructor(port: HttpPort) {
+    this.#port = port;
   }
 
   /** Rejects with ERR_ENVIRONMENT when the port cannot be had. */
@@ -118,69 +105,44 @@ export class ManagementServer {
     port,
     isMovable,
     advice,
+    open = openHttpPort,
     ...paths
   }: ManagementServerOptions): Promise<ManagementServer> {
-    const server = createServer((request, response) => {
-      void respond(paths, request, response);
-    });
     try {
-      await once(server.listen({ port, ...(address !== '' && { host: address }) }), 'listening');
+      return new ManagementServer(
+        await open({ address, port, isMovable }, (request) => replyTo(paths, request)),
+      );
     } catch (cause) {
-      if (isMovable === true && hasCode(cause, 'EADDRINUSE'))
-        return ManagementServer.listen({ ...paths, address: FALLBACK_ADDRESS, port: 0 });
       const problem = `cannot listen on ${address === '' ? '*' : address}:${port}: ${messageOf(cause)}`;
       throw new OperatorError('ERR_ENVIRONMENT', advice === undefined ? problem : `${problem}. ${advice}`, {
         cause,
       });
     }
-    return new ManagementServer(server);
   }
 
   get port(): number {
-    // A listening TCP server has an address object; the text form is for pipes.
-    return (this.#server.address() as AddressInfo).port;
+    return this.#port.port;
   }
 
-  async close(): Promise<void> {
-    this.#server.closeAllConnections();
-    await new Promise((resolve) => this.#server.close(resolve));
+  close(): Promise<void> {
+    return this.#port.close();
   }
 }
 
-async function respond(paths: Paths, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const reply = await replyTo(paths, request);
-  response.writeHead(reply.status, {
-    'content-type': reply.contentType ?? 'text/plain; charset=utf-8',
-    'cache-control': 'no-store',
-    'x-content-type-options': 'nosniff',
-    ...reply.headers,
-    ...(reply.status === 401 && { 'www-authenticate': 'Bearer' }),
-  });
-  // The stream is attached first, so that it always sees the output close.
-  reply.stream?.(response);
-  if (response.closed) response.emit('close');
-  else if (reply.stream && request.method !== 'HEAD') response.write(reply.body);
-  else response.end(request.method === 'HEAD' ? undefined : reply.body);
-}
-
-async function replyTo(paths: Paths, request: IncomingMessage): Promise<Reply> {
+async function replyTo(paths: Paths, request: PortRequest): Promise<Reply> {
   const { handlers, actions = {}, signedActions = {} } = paths;
-  try {
-    const url = new URL(request.url ?? '/', 'http://management');
-    const action = entryAt(actions, url);
-    if (action) return await act(action, paths, { request, url });
-    const signed = entryAt(signedActions, url);
-    if (signed) return await act(signed, { ...paths, gate: OPEN_GATE }, { request, url });
-    if (request.method !== 'GET' && request.method !== 'HEAD')
-      return { status: 405, body: 'method not allowed: use GET\n' };
-    const handler = entryAt(handlers, url);
-    const known = [...Object.keys(handlers), ...Object.keys(actions)];
-    if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
-    const caller = { remoteAddress: request.socket.remoteAddress, headers: request.headers };
-    return await handler(url, { denyRequestData: () => guardRequestData(caller, paths.gate) });
-  } catch (error) {
-    return { status: 500, body: `${messageOf(error)}\n` };
-  }
+  const url = new URL(request.url, 'http://management');
+  const action = entryAt(actions, url);
+  if (action) return await act(action, paths, { request, url });
+  const signed = entryAt(signedActions, url);
+  if (signed) return await act(signed, { ...paths, gate: OPEN_GATE }, { request, url });
+  if (request.method !== 'GET' && request.method !== 'HEAD')
+    return { status: 405, body: 'method not allowed: use GET\n' };
+  const handler = entryAt(handlers, url);
+  const known = [...Object.keys(handlers), ...Object.keys(actions)];
+  if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
+  const caller = { remoteAddress: request.socket.remoteAddress, headers: request.headers };
+  return await handler(url, { denyRequestData: () => guardRequestData(caller, paths.gate) });
 }
 
 function entryAt<T>(table: Readonly<Record<string, T>>, { pathname }: URL): T | undefined {
@@ -190,10 +152,10 @@ function entryAt<T>(table: Readonly<Record<string, T>>, { pathname }: URL): T | 
 async function act(
   action: Action,
   { gate }: Paths,
-  { request, url }: { readonly request: IncomingMessage; readonly url: URL },
+  { request, url }: { readonly request: PortRequest; readonly url: URL },
 ): Promise<Reply> {
   if (request.method !== 'POST') return { status: 405, body: 'method not allowed: use POST\n' };
-  const form = await readForm(request);
+  const { form } = request;
   if (form === undefined) return { status: 413, body: 'The form is larger than 1 MiB.\n' };
   const parameters = new URLSearchParams([...url.searchParams, ...new URLSearchParams(form)]);
   const { authorization } = request.headers;
@@ -201,19 +163,6 @@ async function act(
   if (!admission) return { status: 403, body: 'This port accepts no changes.\n' };
   if ('status' in admission) return { status: admission.status, body: `${admission.reason}\n` };
   return action(parameters, admission.caller);
-}
-
-/** Undefined: it is too long. */
-async function readForm(request: IncomingMessage): Promise<string | undefined> {
-  if (Number(request.headers['content-length']) > MAX_FORM_BYTES) return undefined;
-  const parts: Buffer[] = [];
-  let bytes = 0;
-  for await (const part of request as AsyncIterable<Buffer>) {
-    bytes += part.length;
-    if (bytes > MAX_FORM_BYTES) return undefined;
-    parts.push(part);
-  }
-  return Buffer.concat(parts).toString();
 }
 
 export function json(value: unknown): Reply {
