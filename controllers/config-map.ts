@@ -6,8 +6,8 @@ import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**
- * ConfigMaps hold class parameters, CA certificates, IP lists and error pages. All are selected; the aggregator parses
- * one only when something refers to it.
+ * ConfigMaps hold class parameters, CA certificates, IP lists and error pages. All are selected; the aggregator keeps
+ * only those that something refers to.
  */
 @injectable()
 export class ConfigMapReconciler implements ResourceSource<ConfigMap> {

@@ -144,6 +144,7 @@ function clusterSources(
       ]),
     ),
     hostRecordIn: (cluster) => hostRecordIn(cluster, hostRecord),
+    requestConfigMaps: sources.configMaps.request,
     requestSecrets: (keys) => sources.requestNamedSecrets(keys),
   };
 }

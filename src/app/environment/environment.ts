@@ -54,6 +54,8 @@ export interface ObjectSources {
   readonly problems$: Observable<readonly string[]>;
   /** The record of hostnames in a snapshot. Absent without a cluster. */
   readonly hostRecordIn?: (cluster: ClusterSnapshot) => string;
+  /** Sets the ConfigMaps whose data the snapshots must have. Absent if they have all. */
+  readonly requestConfigMaps?: (keys: ReadonlySet<string>) => void;
   /** Sets the Secrets (`namespace/name`) that something refers to. Resolves once they are read, with the newest Secrets. */
   requestSecrets(keys: ReadonlySet<string>): Promise<ClusterSnapshot['Secret']>;
 }

@@ -9,6 +9,7 @@ import {
   type ControlPassDependencies,
 } from '../../control-plane/aggregation/control-pass.js';
 import { CompiledFilters } from '../../control-plane/aggregation/compiled-filters.js';
+import type { UsageInputs } from '../../control-plane/aggregation/object-usage.js';
 import { FilterCompiler } from '../../engine/scripting/sandbox/filter-compiler.js';
 import { TracedPass } from '../../control-plane/aggregation/traced-pass.js';
 import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
@@ -80,6 +81,7 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
               gaps$: input.gaps$,
               settings$,
               accessControls$,
+              usage: usageOf(parts),
             },
             new TracedPass(
               { translate, engine },
@@ -102,6 +104,10 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
       )
       .inSingletonScope();
   });
+}
+
+function usageOf({ options$, sources: { requestConfigMaps } }: PipelineParts): UsageInputs | undefined {
+  return requestConfigMaps && { options: () => options$.value, requestConfigMaps };
 }
 
 function createTranslate({ options$, libraries, sources }: PipelineParts): Translate {

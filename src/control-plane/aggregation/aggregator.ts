@@ -12,6 +12,7 @@ import {
   EMPTY,
   filter,
   from,
+  identity,
   map,
   merge,
   type MonoTypeOperatorFunction,
@@ -27,15 +28,18 @@ import {
 } from 'rxjs';
 
 import { type BurstTimes, gatherBursts } from '../../shared/util/async/gather-bursts.js';
+import { changedKeys } from '../../shared/util/collections/differences.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import type { ForeignPolicy } from '../apis/foreign-policy.js';
 import { KINDS } from '../apis/kinds.js';
+import type { AnyObject } from '../apis/objects.js';
 import type { SourceGap } from '../apis/source-gaps.js';
 import { processLatest } from '../kube/queue/process-latest.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import { ChangeGate } from './change-gate.js';
 import type { PassInput, PassOutcome } from './control-pass.js';
+import { ObjectUsage, type UsageInputs } from './object-usage.js';
 
 /** The delay before a port that was in use, or an address that was missing, is tried again. */
 const RETRY_MS = 5_000;
@@ -53,6 +57,8 @@ export interface AggregatorInputs {
   readonly gaps$?: Observable<readonly SourceGap[]>;
   readonly settings$: Observable<PassInput['settings']>;
   readonly accessControls$: Observable<PassInput['accessControls']>;
+  /** Absent: every object counts as used. */
+  readonly usage?: UsageInputs | undefined;
 }
 
 export interface AggregatorSettings {
@@ -112,6 +118,7 @@ function passInputs(
     accessControls$,
   } = inputs;
   const gate = new ChangeGate();
+  const usage = inputs.usage && new ObjectUsage(inputs.usage);
   // combineLatest waits for every source: no partial cluster is ever translated.
   const snapshots$ = combineLatest(
     sources.map(({ kind, snapshots$ }) => snapshots$.pipe(map((objects) => [kind, objects] as const))),
@@ -127,11 +134,9 @@ function passInputs(
     debounce(times, scheduler),
     map(([observed, gaps]) => {
       const [snapshots, installedKinds, settings, accessControls, foreignPolicies] = observed;
-      const cluster = gate.admit(
-        withForeignPolicies(toCluster(snapshots), foreignPolicies),
-        gaps,
-        settings.ingress.nginxConfigMap,
-      );
+      const all = withForeignPolicies(toCluster(snapshots), foreignPolicies);
+      const used = usage ? usage.select(all, gaps) : all;
+      const cluster = used && gate.admit(used, gaps, settings.ingress.nginxConfigMap);
       return cluster && { observed, input: { cluster, installedKinds, settings, accessControls } };
     }),
     filter((admitted) => admitted !== undefined),
@@ -140,8 +145,32 @@ function passInputs(
       (a, b) => a.observed === b.observed && sameCluster(a.input.cluster, b.input.cluster),
     ),
     map(({ input }) => input),
+    usage ? withoutUnusedChanges(usage) : identity,
   );
 }
+
+/** The next pass takes those changes along. During a gap, outdated objects are served, whose references are not known. */
+function withoutUnusedChanges(usage: ObjectUsage): MonoTypeOperatorFunction<PassInput> {
+  const hasUsedChange = (before: Objects, after: Objects): boolean =>
+    [...changedKeys(before, after)].some((key) =>
+      [before.get(key), after.get(key)].some((object) => object && usage.isUsed(object)),
+    );
+  const matters = (before: PassInput, after: PassInput): boolean =>
+    before.settings !== after.settings ||
+    before.accessControls !== after.accessControls ||
+    before.installedKinds !== after.installedKinds ||
+    before.cluster.foreignPolicies !== after.cluster.foreignPolicies ||
+    (before.cluster.gaps ?? after.cluster.gaps) !== undefined ||
+    KINDS.some(({ kind }) => hasUsedChange(before.cluster[kind], after.cluster[kind]));
+  let last: PassInput | undefined;
+  return filter((input) => {
+    const before = last;
+    last = input;
+    return !before || matters(before, input);
+  });
+}
+
+type Objects = ReadonlyMap<string, AnyObject>;
 
 function sameCluster(a: ClusterSnapshot, b: ClusterSnapshot): boolean {
   return (

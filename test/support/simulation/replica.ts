@@ -35,6 +35,7 @@ export class Replica {
   readonly readiness: Readiness;
   served = EMPTY_CONFIGURATION;
   isLeading = false;
+  passes = 0;
   problems: readonly string[] = [];
   readonly #environment: Environment;
   readonly #subscriptions = new Subscription();
@@ -89,6 +90,7 @@ export class Replica {
       container.get(TOKENS.Aggregator).outcomes$.subscribe({
         next: (outcome) => {
           this.#outcome = outcome;
+          this.passes++;
           certificates.update(outcome.configuration.certificates, Date.now());
           this.readiness.programmed();
           writers.publish(outcome);

@@ -19,11 +19,12 @@ import {
 import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import type { Secret } from '../../apis/core/secret.js';
 import { isGatewayApi, KINDS, type Kind, type KindDescription, DEFINITIONS } from '../../apis/kinds.js';
-import type { ObjectsByKind } from '../../apis/objects.js';
+import type { AnyObject, ObjectsByKind } from '../../apis/objects.js';
 import { ACCESS_ROLES, type SourceGap } from '../../apis/source-gaps.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { BackoffLimits } from '../../../shared/util/async/backoff.js';
 import type { Discovery } from '../discovery/discovery.js';
+import { CONFIG_MAP_PAGE_SIZE, ConfigMapSource, ConfigMapStub } from './config-map-source.js';
 import { confirmDeletions, VANISHED } from './confirm-deletions.js';
 import { withUnknownValues, withoutCrdDefaults } from './crd-defaults.js';
 import { narrowToNamespaces } from './filter-objects.js';
@@ -36,7 +37,7 @@ import { KubeListWatch, type ListTarget } from './list-watch.js';
 import { mergeSnapshots } from './merge-snapshots.js';
 import type { Decoded, ObjectFault } from './object-store.js';
 import { confirmPruning } from './pruned-fields.js';
-import { Reflector } from './reflector.js';
+import { Reflector, type ReflectorOptions } from './reflector.js';
 import { collectionPath, type ServedKind } from '../client/resource-path.js';
 import type { ResourceSnapshot, ResourceSource } from './resource-source.js';
 import { sameValue } from './same-value.js';
@@ -124,10 +125,16 @@ export class KubeSources {
   readonly #names$: Observable<ReadonlySet<string>>;
   readonly #gone$: Observable<ReadonlySet<string>>;
   readonly #secrets = new SecretSource();
+  readonly configMaps: ConfigMapSource;
 
   constructor(options: KubeSourcesOptions) {
     this.#options = options;
     this.tracker = new GapTracker(options.scheduler);
+    this.configMaps = new ConfigMapSource({
+      ...options,
+      tracker: this.tracker,
+      isPerNamespace: options.scope.mode === 'names',
+    });
     this.faults$ = this.#faults$.pipe(map((faults) => [...faults.values()].flat()));
     this.#namespaces$ = this.#follow('Namespace').pipe(shareReplay({ bufferSize: 1, refCount: true }));
     this.#names$ = this.#namespaces$.pipe(
@@ -149,14 +156,36 @@ export class KubeSources {
 
   /** The source of one kind; call it once per kind. */
   source(kind: Kind): ResourceSource {
-    const snapshots$: Observable<ResourceSnapshot> =
-      kind === 'Namespace' ? this.#namespaces$ : this.#follow(kind);
-    return { kind, snapshots$: snapshots$.pipe(shareReplay({ bufferSize: 1, refCount: true })) };
+    return { kind, snapshots$: this.#snapshotsOf(kind).pipe(shareReplay({ bufferSize: 1, refCount: true })) };
   }
 
   /** See {@link SecretSource.request}. */
   requestNamedSecrets(keys: ReadonlySet<string>): Promise<ResourceSnapshot<Secret>> {
     return this.#secrets.request(keys);
+  }
+
+  #snapshotsOf(kind: Kind): Observable<ResourceSnapshot> {
+    if (kind === 'ConfigMap') return this.configMaps.complete(this.#follow(kind));
+    return kind === 'Namespace' ? this.#namespaces$ : this.#follow(kind);
+  }
+
+  #listingOf(kind: Kind, target: ListTarget): Pick<ReflectorOptions<AnyObject>, 'listWatch' | 'trim'> {
+    const { client, random } = this.#options;
+    if (kind !== 'ConfigMap') return { listWatch: new KubeListWatch(client, target, random) };
+    return {
+      listWatch: new KubeListWatch(client, target, random, CONFIG_MAP_PAGE_SIZE),
+      trim: this.configMaps.trim,
+    };
+  }
+
+  #decode<K extends Kind>(kind: K, raw: unknown): Decoded<ObjectsByKind[K]> {
+    const trimmed = kind === 'ConfigMap' ? this.configMaps.trim(raw) : raw;
+    // The kind is ConfigMap.
+    if (trimmed instanceof ConfigMapStub) return { object: trimmed as AnyObject as ObjectsByKind[K] };
+    const decoded = this.#options.decode(kind, raw);
+    return 'object' in decoded && isGatewayApi(kind)
+      ? { object: withUnknownValues(decoded.object, raw) }
+      : decoded;
   }
 
   #follow<K extends Kind>(kind: K): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
@@ -255,17 +284,12 @@ export class KubeSources {
     target: ListTarget,
     part: Pick<TrackedSource, 'namespace' | 'name'>,
   ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
-    const { client, discovery, decode, statuses, metrics, logger, ...rest } = this.#options;
+    const { client, discovery, statuses, metrics, logger, ...rest } = this.#options;
     const { resyncMs, backoff, scheduler, random } = rest;
     const reflector = new Reflector<ObjectsByKind[K]>({
       kind,
-      listWatch: new KubeListWatch(client, target, random),
-      decode: (raw) => {
-        const decoded = decode(kind, raw);
-        return 'object' in decoded && isGatewayApi(kind)
-          ? { object: withUnknownValues(decoded.object, raw) }
-          : decoded;
-      },
+      ...this.#listingOf(kind, target),
+      decode: (raw) => this.#decode(kind, raw),
       metrics,
       logger,
       recovered$: client.recovered$,

@@ -17,11 +17,13 @@ export interface RawList {
  * unsubscription.
  */
 export interface ListWatch {
-  /** All pages as one value. */
-  list(): Observable<RawList>;
+  /** All pages as one value. `reduce` replaces each item as its page arrives, so that only one page is held in full. */
+  list(reduce?: ReduceItem): Observable<RawList>;
   /** Lines of the watch stream in batches; completes when the server ends it. `onOpen` is called when the server has accepted it. */
   watch(resourceVersion: string, onOpen?: () => void): Observable<readonly string[]>;
 }
+
+type ReduceItem = (raw: unknown) => unknown;
 
 export interface ListTarget extends Selection {
   readonly path: string;
@@ -38,19 +40,21 @@ export class KubeListWatch implements ListWatch {
   readonly #client: KubeClient;
   readonly #target: ListTarget;
   readonly #random: () => number;
+  readonly #pageSize: number;
   /** Whether the next watch continues an earlier watch, rather than a list. */
   #isResuming = false;
 
-  constructor(client: KubeClient, target: ListTarget, random = Math.random) {
+  constructor(client: KubeClient, target: ListTarget, random = Math.random, pageSize = PAGE_SIZE) {
+    this.#pageSize = pageSize;
     this.#client = client;
     this.#target = target;
     this.#random = random;
   }
 
-  list(): Observable<RawList> {
+  list(reduce: ReduceItem = (raw) => raw): Observable<RawList> {
     return new Observable((subscriber) => {
       const abort = new AbortController();
-      listAll(this.#client, this.#target, abort.signal).then(
+      listAll(this.#client, this.#target, { signal: abort.signal, limit: this.#pageSize, reduce }).then(
         (list) => {
           this.#isResuming = false;
           subscriber.next(list);
@@ -121,13 +125,19 @@ async function checkVersion(
     );
 }
 
-async function listAll(client: KubeClient, target: ListTarget, signal: AbortSignal): Promise<RawList> {
+interface Paging {
+  readonly signal: AbortSignal;
+  readonly limit: number | undefined;
+  readonly reduce: ReduceItem;
+}
+
+async function listAll(client: KubeClient, target: ListTarget, paging: Paging): Promise<RawList> {
   try {
-    return await listPages(client, target, signal, PAGE_SIZE);
+    return await listPages(client, target, paging);
   } catch (error) {
     // A continue token expires after a few minutes. If it expires midway, fall back to one unpaginated
     // request.
-    if (isStatus(error, 410)) return listPages(client, target, signal, undefined);
+    if (isStatus(error, 410)) return listPages(client, target, { ...paging, limit: undefined });
     throw error;
   }
 }
@@ -135,8 +145,7 @@ async function listAll(client: KubeClient, target: ListTarget, signal: AbortSign
 async function listPages(
   client: KubeClient,
   { path, ...selection }: ListTarget,
-  signal: AbortSignal,
-  limit: number | undefined,
+  { signal, limit, reduce }: Paging,
 ): Promise<RawList> {
   const items: unknown[] = [];
   let page: ListPage | undefined;
@@ -148,7 +157,7 @@ async function listPages(
       ...(continueToken === undefined ? {} : { continueToken }),
     };
     page = await client.list(path, query, signal);
-    for (const item of page.items) items.push(item);
+    for (const item of page.items) items.push(reduce(item));
   } while (page.continueToken !== undefined);
   return { items, resourceVersion: page.resourceVersion };
 }

@@ -1,4 +1,4 @@
-import { keyOf, type KubernetesObject } from '../../apis/meta.js';
+import { keyOf, type KubernetesObject, type ObjectMeta } from '../../apis/meta.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import { doAtOnce, doInBatches, type Steps } from '../../../shared/util/async/steps.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
@@ -51,6 +51,15 @@ export class ObjectStore<T extends KubernetesObject> {
   constructor(decode: Decode<T>, observer: RawObserver | undefined) {
     this.#decode = decode;
     this.#observer = observer;
+  }
+
+  /** Whether this version of an object is stored. {@link identityOf} it is then enough for `replace`. */
+  has(raw: unknown): boolean {
+    const known = this.#entries.get(rawKey(raw) ?? '');
+    return (
+      known?.uid === (textAt(raw, 'metadata', 'uid') ?? '') &&
+      isUnchanged(known, textAt(raw, 'metadata', 'resourceVersion') ?? '')
+    );
   }
 
   /** Replaces the content with a full list. Returns whether the snapshot or the faults changed. */
@@ -148,6 +157,21 @@ export class ObjectStore<T extends KubernetesObject> {
 /** The API server prunes when it reads, so a newer CRD can bring fields back within one resourceVersion. */
 function isUnchanged(known: StoredVersion<KubernetesObject>, version: string): boolean {
   return known.version === version && version !== '' && !known.object?.prunedFields;
+}
+
+/** Only the fields that identify a version of an object. */
+export function identityOf(raw: unknown): {
+  readonly metadata: Required<Pick<ObjectMeta, 'name' | 'namespace' | 'uid' | 'resourceVersion'>>;
+} {
+  const field = (name: string): string => textAt(raw, 'metadata', name) ?? '';
+  return {
+    metadata: {
+      name: field('name'),
+      namespace: field('namespace'),
+      uid: field('uid'),
+      resourceVersion: field('resourceVersion'),
+    },
+  };
 }
 
 function rawKey(raw: unknown): string | undefined {

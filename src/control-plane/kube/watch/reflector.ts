@@ -38,7 +38,7 @@ import type { KubeMetrics, RelistReason } from '../client/kube-metrics.js';
 import { isUnreached } from '../client/reachability.js';
 import { ABSENT_MS } from '../discovery/discovery.js';
 import type { ListWatch } from './list-watch.js';
-import { type Decode, FEW_ITEMS, type ObjectFault, ObjectStore } from './object-store.js';
+import { type Decode, FEW_ITEMS, identityOf, type ObjectFault, ObjectStore } from './object-store.js';
 import type { ResourceSnapshot } from './resource-source.js';
 import { RetryPauses } from '../queue/retry-pauses.js';
 import { sameValue } from './same-value.js';
@@ -49,6 +49,8 @@ export interface ReflectorOptions<T extends KubernetesObject, K extends string =
   readonly kind: K;
   readonly listWatch: ListWatch;
   readonly decode: Decode<T>;
+  /** Drops what `decode` does not need from a listed object, before the next page is read. */
+  readonly trim?: (raw: unknown) => unknown;
   readonly metrics: KubeMetrics;
   readonly logger: Logger;
   readonly observer?: RawObserver;
@@ -242,10 +244,11 @@ class ReflectorRun<T extends KubernetesObject> {
   }
 
   #list(): Observable<ResourceSnapshot<T>> {
-    const { kind, listWatch, metrics, resyncMs = RESYNC_MS } = this.#options;
+    const { kind, listWatch, metrics, trim, resyncMs = RESYNC_MS } = this.#options;
     this.#pauses.listBegins();
     metrics.relist(kind, this.#relistReason);
-    return listWatch.list().pipe(
+    const reduce = (raw: unknown): unknown => (this.#store.has(raw) ? identityOf(raw) : (trim?.(raw) ?? raw));
+    return listWatch.list(reduce).pipe(
       mergeMap(({ items, resourceVersion }) => {
         if (resourceVersion === '') {
           return throwError(() => new WatchBrokenError('no-version', 'the list has no resourceVersion'));

@@ -1,7 +1,7 @@
 import { changedKeys } from './differences.js';
 import { updateMap } from './versioned-map.js';
 
-/** Joins successive versions of two maps with disjoint keys. The cost of an update is proportional to the change. */
+/** Joins successive versions of two maps, of which the first takes precedence. The cost of an update is proportional to the change. */
 export class JoinedMaps<V> {
   #one: ReadonlyMap<string, V> = new Map();
   #other: ReadonlyMap<string, V> = new Map();

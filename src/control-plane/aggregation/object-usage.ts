@@ -1,0 +1,167 @@
+/**
+ * ConfigMaps, Secrets, Services, their EndpointSlices and Namespaces have an effect only if the options or another object
+ * mention their name. Most of those in a cluster are not ours, and must cost neither a pass nor much memory.
+ */
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
+import { changedKeys } from '../../shared/util/collections/differences.js';
+import { Links } from '../../shared/util/collections/links.js';
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
+import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
+import { SERVICE_NAME_LABEL } from '../apis/core/endpoint-slice.js';
+import { type Kind, KINDS } from '../apis/kinds.js';
+import type { ObjectMeta } from '../apis/meta.js';
+import { type AnyObject, isOfKind } from '../apis/objects.js';
+import { isReported, type SourceGap } from '../apis/source-gaps.js';
+import { resemblesAddressService } from '../graph/addresses/address-services.js';
+import { HOST_RECORD_NAME } from '../graph/conflicts/host-record.js';
+import { sameItems } from '../graph/memory/memo.js';
+import { ConfigMapStub } from '../kube/watch/config-map-source.js';
+import { Mentions, wordsOf } from './mentions.js';
+
+export interface UsageInputs {
+  /** The current configuration file. */
+  readonly options: () => object;
+  /** Receives the ConfigMaps in use whenever they change. */
+  readonly requestConfigMaps: (keys: ReadonlySet<string>) => void;
+}
+
+/** These refer to nothing, except the ConfigMaps that hold settings. */
+const LEAF_KINDS: ReadonlySet<Kind> = new Set([
+  'ConfigMap',
+  'Secret',
+  'EndpointSlice',
+  'Namespace',
+  'ClusterTrustBundle',
+]);
+
+export class ObjectUsage {
+  readonly #inputs: UsageInputs;
+  readonly #mentions = new Mentions();
+  /** An application's ConfigMap often has the name of its Service, so the backends of routes do not count here. */
+  readonly #configMapMentions = new Mentions((word) => {
+    for (const key of this.#configMapsByWord.of(word)) this.#undecided.add(key);
+  });
+  /** Of the options and the classes. The ConfigMaps that they name hold settings, which can name further objects. */
+  readonly #settingMentions = new Mentions();
+  readonly #configMapsByWord = new Links();
+  readonly #undecided = new Set<string>();
+  #observed = EMPTY_CLUSTER;
+  #options: object | undefined;
+  #settings: readonly unknown[] = [];
+  #configMaps = EMPTY_CLUSTER.ConfigMap;
+
+  constructor(inputs: UsageInputs) {
+    this.#inputs = inputs;
+  }
+
+  /**
+   * Returns the snapshot with only the ConfigMaps in use, or undefined while the data of one is being read. If that takes
+   * long, it becomes a reported gap, and the ConfigMap is left out.
+   */
+  select(observed: ClusterSnapshot, gaps: readonly SourceGap[]): ClusterSnapshot | undefined {
+    const before = this.#configMaps;
+    this.#follow(observed);
+    // During a gap, an outdated object may be served that still uses a ConfigMap.
+    const mayRelease = !gaps.some(({ blocksChanges }) => blocksChanges);
+    this.#decide(false);
+    this.#followSettings();
+    this.#decide(mayRelease);
+    if (this.#configMaps !== before) this.#inputs.requestConfigMaps(new Set(this.#configMaps.keys()));
+    const unread = [...this.#configMaps].filter(([, one]) => one instanceof ConfigMapStub);
+    if (!unread.every(([, { metadata }]) => gaps.some((gap) => blocksConfigMaps(gap, metadata.namespace))))
+      return undefined;
+    if (unread.length === 0) return { ...observed, ConfigMap: this.#configMaps };
+    return {
+      ...observed,
+      ConfigMap: updateMap(
+        this.#configMaps,
+        unread.map(([key]) => [key, undefined]),
+      ),
+    };
+  }
+
+  /** Whether a change of this object can matter, given the last snapshot that was selected. */
+  isUsed(object: AnyObject): boolean {
+    const { name, namespace = '', labels }: ObjectMeta = object.metadata;
+    if (isOfKind('Service', object))
+      return resemblesAddressService(object) || this.#mentions.has(namespace, name);
+    if (object.kind === 'EndpointSlice')
+      return this.#mentions.has(namespace, labels?.[SERVICE_NAME_LABEL] ?? name);
+    if (object.kind === 'Namespace') return this.#mentions.has(name, name);
+    return object.kind !== 'Secret' || this.#mentions.has(namespace, name);
+  }
+
+  #follow(observed: ClusterSnapshot): void {
+    const [before, options] = [this.#observed, this.#inputs.options()];
+    for (const key of changedKeys(before.ConfigMap, observed.ConfigMap)) {
+      this.#undecided.add(key);
+      for (const word of wordsOf(key))
+        if (observed.ConfigMap.has(key)) this.#configMapsByWord.add(word, key);
+        else this.#configMapsByWord.remove(word, key);
+    }
+    for (const { kind } of KINDS.filter((one) => !LEAF_KINDS.has(one.kind)))
+      for (const key of changedKeys<AnyObject>(before[kind], observed[kind])) {
+        this.#count(observed[kind].get(key), 1);
+        this.#count(before[kind].get(key), -1);
+      }
+    replace([this.#mentions], before.foreignPolicies, observed.foreignPolicies);
+    replace([this.#mentions, this.#configMapMentions, this.#settingMentions], this.#options, options);
+    [this.#observed, this.#options] = [observed, options];
+  }
+
+  #count(object: AnyObject | undefined, amount: 1 | -1): void {
+    if (!object || !('spec' in object)) return;
+    const { namespace = '', annotations }: ObjectMeta = object.metadata;
+    if (isOfKind('Service', object)) {
+      if (object.spec.externalName !== undefined)
+        this.#mentions.count(namespace, object.spec.externalName, amount);
+      return;
+    }
+    const { kind, spec } = object;
+    this.#mentions.count(namespace, [annotations, spec], amount);
+    this.#configMapMentions.count(
+      namespace,
+      kind === 'Ingress' || kind.endsWith('Route') ? annotations : [annotations, spec],
+      amount,
+    );
+    if (namespace === '') this.#settingMentions.count('', spec, amount);
+  }
+
+  #followSettings(): void {
+    const settings = [...this.#configMaps.values()]
+      .filter(({ metadata: { namespace, name } }) => this.#settingMentions.has(namespace, name))
+      .map(({ data }) => data);
+    if (sameItems(this.#settings, settings)) return;
+    replace([this.#mentions, this.#configMapMentions], this.#settings, settings);
+    this.#settings = settings;
+  }
+
+  #decide(mayRelease: boolean): void {
+    const changes = [...this.#undecided].flatMap((key) => {
+      const { namespace, name } = parseNamespacedName(key);
+      const isUsed = name === HOST_RECORD_NAME || this.#configMapMentions.has(namespace, name);
+      const isHeld = !isUsed && !mayRelease && this.#configMaps.has(key);
+      if (!isHeld) this.#undecided.delete(key);
+      const configMap = isUsed || isHeld ? this.#observed.ConfigMap.get(key) : undefined;
+      return configMap === this.#configMaps.get(key) ? [] : [[key, configMap] as const];
+    });
+    if (changes.length > 0) this.#configMaps = updateMap(this.#configMaps, changes);
+  }
+}
+
+function replace(indexes: readonly Mentions[], before: unknown, after: unknown): void {
+  if (before === after) return;
+  for (const mentions of indexes) {
+    mentions.count('', after, 1);
+    mentions.count('', before, -1);
+  }
+}
+
+function blocksConfigMaps(gap: SourceGap, namespace: string): boolean {
+  return (
+    gap.kind === 'ConfigMap' &&
+    gap.blocksChanges &&
+    isReported(gap) &&
+    (gap.namespace ?? namespace) === namespace
+  );
+}
