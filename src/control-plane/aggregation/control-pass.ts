@@ -154,7 +154,7 @@ export class ControlPass {
       const known = this.#translated?.settings === input.settings ? this.#translated.cluster : EMPTY_CLUSTER;
       for (const cluster of approach(known, input.cluster)) {
         await this.#translateWithFilters({ ...input, cluster });
-        // Yield to the event loop, so that pending requests such as probes are served.
+        // Yield to the event loop, so that the Lease is renewed and management requests are served.
         await setImmediate();
       }
       this.#translated = input;
@@ -236,15 +236,11 @@ export function describeChanges(before: ClusterSnapshot, after: ClusterSnapshot)
     : [...changes.slice(0, MAX_LISTED), `${String(changes.length - MAX_LISTED)} more`];
 }
 
-/** The kinds of which a cluster has thousands of objects, with a batch size that takes a few ms. */
-const SLICES = [
-  ['Service', 500],
-  ['EndpointSlice', 500],
-  ['HTTPRoute', 20],
-  ['GRPCRoute', 20],
-] as const;
-/** The limit per kind, because each step has a fixed cost. */
-const MAX_STEPS = 250;
+/** Ingresses cannot be batched: they imply a Gateway, whose address must not depend on an intermediate state. */
+const BATCHED_KINDS = ['HTTPRoute', 'GRPCRoute'] as const;
+const MIN_BATCH = 100;
+/** The limit per kind. Each step visits all listeners, so more steps would make a start quadratic. */
+const MAX_STEPS = 12;
 
 /**
  * Yields intermediate snapshots between two cluster snapshots, each with some more of the changed objects. An
@@ -253,10 +249,14 @@ const MAX_STEPS = 250;
  */
 function* approach(before: ClusterSnapshot, after: ClusterSnapshot): Generator<ClusterSnapshot> {
   let cluster = after;
-  for (const [kind] of SLICES) cluster = { ...cluster, [kind]: before[kind] };
-  for (const [kind, atOnce] of SLICES) {
-    const changed = [...changedKeys<unknown>(before[kind], after[kind])];
-    const size = Math.max(atOnce, Math.ceil(changed.length / MAX_STEPS));
+  const large = BATCHED_KINDS.map(
+    (kind) => [kind, Array.from(changedKeys<unknown>(before[kind], after[kind]))] as const,
+  ).filter(([, changed]) => changed.length > MIN_BATCH);
+  for (const [kind] of large) cluster = { ...cluster, [kind]: before[kind] };
+  for (const [kind, changed] of large) {
+    // Routes with similar names mostly share a listener, which is then written only once.
+    changed.sort();
+    const size = Math.max(MIN_BATCH, Math.ceil(changed.length / MAX_STEPS));
     for (const keys of chunksOf(changed, size).slice(0, -1)) {
       const changes = keys.map((key) => [key, after[kind].get(key)] as const);
       cluster = { ...cluster, [kind]: updateMap<unknown>(cluster[kind], changes) };

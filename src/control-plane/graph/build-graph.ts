@@ -5,6 +5,8 @@
  * (no clock, no network), never throws on bad input, and does not depend on the proxy: a node says what is
  * wrong with an object, never how it is served. Unchanged nodes are the same objects as in the previous pass.
  */
+import { changedKeys } from '../../shared/util/collections/differences.js';
+import { updateSortedArray } from '../../shared/util/collections/update-sorted.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { hasSeveralInstallations } from '../apis/installations.js';
 import type { Kind } from '../apis/kinds.js';
@@ -24,7 +26,7 @@ import {
   type ListenerResolution,
 } from './conflicts/resolve-listeners.js';
 import { HostRecord } from './conflicts/host-record.js';
-import { RouteResolver, servedHosts } from './conflicts/resolve-routes.js';
+import { RouteResolver } from './conflicts/resolve-routes.js';
 import { createContext } from './context.js';
 import { GraphTables } from './graph-tables.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from './graph.js';
@@ -33,6 +35,7 @@ import { GraphCaches } from './memory/graph-caches.js';
 import { Memo, sameItems, StableValues } from './memory/memo.js';
 import type { GatewayNode } from './nodes/gateway-node.js';
 import type { ListenerNode } from './nodes/listener-node.js';
+import type { ListenerSetNode } from './nodes/listener-set-node.js';
 import { RouteKindsResolver } from './nodes/route-kinds-resolver.js';
 import { ForeignRestrictions } from './policies/foreign/foreign-restrictions.js';
 import { PolicyResolver } from './policies/policies.js';
@@ -57,7 +60,7 @@ export class GraphBuilder {
   readonly #caches = new GraphCaches();
   readonly #tables: GraphTables;
   readonly #addresses: AddressAssigner;
-  readonly #listeners = this.#caches.keep(new Memo<ListenerResolution>());
+  readonly #listeners = this.#caches.keep(new Memo<ListenerResolution>((_, resolution) => resolution));
   readonly #routeNodes: RouteKindsResolver;
   readonly #resolver = new RouteResolver();
   readonly #policies: PolicyResolver;
@@ -68,6 +71,10 @@ export class GraphBuilder {
   readonly #setResults = this.#caches.keep(new Memo<ResolvedListenerSet>());
   readonly #nearMisses = this.#caches.keep(new StableValues<readonly NearMiss[]>());
   readonly #http3 = this.#caches.keep(new Memo<ReadonlySet<string>>());
+  #sets: {
+    readonly table: ReadonlyMap<string, ListenerSetNode>;
+    readonly sorted: readonly ListenerSetNode[];
+  } = { table: new Map(), sorted: [] };
   #record = HostRecord.EMPTY;
   #published: Pick<GraphInput, 'publishedAddresses' | 'publishedPorts'> | undefined;
   #last: { readonly inputs: readonly unknown[]; readonly graph: Graph } | undefined;
@@ -90,7 +97,7 @@ export class GraphBuilder {
       !sameItems(unread, this.#record.unread) ||
       !sameItems(cutOffHosts, [...this.#record.cutOff])
     )
-      this.#record = new HostRecord(hostRecord, unread, cutOffHosts);
+      this.#record = new HostRecord(hostRecord, unread, cutOffHosts, this.#record);
     this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });
     const stable = { ...input, ...this.#published };
     const inputs = [this.#record, input.compilations, ...inputsOf(stable)];
@@ -104,7 +111,7 @@ export class GraphBuilder {
     const { cluster } = input;
     const { tables, backendTls } = this.#tables.fill(cluster, input.installedKinds, input.compilations);
     const gateways = sortedValues(tables.gateways);
-    const listenerSets = sortedValues(tables.listenerSets);
+    const listenerSets = this.#sortSets(tables.listenerSets);
     const record = this.#record;
     const { outcomes: addresses, dedicatedPorts } = this.#addresses.assign(gateways, {
       ...input,
@@ -155,10 +162,16 @@ export class GraphBuilder {
       attachedListenerSets: countAccepted(resolvedSets),
       backends: sortedValues(tables.backends),
       filters: sortedValues(tables.filters),
-      hosts: { record, served: () => servedHosts(resolution, routes) },
+      hosts: { record, served: routes.served },
       hasOtherInstallations: hasSeveralInstallations(cluster),
       nearMisses,
     };
+  }
+
+  #sortSets(table: ReadonlyMap<string, ListenerSetNode>): readonly ListenerSetNode[] {
+    const changes = [...changedKeys(this.#sets.table, table)].map((key) => [key, table.get(key)] as const);
+    this.#sets = { table, sorted: updateSortedArray(this.#sets.sorted, changes, ({ id }) => id) };
+    return this.#sets.sorted;
   }
 
   #resolveGateway(

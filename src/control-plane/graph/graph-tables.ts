@@ -4,9 +4,11 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { BackendTrafficPolicy } from '../apis/gateway/backend-traffic-policy.js';
 import { isDefaultGateway } from '../apis/gateway/default-gateways.js';
 import type { Gateway } from '../apis/gateway/gateway.js';
+import type { ListenerSet } from '../apis/gateway/listener-set.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
 import type { Kind } from '../apis/kinds.js';
 import type { GraphContext } from './context.js';
+import { DerivedMap } from './memory/derived-map.js';
 import { reuseMap } from './memory/reuse-map.js';
 import { RecordedMemo, type Tables } from './memory/lookup.js';
 import { GraphCaches } from './memory/graph-caches.js';
@@ -41,7 +43,15 @@ export class GraphTables {
   readonly #caches = new GraphCaches();
   readonly #classes = this.#caches.keep(new RecordedMemo<Rows, ClassNode>());
   readonly #gateways = this.#caches.keep(new RecordedMemo<Rows, GatewayNode | undefined>());
-  readonly #listenerSets = this.#caches.keep(new RecordedMemo<Rows, ListenerSetNode>());
+  readonly #listenerSets = new DerivedMap<Rows & { readonly parents: Gateway }, ListenerSet, ListenerSetNode>(
+    (listenerSet, lookup) => {
+      const parent = parentOf(listenerSet) ?? '';
+      const [gateway, node] = [lookup.find('parents', parent), lookup.find('gateways', parent)];
+      return (
+        gateway && node && toListenerSetNode(listenerSet, { node, gateway }, { ...this.#context, lookup })
+      );
+    },
+  );
   readonly #backends = this.#caches.keep(new RecordedMemo<Rows, XBackendNode>());
   readonly #filters = this.#caches.keep(new RecordedMemo<Rows, TricksterFilterNode>());
   readonly #grants = new ObjectIndex<ReferenceGrant>(({ metadata }) => [metadata.namespace]);
@@ -69,7 +79,6 @@ export class GraphTables {
     const tlsOfServices = new Map<string, ServiceTls>();
     const classes = new Map<string, ClassNode>();
     const gateways = new Map<string, GatewayNode>();
-    const listenerSets = new Map<string, ListenerSetNode>();
     const tables: Tables<Rows> = {
       namespaces: cluster.Namespace,
       services: cluster.Service,
@@ -87,7 +96,7 @@ export class GraphTables {
       classes,
       gateways,
       defaultGateways: this.#defaultGateways.of(cluster.Gateway),
-      listenerSets,
+      listenerSets: new Map(),
     };
     const backendTls = this.#backendTls.resolve(cluster.BackendTLSPolicy, tables);
     for (const [service, policies] of backendTls.winners) tlsOfServices.set(service, policies);
@@ -103,8 +112,8 @@ export class GraphTables {
     this.#toClassNodes(cluster, tables, classes);
     this.#toGatewayNodes(cluster, tables, gateways);
     this.#toFilterNodes(cluster, tables, filters, compilations);
-    this.#toListenerSetNodes(cluster, tables, listenerSets);
-    this.#tables = keepTables(this.#tables, tables);
+    const listenerSets = this.#listenerSets.of(cluster.ListenerSet, { ...tables, parents: cluster.Gateway });
+    this.#tables = keepTables(this.#tables, { ...tables, listenerSets });
     return { tables: this.#tables, backendTls };
   }
 
@@ -152,23 +161,6 @@ export class GraphTables {
       if (node) gateways.set(key, node);
     }
   }
-
-  #toListenerSetNodes(
-    cluster: ClusterSnapshot,
-    tables: Tables<Rows>,
-    listenerSets: Map<string, ListenerSetNode>,
-  ): void {
-    for (const [key, listenerSet] of cluster.ListenerSet) {
-      const parent = parentOf(listenerSet);
-      const gateway = parent === undefined ? undefined : cluster.Gateway.get(parent);
-      const node = parent === undefined ? undefined : tables.gateways.get(parent);
-      if (!gateway || !node) continue;
-      const resolved = this.#listenerSets.get(key, [listenerSet, gateway.spec, node], tables, (lookup) =>
-        toListenerSetNode(listenerSet, { node, gateway }, { ...this.#context, lookup }),
-      );
-      listenerSets.set(key, resolved);
-    }
-  }
 }
 
 /**
@@ -184,7 +176,6 @@ function keepTables(before: Tables<Rows> | undefined, after: Tables<Rows>): Tabl
     filters: reuseMap(before.filters, after.filters),
     classes: reuseMap(before.classes, after.classes),
     gateways: reuseMap(before.gateways, after.gateways),
-    listenerSets: reuseMap(before.listenerSets, after.listenerSets),
   };
   return sameItems(Object.values(before), Object.values(kept)) ? before : kept;
 }

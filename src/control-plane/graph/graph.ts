@@ -3,7 +3,7 @@ import type { AddressOutcome } from './addresses/address-outcome.js';
 import type { XBackendNode } from './nodes/backend-node.js';
 import type { ClassNode } from './nodes/class-node.js';
 import type { GatewayNode } from './nodes/gateway-node.js';
-import type { ServedUse } from './conflicts/host-ranks.js';
+import type { ServedUses } from './conflicts/host-ranks.js';
 import type { HostRecord } from './conflicts/host-record.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
 import type { ListenerNode } from './nodes/listener-node.js';
@@ -33,8 +33,8 @@ export interface Graph {
   readonly backends: readonly XBackendNode[];
   readonly filters: readonly TricksterFilterNode[];
   readonly policies: Policies;
-  /** The record that ranked the claims to hostnames, and the uses that result. `served` visits every route. */
-  readonly hosts: { readonly record: HostRecord; readonly served: () => readonly ServedUse[] };
+  /** The record that ranked the claims to hostnames, and the uses that result. */
+  readonly hosts: { readonly record: HostRecord; readonly served: ServedUses };
   /** What this installation does not serve may be served by another one. */
   readonly hasOtherInstallations: boolean;
   readonly nearMisses: readonly NearMiss[];

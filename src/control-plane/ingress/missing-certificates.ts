@@ -1,3 +1,4 @@
+import { collect } from '../../shared/util/collections/collections.js';
 import type { ClaimedIngress } from './claimed-ingresses.js';
 import type { Secrets } from './tracked-objects.js';
 
@@ -9,8 +10,8 @@ export function withMissingCertificates(
   return members.map((member) => {
     const { ingress, supportsNginx, defaultCertificate, features } = member;
     if (!supportsNginx || defaultCertificate === undefined || features.passesTls === true) return member;
-    const missingSecrets = (ingress.spec.tls ?? []).flatMap(({ secretName }) =>
-      secretName === undefined || secrets.get(`${ingress.metadata.namespace}/${secretName}`)
+    const missingSecrets = collect(ingress.spec.tls ?? [], ({ secretName }) =>
+      secretName === undefined || secrets.has(`${ingress.metadata.namespace}/${secretName}`)
         ? []
         : [secretName],
     );

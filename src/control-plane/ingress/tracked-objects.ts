@@ -4,7 +4,7 @@ import { changedKeys } from '../../shared/util/collections/differences.js';
 
 /** Finds Services by `namespace/name`. */
 export type Services = Pick<TrackedObjects<Service>, 'get'>;
-export type Secrets = Pick<TrackedObjects<Secret>, 'get'>;
+export type Secrets = Pick<TrackedObjects<Secret>, 'get' | 'has'>;
 
 export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
 
@@ -12,6 +12,8 @@ export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
 export class TrackedObjects<T> {
   #all: ReadonlyMap<string, T>;
   readonly #requested = new Set<string>();
+  /** Of these, only the existence matters. */
+  readonly #tested = new Set<string>();
 
   constructor(all: ReadonlyMap<string, T>) {
     this.#all = all;
@@ -22,9 +24,16 @@ export class TrackedObjects<T> {
     return this.#all.get(key);
   }
 
+  has(key: string): boolean {
+    this.#tested.add(key);
+    return this.#all.has(key);
+  }
+
   /** Whether every key that was read has the same object in `all`. */
   areSameIn(all: ReadonlyMap<string, T>): boolean {
-    for (const key of changedKeys(this.#all, all)) if (this.#requested.has(key)) return false;
+    for (const key of changedKeys(this.#all, all))
+      if (this.#requested.has(key) || (this.#tested.has(key) && this.#all.has(key) !== all.has(key)))
+        return false;
     this.#all = all;
     return true;
   }

@@ -1,11 +1,23 @@
+import { isDeepStrictEqual } from 'node:util';
+
+import { changedKeys } from '../../shared/util/collections/differences.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { isImplied } from '../apis/ingress/implied-names.js';
 import { blockedNamespaces } from '../apis/source-gaps.js';
 import { CLUSTER_SCOPE } from '../graph/addresses/address-requests.js';
 import { reservedAddresses } from '../graph/addresses/recorded-addresses.js';
 import { roleOfListener } from '../graph/conflicts/host-ownership.js';
-import { rankHostUses } from '../graph/conflicts/host-ranks.js';
-import { type HostUse, keyOfUse, printHostRecord, RESTORED_LINE } from '../graph/conflicts/host-record.js';
+import { rankHostUses, rankNewUses, type ServedUse, type ServedUses } from '../graph/conflicts/host-ranks.js';
+import {
+  appendToHostRecord,
+  hasRoles,
+  type HostRecord,
+  type HostUse,
+  keyOfUse,
+  printHostRecord,
+  type RankedUse,
+  RESTORED_LINE,
+} from '../graph/conflicts/host-record.js';
 import { createdAtOf } from '../graph/conflicts/precedence.js';
 import { ownedAddressOf } from '../graph/conflicts/resolve-listeners.js';
 import type { Graph } from '../graph/graph.js';
@@ -15,12 +27,75 @@ type HostGraph = Pick<Graph, 'hosts' | 'gateways' | 'listenerSets' | 'routes'>;
 /** The creation time of the oldest object for each key. */
 type Ages = ReadonlyMap<string, number>;
 
-/** The text that the record of hostnames should have. It visits every route, so only the leader asks, and rarely. */
-export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): string {
+/** A text of the record that is right for these uses, and has no others. */
+interface Settled {
+  readonly text: string;
+  readonly served: ServedUses;
+  /** The uses that it was the first to have. */
+  readonly added: readonly RankedUse[];
+  /** No further use fits. */
+  readonly isFull: boolean;
+}
+
+/**
+ * Plans the text that the record of hostnames should have. While every recorded use stays in service, new uses are
+ * appended. Anything else ranks all uses again.
+ */
+export class HostRecordPlanner {
+  /** The stored text, and the one that was last planned from it. */
+  #settled: readonly Settled[] = [];
+
+  plan(graph: HostGraph, cluster: ClusterSnapshot): string {
+    const { record, served } = graph.hosts;
+    const addresses = poolAddresses(graph, cluster);
+    const base = this.#settled.findLast(({ text }) => text === record.text);
+    const next = base && isDeepStrictEqual(addresses, record.poolAddresses) && append(base, graph.hosts);
+    if (next) {
+      this.#settled = [base, next];
+      return next.text;
+    }
+    const uses = [...served.values()].flat();
+    const text = planAll(graph, cluster, uses, addresses);
+    const isSettled = text === record.text && !record.isRestored && hasOnly(record, uses);
+    this.#settled = isSettled
+      ? [{ text, served, added: [], isFull: uses.some((use) => !record.hasEitherRole(use)) }]
+      : [];
+    return text;
+  }
+}
+
+function hasOnly(record: HostRecord, served: readonly HostUse[]): boolean {
+  const role = hasRoles(record.text) ? undefined : 'route';
+  const keys = new Set(served.map((use) => keyOfUse(use, role)));
+  return record.uses.size > 0 && [...record.uses.values()].every((use) => keys.has(keyOfUse(use, role)));
+}
+
+/** Undefined if a use has ended, or may inherit a rank. */
+function append(base: Settled, { record, served }: Graph['hosts']): Settled | undefined {
+  if (base.added.some((use) => record.find(use) !== record.uses.get(keyOfUse(use)))) return undefined;
+  const changed = [...changedKeys(base.served, served)];
+  const [before, after] = [
+    changed.flatMap((key) => base.served.get(key) ?? []),
+    changed.flatMap((key) => served.get(key) ?? []),
+  ];
+  const kept = new Set(after.map((use) => keyOfUse(use)));
+  const unrecorded = after.filter((use) => !record.uses.has(keyOfUse(use)));
+  if (before.some((use) => !kept.has(keyOfUse(use))) || unrecorded.some((use) => record.hasEitherRole(use)))
+    return undefined;
+  const added = base.isFull ? [] : rankNewUses(record, unrecorded);
+  const text = added.length === 0 ? record.text : appendToHostRecord(record.text, added);
+  return text === undefined ? undefined : { ...base, text, served, added };
+}
+
+function planAll(
+  graph: HostGraph,
+  cluster: ClusterSnapshot,
+  served: readonly ServedUse[],
+  addresses: HostRecord['poolAddresses'],
+): string {
   const blocked = blockedNamespaces(cluster);
   let attached: Ages | undefined;
   let named: Ages | undefined;
-  const served = graph.hosts.served();
   const uses = rankHostUses(graph.hosts.record, served, (use) => {
     const isUnknown = blocked.includes(use.namespace) || graph.hosts.record.isUnknown(use);
     // Routes without hostnames reserve nothing.
@@ -31,7 +106,7 @@ export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): stri
     return isSuspended || createdAt !== undefined ? { isSuspended, createdAt } : undefined;
   });
   const awaitsOwners = graph.hosts.record.isRestored && !servesWholeRecord(graph, served);
-  return (awaitsOwners ? RESTORED_LINE : '') + printHostRecord(uses, poolAddresses(graph, cluster));
+  return (awaitsOwners ? RESTORED_LINE : '') + printHostRecord(uses, addresses);
 }
 
 function servesWholeRecord({ hosts: { record }, gateways }: HostGraph, served: readonly HostUse[]): boolean {

@@ -1,4 +1,4 @@
-import { groupBy } from '../../shared/util/collections/collections.js';
+import { collect, groupBy } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { Interner } from '../../shared/util/collections/interner.js';
 import { KeptOrder } from '../../shared/util/collections/kept-order.js';
@@ -27,7 +27,7 @@ import { compareObjects } from './plan-order.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';
 import { trafficPolicyAncestors } from './policy-statuses.js';
 import type { GatewayStatus, PlannedStatus } from './status-plan.js';
-import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
+import { overlapsAcross, OverlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
 
 interface PlannedRoutes {
   /** Sorted by kind, namespace and name. */
@@ -104,8 +104,7 @@ interface ResolutionInputs {
   readonly siblings: ReadonlyMap<string, readonly ResolvedListenerSet[]>;
   /** The SharedAddress conditions, by Gateway. */
   readonly sharing: ReadonlyMap<string, Condition>;
-  /** Of all listeners of a Gateway, among themselves and with those of others. */
-  readonly overlapsOf: (gateway: ResolvedGateway) => TlsOverlaps;
+  readonly overlaps: TlsOverlaps;
 }
 
 /** Says what the status of every object should be; the same object while nothing of it changed. */
@@ -120,7 +119,7 @@ export class StatusPlanner {
   readonly #filters = this.#buffers.keep(new Memo<PlannedStatus>());
   readonly #events = new EventSet();
   readonly #ownerEvents = this.#buffers.keep(new Memo<readonly PlannedEvent[]>());
-  readonly #overlapsAcross = this.#buffers.keep(new Memo<TlsOverlaps>(keepConditions));
+  readonly #overlapsWithin = new OverlapsWithin();
   readonly #overlaps = this.#buffers.keep(new Memo<TlsOverlaps>(keepConditions));
   readonly #sharing = this.#buffers.keep(new Memo<ReadonlyMap<string, Condition>>(keepConditions));
   readonly #statuses = new JoinedLists<PlannedStatus>();
@@ -142,23 +141,17 @@ export class StatusPlanner {
   ): PlannedStatuses {
     const features = supportedFeatures(installedKinds);
     const siblings = groupBy(graph.listenerSets, ({ node }) => node.gateway);
-    const across = this.#overlapsAcross.get('all', [...graph.gateways, ...graph.listenerSets], () =>
-      overlapsAcross(graph),
-    );
+    const owners = [...graph.gateways, ...graph.listenerSets];
     const resolutionInputs: ResolutionInputs = {
       graph,
       hasListenerSets: installedKinds.has('ListenerSet'),
       siblings,
-      sharing: this.#sharing.get('all', [...graph.gateways, ...graph.listenerSets], () =>
-        findSharedAddresses(graph),
+      sharing: this.#sharing.get('all', owners, () => findSharedAddresses(graph)),
+      overlaps: this.#overlaps.get(
+        'all',
+        owners,
+        () => new Map([...this.#overlapsWithin.of(graph), ...overlapsAcross(graph)]),
       ),
-      overlapsOf: (gateway) => {
-        const sets = siblings.get(gateway.node.id) ?? [];
-        return this.#overlaps.get(gateway.node.id, [across, gateway, ...sets], () => {
-          const listeners = [gateway, ...sets].flatMap((owner) => owner.listeners);
-          return new Map([...overlapsWithin(listeners), ...across]);
-        });
-      },
     };
     const policies = this.#policies.plan(graph, calledTargets);
     const ofRoutes = this.#routes.plan(graph.routes);
@@ -187,11 +180,10 @@ export class StatusPlanner {
 
   #planGateway(
     gateway: ResolvedGateway,
-    { graph, hasListenerSets, siblings, sharing, overlapsOf }: ResolutionInputs,
+    { graph, hasListenerSets, siblings, sharing, overlaps }: ResolutionInputs,
   ): PlannedStatus {
     const { node, address, listeners } = gateway;
     const sets = siblings.get(node.id) ?? [];
-    const overlaps = overlapsOf(gateway);
     const counts = listeners.map((one) => graph.attachedRoutes.get(one.node.key) ?? 0);
     const attachedSets = hasListenerSets ? (graph.attachedListenerSets.get(node.id) ?? 0) : undefined;
     const shared = sharing.get(node.id);
@@ -226,7 +218,7 @@ export class StatusPlanner {
   #planListenerSets(resolutionInputs: ResolutionInputs): readonly PlannedStatus[] {
     const { gateways: all, listenerSets } = resolutionInputs.graph;
     const gateways = new Map(all.map((gateway) => [gateway.node.id, gateway]));
-    return listenerSets.flatMap((set) => {
+    return collect(listenerSets, (set) => {
       const gateway = gateways.get(set.node.gateway);
       return gateway ? [this.#planListenerSet(set, gateway, resolutionInputs)] : [];
     });
@@ -235,10 +227,9 @@ export class StatusPlanner {
   #planListenerSet(
     set: ResolvedListenerSet,
     gateway: ResolvedGateway,
-    { graph, overlapsOf }: ResolutionInputs,
+    { graph, overlaps }: ResolutionInputs,
   ): PlannedStatus {
     const { node, accepted, programmed, listeners } = set;
-    const overlaps = overlapsOf(gateway);
     const counts = listeners.map((one) => graph.attachedRoutes.get(one.node.key) ?? 0);
     const inputs = [set, gateway, ...counts, ...listeners.map((one) => overlaps.get(one.node.key))];
     return this.#listenerSets.get(node.id, inputs, () => {

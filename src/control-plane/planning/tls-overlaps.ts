@@ -1,11 +1,15 @@
-import { addCount, groupBy } from '../../shared/util/collections/collections.js';
+import { addCount, collect, groupBy, withRepeatedKey } from '../../shared/util/collections/collections.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
+import { Links } from '../../shared/util/collections/links.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import type { Condition } from '../apis/meta.js';
 import { socketKeysOf } from '../graph/addresses/socket.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
-import type { Graph, ResolvedListener } from '../graph/graph.js';
+import type { Graph } from '../graph/graph.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
-import { coversHostname, hostnameChain, printHostname } from '../graph/references/hostname.js';
+import { HostnameTree } from '../graph/references/hostname-tree.js';
+import { hostnameChain, printHostname } from '../graph/references/hostname.js';
 
 /** Conditions OverlappingTLSConfig by listener key. */
 export type TlsOverlaps = ReadonlyMap<string, Condition>;
@@ -14,24 +18,76 @@ export type TlsOverlaps = ReadonlyMap<string, Condition>;
  * TLS listeners of one Gateway's port between which a client may move with one HTTP/2 connection (GEP-3567). A listener
  * without a hostname overlaps with every other.
  */
-export function overlapsWithin(listeners: readonly ResolvedListener[]): TlsOverlaps {
-  const overlaps = new Map<string, Condition>();
-  const tls = listeners.filter(({ node, verdict }) => node.tls?.mode === 'terminate' && !verdict);
-  for (const onPort of groupBy(tls, ({ node }) => node.port).values()) {
-    if (onPort.length < 2) continue;
-    const hostnames = new NameOverlaps(onPort.map(({ node }) => [node.hostname]));
-    const certified = new NameOverlaps(onPort.map(namesOfCertificates));
-    for (const listener of onPort) {
-      const { key, hostname } = listener.node;
-      const met = hostnames.metBy(hostname).map(printHostname);
-      const own = namesOfCertificates(listener);
-      const shared = met.length > 0 ? [] : own.filter((name) => certified.meetsOthers(name, own));
-      if (met.length > 0) overlaps.set(key, listenerConditions.overlappingHostnames(met.sort()));
-      else if (shared.length > 0)
-        overlaps.set(key, listenerConditions.overlappingCertificates([...new Set(shared)].sort()));
+export class OverlapsWithin {
+  /** By Gateway and port. */
+  readonly #ports = new Map<string, PortOverlaps>();
+  readonly #conditions = new Map<string, Condition>();
+  #nodes: readonly ListenerNode[] = [];
+
+  /** Checks only the listeners whose names meet those of a changed one. The result is valid until the next call. */
+  of({ gateways, listenerSets }: Pick<Graph, 'gateways' | 'listenerSets'>): TlsOverlaps {
+    const nodes = collect([...gateways, ...listenerSets], ({ listeners }) => listeners)
+      .filter(({ node, verdict }) => node.tls?.mode === 'terminate' && !verdict)
+      .map(({ node }) => node);
+    const { removed, added } = listDifference(this.#nodes, nodes);
+    this.#nodes = nodes;
+    for (const { key } of removed) this.#conditions.delete(key);
+    const present = new Set(added);
+    for (const [id, changed] of groupBy(
+      [...removed, ...added],
+      ({ gateway, port }) => `${gateway}:${port}`,
+    )) {
+      const port = this.#ports.get(id) ?? new PortOverlaps();
+      for (const node of changed) port.count(node, present.has(node) ? 1 : -1);
+      for (const node of port.around(changed)) this.#set(node.key, port.conditionOf(node));
+      if (port.isEmpty) this.#ports.delete(id);
+      else this.#ports.set(id, port);
     }
+    return this.#conditions;
   }
-  return overlaps;
+
+  #set(key: string, condition: Condition | undefined): void {
+    if (condition) this.#conditions.set(key, shareStructure(this.#conditions.get(key), condition));
+    else this.#conditions.delete(key);
+  }
+}
+
+class PortOverlaps {
+  readonly #hostnames = new NameOverlaps([]);
+  readonly #certified = new NameOverlaps([]);
+  readonly #nodes = new Map<string, ListenerNode>();
+  /** Listener keys by their hostname and by the names of their certificates. */
+  readonly #byName = new Links();
+
+  get isEmpty(): boolean {
+    return this.#nodes.size === 0;
+  }
+
+  count(node: ListenerNode, amount: 1 | -1): void {
+    const names = namesOfCertificates(node);
+    this.#hostnames.count([node.hostname], amount);
+    this.#certified.count(names, amount);
+    for (const name of [node.hostname, ...names]) this.#byName[amount > 0 ? 'add' : 'remove'](name, node.key);
+    if (amount > 0) this.#nodes.set(node.key, node);
+    else this.#nodes.delete(node.key);
+  }
+
+  around(changed: readonly ListenerNode[]): readonly ListenerNode[] {
+    const names = [
+      ...this.#hostnames.around(changed.map(({ hostname }) => hostname)),
+      ...this.#certified.around(changed.flatMap(namesOfCertificates)),
+    ];
+    const keys = new Set(collect(new Set(names), (name) => [...this.#byName.of(name)]));
+    return [...keys].flatMap((key) => this.#nodes.get(key) ?? []);
+  }
+
+  conditionOf(node: ListenerNode): Condition | undefined {
+    const met = this.#hostnames.metBy(node.hostname).map(printHostname);
+    if (met.length > 0) return listenerConditions.overlappingHostnames(met.sort());
+    const own = namesOfCertificates(node);
+    const shared = new Set(own.filter((name) => this.#certified.meetsOthers(name, own)));
+    return shared.size > 0 ? listenerConditions.overlappingCertificates([...shared].sort()) : undefined;
+  }
 }
 
 /**
@@ -56,7 +112,8 @@ export function overlapsAcross(graph: Graph): TlsOverlaps {
 function listenersByPort({ gateways, listenerSets }: Graph): ReadonlyMap<string, ReadonlySet<ListenerNode>> {
   const locations = new Map<string, Set<ListenerNode>>();
   const addresses = new Map(gateways.map(({ node, address }) => [node.id, address]));
-  for (const { node, served } of [...gateways, ...listenerSets].flatMap(({ listeners }) => listeners)) {
+  const all = collect([...gateways, ...listenerSets], ({ listeners }) => listeners);
+  for (const { node, served } of withRepeatedKey(all, (one) => one.node.hostname)) {
     const address = addresses.get(node.gateway);
     if (!served || !address || node.hostname === '' || node.tls?.mode !== 'terminate') continue;
     for (const socket of socketKeysOf(node, address)) {
@@ -81,7 +138,7 @@ function nameOf({ name, owner }: ListenerNode): string {
 }
 
 /** DNS names for which the certificates of a listener are good. */
-function namesOfCertificates({ node: { tls } }: ResolvedListener): readonly string[] {
+function namesOfCertificates({ tls }: ListenerNode): readonly string[] {
   return (tls?.certificates ?? []).flatMap(({ pair }) => pair?.names ?? []);
 }
 
@@ -91,15 +148,23 @@ function namesOfCertificates({ node: { tls } }: ResolvedListener): readonly stri
  */
 export class NameOverlaps {
   /** How many have exactly this name. */
-  readonly #owners = new Map<string, number>();
+  readonly #owners = new HostnameTree();
   /** How many have this name or one below it. */
   readonly #within = new Map<string, number>();
 
   constructor(owners: Iterable<readonly string[]>) {
-    for (const names of owners) {
-      for (const name of new Set(names)) addCount(this.#owners, name, 1);
-      for (const name of new Set(names.flatMap(hostnameChain))) addCount(this.#within, name, 1);
-    }
+    for (const names of owners) this.count(names, 1);
+  }
+
+  /** Adds or removes one owner. */
+  count(names: readonly string[], amount: 1 | -1): void {
+    for (const name of new Set(names)) this.#owners[amount > 0 ? 'add' : 'remove'](name);
+    for (const name of new Set(collect(names, hostnameChain))) addCount(this.#within, name, amount);
+  }
+
+  /** Includes every name that has hosts in common with one of these. */
+  around(names: readonly string[]): readonly string[] {
+    return [...collect(names, hostnameChain), ...this.#owners.within(names)];
   }
 
   /** Whether this name overlaps with a name of another owner. */
@@ -112,13 +177,10 @@ export class NameOverlaps {
   metBy(name: string): readonly string[] {
     const own = [name];
     const above = hostnameChain(name).filter((one) => this.#othersWith(one, own));
-    const isBroad = name === '' || name.startsWith('*.');
-    if (!isBroad || (this.#within.get(name) ?? 0) < 2) return above;
-    const below = [...this.#owners.keys()].filter((one) => one !== name && coversHostname(name, one));
-    return [...above, ...below];
+    return [...above, ...this.#owners.within([name]).filter((one) => one !== name)];
   }
 
   #othersWith(name: string, own: readonly string[]): boolean {
-    return (this.#owners.get(name) ?? 0) > Number(own.includes(name));
+    return this.#owners.countOf(name) > Number(own.includes(name));
   }
 }

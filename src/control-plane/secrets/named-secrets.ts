@@ -1,5 +1,8 @@
+import { collect } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
+import { perObject } from '../../shared/util/lazy.js';
 import type { PassOutcome } from '../aggregation/control-pass.js';
+import type { Ingress } from '../apis/ingress/ingress.js';
 import { sameItems } from '../graph/memory/memo.js';
 import type { StatusPlan } from '../planning/status-plan.js';
 import { statusesOf } from '../status/statuses-of-kind.js';
@@ -50,16 +53,21 @@ export function ingressSecrets({
   cluster,
   statuses,
 }: Pick<PassOutcome, 'cluster' | 'statuses'>): readonly string[] {
-  return [...statusesOf(statuses, ['Ingress'])].flatMap(([{ object }]) => {
-    const { namespace, name } = object;
-    const ingress = cluster.Ingress.get(`${namespace}/${name}`);
-    const named = (ingress?.spec.tls ?? []).map(({ secretName }) => secretName);
-    const annotated = OF_SECRETS.map((annotation) => ingress?.metadata.annotations?.[annotation]?.trim());
+  return collect(statusesOf(statuses, ['Ingress']), ([{ object }]) => {
+    const ingress = cluster.Ingress.get(`${object.namespace}/${object.name}`);
+    return ingress ? secretsOfIngress(ingress) : [];
+  });
+}
+
+const secretsOfIngress = perObject(
+  ({ metadata: { namespace, annotations }, spec }: Ingress): readonly string[] => {
+    const named = (spec.tls ?? []).map(({ secretName }) => secretName);
+    const annotated = OF_SECRETS.map((annotation) => annotations?.[annotation]?.trim());
     // Whether the Ingress may use a Secret of another namespace is decided when its annotations are read.
     return [...named, ...annotated].flatMap((secret = '') =>
       /^([a-z0-9-]+\/)?[a-z0-9][a-z0-9.-]*$/.test(secret)
         ? [secret.includes('/') ? secret : `${namespace}/${secret}`]
         : [],
     );
-  });
-}
+  },
+);

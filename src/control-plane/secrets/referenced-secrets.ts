@@ -1,7 +1,10 @@
 import { secretsOfPolicy } from '../../controls/definitions.js';
+import { collect } from '../../shared/util/collections/collections.js';
+import { perObject } from '../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { backendCertificateRef } from '../apis/gateway/gateway.js';
 import { keyOf } from '../apis/meta.js';
+import type { ObjectsByKind } from '../apis/objects.js';
 import { stickySecrets } from './class-session-keys.js';
 import { secretsOfFilter } from '../apis/policy/trickster-filter.js';
 
@@ -34,9 +37,7 @@ export function referencedSecrets(
   return new Set([
     ...stickySecrets(cluster, controllerName),
     ...gateways.flatMap((gateway) => keysOf(gateway.metadata.namespace, backendCertificateRef(gateway).ref)),
-    ...[...gateways, ...listenerSets].flatMap(({ metadata, spec }) =>
-      spec.listeners.flatMap(({ tls }) => keysOf(metadata.namespace, ...(tls?.certificateRefs ?? []))),
-    ),
+    ...collect([...gateways, ...listenerSets], listenerSecrets),
     ...gateways.flatMap(({ metadata, spec }) => {
       const { default: usual, perPort = [] } = spec.tls?.frontend ?? {};
       const configs = [usual, ...perPort.map(({ tls }) => tls)];
@@ -59,6 +60,10 @@ export function referencedSecrets(
     ),
   ]);
 }
+
+const listenerSecrets = perObject(({ metadata, spec }: ObjectsByKind['Gateway' | 'ListenerSet']) =>
+  spec.listeners.flatMap(({ tls }) => keysOf(metadata.namespace, ...(tls?.certificateRefs ?? []))),
+);
 
 /** Mostly CAs are in ConfigMaps. */
 function caSecrets(

@@ -1,3 +1,4 @@
+import { listDifference } from '../../shared/util/collections/differences.js';
 import type { CertificatePair } from '../graph/libraries.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 
@@ -9,18 +10,21 @@ interface Served {
 
 /** Remembers the certificates in service: one stays there while its Secret is broken or gone. */
 export class ServedCertificates {
-  #served: ReadonlyMap<string, Served> = new Map();
+  readonly #served = new Map<string, Served>();
+  #certificates: readonly Certificate[] = [];
 
   /** `certificates` are all that are served now; `now` is in ms since 1970. */
   update(certificates: readonly Certificate[], now: number): void {
     const since = new Date(now).toISOString().replace(/\.\d+Z$/, 'Z');
-    this.#served = new Map(
-      certificates.map((certificate) => {
-        const known = this.#served.get(certificate.key);
-        const isSame = known?.certificate.chain === certificate.chain;
-        return [certificate.key, { certificate, since: isSame ? known.since : since }];
-      }),
-    );
+    const { removed, added } = listDifference(this.#certificates, certificates);
+    this.#certificates = certificates;
+    for (const certificate of added) {
+      const known = this.#served.get(certificate.key);
+      const isSame = known?.certificate.chain === certificate.chain;
+      this.#served.set(certificate.key, { certificate, since: isSame ? known.since : since });
+    }
+    for (const gone of removed)
+      if (this.#served.get(gone.key)?.certificate === gone) this.#served.delete(gone.key);
   }
 
   /** Of a Secret, `namespace/name`. */

@@ -52,7 +52,7 @@ export function withRestoredHosts(written: Hosts, sockets: readonly Socket[], gr
 
 /** The owner of an HTTPS host also decides who serves it on port 80, where ACME challenges arrive. */
 function reservationsOf({ hosts }: Graph): readonly Reservation[] {
-  const served = new Set(hosts.served().map((use) => keyOfUse(use)));
+  const served = new Set([...hosts.served.values()].flat().map((use) => keyOfUse(use)));
   const uses = [...hosts.record.uses.values()].filter(
     ({ role, hostname }) => role === 'route' && hostname !== '',
   );

@@ -1,8 +1,9 @@
+import { collect } from '../../shared/util/collections/collections.js';
 import type { Graph, ResolvedGateway, ResolvedListener } from '../graph/graph.js';
 import type { ListenerNode, PortProtocol } from '../graph/nodes/listener-node.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
-import { socketsOf } from '../graph/addresses/socket.js';
+import { type BoundSocket, socketsOf } from '../graph/addresses/socket.js';
 import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import { coversHostname } from '../graph/references/hostname.js';
 
@@ -39,11 +40,19 @@ export class SocketCollector {
 function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly Socket[] {
   const sockets = new Map<string, Omit<Socket, 'members'> & { readonly members: ListenerNode[] }>();
   const gateways = new Map(graph.gateways.map((gateway) => [gateway.node.id, gateway]));
+  let last: { readonly node: ListenerNode; readonly bound: readonly BoundSocket[] } | undefined;
   const location = (gateway: ResolvedGateway, listeners: readonly ResolvedListener[]): void => {
     for (const listener of listeners) {
       const node = asResolved(listener);
       if (!listener.served || node.protocol === undefined) continue;
-      for (const socket of socketsOf(node, gateway.address)) {
+      // Thousands of listeners in a row have the same sockets.
+      if (
+        last?.node.gateway !== node.gateway ||
+        last.node.port !== node.port ||
+        last.node.protocol !== node.protocol
+      )
+        last = { node, bound: socketsOf(node, gateway.address) };
+      for (const socket of last.bound) {
         const known = sockets.get(socket.key);
         if (known) known.members.push(node);
         else
@@ -82,9 +91,9 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
  * because a connection does not tell which address the client used.
  */
 function hasOneAddress({ members }: Socket, gateways: ReadonlyMap<string, ResolvedGateway>): boolean {
-  const addressOf = ({ gateway, port }: ListenerNode): string =>
-    `${gateways.get(gateway)?.node.parameters.addressing === 'shared' ? '' : gateway}:${port}`;
-  return new Set(members.map(addressOf)).size === 1;
+  const addressOf = ({ gateway }: ListenerNode): string =>
+    gateways.get(gateway)?.node.parameters.addressing === 'shared' ? '' : gateway;
+  return new Set(members.map(addressOf)).size === 1 && members.every(({ port }) => port === members[0]?.port);
 }
 
 /** The same object, unless it has lost HTTP/3 for want of its UDP port. */
@@ -98,9 +107,12 @@ function closedListeners({ gateways, listenerSets, policies }: Graph): readonly 
     node.isClosed === true ||
     node.filters !== undefined ||
     hasOwnPolicies(node, policies.tricksterTraffic.byTarget);
-  return [...gateways, ...listenerSets.filter(({ node }) => node.allowed)].flatMap(({ listeners }) =>
-    listeners.flatMap(({ node, served }) => (!served && restricts(node) ? [node] : [])),
-  );
+  return collect(
+    [...gateways, ...listenerSets.filter(({ node }) => node.allowed)],
+    ({ listeners }) => listeners,
+  )
+    .filter(({ node, served }) => !served && restricts(node))
+    .map(({ node }) => node);
 }
 
 /** Holds the hostname without routes or TLS: HTTP requests get 404, and TLS connections are closed. */

@@ -10,9 +10,9 @@ import { descriptionOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { ListenerSettings } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
-import type { Certificate } from '../../shared/ir/tls.js';
 import type { HealthCheck, Upstream } from '../../shared/ir/upstream.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
@@ -24,23 +24,23 @@ import { GraphBuilder } from '../graph/build-graph.js';
 import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
 import type { Graph } from '../graph/graph.js';
 import type { Libraries } from '../graph/libraries.js';
-import { Memo, StableValues } from '../graph/memory/memo.js';
+import { StableValues } from '../graph/memory/memo.js';
 import { serviceKeysOf } from '../graph/policies/backends/backend-settings-resolver.js';
 import { controlsOfClass } from '../graph/nodes/class-controls.js';
 import { SelectedTargets } from '../graph/policies/selected-targets.js';
 import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
-import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { GraphSettings } from '../graph/settings.js';
 import type { DefaultCertificate } from '../ingress/default-certificate.js';
 import { IngressTranslation } from '../ingress/ingress-translation.js';
 import type { IngressSettings } from '../ingress/settings.js';
 import { EventSet } from '../planning/event-set.js';
 import { ObsoleteServices } from '../planning/obsolete-services.js';
-import { planHostRecord } from '../planning/plan-host-record.js';
+import { HostRecordPlanner } from '../planning/plan-host-record.js';
 import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';
 import { type PlannedStatuses, StatusPlanner } from '../planning/plan-statuses.js';
 import type { PlannedService } from '../planning/status-plan.js';
 import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
+import { CertificateWriter } from './certificate-writer.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayFeatureTable } from './gateway-features.js';
 import { HttpsOnlyHosts } from './https-only-hosts.js';
@@ -52,7 +52,6 @@ import { NoEndpointsEvents } from './no-endpoints-events.js';
 import { withRestoredHosts } from './restored-hosts.js';
 import { RouteWriter } from './routes.js';
 import { type Socket, SocketCollector } from './sockets.js';
-import { toCertificate } from './tls.js';
 import type { FilterCompilations } from '../../shared/ir/filter-program.js';
 import type { Translation } from './translation.js';
 import type { UpstreamRequest } from './upstream-request.js';
@@ -137,6 +136,7 @@ class TranslatorState {
   readonly #orderConditions = new OrderConditions();
   readonly #infrastructure = new InfrastructurePlanner();
   readonly #obsoleteServices = new ObsoleteServices();
+  readonly #hostRecord = new HostRecordPlanner();
   readonly #features = new GatewayFeatureTable();
   readonly #routes: RouteWriter;
   readonly #attached = new AttachedRoutes();
@@ -149,7 +149,7 @@ class TranslatorState {
   readonly #events = new EventSet();
   readonly #cachedLogins = new CachedLogins();
   readonly #noEndpoints = new NoEndpointsEvents();
-  readonly #certificates = new Memo<Certificate | undefined>();
+  readonly #certificates = new CertificateWriter();
   readonly #defaultServers: DefaultServers;
   #last: Written | undefined;
 
@@ -241,14 +241,13 @@ class TranslatorState {
       .flatMap(serviceKeysOf);
     const calledTargets = [...routes.calledTargets.keys(), ...ofListeners];
     const planned = this.#statuses.plan(graph, { installedKinds, calledTargets });
-    const certificates = this.#writeCertificates(graph, defaultServer?.certificate);
+    const certificates = this.#certificates.write(graph, defaultServer?.certificate);
     this.#events.follow('plan', planned.events);
     const obsolete = this.#obsoleteServices.find(graph, cluster, publishedPorts);
     this.#events.set('retained services', obsolete.events);
     this.#events.set('https only', lostHosts);
     this.#events.set('listeners', listeners.events);
     this.#events.set('default certificate', this.#defaultServers.events(cluster.Secret, graph.classes));
-    this.#certificates.endGeneration();
     return {
       graph,
       addressHeader,
@@ -265,7 +264,7 @@ class TranslatorState {
       requests: withElements(routes.requests, listeners.requests),
       infrastructure: this.#infrastructure.plan(graph),
       obsoleteServices: obsolete.services,
-      planHostRecord: () => planHostRecord(graph, cluster),
+      planHostRecord: () => this.#hostRecord.plan(graph, cluster),
     };
   }
 
@@ -276,27 +275,6 @@ class TranslatorState {
   ): readonly AccessControl[] {
     const chosen = new Set(gateways.flatMap(({ node }) => controlsOfClass(node.parameters)));
     return [...chosen].flatMap((key) => configured.get(key) ?? []);
-  }
-
-  /**
-   * The certificates of all served listeners, the client certificates that Gateways and policies present to
-   * backends, and the default certificate.
-   */
-  #writeCertificates(graph: Graph, another: CertificateNode | undefined): readonly Certificate[] {
-    const nodes = new Map<string, CertificateNode>();
-    const add = (node: CertificateNode): void => {
-      nodes.set(node.key, node);
-    };
-    for (const owner of [...graph.gateways, ...graph.listenerSets]) {
-      for (const { node, served } of owner.listeners) if (served) node.tls?.certificates.forEach(add);
-    }
-    for (const { node } of graph.gateways) if (node.clientCertificate) add(node.clientCertificate);
-    for (const { certificate } of graph.policies.backendTls.policies) if (certificate) add(certificate);
-    for (const { certificate } of graph.backends) if (certificate) add(certificate);
-    if (another) add(another);
-    return sortedBy(nodes.values(), ({ key }) => key).flatMap(
-      (node) => this.#certificates.get(node.key, [node], () => toCertificate(node)) ?? [],
-    );
   }
 }
 
@@ -314,9 +292,21 @@ const CONNECT_TIMEOUT_MS = 5_000;
 /** Upstreams for the external hosts that access controls call, which are not Services. */
 class OutsideUpstreams {
   readonly #stable = new StableValues<Upstream>();
+  readonly #calling = new Set<AccessControl>();
+  #controls: List<AccessControl> = [];
 
   of(controls: List<AccessControl>): readonly Upstream[] {
-    const upstreams = controls
+    const { removed, added } = listDifference(this.#controls, controls);
+    this.#controls = controls;
+    for (const control of removed) this.#calling.delete(control);
+    for (const control of added)
+      if (
+        descriptionOf(control)
+          .services?.(control)
+          .some(({ outside }) => outside)
+      )
+        this.#calling.add(control);
+    const upstreams = sortedBy(this.#calling, ({ key }) => key)
       .flatMap((control) => descriptionOf(control).services?.(control) ?? [])
       .flatMap(({ upstream: key, outside }) => {
         if (!outside) return [];

@@ -1,3 +1,4 @@
+import { listDifference } from '../../shared/util/collections/differences.js';
 import { firewallsOf, type Waf } from './config.js';
 import { InspectorProcess, LOAD_ATTEMPTS, RulesUnusable } from './inspector/inspector-process.js';
 import { type InspectorFiles, type RuleSource, type Versions, withoutPolicy } from './inspector/protocol.js';
@@ -57,8 +58,9 @@ export class FirewallCheck {
 
   update({ accessControls }: ProxyConfiguration): void {
     if (accessControls === this.#controls) return;
+    const { removed, added } = listDifference(this.#controls ?? [], accessControls);
     this.#controls = accessControls;
-    this.#firewalls = firewallsOf(accessControls);
+    if (firewallsOf([...removed, ...added]).length > 0) this.#firewalls = firewallsOf(accessControls);
     this.#check();
   }
 

@@ -11,3 +11,13 @@ export function lazy<T>(create: () => T): () => T {
 export function lazyLibrary<T>(name: string): () => T {
   return lazy(() => createRequire(import.meta.url)(name) as T);
 }
+
+/** Computes a value once for each immutable object. */
+export function perObject<K extends object, V extends object>(compute: (object: K) => V): (object: K) => V {
+  const values = new WeakMap<K, V>();
+  return (object) => {
+    let value = values.get(object);
+    if (!value) values.set(object, (value = compute(object)));
+    return value;
+  };
+}

@@ -8,6 +8,7 @@ import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import type { Graph } from '../graph.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
 import type { AddressOutcome } from './address-outcome.js';
 import { isClusterInternal } from './address-requests.js';
 import { configuresLoadBalancer, filtersClients } from './load-balancer-keys.js';
@@ -72,12 +73,16 @@ export function findSharedAddresses({
   gateways,
   listenerSets,
 }: Pick<Graph, 'gateways' | 'listenerSets'>): ReadonlyMap<string, Condition> {
-  const sharing = new Set(
-    gateways.filter(({ node }) => node.parameters.addressing === 'shared').map(({ node }) => node.id),
+  // One listener stands for all that its Gateway has on a port.
+  const byPort = new Map(
+    gateways
+      .filter(({ node }) => node.parameters.addressing === 'shared')
+      .map(({ node }) => [node.id, new Map<number, ListenerNode>()]),
   );
-  const served = [...gateways, ...listenerSets].flatMap(({ listeners }) =>
-    listeners.flatMap(({ node, served: isServed }) => (isServed && sharing.has(node.gateway) ? [node] : [])),
-  );
+  for (const { listeners } of [...gateways, ...listenerSets])
+    for (const { node, served } of listeners)
+      if (served) byPort.get(node.gateway)?.set(node.protocol === 'udp' ? -node.port : node.port, node);
+  const served = [...byPort.values()].flatMap((listeners) => [...listeners.values()]);
   const users = new Map(
     [...groupBy(served, portKeyOf)].map(([port, listeners]) => [
       port,

@@ -1,3 +1,5 @@
+import { collect } from '../../../shared/util/collections/collections.js';
+import { HostnameTree } from '../references/hostname-tree.js';
 import { hostnameChain } from '../references/hostname.js';
 import { HTTP_PORT, HTTPS_PORT } from './challenge-routes.js';
 import {
@@ -32,6 +34,15 @@ export class HostClaims<C extends HostClaim> {
   readonly #refusals = new Map<C, ClaimRefusal>();
   /** The hostnames that need a new decision, by socket. */
   readonly #touched = new Map<string, Set<string>>();
+  /** The claimed hostnames of all sockets. */
+  readonly #tree = new HostnameTree();
+
+  /** The claims to some hostnames, or all claims. */
+  list(hostnames?: ReadonlySet<string>): readonly C[] {
+    return collect(this.#sockets.values(), (hosts) =>
+      collect(hostnames ?? hosts.keys(), (hostname) => [...(hosts.get(hostname)?.claims ?? [])]),
+    );
+  }
 
   add(claim: C): void {
     this.#touch(claim).claims.add(claim);
@@ -69,11 +80,12 @@ export class HostClaims<C extends HostClaim> {
     const needsDecision = (hostname: string): boolean =>
       touched.has(hostname) ||
       (newlyOwned.size > 0 && wildcardsAbove(hostname).some((one) => newlyOwned.has(one)));
-    const wildcards = [...touched].some(isWildcard) ? [...hosts.keys()].filter(isWildcard) : [];
+    const reached = this.#tree.within([...touched].filter(isWildcard));
+    const wildcards = reached.filter(isWildcard);
     // Broader wildcards first, because they affect those below.
     for (const wildcard of wildcards.sort((a, b) => a.length - b.length))
       if (needsDecision(wildcard) && decide(wildcard)) newlyOwned.add(wildcard);
-    for (const hostname of newlyOwned.size > 0 ? hosts.keys() : touched)
+    for (const hostname of newlyOwned.size > 0 ? new Set([...touched, ...reached]) : touched)
       if (!isWildcard(hostname) && needsDecision(hostname)) decide(hostname);
   }
 
@@ -81,9 +93,8 @@ export class HostClaims<C extends HostClaim> {
   #markHttpHosts(socket: string, secure: ReadonlySet<string>): void {
     const hosts = this.#sockets.get(socket);
     if (!hosts) return;
-    for (const hostname of [...secure].some(isWildcard) ? hosts.keys() : secure)
-      if (hosts.has(hostname) && hostnameChain(hostname).some((one) => secure.has(one)))
-        this.#mark(socket, hostname);
+    for (const hostname of [...secure, ...this.#tree.within([...secure].filter(isWildcard))])
+      if (hosts.has(hostname)) this.#mark(socket, hostname);
   }
 
   #mark(socket: string, hostname: string): void {
@@ -96,6 +107,7 @@ export class HostClaims<C extends HostClaim> {
     const hosts = this.#sockets.get(socket) ?? new Map<string, ClaimedHost<C>>();
     this.#sockets.set(socket, hosts);
     const host = hosts.get(hostname) ?? { claims: new Set<C>(), owner: undefined };
+    if (!hosts.has(hostname)) this.#tree.add(hostname);
     hosts.set(hostname, host);
     return host;
   }
@@ -109,7 +121,7 @@ export class HostClaims<C extends HostClaim> {
     const host = hosts.get(hostname);
     if (!host) return false;
     const { owner: before, claims } = host;
-    if (claims.size === 0) hosts.delete(hostname);
+    if (claims.size === 0 && hosts.delete(hostname)) this.#tree.remove(hostname);
     const above = ownersAbove(hostname, hosts);
     const overHttps = secure ? this.#grantedRoutes(hostname, secure) : [];
     host.owner = undefined;

@@ -1,10 +1,12 @@
+import { collect } from '../../../shared/util/collections/collections.js';
 import type { ListDifference } from '../../../shared/util/collections/differences.js';
 import { Links } from '../../../shared/util/collections/links.js';
-import type { List } from '../../../shared/util/collections/list.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
+import type { AttachedListener } from '../nodes/attachment.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
-import type { HostRefusal, ResolvedRoute, RouteNode } from '../nodes/route.js';
-import { hostnameChain } from '../references/hostname.js';
+import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { coveredBy, hostnameChain } from '../references/hostname.js';
 import {
   HTTP_PORT,
   HTTPS_PORT,
@@ -14,8 +16,8 @@ import {
 } from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';
 import type { HostClaim } from './host-owner.js';
-import type { ServedUse } from './host-ranks.js';
-import { HostRecord, type HostRole, type HostUse } from './host-record.js';
+import type { ServedUses } from './host-ranks.js';
+import { HostRecord, type HostRole, type HostUse, UNRECORDED } from './host-record.js';
 
 /** Listener isolation of the Gateway API: of the listeners of one Gateway and port, only the most specific one serves a host. */
 class Isolation {
@@ -81,6 +83,16 @@ export class HostOwnership {
   readonly #ofRoutes = new Map<string, readonly Claim[]>();
   /** Why a listener has lost its hostname, by listener key. */
   readonly #lost = new Map<string, string>();
+  /** The routes by the keys of their listeners, then by their own. */
+  readonly #attached = new Map<string, Map<string, RouteNode>>();
+  /** The listeners and routes whose entry in `#served` is outdated. */
+  readonly #outdated = new Set<string>();
+  #served: ServedUses = new Map();
+
+  /** The claims that were granted. */
+  get served(): ServedUses {
+    return this.#served;
+  }
 
   get lostListeners(): ReadonlyMap<string, string> {
     return this.#lost;
@@ -89,13 +101,13 @@ export class HostOwnership {
   /** Applies the changes, and returns the keys of the routes whose result may have changed. */
   follow(
     listeners: SharedListeners,
-    routes: List<RouteNode>,
     { removed, added }: ListDifference<RouteNode>,
     record: HostRecord,
   ): ReadonlySet<string> {
     const reranked = this.#updateRanks(record);
-    const concerned = this.#updateListeners(listeners);
-    const moved = concerned.size === 0 ? [] : routes.filter((route) => isAttachedTo(concerned, route));
+    for (const route of removed) this.#detach(route);
+    const moved = this.#updateListeners(listeners);
+    for (const route of added) this.#attach(route);
     for (const { key } of removed) this.#replaceClaims(key, []);
     for (const route of new Set([...added, ...moved]))
       this.#replaceClaims(
@@ -106,7 +118,13 @@ export class HostOwnership {
     for (const claim of this.#claims.settle()) {
       if (claim.route === undefined) this.#recordListener(claim);
       else changed.add(claim.route);
+      this.#outdated.add(claim.route ?? claim.listener);
     }
+    this.#served = updateMap(
+      this.#served,
+      [...this.#outdated].map((key) => [key, this.#grantedTo(key)]),
+    );
+    this.#outdated.clear();
     return changed;
   }
 
@@ -118,36 +136,63 @@ export class HostOwnership {
     });
   }
 
+  #grantedTo(key: string): readonly Claim[] | undefined {
+    const ofListener = this.#ofListeners.get(key);
+    const claims = ofListener ? [ofListener] : this.#ofRoutes.get(key);
+    const isGranted = (claim: Claim): boolean => !this.#claims.refusalOf(claim);
+    return claims?.every(isGranted) ? claims : claims?.filter(isGranted);
+  }
+
+  #attach(route: RouteNode): void {
+    for (const { listener } of attachmentsOf(route)) {
+      const routes = this.#attached.get(listener.key) ?? new Map<string, RouteNode>();
+      this.#attached.set(listener.key, routes.set(route.key, route));
+    }
+  }
+
+  #detach(route: RouteNode): void {
+    for (const { listener } of attachmentsOf(route)) {
+      const routes = this.#attached.get(listener.key);
+      if (routes?.delete(route.key) && routes.size === 0) this.#attached.delete(listener.key);
+    }
+  }
+
   /** Returns the keys of the routes whose claims have another rank now. */
   #updateRanks(record: HostRecord): readonly string[] {
     if (record === this.#record) return [];
+    // A new use affects the rank of its own hostname, and what the wildcards above it inherit.
+    const hostnames = record.appendedTo(this.#record)?.flatMap(({ hostname }) => hostnameChain(hostname));
     this.#record = record;
-    const isOutdated = (claim: Claim): boolean =>
-      claim.rank !== record.rankOf(claim) || claim.unreadOwner !== record.unreadOwnerOf(claim);
-    for (const claim of [...this.#ofListeners.values()].filter(isOutdated)) {
+    const outdated = this.#claims
+      .list(hostnames && new Set(hostnames))
+      .filter(
+        (claim) => claim.rank !== record.rankOf(claim) || claim.unreadOwner !== record.unreadOwnerOf(claim),
+      );
+    for (const claim of outdated.filter(({ route }) => route === undefined)) {
+      this.#outdated.add(claim.listener);
       const ranked = this.#ranked(claim);
       this.#claims.remove(claim);
       this.#lost.delete(claim.listener);
       this.#ofListeners.set(claim.listener, ranked);
       this.#claims.add(ranked);
     }
-    const outdated = [...this.#ofRoutes].filter(([, claims]) => claims.some(isOutdated));
-    for (const [route, claims] of outdated)
+    const routes = [...new Set(outdated.flatMap(({ route }) => route ?? []))];
+    for (const route of routes)
       this.#replaceClaims(
         route,
-        claims.map((claim) => this.#ranked(claim)),
+        (this.#ofRoutes.get(route) ?? []).map((claim) => this.#ranked(claim)),
       );
-    return outdated.map(([route]) => route);
+    return routes;
   }
 
   #ranked(claim: Claim): Claim {
     return { ...claim, rank: this.#record.rankOf(claim), unreadOwner: this.#record.unreadOwnerOf(claim) };
   }
 
-  /** Returns the keys of the listeners whose routes may have changed claims. */
-  #updateListeners(listeners: SharedListeners): ReadonlySet<string> {
+  /** Returns the routes whose claims may have changed. */
+  #updateListeners(listeners: SharedListeners): readonly RouteNode[] {
     const before = this.#listeners;
-    if (listeners === before) return new Set();
+    if (listeners === before) return [];
     this.#listeners = listeners;
     const [removedListeners, addedListeners] = [
       missingFrom(listeners, before),
@@ -167,15 +212,24 @@ export class HostOwnership {
       this.#ofListeners.set(member.listener.key, claim);
       this.#claims.add(claim);
     }
-    return new Set(
-      [...removedListeners, ...addedListeners].flatMap(({ listener }) => [
-        listener.key,
-        ...this.#isolation.above(listener),
-      ]),
+    const changed = [...removedListeners, ...addedListeners].map(({ listener }) => listener);
+    for (const { key } of changed) this.#outdated.add(key);
+    return this.#routesAround(changed);
+  }
+
+  /** The routes of some listeners, and those of broader listeners with a hostname that they may shadow. */
+  #routesAround(listeners: readonly ListenerNode[]): readonly RouteNode[] {
+    const routesOf = (keys: readonly string[]): readonly RouteNode[] =>
+      collect(new Set(keys), (key) => [...(this.#attached.get(key)?.values() ?? [])]);
+    const isCovered = coveredBy(listeners.map(({ hostname }) => hostname));
+    const shadowed = routesOf(listeners.flatMap((listener) => this.#isolation.above(listener))).filter(
+      (route) => attachmentsOf(route).some(({ hostnames }) => hostnames.some(isCovered)),
     );
+    return [...routesOf(listeners.map(({ key }) => key)), ...shadowed];
   }
 
   #replaceClaims(route: string, claims: readonly Claim[]): void {
+    this.#outdated.add(route);
     for (const claim of this.#ofRoutes.get(route) ?? []) this.#claims.remove(claim);
     for (const claim of claims) this.#claims.add(claim);
     if (claims.length > 0) this.#ofRoutes.set(route, claims);
@@ -189,24 +243,8 @@ export class HostOwnership {
   }
 }
 
-/** The claims that were granted, given the listeners that kept their hostnames. */
-export function grantedClaims(listeners: SharedListeners, routes: List<ResolvedRoute>): readonly ServedUse[] {
-  if (listeners.size === 0) return [];
-  const isolation = new Isolation();
-  for (const { listener } of listeners.values()) isolation.add(listener);
-  const ofRoutes = routes.flatMap(({ route, refusals }) =>
-    claimsOf(route, listeners, isolation).filter(
-      ({ listener, hostname }) =>
-        !refusals.some((one) => one.listener === listener && one.hostname === hostname),
-    ),
-  );
-  const named = [...listeners.values()].filter(({ listener }) => listener.hostname !== '');
-  return [...named.map(claimOfListener), ...ofRoutes];
-}
-
 function claimsOf(route: RouteNode, listeners: SharedListeners, isolation: Isolation): readonly Claim[] {
-  const attached = route.parents.flatMap((parent) => parent.attached);
-  const wanted = attached.flatMap(({ listener, hostnames }) => {
+  const wanted = attachmentsOf(route).flatMap(({ listener, hostnames }) => {
     const member = listeners.get(listener.key);
     // A hostname that a more specific listener of the Gateway covers is never served here, so it is not claimed.
     const served = hostnames.filter((hostname) => member && isolation.serves(listener, hostname));
@@ -227,8 +265,8 @@ function missingFrom(listeners: SharedListeners, wanted: SharedListeners): reado
   });
 }
 
-function isAttachedTo(listeners: ReadonlySet<string>, { parents }: RouteNode): boolean {
-  return parents.some(({ attached }) => attached.some(({ listener }) => listeners.has(listener.key)));
+function attachmentsOf({ parents }: RouteNode): readonly AttachedListener[] {
+  return collect(parents, ({ attached }) => attached);
 }
 
 const NO_NAMESPACES: readonly string[] = [];
@@ -301,5 +339,8 @@ function claimOfRoute(
     position,
     listener: listener.key,
     route: route.key,
+    // A copy that only replaces fields is faster and smaller than one that adds them.
+    rank: UNRECORDED,
+    unreadOwner: undefined,
   };
 }

@@ -16,6 +16,9 @@ import { compareAge } from './precedence.js';
 
 export type ServedUse = HostUse & Aged & Pick<HostClaim, 'needsTrust'>;
 
+/** By the key of the listener or route that has them. */
+export type ServedUses = ReadonlyMap<string, readonly ServedUse[]>;
+
 /** What is known about a recorded use that is not served. */
 export interface IdleUse {
   /** Only a fault keeps the use from being served, so it gets its hostname back afterwards. False if its route is not attached. */
@@ -32,19 +35,7 @@ export function rankHostUses(
   served: readonly ServedUse[],
   idleOf: (use: HostUse) => IdleUse | undefined,
 ): readonly RankedUse[] {
-  let [lastRank, lastBatch] = [0, 0];
-  for (const { rank, batch } of record.uses.values())
-    [lastRank, lastBatch] = [Math.max(lastRank, rank), Math.max(lastBatch, batch)];
-  const active = new Map<string, Candidate>();
-  const claims = served.map((use) => {
-    const key = keyOfUse(use);
-    const recorded = record.find(use);
-    const batch = (recorded ?? record.uses.get(keyOfUse(otherRoleOf(use))))?.batch ?? lastBatch + 1;
-    const claim = { ...use, rank: recorded?.rank ?? lastRank + 1, batch };
-    const known = active.get(key);
-    if (!known || compareAge(claim, known) < 0) active.set(key, claim);
-    return claim;
-  });
+  const { claims, active } = toCandidates(record, served);
   let displaceable: ReadonlyMap<string, readonly RankedUse[]> | undefined;
   const keep = (use: RankedUse | undefined): Candidate | undefined => {
     const idle = use && idleOf(use);
@@ -56,15 +47,63 @@ export function rankHostUses(
   const kept = [...record.uses].flatMap(([key, use]) => {
     if (active.has(key)) return [];
     // A namespace's listener and routes share a rank until both are recorded. If the recorded one goes, the other takes the rank.
-    const heir = otherRoleOf(use);
+    const heir = { ...use, role: otherRoleOf(use) };
     const isRanked = active.has(keyOfUse(heir)) || record.uses.has(keyOfUse(heir));
     return keep(record.find(use)) ?? (isRanked ? undefined : keep(record.find(heir))) ?? [];
   });
   return withDistinctRanks([...active.values(), ...kept]);
 }
 
-function otherRoleOf(use: HostUse): HostUse {
-  return { ...use, role: use.role === 'route' ? 'listener' : 'route' };
+/** What {@link rankHostUses} gives to uses that the record has in neither role, if nothing else has changed. */
+export function rankNewUses(record: HostRecord, added: readonly ServedUse[]): readonly RankedUse[] {
+  return withDistinctRanks([...toCandidates(record, added).active.values()]);
+}
+
+/** `active` has the oldest claim of each use. */
+function toCandidates(
+  record: HostRecord,
+  served: readonly ServedUse[],
+): { readonly claims: readonly Candidate[]; readonly active: ReadonlyMap<string, Candidate> } {
+  const { last } = record;
+  const active = new Map<string, Candidate>();
+  const claims = served.map((use) => {
+    const {
+      namespace,
+      role,
+      hostname,
+      port,
+      address,
+      isGuest = false,
+      needsTrust = false,
+      createdAt,
+      id,
+    } = use;
+    const key = keyOfUse(use);
+    const recorded = record.find(use);
+    const batch = (recorded ?? record.uses.get(keyOfUse(use, otherRoleOf(use))))?.batch ?? last.batch + 1;
+    const rank = recorded?.rank ?? last.rank + 1;
+    const claim = {
+      namespace,
+      role,
+      hostname,
+      port,
+      address,
+      isGuest,
+      needsTrust,
+      createdAt,
+      id,
+      rank,
+      batch,
+    };
+    const known = active.get(key);
+    if (!known || compareAge(claim, known) < 0) active.set(key, claim);
+    return claim;
+  });
+  return { claims, active };
+}
+
+function otherRoleOf({ role }: HostUse): HostUse['role'] {
+  return role === 'route' ? 'listener' : 'route';
 }
 
 /** Indexes each served hostname under itself and the wildcards that cover it, since an older claim of those would displace it. */

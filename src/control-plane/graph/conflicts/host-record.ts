@@ -2,7 +2,7 @@
  * The order in which namespaces began to serve hostnames. The age of an object does not tell that, because an edit can
  * add a hostname to an old object. The leader stores this record in the cluster, so that all replicas agree.
  *
- * A plain line is `NUMBER NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. Release 0.5.0 reads only
+ * A plain line is `NUMBER NAMESPACE HOSTNAME SOCKETS`, such as `7 shop shop.example.com 80,443`. Release 0.5.0 reads only
  * these, so they are numbered as it does: uses that appear together share a number, which never changes. Other lines
  * refine that order into ranks. Release 0.5.0 drops them when it writes, and each number is then the rank of both roles.
  * - `version 2`: plain lines stand for routes.
@@ -56,8 +56,16 @@ const ROLES: readonly HostRole[] = ['listener', 'route'];
 const VERSION_LINE = 'version 2';
 const LINE = /^(\d{1,15}) (\S+) (\S+) (\S+)$/;
 const OFFSET_LINE = /^offset (-?\d{1,15})$/;
-const PLACE = /^(\d+)(?:@([^+]+))?(\+guest)?$/;
-const ADDRESS_LINE = /^address (\S+) (\S+)$/;
+const SOCKET = /^(\d+)(?:@([^+]+))?(\+guest)?$/;
+const ADDRESS_LINES = /^address (\S+) (\S+)$/gm;
+const ROLE_LINE = /^(?:listener|route) /m;
+const OTHER_THAN_ROLE_LINE = /\n(?!listener |route |$)/;
+
+/** The uses that a record adds to the one with the text `to`. */
+interface Appended {
+  readonly to: string;
+  readonly uses: readonly RankedUse[];
+}
 
 export class HostRecord {
   static readonly EMPTY = new HostRecord('');
@@ -72,27 +80,43 @@ export class HostRecord {
   readonly cutOff: ReadonlySet<string>;
   /** By {@link keyOfUse}. */
   readonly uses: ReadonlyMap<string, RankedUse>;
+  /** The highest of each. */
+  readonly last: Pick<RankedUse, 'rank' | 'batch'>;
+  readonly #appended: Appended | undefined;
   readonly #below = new Map<HostRole, ReadonlyMap<string, readonly RankedUse[]>>();
   /** The namespaces that are unread, or have objects that are cut off or not restored yet. */
   readonly #uncertain: readonly string[];
 
-  constructor(text: string, unread: readonly string[] = [], cutOff: readonly string[] = []) {
+  /** `previous` only saves time. */
+  constructor(
+    text: string,
+    unread: readonly string[] = [],
+    cutOff: readonly string[] = [],
+    previous?: HostRecord,
+  ) {
     this.text = text;
     this.unread = unread;
     this.cutOff = new Set(cutOff);
     this.isRestored = text.startsWith(RESTORED_LINE);
-    const lines = text.split('\n');
-    this.uses = parseUses(lines);
+    const base = unread.length + cutOff.length === 0 && !this.isRestored ? previous : undefined;
+    ({ uses: this.uses, last: this.last, appended: this.#appended } = readUses(text, base));
     const uncertain = this.isRestored
       ? [...this.uses.values()].map(({ namespace }) => namespace)
       : [...unread, ...cutOff.map((one) => one.slice(0, one.indexOf(' ')))];
     this.#uncertain = [...new Set(uncertain)];
     this.poolAddresses = new Map(
-      lines.flatMap((line) => {
-        const [, gateway, addresses = ''] = ADDRESS_LINE.exec(line) ?? [];
-        return gateway === undefined ? [] : [[gateway, addresses.split(',')] as const];
-      }),
+      [...text.matchAll(ADDRESS_LINES)].map(([, gateway = '', addresses = '']) => [
+        gateway,
+        addresses.split(','),
+      ]),
     );
+  }
+
+  /** The new uses, if they are known to be the only difference from an earlier record. */
+  appendedTo(earlier: HostRecord): readonly RankedUse[] | undefined {
+    return this.#appended?.to === earlier.text && earlier.#uncertain.length === 0
+      ? this.#appended.uses
+      : undefined;
   }
 
   /** A lower rank takes precedence. An object that is being deleted has none, so that it loses every conflict. */
@@ -122,6 +146,11 @@ export class HostRecord {
     return isContested ? route : { ...listener, role: 'route' };
   }
 
+  /** Whether the namespace has the hostname on this port, in either role. */
+  hasEitherRole(use: HostUse): boolean {
+    return ROLES.some((role) => this.uses.has(keyOfUse(use, role)));
+  }
+
   /** Whether an unread namespace or a restore keeps this replica from knowing if the use is still served. */
   isUnknown({ namespace, hostname }: Pick<HostUse, 'namespace' | 'hostname'>): boolean {
     return (
@@ -135,8 +164,7 @@ export class HostRecord {
   unreadOwnerOf(use: HostUse & { readonly delegatedBelow: string }): string | undefined {
     if (this.#uncertain.length === 0 || use.isGuest === true || this.find(use)) return undefined;
     const has = (namespace: string, hostname: string): boolean =>
-      ROLES.some((role) => this.uses.has(keyOfUse({ ...use, namespace, hostname, role }))) &&
-      this.isUnknown({ namespace, hostname });
+      this.hasEitherRole({ ...use, namespace, hostname }) && this.isUnknown({ namespace, hostname });
     const reserving = hostnameChain(use.hostname).filter(
       (one) =>
         one === use.hostname ||
@@ -170,14 +198,14 @@ function byCoveringHost(
 }
 
 export function hostAt(use: HostUse): string {
-  return `${use.hostname} ${placeOf(use)}`;
+  return `${use.hostname} ${socketOf(use)}`;
 }
 
 export function keyOfUse(use: HostUse, role = use.role): string {
-  return `${use.namespace} ${use.hostname} ${placeOf(use)} ${role}`;
+  return `${use.namespace} ${use.hostname} ${socketOf(use)} ${role}`;
 }
 
-function placeOf({ port, address, isGuest = false }: HostUse): string {
+function socketOf({ port, address, isGuest = false }: HostUse): string {
   return `${port}${address === '' ? '' : `@${address}`}${isGuest ? '+guest' : ''}`;
 }
 
@@ -187,23 +215,67 @@ export function printHostRecord(
   poolAddresses: ReadonlyMap<string, readonly string[]>,
 ): string {
   const addresses = [...poolAddresses].map(([gateway, all]) => `address ${gateway} ${all.join()}\n`).sort();
-  const keys = new Set(uses.map((use) => keyOfUse(use)));
-  const hasListener = (use: HostUse): boolean => keys.has(keyOfUse(use, 'listener'));
-  const plain = uses.filter((use) => use.role === 'listener' || !hasListener(use));
-  const lines = [...(uses.length > 0 ? [`${VERSION_LINE}\n`] : []), ...addresses];
-  let offset = 0;
+  const whole = [uses.length > 0 ? `${VERSION_LINE}\n` : '', ...addresses, ...printSections(uses, 0)].join(
+    '',
+  );
+  if (whole.length <= MAX_RECORD_BYTES) return whole;
+  const short = addresses.join('') + printPlainOnly(uses);
+  return short.slice(0, short.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
+}
+
+/** Adds uses that follow all recorded ones to a text of {@link printHostRecord}. Undefined if they do not fit. */
+export function appendToHostRecord(text: string, uses: readonly RankedUse[]): string | undefined {
+  const [plain, ofRoles] = sectionsOf(text);
+  const [morePlain, moreOfRoles] = hasRoles(text)
+    ? printSections(uses, lastOffsetOf(plain))
+    : [printPlainOnly(uses), ''];
+  const appended = plain + morePlain + ofRoles + moreOfRoles;
+  return appended.length <= MAX_RECORD_BYTES ? appended : undefined;
+}
+
+/** A full record has one rank for both roles, like that of release 0.5.0. */
+export function hasRoles(text: string): boolean {
+  return `\n${text}`.includes(`\n${VERSION_LINE}\n`);
+}
+
+type Sections = readonly [plain: string, ofRoles: string];
+
+function sectionsOf(text: string): Sections {
+  const start = text.search(ROLE_LINE);
+  return start < 0 ? [text, ''] : [text.slice(0, start), text.slice(start)];
+}
+
+function lastOffsetOf(plain: string): number {
+  return Number([...plain.matchAll(new RegExp(OFFSET_LINE, 'gm'))].at(-1)?.[1] ?? 0);
+}
+
+function printSections(uses: readonly RankedUse[], firstOffset: number): Sections {
+  const { plain, withListener } = byLineType(uses);
+  const lines: string[] = [];
+  let offset = firstOffset;
   for (const { use, text } of toLines(plain, 'rank', ({ batch }) => `${batch}`)) {
     if (use.rank - use.batch !== offset) lines.push(`offset ${(offset = use.rank - use.batch)}\n`);
     lines.push(text);
   }
-  const ofRoles = toLines(uses.filter(hasListener), 'rank', ({ role, rank }) => `${role} ${rank}`);
-  const whole = [...lines, ...ofRoles.map(({ text }) => text)].join('');
-  if (whole.length <= MAX_RECORD_BYTES) return whole;
-  const short = [
-    ...addresses,
-    ...toLines(plain, 'batch', ({ batch }) => `${batch}`).map(({ text }) => text),
-  ].join('');
-  return short.slice(0, short.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
+  const ofRoles = toLines(withListener, 'rank', ({ role, rank }) => `${role} ${rank}`);
+  return [lines.join(''), ofRoles.map(({ text }) => text).join('')];
+}
+
+function printPlainOnly(uses: readonly RankedUse[]): string {
+  return toLines(byLineType(uses).plain, 'batch', ({ batch }) => `${batch}`)
+    .map(({ text }) => text)
+    .join('');
+}
+
+function byLineType(uses: readonly RankedUse[]): Record<'plain' | 'withListener', readonly RankedUse[]> {
+  const listeners = new Set(uses.filter(({ role }) => role === 'listener').map((use) => keyOfUse(use)));
+  const withListener = new Set(
+    uses.filter((use) => listeners.size > 0 && listeners.has(keyOfUse(use, 'listener'))),
+  );
+  return {
+    plain: uses.filter((use) => use.role === 'listener' || !withListener.has(use)),
+    withListener: [...withListener],
+  };
 }
 
 /** Uses that differ only in their address or port share a line. */
@@ -216,16 +288,53 @@ function toLines(
     .map((use) => ({
       use,
       head: `${prefixOf(use)} ${use.namespace} ${printHostname(use.hostname)}`,
-      place: placeOf(use),
+      socket: socketOf(use),
     }))
     .sort(
-      (a, b) => a.use[order] - b.use[order] || compareText(a.head, b.head) || compareText(a.place, b.place),
+      (a, b) => a.use[order] - b.use[order] || compareText(a.head, b.head) || compareText(a.socket, b.socket),
     );
   return [...groupBy(cells, ({ use, head }) => `${use[order]} ${head}`).values()].flatMap((group) =>
     group
       .slice(0, 1)
-      .map(({ use, head }) => ({ use, text: `${head} ${group.map(({ place }) => place).join()}\n` })),
+      .map(({ use, head }) => ({ use, text: `${head} ${group.map(({ socket }) => socket).join()}\n` })),
   );
+}
+
+function readUses(
+  text: string,
+  previous: HostRecord | undefined,
+): Pick<HostRecord, 'uses' | 'last'> & { readonly appended: Appended | undefined } {
+  const added = previous && parseAppended(text, previous);
+  if (!added) {
+    const uses = parseUses(text.split('\n'));
+    return { uses, last: highestOf(uses.values()), appended: undefined };
+  }
+  const uses = new Map(previous.uses);
+  for (const use of added) uses.set(keyOfUse(use), use);
+  return { uses, last: highestOf([previous.last, ...added]), appended: { to: previous.text, uses: added } };
+}
+
+function highestOf(uses: Iterable<HostRecord['last']>): HostRecord['last'] {
+  let [rank, batch] = [0, 0];
+  for (const use of uses) [rank, batch] = [Math.max(rank, use.rank), Math.max(batch, use.batch)];
+  return { rank, batch };
+}
+
+/** The inverse of {@link appendToHostRecord}. Undefined if the text differs in any other way. */
+function parseAppended(text: string, previous: HostRecord): readonly RankedUse[] | undefined {
+  const [[plain, ofRoles], [oldPlain, oldOfRoles]] = [sectionsOf(text), sectionsOf(previous.text)];
+  const isAppended =
+    [text, previous.text].every((one) => one.endsWith('\n')) &&
+    plain.startsWith(oldPlain) &&
+    ofRoles.startsWith(oldOfRoles) &&
+    !OTHER_THAN_ROLE_LINE.test(ofRoles) &&
+    hasRoles(text) === hasRoles(previous.text);
+  if (!isAppended) return undefined;
+  const lines = (plain.slice(oldPlain.length) + ofRoles.slice(oldOfRoles.length)).split('\n');
+  const uses = [
+    ...parseUses([hasRoles(text) ? VERSION_LINE : '', `offset ${lastOffsetOf(oldPlain)}`, ...lines]).values(),
+  ];
+  return uses.some((use) => previous.hasEitherRole(use)) ? undefined : uses;
 }
 
 function parseUses(lines: readonly string[]): ReadonlyMap<string, RankedUse> {
@@ -253,10 +362,10 @@ function parseUses(lines: readonly string[]): ReadonlyMap<string, RankedUse> {
 }
 
 function parseLine(line: string, role: HostRole): readonly RankedUse[] {
-  const [, rank, namespace = '', name = '', places = ''] = LINE.exec(line) ?? [];
+  const [, rank, namespace = '', name = '', sockets = ''] = LINE.exec(line) ?? [];
   const hostname = name === '*' ? '' : name;
-  return places.split(',').flatMap((place) => {
-    const [, port, address = '', guest] = PLACE.exec(place) ?? [];
+  return sockets.split(',').flatMap((socket) => {
+    const [, port, address = '', guest] = SOCKET.exec(socket) ?? [];
     if (port === undefined) return [];
     const isGuest = guest !== undefined;
     return [

@@ -2,6 +2,7 @@ import type { Condition } from '../../apis/meta.js';
 import type { AddressOutcome } from '../addresses/address-outcome.js';
 import { portKeyOf } from '../addresses/socket.js';
 import { http3Conditions } from '../conditions/http3.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { ListenerResolution } from './resolve-listeners.js';
 
@@ -12,6 +13,9 @@ export function findHttp3Conflicts({
   joined,
   verdicts,
 }: ListenerResolution): ReadonlySet<string> {
+  const hasUdp = ({ listeners }: Pick<GatewayNode, 'listeners'>): boolean =>
+    listeners.some(({ protocol }) => protocol === 'udp');
+  if (!gateways.some(hasUdp) && !listenerSets.some(hasUdp)) return new Set();
   const owners = [
     ...gateways.filter(({ refused }) => !refused),
     ...listenerSets.filter(({ id }) => joined.has(id)),

@@ -1,5 +1,5 @@
 import type { Condition } from '../../apis/meta.js';
-import { groupBy } from '../../../shared/util/collections/collections.js';
+import { groupBy, withRepeatedKey } from '../../../shared/util/collections/collections.js';
 import { isPodPort } from '../addresses/pod-ports.js';
 import { portKeyOf as servicePortOf } from '../addresses/socket.js';
 import { listenerConditions } from '../conditions/listener.js';
@@ -49,6 +49,7 @@ function dedicatedPort(port: number, isCertain: boolean): Verdict {
  */
 export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap<string, Verdict> {
   const verdicts = new Map<string, Verdict>();
+  if (areDistinct(listeners)) return verdicts;
   for (const onPort of groupBy(listeners.filter(canConflict), transportPortOf).values()) {
     const byHostname = groupBy(onPort, ({ protocol, hostname }) => `${protocol ?? ''} ${hostname}`);
     const [first] = onPort;
@@ -73,6 +74,14 @@ export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap
     }
   }
   return verdicts;
+}
+
+function areDistinct(listeners: readonly ListenerNode[]): boolean {
+  if (listeners.length < 2) return true;
+  return (
+    listeners.every(({ protocol }) => protocol === listeners[0]?.protocol) &&
+    withRepeatedKey(listeners, ({ hostname }) => hostname).length === 0
+  );
 }
 
 function otherProtocol(port: number, competitor: ListenerNode): Verdict {
@@ -141,7 +150,7 @@ export type DedicatedPorts = ReadonlySet<string> | { readonly unknownExcept: rea
  */
 export class PortClaims {
   /** By transport and port. */
-  readonly #ports = new Map<string, PortHolder>();
+  readonly #ports = new Map<number, PortHolder>();
   readonly #dedicated: DedicatedPorts;
 
   constructor(dedicated: DedicatedPorts) {
@@ -188,13 +197,15 @@ export class PortClaims {
       return isPodPort(port) && !this.#dedicated.unknownExcept.includes(port)
         ? dedicatedPort(port, false)
         : undefined;
-    return this.#dedicated.has(servicePortOf(listener)) ? dedicatedPort(port, true) : undefined;
+    return this.#dedicated.size > 0 && this.#dedicated.has(servicePortOf(listener))
+      ? dedicatedPort(port, true)
+      : undefined;
   }
 }
 
-/** TCP and UDP have their own ports. */
-function portKeyOf({ protocol, unserved, port }: ListenerNode): string {
-  return `${(protocol ?? unserved) === 'udp' ? 'udp' : 'tcp'}/${port}`;
+/** TCP and UDP have their own ports. Those of UDP are negative here. */
+function portKeyOf({ protocol, unserved, port }: ListenerNode): number {
+  return (protocol ?? unserved) === 'udp' ? -port : port;
 }
 
 interface PortHolder {

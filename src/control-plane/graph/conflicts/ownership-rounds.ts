@@ -1,6 +1,7 @@
 import type { ListDifference } from '../../../shared/util/collections/differences.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { HostOwnership, type SharedListeners } from './host-ownership.js';
+import type { ServedUses } from './host-ranks.js';
 import type { HostRecord } from './host-record.js';
 import type { List } from '../../../shared/util/collections/list.js';
 
@@ -22,6 +23,10 @@ export class OwnershipRounds {
     return this.#lost;
   }
 
+  get served(): ServedUses {
+    return this.#rounds.at(-1)?.served ?? new Map();
+  }
+
   /** Applies the changes, and returns the keys of the routes whose result changed. */
   follow(
     listeners: SharedListeners,
@@ -33,8 +38,9 @@ export class OwnershipRounds {
     const lost = new Map<string, string>();
     const last = this.#rounds.at(-1);
     for (let left = listeners; ; left = new Map([...listeners].filter(([key]) => !lost.has(key)))) {
-      const round = this.#rounds[rounds.length] ?? new HostOwnership();
-      const changed = round.follow(left, routes, difference, record);
+      const known = this.#rounds[rounds.length];
+      const round = known ?? new HostOwnership();
+      const changed = round.follow(left, known ? difference : { removed: [], added: [...routes] }, record);
       rounds.push(round);
       for (const [key, problem] of round.lostListeners) lost.set(key, problem);
       if (round.lostListeners.size > 0) continue;

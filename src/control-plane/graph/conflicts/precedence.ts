@@ -9,11 +9,14 @@ export function compareAge(a: Aged, b: Aged): number {
 
 /** Sorts by the age of the Gateway or ListenerSet, and the listeners of one object by name. */
 export function compareListeners(a: ListenerNode, b: ListenerNode): number {
-  return compareAge(agedOf(a), agedOf(b));
+  return (
+    a.owner.createdAt - b.owner.createdAt ||
+    (a.owner === b.owner ? compareText(a.key, b.key) : compareText(idOf(a), idOf(b)))
+  );
 }
 
-function agedOf({ owner, key }: ListenerNode): Aged {
-  return { createdAt: owner.createdAt, id: `${owner.namespace}/${owner.name}/${key}` };
+function idOf({ owner, key }: ListenerNode): string {
+  return `${owner.namespace}/${owner.name}/${key}`;
 }
 
 /** The latest possible time, so that an object that is being deleted loses every conflict. */

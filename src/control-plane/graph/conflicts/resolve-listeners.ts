@@ -1,3 +1,4 @@
+import { collect, withRepeatedKey } from '../../../shared/util/collections/collections.js';
 import { isImplied } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
@@ -44,7 +45,6 @@ export function resolveListeners(
   { withheld, dedicatedPorts, record }: ListenerConstraints,
 ): ListenerResolution {
   const verdicts = findDisplaced(namedListeners(gateways, listenerSets, withheld), record);
-  const nodes = new Map(gateways.map((node) => [node.id, node]));
   const claims = new Map<string, PortClaims>();
   const claimsOf = (node: GatewayNode): PortClaims => {
     const key = node.parameters.addressing === 'shared' && !withheld.has(node.id) ? '' : node.id;
@@ -57,17 +57,20 @@ export function resolveListeners(
   for (const node of [...gateways].sort(compareAge)) {
     if (!node.refused) admitAll(node.listeners, claimsOf(node), verdicts);
   }
+  const accepted = new Map(
+    gateways.filter((node) => isAccepted(acceptGateway(node, verdicts))).map((node) => [node.id, node]),
+  );
   const joined = new Set<string>();
   for (const set of [...listenerSets].sort(compareAge)) {
-    const parent = nodes.get(set.gateway);
-    if (!parent || !set.allowed || !isAccepted(acceptGateway(parent, verdicts))) continue;
+    const parent = accepted.get(set.gateway);
+    if (!parent || !set.allowed) continue;
     joined.add(set.id);
     admitAll(set.listeners, claimsOf(parent), verdicts);
   }
   return { gateways, listenerSets, verdicts, joined, withheld, record };
 }
 
-/** The valid listeners with a hostname, on addresses where hostnames have owners. */
+/** The valid listeners with the same hostname as another, on addresses where hostnames have owners. */
 function namedListeners(
   gateways: readonly GatewayNode[],
   listenerSets: readonly ListenerSetNode[],
@@ -76,14 +79,16 @@ function namedListeners(
   const addresses = new Map(
     gateways.map((node) => [node.id, withheld.has(node.id) ? undefined : ownedAddressOf(node)]),
   );
-  return [...gateways, ...listenerSets.filter(({ allowed }) => allowed)].flatMap(({ listeners }) =>
-    listeners.flatMap((listener) => {
-      const address = addresses.get(listener.gateway);
-      return address === undefined || listener.hostname === '' || listener.notAccepted
-        ? []
-        : [{ listener, address }];
-    }),
+  const all = collect(
+    [...gateways, ...listenerSets.filter(({ allowed }) => allowed)],
+    ({ listeners }) => listeners,
   );
+  return withRepeatedKey(all, ({ hostname }) => hostname).flatMap((listener) => {
+    const address = addresses.get(listener.gateway);
+    return address === undefined || listener.hostname === '' || listener.notAccepted
+      ? []
+      : [{ listener, address }];
+  });
 }
 
 /**

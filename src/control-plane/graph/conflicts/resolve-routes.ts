@@ -7,8 +7,8 @@ import type { GatewayNode } from '../nodes/gateway-node.js';
 import { type HostRefusal, type ResolvedRoute, resolveRoute, type RouteNode } from '../nodes/route.js';
 import { ChallengeAccess } from './challenge-access.js';
 import { mayRespondToChallenges, servesChallenges } from './challenge-routes.js';
-import { grantedClaims, type SharedListener, type SharedListeners } from './host-ownership.js';
-import type { ServedUse } from './host-ranks.js';
+import type { SharedListener, SharedListeners } from './host-ownership.js';
+import type { ServedUses } from './host-ranks.js';
 import { hostnameConflict, type Verdict } from './listener-conflicts.js';
 import { MixedRoutes } from './mixed-routes.js';
 import { OwnershipRounds } from './ownership-rounds.js';
@@ -20,6 +20,7 @@ export interface RouteResolution {
   readonly verdicts: ReadonlyMap<string, Verdict>;
   /** Number of accepted routes by listener key. */
   readonly attachedRoutes: ReadonlyMap<string, number>;
+  readonly served: ServedUses;
 }
 
 const NONE: readonly HostRefusal[] = [];
@@ -76,6 +77,7 @@ export class RouteResolver {
     return {
       routes: this.#sorted,
       verdicts: this.#mergeVerdicts(resolution.verdicts),
+      served: this.#ownership.served,
       attachedRoutes: this.#counts.of(this.#sorted),
     };
   }
@@ -176,14 +178,6 @@ function withChangedClaims({ removed, added }: ListDifference<RouteNode>): ListD
     removed: removed.filter(({ key }) => !same.has(key)),
     added: added.filter(({ key }) => !same.has(key)),
   };
-}
-
-/** The hostnames that namespaces serve. It visits every route. */
-export function servedHosts(
-  resolution: ListenerResolution,
-  { routes, verdicts }: RouteResolution,
-): readonly ServedUse[] {
-  return grantedClaims(sharedListeners({ ...resolution, verdicts }), routes);
 }
 
 function listenerConflictsOf(resolution: ListenerResolution): ListenerConflicts {

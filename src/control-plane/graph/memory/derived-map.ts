@@ -8,14 +8,15 @@ import { type Lookup, type Recorded, renew, type Tables } from './lookup.js';
  * element changed, or an object that it looked up. The map keeps its identity while no result changes.
  */
 export class DerivedMap<Rows, Source, Result> {
-  readonly #derive: (source: Source, lookup: Lookup<Rows>) => Result;
-  readonly #recorded = new Map<string, Recorded<Rows, Result>>();
+  readonly #derive: (source: Source, lookup: Lookup<Rows>) => Result | undefined;
+  readonly #recorded = new Map<string, Recorded<Rows, Result | undefined>>();
   readonly #dependents = new Dependents<Rows>();
   #sources: ReadonlyMap<string, Source> = new Map();
   #tables: Tables<Rows> | undefined;
   #results: ReadonlyMap<string, Result> = new Map();
 
-  constructor(derive: (source: Source, lookup: Lookup<Rows>) => Result) {
+  /** An element whose result is undefined is left out. */
+  constructor(derive: (source: Source, lookup: Lookup<Rows>) => Result | undefined) {
     this.#derive = derive;
   }
 

@@ -1,4 +1,8 @@
-import { listDifference, recordDifference } from '../../../shared/util/collections/differences.js';
+import {
+  commonEnds,
+  listDifference,
+  recordDifference,
+} from '../../../shared/util/collections/differences.js';
 import { sameItems } from './memo.js';
 import { joinLists, type List } from '../../../shared/util/collections/list.js';
 
@@ -15,13 +19,33 @@ export class JoinedLists<V> {
     this.#joined = others.length === 0 ? first : joinLists(lists);
     // Each list is compared with its own predecessor. Otherwise changes in two lists would make everything
     // between them look changed.
-    if (lists.length === before.length && others.length > 0) {
-      const differences = lists.map((list, index) => listDifference(before[index] ?? [], list));
-      recordDifference(joinedBefore, this.#joined, {
-        removed: differences.flatMap(({ removed }) => removed),
-        added: differences.flatMap(({ added }) => added),
-      });
+    if (others.length > 0 && before.length > 0) {
+      const [start, tail] = commonEnds(before, lists);
+      const [were, are] = [
+        before.slice(start, before.length - tail),
+        lists.slice(start, lists.length - tail),
+      ];
+      const differences = pairUp(were, are).map(([was, is]) => listDifference(was, is));
+      // An element may have moved to another list.
+      const [removed, added] = [
+        differences.flatMap((one) => one.removed),
+        differences.flatMap((one) => one.added),
+      ];
+      recordDifference(joinedBefore, this.#joined, listDifference(removed, added));
     }
     return this.#joined;
   }
+}
+
+/** Pairs the lists that are gone with the new ones, in order. A wrong pair only costs time. */
+function pairUp<V>(
+  were: readonly List<V>[],
+  are: readonly List<V>[],
+): readonly (readonly [List<V>, List<V>])[] {
+  const [old, present] = [new Set(were), new Set(are)];
+  const [gone, added] = [were.filter((list) => !present.has(list)), are.filter((list) => !old.has(list))];
+  return Array.from({ length: Math.max(gone.length, added.length) }, (_, index) => [
+    gone[index] ?? [],
+    added[index] ?? [],
+  ]);
 }

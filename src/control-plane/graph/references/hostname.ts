@@ -21,6 +21,19 @@ export function coversHostname(outer: string, inner: string): boolean {
   return inner.length > outer.length - 1 && inner.endsWith(outer.slice(1));
 }
 
+/** Comparing a hostname with this many others is faster than building its chain. */
+const FEW_HOSTNAMES = 16;
+
+/** Returns a test of whether one of `outers` covers a hostname. */
+export function coveredBy(outers: readonly string[]): (hostname: string) => boolean {
+  const all = new Set(outers);
+  if (all.has('')) return () => true;
+  const suffixes = [...all].filter((one) => one.startsWith('*.')).map((one) => one.slice(1));
+  if (suffixes.length > FEW_HOSTNAMES)
+    return (hostname) => hostnameChain(hostname).some((one) => all.has(one));
+  return (hostname) => all.has(hostname) || suffixes.some((suffix) => hostname.endsWith(suffix));
+}
+
 /** A hostname and all that cover it, most specific first: `a.b.c`, `*.b.c`, `*.c`, `''`. */
 export function hostnameChain(hostname: string): readonly string[] {
   const chain: string[] = [];

@@ -5,6 +5,7 @@
  * to. It must not depend on where a control comes from. A control that is missing or cannot be compiled
  * denies every request.
  */
+import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { CompiledControl, ControlServices, ControlTypes, PlainControl } from './compiled-control.js';
 import { memoryOfControl } from './control-memory.js';
@@ -31,9 +32,11 @@ export class AccessControls {
   /** From now on these hold. What is the same object as before stays as it is, with all that it has counted. */
   apply(controls: Controls): void {
     if (controls === this.#controls) return;
-    for (const [key, control] of controls)
-      if (this.#controls.get(key) !== control) this.#slotOf(key).fill(this.#compile(control));
-    for (const key of this.#controls.keys()) if (!controls.has(key)) this.#remove(key);
+    const changed = [...changedKeys(this.#controls, controls)].map(
+      (key) => [key, controls.get(key)] as const,
+    );
+    for (const [key, control] of changed) if (control) this.#slotOf(key).fill(this.#compile(control));
+    for (const [key, control] of changed) if (!control) this.#remove(key);
     this.#controls = controls;
   }
 

@@ -95,8 +95,7 @@ export class Revisions {
     const { tables: before, runtimes } = this.#serving;
     this.#serving = prepared;
     const { tables, routing } = prepared;
-    if (tables.certificates !== before.certificates) this.#applyUpstreams(tables);
-    else this.#updateUpstreams(upstreamChanges(before, tables), tables.certificates);
+    this.#updateUpstreams(upstreamChanges(before, tables), tables.certificates);
     this.#services.http.serve(tables, routing);
     if (prepared.runtimes !== runtimes) this.#services.http.protocols.followListeners();
     return this.#services.listeners.update(tables.listeners.values());
@@ -121,8 +120,13 @@ export class Revisions {
 
 function upstreamChanges(before: ConfigurationTables, after: ConfigurationTables): UpstreamChanges {
   const changed = [...changedKeys(before.upstreams, after.upstreams)];
+  const upserts = new Set(changed.flatMap((key) => after.upstreams.get(key) ?? []));
+  if (after.certificates !== before.certificates)
+    after.upstreams.forEach((upstream) => {
+      if (upstream.tls?.clientCertificate !== undefined) upserts.add(upstream);
+    });
   return {
-    upserts: changed.flatMap((key) => after.upstreams.get(key) ?? []),
+    upserts: [...upserts],
     removals: changed.filter((key) => !after.upstreams.has(key)),
   };
 }

@@ -44,3 +44,17 @@ export function addCount(counts: Map<string, number>, key: string, amount: numbe
   else counts.delete(key);
   return count > 0;
 }
+
+/** The values whose key another value has too, in their order. */
+export function withRepeatedKey<V>(values: readonly V[], keyOf: (value: V) => unknown): readonly V[] {
+  const [seen, repeated] = [new Set(), new Set()];
+  for (const key of values.map(keyOf)) (seen.has(key) ? repeated : seen).add(key);
+  return repeated.size === 0 ? [] : values.filter((value) => repeated.has(keyOf(value)));
+}
+
+/** Like `flatMap`, which V8 runs about ten times slower. */
+export function collect<V, R>(values: Iterable<V>, partsOf: (value: V) => readonly R[]): R[] {
+  const all: R[] = [];
+  for (const value of values) for (const part of partsOf(value)) all.push(part);
+  return all;
+}

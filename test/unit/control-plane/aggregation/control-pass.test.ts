@@ -146,7 +146,7 @@ describe('ControlPass', () => {
     const cluster = { ...EMPTY_CLUSTER, HTTPRoute: routes };
     const outcome = await pass.run({ ...input, cluster });
     const steps = sizes.map((size, index) => size - (sizes[index - 1] ?? 0));
-    expect(Math.max(...steps)).to.be.at.most(20);
+    expect(Math.max(...steps)).to.be.at.most(100);
     expect(sizes.at(-1)).to.equal(1_000);
     expect(turns).to.be.at.least(steps.length - 1);
     expect(engine.applied).to.have.length(1);

@@ -136,6 +136,9 @@ class Installation {
       return { servers, record: planHostRecord!() };
     };
     const first = pass();
+    expect(first, 'appending equals ranking all uses').to.deep.equal(
+      pass(createTranslator(testSettings(), fakeLibraries())),
+    );
     const before = numbersIn(this.record);
     for (const [use, number] of numbersIn(first.record))
       expect(number, `${use} for release 0.5.0`).to.equal(
@@ -144,6 +147,7 @@ class Installation {
     this.record = first.record;
     const second = pass(createTranslator(testSettings(), fakeLibraries()));
     expect(second.servers, 'a new replica').to.deep.equal(first.servers);
+    expect(pass(), 'the leader').to.deep.equal(second);
     // A route may inherit the rank of its listener only now.
     this.record = second.record;
     if (second.record !== first.record) expect(pass(), 'writes stop').to.deep.equal(second);
