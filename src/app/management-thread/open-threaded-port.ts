@@ -19,7 +19,7 @@ export async function openThreadedPort(
   responder: Responder,
   logger: Logger,
 ): Promise<HttpPort> {
-  const thread = new Worker(ENTRY);
+  const thread = new Worker(ENTRY, { name: 'management' });
   const channel = new ThreadChannel(thread);
   const streams = new Map<number, OpenStream>();
   let lastStreamId = 0;

@@ -6,7 +6,7 @@ type Reply = PortReply<string | Uint8Array>;
 /** How long a probe waits for the main thread. The kubelet's default timeout is one second. */
 const TICK_MS = 500;
 /** Far longer than any pass. It is counted in ticks, so that a paused VM or a frozen container does not count. */
-const STUCK_MS = 60_000;
+const STUCK_MS = 120_000;
 
 /**
  * Responds to one probe. The workers serve while the main thread is busy, so the previous result stands in for a late one.

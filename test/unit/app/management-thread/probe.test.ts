@@ -10,7 +10,7 @@ describe('a probe', () => {
     mock.timers.reset();
   });
 
-  it('fails once the main thread has been blocked for a minute, and recovers with it', async () => {
+  it('fails once the main thread has been blocked for two minutes, and recovers with it', async () => {
     mock.timers.enable({ apis: ['setInterval'] });
     const alive = { status: 200, body: 'pong' };
     const probe = new Probe(alive);
@@ -20,7 +20,7 @@ describe('a probe', () => {
       for (let tick = 0; tick < 2 * seconds; tick++) mock.timers.tick(500);
       return (await reply).status;
     };
-    expect([await statusAfter(0.5), await statusAfter(59), await statusAfter(1)]).to.deep.equal([
+    expect([await statusAfter(0.5), await statusAfter(119), await statusAfter(1)]).to.deep.equal([
       200, 200, 503,
     ]);
     main.resolve(alive);
