@@ -67,7 +67,7 @@ soak: build ## hostile peers, churn, route edits; PARTS="peers churn edits" MINU
 ##@ Measurements
 
 .PHONY: measure-scale
-measure-scale: build ## measure the cost of a change by number of routes; SIZES="1000 5000" INPUTS="files cluster kube-apiserver"
+measure-scale: build ## measure the cost of a change by number of routes; SIZES="1000 5000" INPUTS="files cluster kube-apiserver", or by shape: SHAPES="annotated:250,2500"
 	@npx --no-install tsx hack/bench/scale/main.ts
 
 .PHONY: measure-waf

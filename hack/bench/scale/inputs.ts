@@ -53,8 +53,12 @@ function openFiles(directory: string): Promise<ScaleInput> {
   });
 }
 
+export interface FakeCluster extends ScaleInput {
+  readonly api: FakeApiServer;
+}
+
 /** An API server that stores and watches, and validates nothing. */
-async function openCluster(directory: string): Promise<ScaleInput> {
+export async function openCluster(directory: string): Promise<FakeCluster> {
   const api = await FakeApiServer.start();
   for (const { group, versions, plural } of KINDS) {
     const apiVersion = apiVersionOf({ group, version: versions[0] ?? '' });
@@ -66,6 +70,7 @@ async function openCluster(directory: string): Promise<ScaleInput> {
   const isAccepted = (route: number): boolean =>
     JSON.stringify(api.read(pathOf(routeObject(route, '')))?.['status'] ?? '').includes('"Accepted"');
   return {
+    api,
     flags: ['--kubeconfig', kubeconfig],
     backendAddress: LOOPBACK,
     apply: (objects) => {

@@ -6,6 +6,9 @@
  * SIZES="100 1000 10000 40000", INPUTS="files cluster", CHANGES=n, CPU_PROFILE=directory, BUILD=directory
  * of another `dist`. The input kube-apiserver is a real one (hack/cluster). UNTIDY=1 adds policies, Ingresses and
  * routes with Warnings. `GATEWAY_CORES=0 taskset -c 1 make …` keeps the API server off the product's core.
+ *
+ * SHAPES="annotated:250,2500 one-host:1000" measures the clusters of shapes.ts instead, with WORKERS=n. Without any of
+ * SHAPES, SIZES and INPUTS, both are measured.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -14,10 +17,14 @@ import { Cluster, repository } from '../../../test/e2e/runner/cluster.js';
 import { run } from '../../../test/e2e/runner/command.js';
 import { ensurePrograms } from '../prerequisites.js';
 import { INPUTS } from './inputs.js';
+import { measureShape } from './measure-shape.js';
 import { measureSize } from './measure-size.js';
+import { SHAPES } from './shapes.js';
 
-const listOf = (name: string, usual: string): readonly string[] => (process.env[name] ?? usual).split(' ');
+const listOf = (name: string, usual: string): readonly string[] =>
+  (process.env[name] ?? usual).split(' ').filter(Boolean);
 
+const USUAL_SHAPES = 'annotated:250,2500 listenersets:250,2500 one-host:1000 unused-configmaps:1000';
 const REAL = 'kube-apiserver';
 const isInCluster = process.env['IN_CLUSTER'] !== undefined;
 
@@ -34,6 +41,7 @@ async function measureInCluster(size: number): Promise<void> {
         KUBECONFIG: cluster.kubeconfig(),
         IN_CLUSTER: 'yes',
         INPUTS: REAL,
+        SHAPES: '',
         SIZES: String(size),
       },
       onOutput: print,
@@ -46,12 +54,18 @@ async function measureInCluster(size: number): Promise<void> {
 }
 
 mkdirSync('build', { recursive: true });
-ensurePrograms(new Set());
-for (const name of listOf('INPUTS', 'files cluster')) {
+for (const name of listOf('INPUTS', 'SHAPES' in process.env ? '' : 'files cluster')) {
+  ensurePrograms(new Set());
   const open = INPUTS[name];
   if (!open) throw new Error(`INPUTS: "${name}" is none of ${Object.keys(INPUTS).join(', ')}`);
   for (const size of listOf('SIZES', '100 1000 10000 40000').map(Number)) {
     if (name === REAL && !isInCluster) await measureInCluster(size);
     else await measureSize(name, open, size);
   }
+}
+for (const run of listOf('SHAPES', 'SIZES' in process.env || 'INPUTS' in process.env ? '' : USUAL_SHAPES)) {
+  const [name = '', sizes = '250'] = run.split(':');
+  const shape = SHAPES[name];
+  if (!shape) throw new Error(`SHAPES: "${name}" is none of ${Object.keys(SHAPES).join(', ')}`);
+  for (const size of sizes.split(',')) await measureShape(name, shape, Number(size));
 }

@@ -1,0 +1,208 @@
+/** What a cluster of some shape costs: the start, memory beside its estimate, each kind of change, and the delay of probes. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import http from 'node:http';
+import https from 'node:https';
+import path from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+
+import { freePorts } from '../../../test/support/free-ports.js';
+import { GatewayProcess } from '../../../test/support/launch-gateway.js';
+import { waitFor } from '../../../test/support/until.js';
+import { cpuMicros, mostResidentBytes, residentBytes } from '../process-meter.js';
+import { inParallel } from './in-parallel.js';
+import { type FakeCluster, openCluster } from './inputs.js';
+import { configMap, type Ports, type Shape, sharedObjects, type Tenant } from './shapes.js';
+
+const WORKERS = Number(process.env['WORKERS'] ?? 1);
+const CHANGES = Number(process.env['CHANGES'] ?? 9);
+const TIMEOUT_MS = 600_000;
+const PROBE_INTERVAL_MS = 500;
+/** The gateway counts as idle when it takes no more CPU time than this in such a period. */
+const QUIET = { ms: 1_000, cpuMs: 20 };
+
+type AllPorts = Ports & { readonly management: number };
+
+export async function measureShape(name: string, shape: Shape, size: number): Promise<void> {
+  const directory = mkdtempSync('build/scale-');
+  const [plain = 0, secure = 0, origin = 0, management = 0] = await freePorts(4);
+  const ports = { http: plain, https: secure, origin, management };
+  const backend = http.createServer((_, response) => response.end()).listen(origin, '127.0.0.1');
+  await once(backend, 'listening');
+  const cluster = await openCluster(directory);
+  // The first statuses of a large cluster take minutes, and would be counted as the cost of the changes.
+  cluster.api.plan(({ path: target }) => target.endsWith('/status'), { hang: true }, Infinity);
+  const tenants = Array.from({ length: size }, (_, nth) => shape(nth, ports));
+  await cluster.apply([...sharedObjects(ports), ...tenants.flatMap(({ objects }) => objects)]);
+  console.log(`${name}, ${size} tenants, engine.workers ${WORKERS}`);
+  const run = new ShapeRun(cluster, ports, path.join(directory, 'config.yaml'));
+  try {
+    await run.measureStart(tenants);
+    if (CHANGES > 0) await run.measureChanges((nth) => shape(size + nth, ports), tenants);
+  } finally {
+    await run.gateway.stop();
+    await cluster.close();
+    backend.close();
+    rmSync(directory, { recursive: true });
+  }
+}
+
+class ShapeRun {
+  readonly gateway: GatewayProcess;
+  readonly #cluster: FakeCluster;
+  readonly #ports: AllPorts;
+  readonly #file: string;
+
+  constructor(cluster: FakeCluster, ports: AllPorts, file: string) {
+    [this.#cluster, this.#ports, this.#file] = [cluster, ports, file];
+    this.#configure('60s');
+    this.gateway = new GatewayProcess(['run', '--config', file, ...cluster.flags], {
+      dist: process.env['BUILD'],
+    });
+  }
+
+  async measureStart(tenants: readonly Tenant[]): Promise<void> {
+    const { gateway } = this;
+    await gateway.until('its management port', async () => (await this.#manage('ping')) === 200);
+    const isReady = async (): Promise<boolean> => !gateway.isRunning || (await this.#manage('ready')) === 200;
+    await this.#measure(
+      'start',
+      1,
+      () => waitFor('readiness', isReady, PROBE_INTERVAL_MS, TIMEOUT_MS),
+      'ping',
+    );
+    // Each connection reaches one worker.
+    for (let round = 0; round < WORKERS; round++)
+      await inParallel(tenants.length, (nth) => this.#untilServed(tenants[nth]));
+    const [, estimate = 'unknown'] = /"idle":(\d+)/.exec(gateway.output) ?? [];
+    console.log(`  all visited: ${this.#memory()}, estimate ${estimate} MiB`);
+  }
+
+  async measureChanges(newTenant: (nth: number) => Tenant, tenants: readonly Tenant[]): Promise<void> {
+    const cluster = this.#cluster;
+    const { secret } = tenants[0] ?? {};
+    await this.#measure('unused ConfigMap', CHANGES, (nth) =>
+      cluster.apply([configMap('team-0/unused', { nth: `${nth}` })]),
+    );
+    if (secret) await this.#measure('renewed certificate', CHANGES, () => cluster.apply([secret()]));
+    await this.#measure('new tenant', CHANGES, async (nth) => {
+      const tenant = newTenant(nth);
+      await cluster.apply(tenant.objects);
+      await wait(QUIET.ms);
+      await this.#untilServed(tenant);
+    });
+    await this.#measure('status', 1, () => this.#manage('status'));
+    await this.#measure('relist', 1, async () => {
+      await cluster.apply([configMap('team-0/unused', {})]);
+      cluster.api.compact();
+      cluster.api.endWatches();
+      await wait(3 * QUIET.ms);
+    });
+    await this.#measure('ingress-nginx ConfigMap', 1, () =>
+      cluster.apply([configMap('infra/nginx', { 'hsts-max-age': '600' })]),
+    );
+    await this.#measure('reload', 1, () => {
+      this.#configure('70s');
+      return wait(3 * QUIET.ms);
+    });
+    console.log(`  at the end: ${this.#memory()}`);
+  }
+
+  /** Prints the median CPU time until the gateway is idle again, and how a probe fares meanwhile. */
+  async #measure(
+    name: string,
+    rounds: number,
+    change: (nth: number) => Promise<unknown>,
+    probe = 'ready',
+  ): Promise<void> {
+    const cpuMs = (): number => cpuMicros(this.gateway.pid) / 1000;
+    const probes: Promise<number>[] = [];
+    const timer = setInterval(() => {
+      const sent = performance.now();
+      probes.push(
+        this.#manage(probe).then((status) => (status === 200 ? performance.now() - sent : Infinity)),
+      );
+    }, PROBE_INTERVAL_MS).unref();
+    const costs: number[] = [];
+    for (let nth = 0; nth < rounds; nth++) {
+      const before = cpuMs();
+      await change(nth);
+      let last: number;
+      do {
+        last = cpuMs();
+        await wait(QUIET.ms);
+      } while (cpuMs() - last > QUIET.cpuMs);
+      costs.push(cpuMs() - before);
+    }
+    clearInterval(timer);
+    const [median = 0, slowest] = [
+      costs.sort((a, b) => a - b)[rounds >> 1],
+      Math.max(...(await Promise.all(probes))),
+    ];
+    console.log(
+      `  ${name}: CPU ${median} ms; ${slowest === Infinity ? 'a probe failed' : `slowest probe ${Math.round(slowest)} ms`}`,
+    );
+  }
+
+  #memory(): string {
+    const [now = 0, most = 0] = [residentBytes, mostResidentBytes].map((read) =>
+      Math.round(read(this.gateway.pid) / 2 ** 20),
+    );
+    return `${now} MiB, highest ${most} MiB`;
+  }
+
+  #configure(keepAlive: string): void {
+    const ports = this.#ports;
+    const ingress = {
+      controllers: ['k8s.io/ingress-nginx'],
+      nginx_configmap: 'infra/nginx',
+      http_port: ports.http,
+      https_port: ports.https,
+    };
+    const options = {
+      kubernetes: {
+        leader_election: { enabled: false },
+        published_service: { namespace: 'infra', name: 'edge' },
+        ingress,
+      },
+      engine: { workers: WORKERS, warm_up: '0s' },
+      listeners: { default: { keep_alive_timeout: keepAlive } },
+      mgmt: { listen_address: '127.0.0.1', listen_port: ports.management },
+      metrics: { listen_address: '127.0.0.1', listen_port: 0 },
+      logging: { log_level: 'debug' },
+    };
+    writeFileSync(this.#file, JSON.stringify(options));
+  }
+
+  #manage(route: string): Promise<number> {
+    return statusOf(http, { port: this.#ports.management, path: `/trickster/${route}` });
+  }
+
+  #untilServed({ host = '', path: target, secret }: Partial<Tenant> = {}): Promise<void> {
+    const options = {
+      port: this.#ports[secret ? 'https' : 'http'],
+      path: target,
+      headers: { host },
+      rejectUnauthorized: false,
+    };
+    return this.gateway.until(
+      `serving ${host}`,
+      async () => (await statusOf(secret ? https : http, options)) === 200,
+    );
+  }
+}
+
+/** 0 without a response. */
+function statusOf(client: Pick<typeof https, 'get'>, options: https.RequestOptions): Promise<number> {
+  return new Promise((resolve) => {
+    client
+      .get({ ...options, host: '127.0.0.1', agent: false }, (response) => {
+        response.resume().on('close', () => {
+          resolve(response.statusCode ?? 0);
+        });
+      })
+      .on('error', () => {
+        resolve(0);
+      });
+  });
+}
