@@ -13,8 +13,6 @@ import { Readiness } from '../tools/management/readiness.js';
 import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../shared/telemetry/logger.js';
 import { TOKENS } from '../control-plane/tokens.js';
-import type { Problem } from '../tools/management/api/overview.js';
-import { controlWarnings } from '../options/access-controls/configured-controls.js';
 import { readUsableControls } from '../options/access-controls/read-usable-controls.js';
 import { ClassSessionKeys } from '../control-plane/secrets/class-session-keys.js';
 import { connectFiles } from './environment/connect-files.js';
@@ -22,6 +20,7 @@ import { readDefaultCertificate } from '../control-plane/secrets/default-certifi
 import { DemoOrigin } from '../tools/demo/demo-origin.js';
 import { failingBackendEvents } from '../control-plane/status/failing-backends.js';
 import { openManagementPort, openMetricsPort } from './management-port.js';
+import { createMemoryCheck, type MemoryCheck } from './memory-check.js';
 import { engineModule } from './modules/engine-module.js';
 import { createLibraries } from './translation/libraries.js';
 import type { OptionsState } from '../options/options-file.js';
@@ -32,7 +31,7 @@ import { FirewallCheck } from '../controls/waf/firewall-check.js';
 import { overlayFirewallProblems } from '../control-plane/status/overlay-firewall-problems.js';
 import { ListenerReport } from '../tools/diagnostics/listener-report.js';
 import { EndpointLog } from '../tools/diagnostics/report-endpoints.js';
-import { ReloadReport } from '../tools/diagnostics/reload-report.js';
+import { controlProblems, ReloadReport } from '../tools/diagnostics/reload-report.js';
 import type { RunOptions } from '../options/run-options.js';
 import { sessionKeyOf } from '../control-plane/secrets/session-key.js';
 import type { Environment } from './environment/environment.js';
@@ -102,6 +101,7 @@ export class GatewayProcess {
   readonly #reloadReport: ReloadReport;
   readonly #listenerReport: ListenerReport;
   readonly #firewallCheck: FirewallCheck;
+  readonly #memoryCheck: MemoryCheck;
   readonly #classKeys: ClassSessionKeys;
   readonly #purges: CachePurges;
   readonly #rollouts = new RolloutEvents();
@@ -162,6 +162,7 @@ export class GatewayProcess {
     this.#container = container;
     this.#environment = environment;
     this.#acme = isStandalone ? new AutomaticCertificates(options$.value.acme, container) : undefined;
+    this.#memoryCheck = createMemoryCheck(container, options$.value);
     container.load(
       engineModule(options$),
       pipelineModule({
@@ -169,6 +170,7 @@ export class GatewayProcess {
         input,
         sources: environment.sources,
         libraries: this.#libraries,
+        beforeApply: this.#memoryCheck.beforeApply,
         issued$: this.#acme?.certificates$,
         logger: container.get(TOKENS.Logger),
         spanConsumer: spanConsumer(container, options$),
@@ -310,6 +312,7 @@ export class GatewayProcess {
         ...this.#reloadReport.problems,
         ...controlProblems(this.#options$.value),
         ...this.#geoDatabases.problems,
+        ...this.#memoryCheck.problems,
         ...(this.#acme?.problems ?? []),
       ],
       sourceProblems: () => [...this.#problems, ...describeGaps(this.#gaps.filter(isReported))],
@@ -428,14 +431,4 @@ export class GatewayProcess {
     );
     this.#environment.writers.publish({ ...outcome, statuses, events });
   }
-}
-
-function controlProblems(options: Options): readonly Problem[] {
-  const fix = 'Correct or remove the entry. A key without a value is ignored.';
-  return controlWarnings(options).map((cause) => ({
-    severity: 'warning',
-    subject: 'Configuration file',
-    cause,
-    fix,
-  }));
 }

@@ -38,6 +38,8 @@ export const TOKENS = {
       CacheInspector &
       TrafficSource & {
         readonly livenessProblem: string | undefined;
+        readonly workers: number;
+        restartWith(workers: number): Promise<void>;
         readonly bus: MessageBus;
         readonly endpoints: WatchedBackends;
         readonly queues: { states(): readonly QueueState[] };

@@ -37,7 +37,7 @@ import { resolvingExternalNames } from '../external-names/with-external-names.js
 import { publishedService } from '../translation/published-service.js';
 import { type AcmeCertificates, translationSettings$ } from '../translation/translation-settings.js';
 
-interface PipelineParts {
+interface PipelineParts extends Pick<ControlPassDependencies, 'beforeApply'> {
   readonly options$: BehaviorSubject<Options>;
   readonly input: Input['type'];
   readonly sources: ObjectSources;
@@ -125,10 +125,13 @@ function createTranslate({ options$, libraries, sources }: PipelineParts): Trans
   };
 }
 
-function createAsyncSteps(parts: PipelineParts): Pick<ControlPassDependencies, 'readSecrets' | 'filters'> {
+function createAsyncSteps(
+  parts: PipelineParts,
+): Pick<ControlPassDependencies, 'readSecrets' | 'filters' | 'beforeApply'> {
   const compiler = new FilterCompiler();
   return {
     readSecrets: createSecretReader(parts),
+    beforeApply: parts.beforeApply,
     filters: new CompiledFilters((programs) => compiler.compileAll(programs)),
   };
 }

@@ -55,6 +55,7 @@ export interface ControlPassDependencies {
   readonly readSecrets?: (
     translated: Pick<PassOutcome, 'cluster' | 'statuses'>,
   ) => Promise<ClusterSnapshot['Secret'] | undefined>;
+  readonly beforeApply?: ((configuration: ProxyConfiguration) => Promise<void>) | undefined;
   readonly filters?: CompiledFilters;
   readonly engine: Pick<ProxyEngine, 'apply'>;
   readonly logger: Logger;
@@ -183,7 +184,8 @@ export class ControlPass {
   }
 
   async #apply(configuration: ProxyConfiguration): Promise<ApplyResult> {
-    const { engine, metrics, clock } = this.#dependencies;
+    const { engine, metrics, clock, beforeApply } = this.#dependencies;
+    await beforeApply?.(configuration);
     const started = clock.now();
     const result = await engine.apply(configuration);
     metrics.observe('applyDuration', (clock.now() - started) / 1000);

@@ -1,3 +1,5 @@
+import { controlWarnings } from '../../options/access-controls/configured-controls.js';
+import type { Options } from '../../options/options.js';
 import type { Problem } from '../management/api/overview.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
@@ -60,4 +62,14 @@ export class ReloadReport {
     metrics.set('configReloadSuccessful', 1);
     metrics.set('configReloadTime', Math.floor(clock.now() / 1000));
   }
+}
+
+export function controlProblems(options: Options): readonly Problem[] {
+  const fix = 'Correct or remove the entry. A key without a value is ignored.';
+  return controlWarnings(options).map((cause) => ({
+    severity: 'warning',
+    subject: 'Configuration file',
+    cause,
+    fix,
+  }));
 }

@@ -103,6 +103,15 @@ describe('WorkerPool', function () {
 
   afterEach(() => pool.close());
 
+  it('serves with fewer workers after a restart that precedes the first configuration', async () => {
+    pool = start(2);
+    await pool.restartWith(1);
+    const port = await freePort();
+    await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
+    expect(await sendRequest(port)).to.include({ status: 200, body: 'a' });
+    expect([pool.workers, handles.length]).to.deep.equal([1, 3]);
+  });
+
   it('serves once apply has resolved', async () => {
     pool = start(2);
     const port = await freePort();

@@ -16,7 +16,7 @@ function usePage({ simulation, open }: Stage): Promise<void> {
   return simulation.teams.apply('TricksterTrafficPolicy', SHOP, 'pages', {
     spec: {
       targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: open.name }],
-      errorPages: [{ statuses: [503], bodyFrom: { name: 'sorry', key: 'page' } }],
+      errorPages: [{ statuses: ['503'], bodyFrom: { name: 'sorry', key: 'page' } }],
     },
   });
 }

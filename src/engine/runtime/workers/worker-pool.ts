@@ -70,7 +70,7 @@ const WAITING_MS = 1_000;
  */
 export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, TrafficSource {
   readonly #options: WorkerPoolOptions;
-  readonly #slots: Slot[];
+  readonly #slots: Slot[] = [];
   readonly #caches: SharedCaches;
   readonly #tiers: LowerTiers;
   readonly #cacheStates = new Map<string, TierState>();
@@ -114,12 +114,6 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
         for (const worker of this.#liveWorkers()) void this.#connect(worker, [cache]);
       },
     });
-    this.#slots = Array.from({ length: options.workers }, (_, thread) => ({
-      thread,
-      counters: new TrafficCounters(),
-      startedAt: 0,
-      shortLives: 0,
-    }));
     logHttp3Problems(this.#bus, options.logger);
     this.#bus.subscribe(MEMORY_STATE, (state) => {
       this.#cacheStates.set(state.cache, state);
@@ -128,7 +122,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     this.#watchdogTimer = setInterval(() => {
       this.#watchdog.tick();
     }, options.watchdogTickMs ?? WATCHDOG_TICK_MS).unref();
-    for (const slot of this.#slots) this.#start(slot);
+    this.#startAll(options.workers);
   }
 
   /** Why the liveness probe must fail; undefined while the workers run or can be replaced. */
@@ -143,6 +137,28 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
 
   apply(configuration: ProxyConfiguration): Promise<ApplyResult> {
     return this.#exclusive(() => this.#apply(configuration));
+  }
+
+  get workers(): number {
+    return this.#slots.length;
+  }
+
+  /**
+   * Reduces the number of workers. Call it only before the first `apply`. All are replaced, because each derives its
+   * shares from their number.
+   */
+  restartWith(workers: number): Promise<void> {
+    return this.#exclusive(async () => {
+      const retired = this.#slots.splice(0);
+      for (const { restart } of retired) clearTimeout(restart);
+      await Promise.all(
+        retired.map(async ({ worker, thread }) => {
+          await worker?.terminate();
+          await this.#caches.forget(thread);
+        }),
+      );
+      if (!this.#closing) this.#startAll(workers);
+    });
   }
 
   /** Applies to the current workers and to their replacements. */
@@ -301,6 +317,12 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return this.#slots.flatMap(({ worker }) => (worker ? [worker] : []));
   }
 
+  #startAll(workers: number): void {
+    for (let thread = 0; thread < workers; thread++)
+      this.#slots.push({ thread, counters: new TrafficCounters(), startedAt: 0, shortLives: 0 });
+    for (const slot of this.#slots) this.#start(slot);
+  }
+
   #start(slot: Slot): void {
     const { logger, metrics, spawn = startWorker } = this.#options;
     const share = this.#caches.shareOf(slot.thread);
@@ -323,7 +345,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       this.endpoints.sharedTable.forget(slot.thread);
       this.#buffers.workerLost();
       this.queues.workerLost(slot.thread);
-      if (this.#closing) return;
+      if (this.#closing || !this.#slots.includes(slot)) return;
       metrics.increment('workerRestarts');
       logger.error({ err: lost, cause: messageOf(lost.cause) }, 'worker thread crashed, restarting it');
       void this.#caches.forget(slot.thread).then(() => {
@@ -343,7 +365,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     slot.shortLives = isShortLived ? slot.shortLives + 1 : 0;
     const { initialMs, maxMs } = RESTART_PAUSE;
     const pause = slot.shortLives === 0 ? 0 : doubledMs(slot.shortLives - 1, initialMs, maxMs);
-    if (this.#closing) return;
+    if (this.#closing || !this.#slots.includes(slot)) return;
     slot.restart = setTimeout(() => {
       this.#start(slot);
     }, pause);

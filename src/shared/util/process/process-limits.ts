@@ -8,7 +8,20 @@ export interface ProcessLimits {
   readonly memoryBytes: number;
 }
 
+let assumed: ProcessLimits | undefined;
+
+/** Runs synchronous work as if this process had the limits of another, so that it derives that one's defaults. */
+export function assumingLimits<T>(limits: ProcessLimits | undefined, work: () => T): T {
+  assumed = limits;
+  try {
+    return work();
+  } finally {
+    assumed = undefined;
+  }
+}
+
 export function processLimits(constrainedBytes = process.constrainedMemory()): ProcessLimits {
+  if (assumed) return assumed;
   return {
     cores: Math.max(1, Math.min(availableParallelism(), quotaOf('/sys/fs/cgroup/cpu'))),
     // Without a limit Node returns a huge number, or 0 on macOS, on Windows and where the cgroup cannot be read.

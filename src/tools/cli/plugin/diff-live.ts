@@ -1,7 +1,7 @@
 import { overlay } from '../../diff/apply-objects.js';
 import { diffClusters, type DiffOptions, type DiffReport, readObjects } from '../diff-command.js';
 import type { Kubectl } from './kubectl.js';
-import { gatewayOptions, readLiveCluster } from './live-cluster.js';
+import { readInstallation, readLiveCluster } from './live-cluster.js';
 import type { PodFlags } from './pod-forwards.js';
 
 /** `kubectl trickster diff`: the live cluster, compared with the cluster after `kubectl apply` of some files. */
@@ -12,7 +12,7 @@ export async function diffLive(
 ): Promise<DiffReport> {
   const applied = readObjects(paths, flags.standardInput);
   const { cluster, forbidden } = await readLiveCluster(kubectl);
-  const settings = await gatewayOptions(kubectl, cluster, flags);
+  const { options: settings } = await readInstallation(kubectl, cluster, flags);
   const notes = forbidden.map((kind) => ({
     subject: kind,
     reason: 'you may not list this kind in all namespaces, so the comparison lacks its objects',

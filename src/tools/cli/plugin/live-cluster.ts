@@ -15,8 +15,10 @@ import { loadOptions } from '../../../options/load-options.js';
 import type { Options } from '../../../options/options.js';
 import { parseOptions } from '../../../options/parse-options.js';
 import { messageOf, OperatorError } from '../../../shared/util/errors.js';
+import { assumingLimits } from '../../../shared/util/process/process-limits.js';
 import type { Kubectl } from './kubectl.js';
 import type { PodFlags } from './pod-forwards.js';
+import { type PodResources, resourcesOf } from './pod-memory.js';
 
 export interface LiveCluster {
   readonly cluster: ClusterSnapshot;
@@ -116,17 +118,28 @@ function decodeAll<K extends Kind>(
   );
 }
 
-/** The configuration file that the gateway's pods mount, unless `--config` names another. */
-export async function gatewayOptions(
+type InstallationFlags = PodFlags & { readonly config?: string };
+
+/** The resources of the gateway's pods, and the configuration file that they mount, unless `--config` names another. */
+export async function readInstallation(
   kubectl: Pick<Kubectl, 'json'>,
+  cluster: ClusterSnapshot,
+  flags: InstallationFlags,
+): Promise<{ readonly options: Options; readonly resources: PodResources | undefined }> {
+  const { gatewayNamespace, selector, config } = flags;
+  const listed = kubectl.json(['get', 'pods', `--namespace=${gatewayNamespace}`, `--selector=${selector}`]);
+  // `--config` also serves users who may not list the pods.
+  const pods = listAt(await (config === undefined ? listed : listed.catch(() => undefined)), 'items');
+  const resources = resourcesOf(pods);
+  return { options: assumingLimits(resources, () => optionsOf(pods, cluster, flags)), resources };
+}
+
+function optionsOf(
+  pods: readonly unknown[],
   { ConfigMap }: ClusterSnapshot,
-  { gatewayNamespace, selector, config }: PodFlags & { readonly config?: string },
-): Promise<Options> {
+  { gatewayNamespace, selector, config }: InstallationFlags,
+): Options {
   if (config !== undefined) return loadOptions(config).options;
-  const pods = listAt(
-    await kubectl.json(['get', 'pods', `--namespace=${gatewayNamespace}`, `--selector=${selector}`]),
-    'items',
-  );
   for (const volume of pods.flatMap((pod) => listAt(pod, 'spec', 'volumes'))) {
     const key = `${gatewayNamespace}/${textAt(volume, 'configMap', 'name') ?? ''}`;
     const text = ConfigMap.get(key)?.data?.[CONFIG_KEY];

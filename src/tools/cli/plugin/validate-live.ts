@@ -38,8 +38,9 @@ import { queryManagement } from '../query-management.js';
 import { orderWarningsOf } from '../step-order-warnings.js';
 import type { Report, ValidateOptions } from '../validate-command.js';
 import { Kubectl, type KubectlFlags } from './kubectl.js';
-import { gatewayOptions, type LiveCluster, readLiveCluster } from './live-cluster.js';
+import { type LiveCluster, readInstallation, readLiveCluster } from './live-cluster.js';
 import { type PodFlags, PodForwards } from './pod-forwards.js';
+import { checkPodMemory } from './pod-memory.js';
 import { type ServedPart, servedParts } from './served-parts.js';
 import { plannedProblems } from '../../../control-plane/planning/planned-problems.js';
 
@@ -71,7 +72,7 @@ export async function compareWithLive(
       'ERR_ENVIRONMENT',
       `--cluster needs permission to list these kinds in all namespaces: ${needed.map(({ kind }) => kind).join(', ')}`,
     );
-  const options = await gatewayOptions(kubectl, live.cluster, flags);
+  const { options, resources } = await readInstallation(kubectl, live.cluster, flags);
   const warnings = live.forbidden.map(
     (kind) => `you may not list ${kind} in all namespaces, so its objects are left out`,
   );
@@ -98,6 +99,8 @@ export async function compareWithLive(
   for (const { id, field, message, severity } of orderWarningsOf(next.configuration))
     (severity === 'note' ? notes : warnings).push(`${describeObjectKey(id)}: ${field} ${message}`);
   warnings.push(...implicitOrders(next));
+  const memory = checkPodMemory(next.configuration, options, resources);
+  if (memory) (memory.severity === 'note' ? notes : warnings).push(memory.message);
   const isFine = losses.length === 0 && (flags.strict !== true || warnings.length === 0);
   return {
     text: print(

@@ -69,12 +69,13 @@ function validate(
   served: readonly JsonObject[] | undefined,
   live: readonly JsonObject[],
   config = NGINX,
+  container: object = {},
 ): Promise<Report> {
   const objects = [...BASE, ...live, configMap('settings', { 'trickster-gateway.yaml': config })];
   const json = ([verb, resource = '']: readonly string[]): Promise<unknown> => {
     expect(verb).to.equal('get');
     const { kind } = KINDS.find(({ plural }) => plural === resource.split('.')[0]) ?? {};
-    const pods = [{ spec: { volumes: [{ configMap: { name: 'settings' } }] } }];
+    const pods = [{ spec: { containers: [container], volumes: [{ configMap: { name: 'settings' } }] } }];
     return Promise.resolve({
       items: resource === 'pods' ? pods : objects.filter((one) => one['kind'] === kind),
     });
@@ -118,6 +119,24 @@ describe('validate --cluster', () => {
     expect(text).to.contain('note: HTTPRoute shop/web: spec.rules[0] rewrites the URL before ExternalAuth');
     expect(exitCode).to.equal(0);
   });
+
+  for (const [memory, workers, args, expected] of [
+    ['2Gi', 0, [], /^\d+ served object/],
+    ['512Mi', 8, [], /^warning: With 8 workers, .* limit is 512 MiB. Set engine.workers to 4, or raise/],
+    ['512Mi', 0, ['--workers=6'], /^warning: With 6 workers/],
+    ['128Mi', 0, [], /^warning: With 1 worker, .* Raise the memory limit to 256Mi/],
+  ] as const)
+    it(`compares ${args[0] ?? `engine.workers ${workers}`} with a pod's limit of ${memory}`, async () => {
+      const container = { args, resources: { limits: { memory } } };
+      const { text, exitCode } = await validate(
+        [ROUTE],
+        [ROUTE],
+        `engine: { workers: ${workers} }`,
+        container,
+      );
+      expect(text).to.match(expected);
+      expect(exitCode).to.equal(0);
+    });
 
   it('leaves out what fails already', async () => {
     const objects = [ROUTE, invalidPolicy('False'), ingress('nowhere')];

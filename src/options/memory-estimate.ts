@@ -1,0 +1,139 @@
+/** The sizing rule of docs/getting-started/production.md. `make measure-scale` compares it with real processes. */
+import type { HttpRoute } from '../shared/ir/http.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../shared/ir/proxy-configuration.js';
+import { addCount } from '../shared/util/collections/collections.js';
+import { listDifference } from '../shared/util/collections/differences.js';
+import { defaultCacheBytes } from './default-sizes.js';
+import type { Options } from './options.js';
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+/** Resident KiB, once for the process and once more in each worker. */
+export const MEMORY_COSTS = {
+  base: { process: 110 * KIB, worker: 35 * KIB },
+  traffic: { process: 0, worker: 60 * KIB },
+  rules: { process: 9, worker: 4 },
+  backends: { process: 4, worker: 2 },
+  controls: { process: 5, worker: 2 },
+  certificates: { process: 30, worker: 30 },
+  patterns: { process: 0, worker: 20 },
+} as const;
+
+type Item = keyof typeof MEMORY_COSTS;
+
+export type ConfigurationSize = Readonly<Record<Exclude<Item, 'base' | 'traffic'>, number>> & {
+  /** The memory of a cache becomes resident only as it fills. */
+  readonly usesCaches: boolean;
+};
+
+/** Measures successive configurations, each at the cost of its changes. */
+export class ConfigurationMeter {
+  readonly #patterns = new Map<string, number>();
+  #routes = EMPTY_CONFIGURATION.routes;
+  #rules = 0;
+
+  measure({
+    routes,
+    upstreams,
+    accessControls,
+    certificates,
+    policies,
+  }: ProxyConfiguration): ConfigurationSize {
+    const { removed, added } = listDifference(this.#routes, routes);
+    this.#routes = routes;
+    for (const route of removed) this.#count(route, -1);
+    for (const route of added) this.#count(route, 1);
+    return {
+      rules: this.#rules,
+      backends: upstreams.length,
+      controls: accessControls.length,
+      certificates: certificates.length,
+      patterns: this.#patterns.size,
+      usesCaches: policies.some(({ handler }) => handler === 'proxycache'),
+    };
+  }
+
+  #count({ rules }: HttpRoute, amount: 1 | -1): void {
+    this.#rules += amount * rules.length;
+    for (const { path, headers, queryParams } of rules.flatMap(({ matches }) => matches))
+      for (const { type, value } of [path, ...headers, ...queryParams])
+        if (type === 'regex') addCount(this.#patterns, value, amount);
+  }
+}
+
+export interface MemoryDemand {
+  readonly size: ConfigurationSize;
+  readonly caches: Options['caches'];
+  readonly workers: number;
+}
+
+/** In MiB. `idle` is the process with its workers and configuration, after every route has been requested. */
+export function estimateMemory({
+  size,
+  caches,
+  workers,
+}: MemoryDemand): Readonly<Record<'idle' | 'traffic' | 'cache' | 'total', number>> {
+  const costOf = (item: Item): number =>
+    (MEMORY_COSTS[item].process + workers * MEMORY_COSTS[item].worker) / KIB;
+  const counted = (['rules', 'backends', 'controls', 'certificates', 'patterns'] as const).map(
+    (item) => size[item] * costOf(item),
+  );
+  const idle = Math.ceil(counted.reduce((sum, part) => sum + part, costOf('base')));
+  const cacheBytes = Object.values(caches).reduce((sum, { maxSizeBytes }) => sum + maxSizeBytes, 0);
+  const [traffic, cache] = [costOf('traffic'), size.usesCaches ? Math.ceil(cacheBytes / MIB) : 0];
+  return { idle, traffic, cache, total: idle + traffic + cache };
+}
+
+export interface MemoryShortage {
+  /** The most workers that fit. 0 if not even one does. */
+  readonly fittingWorkers: number;
+  readonly cause: string;
+  readonly fix: string;
+}
+
+/** Undefined if everything fits into the limit. */
+export function findMemoryShortage(demand: MemoryDemand, limitBytes: number): MemoryShortage | undefined {
+  const { workers } = demand;
+  const { idle, traffic, cache, total } = estimateMemory(demand);
+  const limit = Math.floor(limitBytes / MIB);
+  if (total <= limit) return undefined;
+  let fittingWorkers = workers - 1;
+  while (fittingWorkers > 0 && estimateMemory({ ...demand, workers: fittingWorkers }).total > limit)
+    fittingWorkers--;
+  const parts = [
+    `${idle} when idle`,
+    `${traffic} for traffic`,
+    ...(cache > 0 ? [`${cache} for the cache`] : []),
+  ];
+  const raise = `the memory limit to ${limitFor(total, cache, limit)}Mi`;
+  return {
+    fittingWorkers,
+    cause: `With ${workers === 1 ? '1 worker' : `${workers} workers`}, this configuration needs about ${total} MiB (${parts.join(', ')}), but the memory limit is ${limit} MiB`,
+    fix:
+      fittingWorkers > 0 ? `Set engine.workers to ${fittingWorkers}, or raise ${raise}.` : `Raise ${raise}.`,
+  };
+}
+
+const LIMIT_STEP_MIB = 128;
+
+/** A cache of the default size grows with the limit. */
+function limitFor(total: number, cache: number, current: number): number {
+  const defaultAt = (limit: number): number =>
+    defaultCacheBytes({ cores: 1, memoryBytes: limit * MIB }) / MIB;
+  const growthAt = (limit: number): number =>
+    Math.floor(cache / defaultAt(current)) * (defaultAt(limit) - defaultAt(current));
+  let limit = Math.ceil(total / LIMIT_STEP_MIB) * LIMIT_STEP_MIB;
+  while (total + growthAt(limit) > limit) limit += LIMIT_STEP_MIB;
+  return limit;
+}
+
+/** How many workers a process starts for its first configuration. An operator's number is kept. */
+export function workersToStart(
+  demand: MemoryDemand,
+  limitBytes: number,
+  { workers }: Pick<Options['engine'], 'workers'>,
+): number {
+  const shortage = workers === 0 ? findMemoryShortage(demand, limitBytes) : undefined;
+  return shortage ? Math.max(1, shortage.fittingWorkers) : demand.workers;
+}
