@@ -1,5 +1,6 @@
 import type { ProblemRecord } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
+import { collect } from '../../shared/util/collections/collections.js';
 import type { Secret } from '../apis/core/secret.js';
 import { impliedName, isImplied, shownName } from '../apis/ingress/implied-names.js';
 import type { ServedIngress } from './served-ingress.js';
@@ -29,14 +30,14 @@ export function secretCopiesOf({
     features.clientCertificate?.authentication?.caFrom?.name,
     features.backendTls?.secret,
   ];
-  return names.flatMap((name) =>
+  return collect(names, (name) =>
     name !== undefined && isCopy(name) ? [{ name, original: originalOf(name) }] : [],
   );
 }
 
 export function copiedSecrets(members: readonly ServedIngress[], secrets: Secrets): readonly Secret[] {
-  return members.flatMap((member) =>
-    secretCopiesOf(member).flatMap(({ name, original }) => {
+  return collect(members, (member) =>
+    collect(secretCopiesOf(member), ({ name, original }) => {
       const secret = secrets.get(original);
       return secret ? [{ ...secret, metadata: { namespace: member.ingress.metadata.namespace, name } }] : [];
     }),

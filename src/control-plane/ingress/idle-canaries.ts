@@ -13,7 +13,8 @@ export class IdleCanaries {
 
   /** Returns `namespace/name` of each. */
   of(members: readonly ServedIngress[], slices: ReadonlyMap<string, EndpointSlice>): readonly string[] {
-    if (members !== this.#members) this.#services = members.flatMap(canaryServicesOf);
+    if (members !== this.#members)
+      this.#services = members.filter(({ features }) => features.canary).flatMap(canaryServicesOf);
     this.#members = members;
     if (this.#services.length === 0) return [];
     const byService = this.#slices.of(slices);
@@ -26,8 +27,8 @@ export class IdleCanaries {
   }
 }
 
-function canaryServicesOf({ ingress, hosts, features }: ServedIngress): readonly string[] {
-  const paths = features.canary ? hosts.flatMap((host) => host.paths) : [];
+function canaryServicesOf({ ingress, hosts }: ServedIngress): readonly string[] {
+  const paths = hosts.flatMap((host) => host.paths);
   return paths.flatMap(({ backend: { service } }) =>
     service ? [`${ingress.metadata.namespace}/${service.name}`] : [],
   );

@@ -9,6 +9,7 @@ import {
   reportedAs,
   suffixed,
 } from '../../shared/causes/problem-message.js';
+import { perObject } from '../../shared/util/lazy.js';
 import { isImpliedMirror } from './implied-policies.js';
 import type { ProblemId } from '../../shared/causes/object-problems.js';
 import { ingressOfRoute, isImplied } from '../apis/ingress/implied-names.js';
@@ -16,7 +17,7 @@ import type { Ingress } from '../apis/ingress/index.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { inOrder } from '../planning/event-set.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
+import { collect, groupBy } from '../../shared/util/collections/collections.js';
 import type { AnnotationProblem } from './annotations/annotation-reader.js';
 import { NO_DEFAULT } from './default-certificate.js';
 import { EVERY_HOST, certificatesOf, hasCertificate } from './implied-listeners.js';
@@ -35,7 +36,7 @@ export function ingressEvents(
   planned: readonly PlannedEvent[],
   served: ReadonlyMap<string, ServedIngress>,
 ): readonly PlannedEvent[] {
-  return inOrder([...messagesOfIngress(planned, served), ...[...served.values()].flatMap(ownEvents)]);
+  return inOrder([...messagesOfIngress(planned, served), ...collect(served.values(), knownOwnEvents)]);
 }
 
 function messagesOfIngress(
@@ -71,6 +72,8 @@ function isAboutStandIn(
   const hasOwnListener = !own.has('') && hasCertificate(served.hosts[hostIndex]?.host ?? '', own);
   return served.missingSecrets !== undefined || (hasOwnListener && listener === EVERY_HOST);
 }
+
+const knownOwnEvents = perObject(ownEvents);
 
 function ownEvents({
   ingress,

@@ -1,5 +1,4 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { keyOf } from '../apis/meta.js';
 import type { Libraries } from '../graph/libraries.js';
 import { certificateNamesOf } from '../graph/references/certificate-secret.js';
 import { Memo } from '../graph/memory/memo.js';
@@ -64,11 +63,7 @@ export class IngressTranslation {
       cluster: ingresses.length === 0 ? cluster : this.#secrets.addTo(cluster),
     });
     if (ingresses.length + implied.length + own.length === 0) return translation;
-    const served = this.#byKey.get(
-      'all',
-      [ingresses],
-      () => new Map(ingresses.map((one) => [keyOf(one.ingress), one])),
-    );
+    const served = this.#byKey.get('all', [ingresses], () => new Map(ingresses.map((one) => [one.key, one])));
     const events = this.#events.get('all', [translation.events, served, own], () =>
       ingressEvents([...translation.events, ...own], served),
     );

@@ -7,7 +7,7 @@ import type { ServedIngress } from './served-ingress.js';
  * Ingress. A host that has a rule is never an alias.
  */
 export function withOtherNames<T extends ServedIngress>(members: readonly T[]): readonly T[] {
-  const pairs = members.flatMap(aliasesOf);
+  const pairs = members.filter(({ features }) => features.aliases?.length).flatMap(aliasesOf);
   if (pairs.length === 0 && !members.some(({ features }) => features.redirectsWww)) return members;
   const ruled = new Set(
     members.flatMap(({ hosts }) => hosts.filter((one) => !isSolverHost(one)).map(({ host }) => host)),

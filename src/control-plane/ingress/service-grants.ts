@@ -1,4 +1,5 @@
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
+import { collect } from '../../shared/util/collections/collections.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import { impliedName } from '../apis/ingress/implied-names.js';
@@ -6,11 +7,8 @@ import type { ServedIngress } from './served-ingress.js';
 
 /** ReferenceGrants for the Services of other namespaces that the operator, or a grant for Ingresses, lets an Ingress call. */
 export function serviceGrants({ ingress: { metadata }, features }: ServedIngress): readonly ReferenceGrant[] {
-  return [
-    features.errorService?.key,
-    features.grantedAuthService,
-    ...(features.grantedServices ?? []),
-  ].flatMap((key): readonly ReferenceGrant[] => {
+  const keys = [features.errorService?.key, features.grantedAuthService, ...(features.grantedServices ?? [])];
+  return collect(keys, (key): readonly ReferenceGrant[] => {
     if (key === undefined) return [];
     const { namespace, name } = parseNamespacedName(key);
     if (namespace === metadata.namespace) return [];

@@ -1,4 +1,6 @@
 import { detailed, type Message, messageText, prefixed } from '../../shared/causes/problem-message.js';
+import { collect } from '../../shared/util/collections/collections.js';
+import { perObject } from '../../shared/util/lazy.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
@@ -21,7 +23,7 @@ export function planEvents(graph: Graph): readonly PlannedEvent[] {
     ),
     ...graph.classes.map(({ ref, accepted }) => classEvent(ref, accepted)),
     ...graph.gateways.flatMap(gatewayEvents),
-    ...graph.listenerSets.flatMap(listenerSetEvents),
+    ...collect(graph.listenerSets, knownListenerSetEvents),
     ...graph.unappliedPolicies.map(({ ref, description }) =>
       warning(
         ref,
@@ -62,6 +64,8 @@ function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway):
   if (node.unresolved) events.push(warning(node.ref, 'InvalidCertificate', node.unresolved));
   return [...events, ...ignoredFieldEvents(node)];
 }
+
+const knownListenerSetEvents = perObject(listenerSetEvents);
 
 function listenerSetEvents({ node, accepted, listeners }: ResolvedListenerSet): readonly PlannedEvent[] {
   const events = listeners.flatMap((listener) => listenerEvents(node.ref, listener));

@@ -93,7 +93,7 @@ export class ListenerWriter {
       }
       const describe = (listener: ListenerNode): RoutesOfListener => {
         const features = this.#featuresOf(listener, parts);
-        requests.push(...(features?.requests ?? []));
+        if (features) requests.push(...features.requests);
         return { listener, features, routes: parts.routesOf(listener) };
       };
       for (const draft of draftHttpServers(onlyHttp(socket), describe)) {
@@ -135,7 +135,7 @@ export class ListenerWriter {
 
   #writeSocket(socket: Socket, servers: ReadonlyMap<string, Server>, settings: ListenerSettings): Listener {
     const { key, address, port, publicPort, protocol } = socket;
-    const sorted = [...servers.keys()].sort().flatMap((hostname) => servers.get(hostname) ?? []);
+    const sorted = [...servers].sort((a, b) => compareText(a[0], b[0])).map((entry) => entry[1]);
     return this.#listeners.get(key, [protocol, publicPort, settings, ...sorted], () => ({
       key,
       address,
@@ -149,9 +149,9 @@ export class ListenerWriter {
   }
 
   #writeStreams(socket: Socket, parts: ListenerParts): readonly StreamServer[] {
-    const drafts = socket.members.flatMap((listener) =>
-      carriesHttp(listener) ? [] : draftStreamServers(listener, parts.routesOf(listener)),
-    );
+    const drafts = socket.members
+      .filter((listener) => !carriesHttp(listener))
+      .flatMap((listener) => draftStreamServers(listener, parts.routesOf(listener)));
     return drafts.map((draft) => {
       const { hostname, listener, route, losers } = draft;
       const features = parts.featuresOf(listener.gateway);

@@ -43,13 +43,15 @@ function dedicatedPort(port: number, isCertain: boolean): Verdict {
   };
 }
 
+const NO_VERDICTS: ReadonlyMap<string, Verdict> = new Map();
+
 /**
  * Conflicts among the listeners of one object. No listener wins: "The implementation MUST NOT pick one
  * conflicting Listener as the winner" (GatewaySpec.Listeners, handling indistinct listeners).
  */
 export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap<string, Verdict> {
+  if (areDistinct(listeners)) return NO_VERDICTS;
   const verdicts = new Map<string, Verdict>();
-  if (areDistinct(listeners)) return verdicts;
   for (const onPort of groupBy(listeners.filter(canConflict), transportPortOf).values()) {
     const byHostname = groupBy(onPort, ({ protocol, hostname }) => `${protocol ?? ''} ${hostname}`);
     const [first] = onPort;

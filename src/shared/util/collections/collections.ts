@@ -52,7 +52,7 @@ export function withRepeatedKey<V>(values: readonly V[], keyOf: (value: V) => un
   return repeated.size === 0 ? [] : values.filter((value) => repeated.has(keyOf(value)));
 }
 
-/** Like `flatMap`, which V8 runs about ten times slower. */
+/** Like `flatMap`, which V8 does not inline. For long lists that every pass walks. */
 export function collect<V, R>(values: Iterable<V>, partsOf: (value: V) => readonly R[]): R[] {
   const all: R[] = [];
   for (const value of values) for (const part of partsOf(value)) all.push(part);

@@ -2,6 +2,7 @@ import { loginOf } from '../../../../controls/authentication/definition.js';
 import { type OidcSettings, pathsOf } from '../../../../controls/authentication/oidc/definition.js';
 import type { TrustLevel } from '../../../../shared/ir/request-order.js';
 import type { List } from '../../../../shared/util/collections/list.js';
+import { perObject } from '../../../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import { tricksterTrafficConditions } from '../../conditions/trickster-traffic-policy.js';
@@ -223,8 +224,10 @@ function disabledFilterKeys(
 }
 
 export function hasOwnPolicies(listener: ListenerNode, applicable: TricksterTraffic['byTarget']): boolean {
-  return applicable.size > 0 && listenerKeysOf(listener).some((key) => applicable.has(key));
+  return applicable.size > 0 && knownListenerKeys(listener).some((key) => applicable.has(key));
 }
+
+const knownListenerKeys = perObject(listenerKeysOf);
 
 function serviceKeysOf({ backend }: BackendNode): readonly string[] {
   if (!('target' in backend)) return [];
