@@ -4,8 +4,6 @@ import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import type { Signer } from '../../../engine/pipeline/filters/signer.js';
 import { normalisePath } from '../../../engine/base/http/normalise-path.js';
-import { createCountMemory } from '../../rate-limit/count-memory.js';
-import { CountTable } from '../../rate-limit/count-table.js';
 import {
   type Authenticator,
   type Denial,
@@ -16,6 +14,7 @@ import { type MethodStep, quoted, usersOf } from '../authenticator.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import { onlyValue } from '../only-value.js';
 import type { DigestAuth } from './config.js';
+import { createNonceMemory, UsedNonces } from './used-nonces.js';
 
 const LIFETIME_MS = 60_000;
 const PURPOSE = 'digest nonce';
@@ -25,13 +24,13 @@ const PURPOSE = 'digest nonce';
  */
 export class Nonces {
   readonly #signer: Signer;
-  readonly #used: CountTable;
+  readonly #used: UsedNonces;
   readonly #now: () => number;
 
   /** @param memory shared by the workers. */
   constructor(signer: Signer, memory: SharedArrayBuffer, now: () => number = Date.now) {
     this.#signer = signer;
-    this.#used = new CountTable(memory);
+    this.#used = new UsedNonces(memory);
     this.#now = now;
   }
 
@@ -44,12 +43,7 @@ export class Nonces {
     const content = this.#signer.verify(nonce, PURPOSE)?.content;
     const now = this.#now();
     if (content === undefined || Math.abs(now - parseInt(content, 10)) > LIFETIME_MS) return false;
-    const used = this.#used;
-    used.startKey();
-    used.addToKey(content);
-    used.addToKey(count);
-    const at = used.find(Math.floor(now / LIFETIME_MS));
-    return at >= 0 && used.take(at, 0) === 1;
+    return this.#used.add(`${content} ${count}`, now);
   }
 }
 
@@ -142,5 +136,5 @@ export const digestStep: MethodStep<DigestAuth> = {
   isSelfContained: true,
   compile: ({ realm, users }, { signer, memory }) =>
     new DigestAuthenticator({ realm, users: usersOf(users), nonces: new Nonces(signer, memory) }),
-  createMemory: () => createCountMemory(true),
+  createMemory: createNonceMemory,
 };
