@@ -15,6 +15,8 @@ const MAX_ATTEMPTS = 8;
 /** Sends the rest of a response from the backend, when the file or the slices that the client was reading cannot provide it. */
 export class ResumedDownload implements ResponseSource, ResponseTap {
   isBehind = false;
+  /** A response that has begun is never cut. */
+  readonly isOutsideQuota = true;
   readonly #client: Exchange;
   readonly #background: BackgroundFetcher;
   readonly #response: StoredResponse;
@@ -119,6 +121,7 @@ export class ResumedDownload implements ResponseSource, ResponseTap {
     const head = unconditionalGet(this.#client);
     if (last !== Infinity) head.fields.set('range', `bytes=${first}-${last}`);
     this.#state = 'fetching';
+    this.#client.quota?.charge();
     this.#background.fetch(this.#client, head, this);
   }
 

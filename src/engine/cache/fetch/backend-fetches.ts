@@ -91,6 +91,8 @@ export class BackendFetches {
     const { now, background, flights, fallback, ranges } = this.#services;
     if (!background || (isSliced(stale) && !ranges.admits(request, stale))) return false;
     if (flights.of(request.key) || fallback.isBackingOff(request, stale)) return true;
+    // The next client starts the refresh instead.
+    if (request.exchange.quota?.isExhausted === true) return true;
     request.requester.readHeaders();
     const flight = flights.begin(request, request.key);
     if (!flight.isLedHere) return true;

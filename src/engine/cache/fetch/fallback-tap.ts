@@ -37,6 +37,10 @@ export class FallbackTap extends BypassTap {
     this.#fallback.recordAbort(this.#request);
   }
 
+  onOverQuota(): boolean {
+    return this.#fallback.serveOverQuota(this.#request);
+  }
+
   override onFailure(): boolean {
     return this.#fallback.serveWithoutBackend(this.#request);
   }

@@ -133,6 +133,11 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     return true;
   }
 
+  onOverQuota(): boolean {
+    const { request, conditions, isBackground } = this.fetch;
+    return !isBackground && this.services.fallback.serveOverQuota(request, conditions);
+  }
+
   wantsRest(): boolean {
     const { fetch } = this;
     fetch.hasNoClient = true;

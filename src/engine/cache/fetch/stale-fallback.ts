@@ -67,6 +67,12 @@ export class StaleFallback {
     return true;
   }
 
+  /** The client may not cause a backend request. Other clients still may, so no backoff starts. */
+  serveOverQuota(request: CacheRequest, conditions?: Fields): boolean {
+    const stored = fallbackOf(request);
+    return stored !== undefined && this.#serveInstead(request, stored, { conditions });
+  }
+
   /** The backend has sent no response. */
   serveWithoutBackend(request: CacheRequest, reserve?: Reserve): boolean {
     return this.canServeWithoutBackend(request, reserve?.held) && this.serve(request, reserve);

@@ -197,8 +197,8 @@ export class Flight {
     if (leader !== this.#leader) return;
     this.#arriving = undefined;
     this.#announced = undefined;
-    // A request that the firewall has blocked says nothing about the backend.
-    if (!leader?.checks?.refusal) this.#failures++;
+    // A request that the firewall or a rate limit has refused says nothing about the backend.
+    if (!leader?.checks?.refusal && !leader?.quota?.refusal) this.#failures++;
     const next = this.#failures < MAX_FAILURES ? this.#next() : undefined;
     if (next) this.#lead(next);
     else this.end(this.#next() ? ALONE : FAILED);

@@ -6,7 +6,7 @@
  * ExchangeRecord}. It must not depend on a codec.
  *
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
- * backend checks → attempts → tap → response steps (backend's, then rule's) → client.
+ * backend quota → backend checks → attempts → tap → response steps (backend's, then rule's) → client.
  */
 import type { FailureOptions } from './contracts/failure.js';
 import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
@@ -16,6 +16,7 @@ import type { HeaderValue } from '../../../shared/ir/http-filter.js';
 import type { CpuAccount } from '../../../shared/util/cpu-meter.js';
 import type { FileSpan, WriteOutcome } from '../../transport/transport.js';
 import type { BackendCheck } from './backend-checks.js';
+import type { BackendQuota } from './backend-quota.js';
 import type { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
@@ -77,6 +78,10 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
 export interface LimitExchange extends StepExchange {
   /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
   rateLimit: string;
+  /** The rate limits that count the request only if it causes a backend request. */
+  quota?: BackendQuota | undefined;
+  /** Returns the tokens that the request has taken from nginx's `limit_req` buckets. */
+  refundTokens?: (() => void) | undefined;
   /** The status sent to the client, or 0. */
   readonly status: number;
   /**
@@ -374,6 +379,13 @@ export interface ResponseTap {
    * the tap has responded to the client itself (stale-if-error). `onAbort` is called afterwards.
    */
   onFailure(exchange: Exchange, status: number, cause?: CauseId): boolean;
+  /**
+   * The client's quota has refused the fetch, which says nothing about the backend. Returns true if the tap has responded
+   * to the client itself (stale-if-error). `onAbort` is called afterwards.
+   */
+  onOverQuota?(): boolean;
+  /** The client's quota neither counts nor refuses this background fetch. */
+  readonly isOutsideQuota?: boolean;
   /** Whether `onFailure` would serve a stale response now. */
   readonly hasFallback?: boolean;
   /** Called when the client disconnects. Returns true to continue the fetch for the store. */

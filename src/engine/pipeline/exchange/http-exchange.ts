@@ -6,6 +6,7 @@ import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { TUNNELS_ACTIVE } from '../../../shared/telemetry/engine-counters.js';
 import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { BackendCheck, BackendChecks } from './backend-checks.js';
+import type { BackendQuota } from './backend-quota.js';
 import { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { DetachedStream } from './body/detached-stream.js';
@@ -78,6 +79,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   filterEffects: Exchange['filterEffects'] = undefined;
   cdnLoop = '';
   rateLimit = '';
+  quota: BackendQuota | undefined = undefined;
+  refundTokens: (() => void) | undefined = undefined;
   errorPages: ErrorPages | undefined = undefined;
   trace: TraceContext | undefined = undefined;
   caller: Caller | undefined = undefined;
@@ -153,6 +156,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.tap = tap;
     this.recorded = true;
     this.checks = like.checks;
+    if (tap.isOutsideQuota !== true) this.quota = like.quota;
+    if (this.quota && this.#refusesOverQuota(this.quota)) return;
     // The head of an exchange that has ended may belong to another request, so the fetch itself is checked then.
     const client = like instanceof HttpExchange && !like.closed ? like : this;
     if (this.checks && this.#forwardAfterChecks(client)) this.body.detach();
@@ -243,9 +248,25 @@ export class HttpExchange implements ExchangeState, InboundExchange {
 
   forward(): void {
     if (this.closed || this.response.responded) return;
+    if (this.quota && this.#refusesOverQuota(this.quota)) return;
     if (this.checks && this.#forwardAfterChecks(this)) return;
     if (this.request.contentLength !== 0 && buffersRequest(this)) fetchAfterBody(this, this.#stages);
     else this.fetch.begin();
+  }
+
+  #refusesOverQuota(quota: BackendQuota): boolean {
+    const refusal = quota.charge();
+    if (!refusal) return false;
+    // The tap hands its fetch to a collapsed request, which may be refused in turn. That must not recurse.
+    queueMicrotask(() => {
+      if (this.closed || this.response.responded) return;
+      const { tap } = this;
+      this.tap = undefined;
+      const isServed = tap?.onOverQuota?.() === true;
+      tap?.onAbort();
+      if (!isServed) this.fail(refusal);
+    });
+    return true;
   }
 
   #forwardAfterChecks(client: HttpExchange): boolean {
@@ -384,6 +405,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
 
   fail(failure: Failure): void {
     const { shed } = this;
+    // The refusal describes its own limit, not the others that the request has passed.
+    if (failure.cause === 'rate-limited') this.rateLimit = '';
     // The cache would report a response that it must revalidate as 504, but the queue's 503 tells the client what to do.
     this.response.refuse(shed ? failureOf(shed.cause, shed.reason, { fields: shed.shedFields }) : failure);
   }

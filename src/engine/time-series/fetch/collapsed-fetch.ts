@@ -146,7 +146,9 @@ export class CollapsedFetch<T> {
 
   #fetchAgain(): void {
     this.#timer = undefined;
-    const follower = this.#followers.findLast(({ exchange }) => !exchange.closed)?.exchange;
+    const follower = this.#followers.findLast(
+      ({ exchange }) => !exchange.closed && exchange.quota?.isExhausted !== true,
+    )?.exchange;
     if (!follower || (this.#job.isCostly && this.#fetches > this.#followers.length)) return;
     const done = this.begin(false);
     this.#schedule();

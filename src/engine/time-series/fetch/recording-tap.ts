@@ -23,7 +23,7 @@ export type Recorded =
   | { readonly type: 'refused'; readonly reason: CacheReason; readonly status: number }
   /** No complete response arrived. The client receives this status instead. */
   | FailedFetch
-  /** The client disconnected before a response arrived. */
+  /** The client disconnected before a response arrived, or its quota refused the fetch. */
   | { readonly type: 'lost' };
 
 export function isFailure(recorded: Recorded): boolean {
@@ -46,6 +46,7 @@ export interface RecordingOptions {
   readonly maxBytes: number;
   /** The client whose request headers the backend receives. */
   readonly client: ClientQuery;
+  readonly isOutsideQuota?: boolean | undefined;
   /** The key of the query. */
   readonly key: string;
   readonly services: Pick<RecordingServices, 'refusals' | 'watchProgress'>;
@@ -86,6 +87,10 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
     this.#lease = new MemoryLease('time-series', options.client.plan.namespace);
     this.#watch = options.services.watchProgress(this, options.client.plan.policy.collapseWaitMs);
     this.#hasClient = options.onHead !== undefined;
+  }
+
+  get isOutsideQuota(): boolean {
+    return this.#options.isOutsideQuota === true;
   }
 
   get isPaused(): boolean {
@@ -221,7 +226,9 @@ export interface FailedFetch {
 }
 
 export function refuseAfter(exchange: Exchange, { status, shed }: FailedFetch, detail: string): void {
-  exchange.refuse(shed?.cause ?? 'shared-fetch-failed', detail, { status, fields: shed?.shedFields });
+  const refusal = exchange.quota?.refusal;
+  if (refusal) exchange.refuse(refusal.cause, refusal.detail, refusal);
+  else exchange.refuse(shed?.cause ?? 'shared-fetch-failed', detail, { status, fields: shed?.shedFields });
 }
 
 /** Other workers cannot be given the queue's refusal, so their requests try for themselves. */

@@ -48,6 +48,8 @@ export interface RequestedRangeQuery extends ClientQuery {
   readonly requestedAtMs: number;
   /** The steps that may be stored: old enough not to change any more, and not too old. */
   readonly storable: StepRange;
+  /** The gateway sends the query on its own account, to check the cache. */
+  readonly isSelfCheck?: boolean;
 }
 
 /** The outcomes that are published to other threads. */
@@ -127,16 +129,19 @@ export class SeriesFetcher {
     return undefined;
   }
 
-  /** Fetches and stores the whole window without a flight, so that no request waits for it. */
+  /** Fetches and stores the whole window for a self-check. It has no flight, so that no request waits for it. */
   fetchBehind(requested: RequestedRangeQuery, done: OutcomeCallback): void {
     // The cookies of this response must not reach the client, whose own response may still be on its way.
-    this.#requestFor({ ...requested, cookies: [] }, subrangeOf(requested))(requested.exchange, done);
+    this.#requestFor({ ...requested, cookies: [], isSelfCheck: true }, subrangeOf(requested))(
+      requested.exchange,
+      done,
+    );
   }
 
   /** Sends a request again in the background, only to compare its result. */
   #repeat(requested: RequestedRangeQuery, subrange: Subrange, done: (part: SeriesPart) => void): void {
     if (requested.exchange.closed) return;
-    this.#requestFor({ ...requested, cookies: [], storable: NO_STEPS }, subrange)(
+    this.#requestFor({ ...requested, cookies: [], storable: NO_STEPS, isSelfCheck: true }, subrange)(
       requested.exchange,
       (outcome) => {
         if (outcome.type === 'part') done(outcome.part);
@@ -194,6 +199,7 @@ export class SeriesFetcher {
     return new RecordingTap({
       maxBytes: MAX_RESPONSE_BYTES,
       client: requested,
+      isOutsideQuota: requested.isSelfCheck,
       key,
       services: this.#options,
       onHead,

@@ -67,7 +67,10 @@ export class PreliminaryResponses {
     queries: readonly RequestedPreliminary[],
     done: (responses: readonly Buffer[] | undefined) => void,
   ): void {
-    if (queries.some(({ identity }) => this.#isSuspended(identity))) {
+    const isSuspended = queries.some(({ identity }) => this.#isSuspended(identity));
+    const mustFetch = queries.some(({ identity }) => !this.#fetches.has(identity));
+    // A refused fetch would count as a failed one, and suspend its query for every client.
+    if (isSuspended || (mustFetch && client.exchange.quota?.charge())) {
       queueMicrotask(() => {
         done(undefined);
       });

@@ -129,7 +129,10 @@ export class ObjectResponder {
   /** After waiting for the second tier or for another worker. */
   #resume(requested: RequestedObject, isAlone: boolean, tier?: string): void {
     if (requested.exchange.closed || this.#respondStored(requested, tier)) return;
-    if (this.#fetch(requested, isAlone) === FETCH) requested.exchange.forward();
+    const { exchange, identity } = requested;
+    const cannotLead = !this.#fetches.has(identity.key) && exchange.quota?.isExhausted === true;
+    const verdict = cannotLead ? this.#prepare(requested, () => undefined) : this.#fetch(requested, isAlone);
+    if (verdict === FETCH) exchange.forward();
   }
 
   #respondStored(requested: RequestedObject, tier?: string): boolean {

@@ -17,6 +17,8 @@ import type { FailedFetch } from '../fetch/recording-tap.js';
  * fetched again.
  */
 const MAX_FETCHES = 8;
+/** How often a response repeats fetches of its own that have ended without an outcome. */
+const MAX_LOST_FETCHES = 4 * MAX_FETCHES;
 
 /** Which fetches a request may wait for: those of all threads, of this thread, or none. */
 type CollapseScope = 'threads' | 'thread' | 'none';
@@ -72,6 +74,7 @@ export class RangeResponse {
   readonly #releases: (() => void)[] = [];
   #held = 0;
   #open = 0;
+  #lostFetches = 0;
   #wasShared = false;
   #isOver = false;
 
@@ -204,14 +207,22 @@ export class RangeResponse {
   /** @param isMeant a response that cannot be used as a part also applies to this query. */
   #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
     if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#requested.seriesQuery));
-    // All waiting requests check again now, and one of them fetches for the others.
-    else if (outcome.type === 'lost') this.#lookAgain(range, 'thread');
+    else if (outcome.type === 'lost') this.#replaceLost(range);
     else if (outcome.type === 'uncacheable' && outcome.response && !isMeant) this.#lookAgain(range, 'none');
     else {
       this.#refusal ??= endOf(outcome, range, this.#requested.seriesQuery);
       if (this.#requested.servePartial && isOutage(outcome)) this.#failed.push(range);
       else this.#end(this.#refusal);
     }
+  }
+
+  /** All waiting requests check again now, and one of them fetches for the others. */
+  #replaceLost(range: StepRange): void {
+    const { quota } = this.#requested.exchange;
+    if (this.#fetched.includes(range)) this.#lostFetches += 1;
+    if (quota?.refusal || this.#lostFetches > MAX_LOST_FETCHES) this.#end({ type: 'failed', status: 502 });
+    // Requests over their quota would wait for each other, and be refused one at a time.
+    else this.#lookAgain(range, quota?.isExhausted === true ? 'none' : 'thread');
   }
 
   #lookAgain(range: StepRange, collapseScope: CollapseScope, stored = this.#findStored(range)): void {

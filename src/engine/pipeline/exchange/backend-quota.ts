@@ -1,0 +1,33 @@
+import type { RefusalFailure } from './contracts/failure.js';
+
+/** A rate limit that counts only backend requests, bound to the key that a request had at the limit's step. */
+export interface BackendLimit {
+  /** Returns the refusal that `take` would return now, and counts nothing. */
+  peek(): RefusalFailure | undefined;
+  take(): RefusalFailure | undefined;
+}
+
+/** Decides once whether a request may cause backend requests. The fetches of the cache on its behalf share the decision. */
+export class BackendQuota {
+  /** Set once the request has been refused. */
+  refusal: RefusalFailure | undefined = undefined;
+  #undecided: BackendLimit[] = [];
+
+  add(limit: BackendLimit): void {
+    this.#undecided.push(limit);
+  }
+
+  /** Whether `charge` would refuse. Such a request should not start a fetch that others wait for. */
+  get isExhausted(): boolean {
+    return this.refusal !== undefined || this.#undecided.some((limit) => limit.peek());
+  }
+
+  /** Counts the request on the first call, and returns its refusal. If one limit refuses it, the others do not count it. */
+  charge(): RefusalFailure | undefined {
+    const limits = this.#undecided;
+    this.#undecided = [];
+    if (limits.length > 1) for (const limit of limits) this.refusal ??= limit.peek();
+    for (const limit of limits) this.refusal ??= limit.take();
+    return this.refusal;
+  }
+}
