@@ -452,6 +452,8 @@ spec:
                         message: must have a limit or connections
                       - rule: "!has(self.window) || self.window.matches('[1-9][0-9]*(h|m|s)([0-9]|$)')"
                         message: window must be at least 1s
+                      - rule: "!has(self.count) || self.count != 'Backend' || !has(self.connections)"
+                        message: "connections cannot be combined with count: Backend; use a separate limit"
                     type: object
                     properties:
                       keys:
@@ -475,6 +477,13 @@ spec:
                         maxLength: 32
                         pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                         type: string
+                      count:
+                        description: "Which requests count: All, or with Backend only those that cause a backend request, so that
+                          cache hits are free. Defaults to All."
+                        type: string
+                        enum:
+                          - All
+                          - Backend
                       connections:
                         description: The maximum number of concurrent requests, including WebSockets.
                         minimum: 1

@@ -1,4 +1,4 @@
-import { ReplicaCounts } from '../../controls/rate-limit/replica-counts.js';
+import { CountUpkeep } from '../../controls/rate-limit/count-upkeep.js';
 import { CONTROL_REGISTRY } from '../../controls/steps.js';
 import type { WorkerComposition } from '../../engine/runtime/workers/protocol.js';
 
@@ -7,5 +7,5 @@ export const WORKER_COMPOSITION: WorkerComposition = {
   entry: new URL(import.meta.url.endsWith('.ts') ? './worker.ts' : './worker.bundle.js', import.meta.url)
     .href,
   controls: CONTROL_REGISTRY,
-  shareWithReplicas: (redis, logger) => new ReplicaCounts(redis, logger),
+  startUpkeep: (redis, logger) => new CountUpkeep(redis, logger),
 };

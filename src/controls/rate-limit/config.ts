@@ -19,6 +19,10 @@ export interface RateLimit extends KeyedControl {
   /** Requests per sliding window. 0 means no limit. */
   readonly requests: number;
   readonly windowMs: number;
+  /** Set for nginx's `limit_req`: a plain token bucket of `requests` tokens, which gains one in this many ms. */
+  readonly refillMs?: number;
+  /** A request counts only when it first causes a backend request. */
+  readonly countsBackend?: boolean;
   /** Concurrent requests, including tunnels. 0 means no limit. */
   readonly connections: number;
   /** Addresses and CIDRs of clients that are not counted. */

@@ -1,42 +1,127 @@
-import {
-  ACTIVE,
-  CURRENT,
-  ELSEWHERE,
-  ENTRY,
-  EPOCH,
-  HEADER,
-  KEY_A,
-  KEY_B,
-  PREVIOUS,
-  SEED_A,
-  SEED_B,
-  PUBLISHED,
-  TOUCHED,
-  WAYS,
-  WINDOW,
-} from './count-memory.js';
+import { hash } from 'node:crypto';
+
+import type { RateLimit } from './config.js';
+import { CountPool, ENTRY_CELLS, PAGE_BITS, PAGE_ENTRIES } from './count-pool.js';
+import { ACTIVE, Counter } from './counter.js';
+import { TableLock } from './table-lock.js';
+
+const MAX_KEYS = 65_536;
+/** How many entries a new key examines: for one that has expired, and in a full table for the least active one. */
+const EXPIRY_SAMPLE = 2;
+const EVICTION_SAMPLE = 16;
+/** How long a table that the pool has refused a page does not try again. */
+const GROWTH_PAUSE_MS = 1_000;
+
+/** The 32-bit cells of a limit's own memory. */
+const SEED_A = 0;
+const SEED_B = 1;
+const OWNER = 2;
+const LOST_WORKERS = 3;
+/** The value of `LOST_WORKERS` to which the counts of active requests belong. */
+const EPOCH = 4;
+const IS_CLOSED = 5;
+/** The cells that requests write start on another cache line. */
+const LOCK = 16;
+const IS_TOUCHED = 17;
+const SIZE = 18;
+/** A power of two that is at most `SIZE`. */
+const BUCKETS = 19;
+/** The entry that was last examined for eviction. */
+const HAND = 20;
+/** The first cell of each of its pages in the pool. */
+const PAGES = 32;
+
+/** The table's cells of an entry. Entry number N also holds the head of the chain of bucket N. */
+const HEAD = 0;
+const NEXT = 1;
+const KEY_A = 2;
+const KEY_B = 3;
+const NONE = -1;
+
+/** The hash of a combination of key values. Replicas of all releases must derive the same one from the same seeds. */
+export interface CountKey {
+  readonly a: number;
+  readonly b: number;
+}
+
+/** Allocates a limit's own memory, which has no entries. */
+export function createCountMemory({ key }: RateLimit): SharedArrayBuffer {
+  const memory = new SharedArrayBuffer((PAGES + MAX_KEYS / PAGE_ENTRIES) * Int32Array.BYTES_PER_ELEMENT);
+  const header = new Int32Array(memory);
+  // With a known seed, an attacker could find keys that share a counter. getRandomValues rejects shared memory.
+  header.set(crypto.getRandomValues(new Int32Array(2)), SEED_A);
+  // The second part of a control's key is its namespace, or its name in the configuration file.
+  header[OWNER] = hash('sha256', key.split('/', 2).join('/'), 'buffer').readInt32LE() | 1;
+  return memory;
+}
+
+/** A dead thread cannot report the end of its requests, so the counts of active requests start over. */
+export function resetActive(memory: SharedArrayBuffer): void {
+  Atomics.add(new Int32Array(memory), LOST_WORKERS, 1);
+}
 
 /**
- * Counts by key in memory that all workers share: the requests of this window and the previous one, and the
- * active requests. When room is scarce, the key with the fewest requests is evicted. Two threads that take
- * the same slot at the same moment may miscount by one, but never by more.
+ * The keys of one limit, in a hash table that all threads share. Its entries lie without gaps in pages of the pool, so its
+ * memory follows their number. An entry is identified by its first cell, which is valid only while the table is locked.
  */
 export class CountTable {
+  readonly counter: Counter;
+  readonly #header: Int32Array;
   readonly #cells: Int32Array;
-  readonly #mask: number;
+  readonly #pool: CountPool;
+  readonly #lock: TableLock;
+  readonly #now: () => number;
+  #refusedAtMs = -Infinity;
   #a = 0;
   #b = 0;
 
-  constructor(memory: SharedArrayBuffer) {
-    this.#cells = new Int32Array(memory);
-    this.#mask = (this.#cells.length - HEADER) / (WAYS * ENTRY) - 1;
-    this.startKey();
+  /** @param now in ms since 1970 */
+  constructor(
+    limit: RateLimit,
+    memory: SharedArrayBuffer,
+    pool: SharedArrayBuffer,
+    now: () => number = Date.now,
+  ) {
+    this.counter = new Counter(limit, pool);
+    this.#header = new Int32Array(memory);
+    this.#cells = new Int32Array(pool);
+    this.#pool = new CountPool(pool);
+    this.#lock = new TableLock(this.#header, LOCK);
+    this.#now = now;
   }
 
-  /** To look up a key, call `startKey`, then `addToKey` for each of its strings, then `find`. */
+  get size(): number {
+    return this.#header[SIZE] ?? 0;
+  }
+
+  /** Changes when the counts of active requests start over. */
+  get epoch(): number {
+    return this.#header[EPOCH] ?? 0;
+  }
+
+  /** Tables that exchange counts need the same seeds. Changing them resets the counts. */
+  get seeds(): readonly [number, number] {
+    return [this.#header[SEED_A] ?? 0, this.#header[SEED_B] ?? 0];
+  }
+
+  set seeds(seeds: readonly [number, number]) {
+    this.#header.set(seeds, SEED_A);
+  }
+
+  /** Notes that there are counts to publish. */
+  touch(): void {
+    this.#header[IS_TOUCHED] = 1;
+  }
+
+  /** Whether `touch` was called since the last call. */
+  takeTouched(): boolean {
+    return Atomics.exchange(this.#header, IS_TOUCHED, 0) === 1;
+  }
+
+  /** To hash a key, call `startKey`, then `addToKey` for each of its strings, then `endKey`. */
   startKey(): void {
-    this.#a = this.#cells[SEED_A] ?? 0;
-    this.#b = this.#cells[SEED_B] ?? 0;
+    this.#a = this.#header[SEED_A] ?? 0;
+    this.#b = this.#header[SEED_B] ?? 0;
   }
 
   addToKey(text: string): void {
@@ -53,86 +138,160 @@ export class CountTable {
     this.#b = Math.imul(b ^ (a >>> 13), 0xc2b2ae35);
   }
 
-  /** The entry of the key in this window, or -1 if every slot belongs to a key with active requests. */
-  find(window: number): number {
-    const cells = this.#cells;
-    const a = this.#a | 1; // 0 is an empty entry
-    const b = this.#b;
-    const first = HEADER + ((b >>> 8) & this.#mask) * WAYS * ENTRY;
-    for (let at = first; at < first + WAYS * ENTRY; at += ENTRY) {
-      if (cells[at + KEY_A] !== a || cells[at + KEY_B] !== b) continue;
-      if (cells[at + WINDOW] !== window) this.#enterWindow(at, window);
-      return at;
+  endKey(): CountKey {
+    return { a: this.#a | 1, b: this.#b };
+  }
+
+  /** The clock is read under the lock, so that no thread takes an entry back to an earlier window. */
+  lock(): void {
+    if (!this.#lock.acquire()) this.#reindex();
+    this.counter.setTime(this.#now());
+    const lostWorkers = this.#header[LOST_WORKERS] ?? 0;
+    if (lostWorkers === this.epoch) return;
+    for (let index = 0; index < this.size; index++) this.counter.set(this.entry(index), ACTIVE, 0);
+    this.#header[EPOCH] = lostWorkers;
+  }
+
+  unlock(): void {
+    this.#lock.release();
+  }
+
+  entry(index: number): number {
+    return (this.#header[PAGES + (index >> PAGE_BITS)] ?? 0) + (index & (PAGE_ENTRIES - 1)) * ENTRY_CELLS;
+  }
+
+  keyAt(at: number): CountKey {
+    return { a: this.#cells[at + KEY_A] ?? 0, b: this.#cells[at + KEY_B] ?? 0 };
+  }
+
+  /** Returns the entry of a key as it was left, or -1. */
+  find(key: CountKey): number {
+    const link = this.#linkTo(key);
+    return link === NONE ? NONE : (this.#cells[link] ?? NONE);
+  }
+
+  /** Finds or adds the entry of a key, in the current window. Returns -1 if there is no room and nothing to evict. */
+  open(key: CountKey): number {
+    const known = this.find(key);
+    const at = known === NONE ? this.#insert(key) : known;
+    if (at !== NONE) this.counter.advance(at);
+    return at;
+  }
+
+  /** Returns the memory of expired keys to the pool, once they are a quarter of the table. Only one thread may call it. */
+  sweep(): void {
+    const { counter } = this;
+    counter.setTime(this.#now());
+    let expired = 0;
+    for (let index = 0; index < this.size; index++) if (counter.weight(this.entry(index)) === 0) expired++;
+    if (4 * expired <= this.size) return;
+    this.lock();
+    let kept = 0;
+    for (let index = 0; index < this.size; index++) {
+      const at = this.entry(index);
+      if (counter.weight(at) > 0) this.#cells.copyWithin(this.entry(kept++), at, at + ENTRY_CELLS);
     }
-    return this.#claim(first, window);
+    this.#truncate(kept);
+    this.unlock();
   }
 
-  /** Counts one more request, and returns {@link count} including it. */
-  take(at: number, share: number): number {
-    if (this.#cells[TOUCHED] === 0) this.#cells[TOUCHED] = 1;
-    const before = this.count(at, share) - (this.#cells[at + CURRENT] ?? 0);
-    return before + Atomics.add(this.#cells, at + CURRENT, 1) + 1;
+  /** Returns all memory to the pool. Requests that still use the limit are no longer counted. */
+  close(): void {
+    this.lock();
+    this.#header[IS_CLOSED] = 1;
+    this.#truncate(0);
+    this.unlock();
   }
 
-  giveBack(at: number): void {
-    Atomics.sub(this.#cells, at + CURRENT, 1);
-  }
-
-  /**
-   * The requests in the sliding window that ends now. `share` is the part of it that overlaps this window.
-   */
-  count(at: number, share: number): number {
+  /** Returns the cell that points to the entry of a key. */
+  #linkTo({ a, b }: CountKey): number {
     const cells = this.#cells;
-    return (
-      (cells[at + CURRENT] ?? 0) + (cells[at + ELSEWHERE] ?? 0) + (cells[at + PREVIOUS] ?? 0) * (1 - share)
-    );
-  }
-
-  previous(at: number): number {
-    return this.#cells[at + PREVIOUS] ?? 0;
-  }
-
-  /** Returns the number of active requests, including this one. */
-  enter(at: number): number {
-    return Atomics.add(this.#cells, at + ACTIVE, 1) + 1;
-  }
-
-  /** @param epoch the epoch at the time of `enter` */
-  leave(at: number, epoch: number): void {
-    if (epoch === this.epoch) Atomics.sub(this.#cells, at + ACTIVE, 1);
-  }
-
-  get epoch(): number {
-    return Atomics.load(this.#cells, EPOCH);
-  }
-
-  #enterWindow(at: number, window: number): void {
-    const cells = this.#cells;
-    const before = Atomics.load(cells, at + WINDOW);
-    if (before === window || Atomics.compareExchange(cells, at + WINDOW, before, window) !== before) return;
-    const counted = Atomics.exchange(cells, at + CURRENT, 0) + Atomics.exchange(cells, at + ELSEWHERE, 0);
-    Atomics.store(cells, at + PREVIOUS, before === window - 1 ? counted : 0);
-    Atomics.store(cells, at + PUBLISHED, 0);
-  }
-
-  #claim(first: number, window: number): number {
-    const cells = this.#cells;
-    let chosen = -1;
-    let fewest = Infinity;
-    for (let at = first; at < first + WAYS * ENTRY; at += ENTRY) {
-      if ((cells[at + ACTIVE] ?? 0) > 0) continue;
-      const age = window - (cells[at + WINDOW] ?? 0);
-      const requests = age > 1 || cells[at + KEY_A] === 0 ? -1 : this.count(at, age);
-      if (requests < fewest) {
-        chosen = at;
-        fewest = requests;
-      }
+    let link = this.#headOf(b);
+    for (let left = this.size; left > 0; left--) {
+      const at = cells[link] ?? NONE;
+      if (at === NONE) break;
+      if (cells[at + KEY_A] === a && cells[at + KEY_B] === b) return link;
+      link = at + NEXT;
     }
-    if (chosen < 0) return -1;
-    for (const cell of [CURRENT, PREVIOUS, ELSEWHERE, PUBLISHED]) Atomics.store(cells, chosen + cell, 0);
-    Atomics.store(cells, chosen + WINDOW, window);
-    Atomics.store(cells, chosen + KEY_B, this.#b);
-    Atomics.store(cells, chosen + KEY_A, this.#a | 1);
+    return NONE;
+  }
+
+  #headOf(b: number): number {
+    return this.entry((b >>> 8) & ((this.#header[BUCKETS] ?? 0) - 1) & (MAX_KEYS - 1)) + HEAD;
+  }
+
+  #insert({ a, b }: CountKey): number {
+    let at = this.#evict(EXPIRY_SAMPLE, 1);
+    if (at === NONE) at = this.#append();
+    if (at === NONE) at = this.#evict(EVICTION_SAMPLE, Infinity);
+    if (at === NONE) return NONE;
+    const cells = this.#cells;
+    for (let cell = KEY_B + 1; cell < ENTRY_CELLS; cell++) cells[at + cell] = 0;
+    cells[at + KEY_A] = a;
+    cells[at + KEY_B] = b;
+    if (this.size >= 2 * (this.#header[BUCKETS] ?? 0)) this.#reindex();
+    else this.#link(at);
+    return at;
+  }
+
+  /** Unlinks and returns the least active of the next `sample` entries, if its weight is below `bound`. */
+  #evict(sample: number, bound: number): number {
+    const { size } = this;
+    let hand = this.#header[HAND] ?? 0;
+    let chosen = NONE;
+    let least = bound;
+    for (let left = Math.min(sample, size); left > 0 && least > 0; left--) {
+      hand = hand + 1 < size ? hand + 1 : 0;
+      const at = this.entry(hand);
+      const weight = this.counter.weight(at);
+      if (weight >= least) continue;
+      chosen = at;
+      least = weight;
+    }
+    this.#header[HAND] = hand;
+    const link = chosen === NONE ? NONE : this.#linkTo(this.keyAt(chosen));
+    if (link !== NONE) this.#cells[link] = this.#cells[chosen + NEXT] ?? NONE;
     return chosen;
+  }
+
+  #append(): number {
+    const { size } = this;
+    if (size % PAGE_ENTRIES === 0 && !this.#addPage(size)) return NONE;
+    this.#header[SIZE] = size + 1;
+    return this.entry(size);
+  }
+
+  #addPage(size: number): boolean {
+    const header = this.#header;
+    const { nowMs } = this.counter;
+    const isPaused = Math.abs(nowMs - this.#refusedAtMs) < GROWTH_PAUSE_MS;
+    if (size === MAX_KEYS || header[IS_CLOSED] === 1 || isPaused) return false;
+    const page = this.#pool.allocate(header[OWNER] ?? 1, size === 0);
+    if (page < 0) this.#refusedAtMs = nowMs;
+    else header[PAGES + size / PAGE_ENTRIES] = page;
+    return page >= 0;
+  }
+
+  #truncate(size: number): void {
+    const firstUnused = Math.ceil(size / PAGE_ENTRIES) * PAGE_ENTRIES;
+    for (let index = firstUnused; index < this.size; index += PAGE_ENTRIES)
+      this.#pool.release(this.entry(index));
+    this.#header[SIZE] = size;
+    this.#reindex();
+  }
+
+  #reindex(): void {
+    const { size } = this;
+    const buckets = size === 0 ? 0 : 1 << (31 - Math.clz32(size));
+    this.#header[BUCKETS] = buckets;
+    for (let index = 0; index < buckets; index++) this.#cells[this.entry(index) + HEAD] = NONE;
+    for (let index = 0; index < size; index++) this.#link(this.entry(index));
+  }
+
+  #link(at: number): void {
+    const cells = this.#cells;
+    const head = this.#headOf(cells[at + KEY_B] ?? 0);
+    cells[at + NEXT] = cells[head] ?? NONE;
+    cells[head] = at;
   }
 }

@@ -1,7 +1,8 @@
 import { Type } from '@sinclair/typebox';
 
+import { REFILL_MS, type WithRefillInterval } from '../../control-plane/apis/ingress/refill-interval.js';
 import { problemWhen } from '../../control-plane/apis/rules/rule.js';
-import { atomicList, duration } from '../../control-plane/apis/schema.js';
+import { atomicList, duration, oneOf as enumOf } from '../../control-plane/apis/schema.js';
 import { itemPath } from '../../control-plane/apis/validation/field-problem.js';
 import {
   isRequestKey,
@@ -23,7 +24,8 @@ import { badNetworks, networks } from '../schema-parts.js';
 import type { RateLimit } from './config.js';
 
 /** The settings of a rate limit, from a policy or from the configuration file. */
-interface RateLimitInput {
+interface RateLimitInput extends WithRefillInterval {
+  readonly count?: 'All' | 'Backend';
   readonly keys?: readonly string[];
   readonly limit?: number | undefined;
   /** A duration, or a number of ms. */
@@ -36,10 +38,15 @@ interface RateLimitInput {
 
 const RATE_LIMIT_DEFAULTS = { keys: ['client_ip'], window: '1m', status: 429, headers: true } as const;
 
+const COUNT_MEANING =
+  'Which requests count: All, or with Backend only those that cause a backend request, so that cache hits are free.';
+/** A background fetch outlives the request that has caused it. */
+const NO_CONNECTIONS = 'cannot be combined with count: Backend; use a separate limit';
+
 /** `name` is what clients see in `RateLimit`. */
 function toRateLimit(key: string, name: string, input: RateLimitInput): RateLimit {
   const { keys, window, status, headers } = { ...RATE_LIMIT_DEFAULTS, ...input };
-  const { limit: requests = 0, connections = 0, exceptAddresses } = input;
+  const { limit: requests = 0, connections = 0, exceptAddresses, [REFILL_MS]: refillMs } = input;
   return {
     key,
     type: 'rate-limit',
@@ -47,6 +54,8 @@ function toRateLimit(key: string, name: string, input: RateLimitInput): RateLimi
     keys,
     requests,
     windowMs: typeof window === 'number' ? window : (parseDuration(window) ?? 60_000),
+    ...(refillMs !== undefined && { refillMs }),
+    ...(input.count === 'Backend' && { countsBackend: true }),
     connections,
     ...(exceptAddresses && { exceptAddresses }),
     status,
@@ -76,6 +85,9 @@ const policySchema = Type.Optional(
           ...duration({ maxLength: 32 }),
           description: 'The length of the sliding window, at least 1s.',
         }),
+        count: Type.Optional(
+          enumOf(['All', 'Backend'], { description: `${COUNT_MEANING} Defaults to All.` }),
+        ),
         connections: count('The maximum number of concurrent requests, including WebSockets.'),
         exceptAddresses: networks(256, 'Client IPs and CIDRs that are exempt from the limit.'),
         status: Type.Optional(
@@ -92,6 +104,10 @@ const policySchema = Type.Optional(
           {
             rule: "!has(self.window) || self.window.matches('[1-9][0-9]*(h|m|s)([0-9]|$)')",
             message: 'window must be at least 1s',
+          },
+          {
+            rule: "!has(self.count) || self.count != 'Backend' || !has(self.connections)",
+            message: `connections ${NO_CONNECTIONS}`,
           },
         ],
       },
@@ -133,6 +149,7 @@ const rateLimiterSection = section(
       default: 'sliding_window',
       meaning: 'The algorithm. Only one is supported.',
     }),
+    count: value(oneOf(['all', 'backend']), { default: 'All', meaning: COUNT_MEANING }),
     connections: countOption('The maximum number of concurrent requests, including WebSockets.'),
     except_addresses: Type.Optional(
       list(value(readAddressRange, { meaning: '' }), {
@@ -148,7 +165,11 @@ const rateLimiterSection = section(
       meaning: 'Reports the remaining quota in the `RateLimit` and `RateLimit-Policy` response headers.',
     }),
   },
-  ({ except_addresses: exceptAddresses, ...given }): RateLimitInput => ({ ...given, exceptAddresses }),
+  ({ except_addresses: exceptAddresses, ...given }): RateLimitInput => ({
+    ...given,
+    count: given.count === 'backend' ? 'Backend' : 'All',
+    exceptAddresses,
+  }),
 );
 
 /** Limits the request rate and the number of concurrent requests. */
@@ -160,8 +181,9 @@ export const rateLimit = defineControl({
       role: 'limit',
       isSelfContained: () => true,
       protects: () => true,
-      // Another rate changes how much a client may send, not who may send.
+      // Another rate changes how much a client may send, not who may send. Rejected logins escape `count: Backend`.
       weakens: (before, after) =>
+        (after.countsBackend === true && before.countsBackend !== true) ||
         (after.exceptAddresses ?? []).some((network) => before.exceptAddresses?.includes(network) !== true),
     },
   },
@@ -169,7 +191,8 @@ export const rateLimit = defineControl({
     field: 'rateLimits',
     schema: policySchema,
     *problems(limits) {
-      for (const [index, { limit, connections, window = '1m', exceptAddresses = [] }] of limits.entries()) {
+      for (const [index, given] of limits.entries()) {
+        const { limit, connections, window = '1m', exceptAddresses = [] } = given;
         const path = itemPath('spec.rateLimits', index);
         yield* problemWhen(
           limit === undefined && connections === undefined,
@@ -177,6 +200,11 @@ export const rateLimit = defineControl({
           'must have a limit or connections',
         );
         yield* problemWhen((parseDuration(window) ?? 0) < 1_000, `${path}.window`, 'must be at least 1s');
+        yield* problemWhen(
+          given.count === 'Backend' && connections !== undefined,
+          `${path}.connections`,
+          NO_CONNECTIONS,
+        );
         yield* badNetworks(`${path}.exceptAddresses`, exceptAddresses);
       }
     },
@@ -191,6 +219,10 @@ export const rateLimit = defineControl({
       field: 'rateLimiterName',
       meaning: 'The rate limiter, shared by all routes of the class.',
     },
-    build: (entry, { key, name }) => toRateLimit(key, name, entry),
+    build: (entry, { key, name }) => {
+      if (entry.count === 'Backend' && entry.connections !== undefined)
+        throw new Error(`connections ${NO_CONNECTIONS}`);
+      return toRateLimit(key, name, entry);
+    },
   }),
 });

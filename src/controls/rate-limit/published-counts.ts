@@ -1,48 +1,27 @@
-import {
-  CURRENT,
-  ELSEWHERE,
-  ENTRY,
-  HEADER,
-  KEY_A,
-  KEY_B,
-  PREVIOUS,
-  SEED_A,
-  SEED_B,
-  PUBLISHED,
-  TOUCHED,
-  WINDOW,
-} from './count-memory.js';
+import type { RateLimit } from './config.js';
+import type { CountKey, CountTable } from './count-table.js';
+import { OWN, PUBLISHED, type WindowCount } from './counter.js';
 
 /** The requests of one key in one window that have not been published to other replicas. */
-export interface UnpublishedCount {
-  readonly at: number;
-  readonly key: string;
+export interface UnpublishedCount extends WindowCount {
+  readonly key: CountKey;
   readonly window: number;
-  readonly requests: number;
 }
 
-/** Tracks which of a table's counts were published to other replicas, and merges in their counts. */
+/**
+ * Tracks which of a table's counts were published to other replicas, and merges in their counts. It runs on the thread
+ * that sweeps the table, so no entry moves during a scan, and it locks the table for one entry at a time.
+ */
 export class PublishedCounts {
-  readonly #cells: Int32Array;
-  /** The position at which the next scan continues, so that every entry is reached. */
+  /** The windows with published counts, and the `performance.now()` of their last exchange. */
+  readonly exchangedAt = new Map<number, number>();
+  /** The entry at which the next scan continues, so that every entry is reached. */
   #next = 0;
 
-  constructor(memory: SharedArrayBuffer) {
-    this.#cells = new Int32Array(memory);
-  }
-
-  /**
-   * The hash seeds that map keys to entries. Tables that exchange counts need the same seeds. Changing them
-   * resets the counts.
-   */
-  get seeds(): readonly [number, number] {
-    return [this.#cells[SEED_A] ?? 0, this.#cells[SEED_B] ?? 0];
-  }
-
-  set seeds([a, b]: readonly [number, number]) {
-    this.#cells[SEED_A] = a;
-    this.#cells[SEED_B] = b;
-  }
+  constructor(
+    readonly limit: RateLimit,
+    readonly table: CountTable,
+  ) {}
 
   /**
    * Takes up to `most` entries with unpublished counts from this window or the previous one. They count as
@@ -50,41 +29,63 @@ export class PublishedCounts {
    * requests.
    */
   take(window: number, most: number): readonly UnpublishedCount[] {
-    const cells = this.#cells;
-    if (Atomics.exchange(cells, TOUCHED, 0) === 0) return [];
-    const unpublished: UnpublishedCount[] = [];
-    const size = cells.length - HEADER;
-    for (let seen = 0; seen < size; seen += ENTRY) {
-      const at = HEADER + this.#next;
-      const requests = (cells[at + CURRENT] ?? 0) - (cells[at + PUBLISHED] ?? 0);
-      const own = cells[at + WINDOW] ?? 0;
-      if (requests > 0 && window - own <= 1) {
-        if (unpublished.length === most) {
-          cells[TOUCHED] = 1;
-          break;
-        }
-        Atomics.add(cells, at + PUBLISHED, requests);
-        unpublished.push({ at, key: this.#keyAt(at), window: own, requests });
+    const { table } = this;
+    if (!table.takeTouched()) return [];
+    const { counter, size } = table;
+    const unpublishedAt = (at: number): number =>
+      window - counter.windowOf(at) > 1 ? 0 : counter.get(at, OWN) - counter.get(at, PUBLISHED);
+    const taken: UnpublishedCount[] = [];
+    for (let seen = 0; seen < size && taken.length < most; seen++) {
+      this.#next = (this.#next + 1) % size;
+      const at = table.entry(this.#next);
+      if (unpublishedAt(at) <= 0) continue;
+      table.lock();
+      const requests = unpublishedAt(at);
+      if (requests > 0) {
+        counter.add(at, PUBLISHED, requests);
+        taken.push({
+          key: table.keyAt(at),
+          window: counter.windowOf(at),
+          requests,
+          firstMs: counter.firstMsOf(at),
+        });
       }
-      this.#next = (this.#next + ENTRY) % size;
+      table.unlock();
     }
-    return unpublished;
+    if (taken.length === most) table.touch();
+    return taken;
   }
 
-  /**
-   * `total` and `previous` are the requests of all replicas in the window of the published count, and in the
-   * one before.
-   */
-  learn({ at, key, window }: UnpublishedCount, total: number, previous: number): void {
-    const cells = this.#cells;
-    // The entry has been taken by another key or window meanwhile.
-    if (this.#keyAt(at) !== key || cells[at + WINDOW] !== window) return;
-    Atomics.store(cells, at + ELSEWHERE, Math.max(0, total - (cells[at + PUBLISHED] ?? 0)));
-    // Requests counted at the very end of a window may be known only to this replica.
-    if (previous > (cells[at + PREVIOUS] ?? 0)) Atomics.store(cells, at + PREVIOUS, previous);
+  /** Redis has lost the counts of a window, and has only `received` since. The rest will be published again. */
+  restart(window: number, received: readonly UnpublishedCount[]): void {
+    const { table } = this;
+    const { counter } = table;
+    table.lock();
+    for (let index = 0; index < table.size; index++) {
+      const at = table.entry(index);
+      if (counter.windowOf(at) === window) counter.set(at, PUBLISHED, 0);
+    }
+    table.touch();
+    table.unlock();
+    for (const count of received)
+      this.#update(count, (at) => {
+        counter.set(at, PUBLISHED, count.requests);
+      });
   }
 
-  #keyAt(at: number): string {
-    return `${String(this.#cells[at + KEY_A])}:${String(this.#cells[at + KEY_B])}`;
+  /** `current` and `previous` are the counts of all replicas in the window of the published count, and in the one before. */
+  learn(count: UnpublishedCount, current: WindowCount, previous: WindowCount): void {
+    this.#update(count, (at) => {
+      this.table.counter.merge(at, current, previous);
+    });
+  }
+
+  /** The key may have been evicted, or have entered another window. */
+  #update({ key, window }: UnpublishedCount, change: (at: number) => void): void {
+    const { table } = this;
+    table.lock();
+    const at = table.find(key);
+    if (at >= 0 && table.counter.windowOf(at) === window) change(at);
+    table.unlock();
   }
 }

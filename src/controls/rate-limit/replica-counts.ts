@@ -1,8 +1,6 @@
-import type { RateLimit } from './config.js';
-import { PublishedCounts, type UnpublishedCount } from './published-counts.js';
-import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { PublishedCounts, UnpublishedCount } from './published-counts.js';
+import { publishCounts, publishTimes } from './redis-counts.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
-import type { List } from '../../shared/util/collections/list.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { ProblemLog } from '../../engine/cache/tiers/problem-log.js';
 import type { RedisClient } from '../../engine/cache/tiers/redis/create-client.js';
@@ -16,11 +14,11 @@ const AGREE_MS = 10_000;
 const MAX_KEYS = 5_000;
 /** A connection outage is logged after this long. */
 const TIMEOUT_MS = 5_000;
-
-interface Shared {
-  readonly limit: RateLimit;
-  readonly counts: PublishedCounts;
-}
+/** How often a replica verifies that Redis still has the counts of an idle limit. Many limits lengthen the interval. */
+const VERIFY_MS = 1_000;
+const VERIFY_MS_PER_LIMIT = 10;
+/** Evictions that recur within this time are logged once. */
+const EVICTION_QUIET_MS = 600_000;
 
 /**
  * Rate limits across replicas. Each replica counts locally and exchanges its counts through Redis several
@@ -29,7 +27,9 @@ interface Shared {
 export class ReplicaCounts {
   readonly #options: RedisOptions;
   readonly #problems: ProblemLog;
-  #limits: readonly Shared[] = [];
+  readonly #evictions: ProblemLog;
+  readonly #id = crypto.randomUUID();
+  #limits: readonly PublishedCounts[] = [];
   #client: RedisClient | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** The hash seeds from which all replicas derive their keys. */
@@ -42,18 +42,12 @@ export class ReplicaCounts {
   constructor(options: RedisOptions, logger: Logger) {
     this.#options = options;
     this.#problems = new ProblemLog(logger);
+    this.#evictions = new ProblemLog(logger);
   }
 
-  /**
-   * Sets the controls whose counts are exchanged. `memoryOf` returns the memory in which the workers count for a
-   * control.
-   */
-  follow(controls: List<AccessControl>, memoryOf: (control: string) => SharedArrayBuffer | undefined): void {
-    this.#limits = controls.flatMap((limit) => {
-      if (limit.type !== 'rate-limit' || limit.requests === 0) return [];
-      const memory = memoryOf(limit.key);
-      return memory ? [{ limit, counts: new PublishedCounts(memory) }] : [];
-    });
+  /** Sets the limits whose counts are exchanged. */
+  follow(limits: readonly PublishedCounts[]): void {
+    this.#limits = limits;
     this.#useSeeds();
     if (this.#limits.length > 0 && !this.#timer) this.#turnLater();
   }
@@ -79,7 +73,11 @@ export class ReplicaCounts {
       const client = await this.#connect();
       if (!client) return;
       if (performance.now() - this.#agreedAt > AGREE_MS) await this.#agree(client);
-      await Promise.all(this.#limits.map((shared) => this.#exchange(client, shared)));
+      const exchanges = this.#limits.flatMap((counts) => this.#exchangeAll(client, counts));
+      // Even after a failure, the next turn must not overlap this one.
+      await Promise.allSettled(exchanges);
+      await Promise.all(exchanges);
+      this.#evictions.settle('Redis keeps the counts of rate limits again', EVICTION_QUIET_MS);
       this.#problems.settle('rate limits are shared between replicas again');
     } catch (error) {
       // Repeating the agreement shows whether Redis responds again, even if there are no counts to exchange.
@@ -116,7 +114,7 @@ export class ReplicaCounts {
   /** The first replica chooses the seeds from which keys are derived. */
   async #agree(client: RedisClient): Promise<void> {
     const key = `${this.#options.keyPrefix}:limits:seeds`;
-    const own = this.#seeds ?? this.#limits[0]?.counts.seeds ?? [0, 0];
+    const own = this.#seeds ?? this.#limits[0]?.table.seeds ?? [0, 0];
     await client.set(key, own.join(' '), 'NX');
     const [a = NaN, b = NaN] = ((await client.get(key)) ?? '').split(' ').map(Number);
     if (!Number.isInteger(a) || !Number.isInteger(b)) throw new Error(`${key} contains unexpected data`);
@@ -127,42 +125,50 @@ export class ReplicaCounts {
 
   #useSeeds(): void {
     if (!this.#seeds) return;
-    for (const { counts } of this.#limits) counts.seeds = this.#seeds;
+    for (const { table } of this.#limits) table.seeds = this.#seeds;
   }
 
-  /** Counts that are lost in transit remain known only to this replica. */
-  async #exchange(client: RedisClient, { limit, counts }: Shared): Promise<void> {
+  /** Starts an exchange for each window that has new counts, or is due to be verified. */
+  #exchangeAll(client: RedisClient, published: PublishedCounts): readonly Promise<void>[] {
+    const { limit, exchangedAt } = published;
     const now = Math.floor(Date.now() / limit.windowMs) | 0;
-    const unpublished = counts.take(now, MAX_KEYS);
-    await Promise.all(
-      [...new Set(unpublished.map(({ window }) => window))].map(async (window) => {
-        const own = unpublished.filter((one) => one.window === window);
-        const { totals, previous } = await this.#notify(client, limit, window, own);
-        own.forEach((one, index) => {
-          counts.learn(one, Number(totals[index]), Number(previous[index]));
-        });
-      }),
+    const unpublished = published.take(now, MAX_KEYS);
+    const windows = new Set(unpublished.map(({ window }) => window));
+    const dueAt = performance.now() - Math.max(VERIFY_MS, VERIFY_MS_PER_LIMIT * this.#limits.length);
+    for (const [window, at] of exchangedAt) {
+      if (Math.abs(now - window) > 1) exchangedAt.delete(window);
+      else if (at < dueAt) windows.add(window);
+    }
+    return [...windows].map((window) =>
+      this.#exchange(
+        client,
+        published,
+        window,
+        unpublished.filter((one) => one.window === window),
+      ),
     );
   }
 
-  async #notify(
+  /** Counts that are lost in transit remain known only to this replica. */
+  async #exchange(
     client: RedisClient,
-    limit: RateLimit,
+    published: PublishedCounts,
     window: number,
-    published: readonly UnpublishedCount[],
-  ) {
-    // The braces are a hash tag, which keeps the keys of a limit on one node of a Redis cluster.
-    const keyOf = (of: number): string =>
-      `${this.#options.keyPrefix}:limits:{${limit.key}}:${String(limit.windowMs)}:${String(of)}`;
-    const pipeline = client.pipeline();
-    pipeline.hmget(keyOf(window - 1), ...published.map(({ key }) => key));
-    for (const { key, requests } of published) pipeline.hincrby(keyOf(window), key, requests);
-    pipeline.pexpire(keyOf(window), 3 * limit.windowMs);
-    const results = (await pipeline.exec()) ?? [];
-    const [previous, ...totals] = results.map(([error, result]) => {
-      if (error) throw error;
-      return result;
-    });
-    return { totals, previous: Array.isArray(previous) ? (previous as readonly unknown[]) : [] };
+    counts: readonly UnpublishedCount[],
+  ): Promise<void> {
+    const { limit, exchangedAt } = published;
+    const publication = { keyPrefix: this.#options.keyPrefix, replica: this.#id, limit, window, counts };
+    const hasPublished = exchangedAt.has(window);
+    exchangedAt.set(window, performance.now());
+    const receipt = await publishCounts(client, publication);
+    if (hasPublished && receipt.isFirst) {
+      published.restart(window, counts);
+      this.#evictions.report(
+        'Redis has lost counts of rate limits, which are published again',
+        `the counts of ${limit.key} were evicted, or Redis has restarted`,
+      );
+    }
+    for (const { count, current, previous } of receipt.shared) published.learn(count, current, previous);
+    await publishTimes(client, publication, receipt);
   }
 }

@@ -1,15 +1,12 @@
 import { expect } from 'chai';
 import { pino } from 'pino';
 
-import { createCountMemory } from '../../../src/controls/rate-limit/count-memory.js';
-import { CountTable } from '../../../src/controls/rate-limit/count-table.js';
-import { RateGuard } from '../../../src/controls/rate-limit/step.js';
 import { PublishedCounts } from '../../../src/controls/rate-limit/published-counts.js';
 import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { createClient, type RedisClient } from '../../../src/engine/cache/tiers/redis/create-client.js';
 import { ReplicaCounts } from '../../../src/controls/rate-limit/replica-counts.js';
 import { rateLimitOf } from '../../support/engine/access-fixture.js';
-import { FakeExchange } from '../../support/engine/fake-exchange.js';
+import { TestLimiter } from '../../support/engine/test-limiter.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { until, waitFor } from '../../support/until.js';
@@ -18,38 +15,20 @@ import { until, waitFor } from '../../support/until.js';
 const LIMIT = rateLimitOf({ requests: 10, windowMs: 1e12 });
 
 /** One of several processes that count together. */
-class Replica {
-  readonly #memory = createCountMemory(true);
-  readonly #guard = new RateGuard(LIMIT, this.#memory);
+class Replica extends TestLimiter {
   readonly #counts: ReplicaCounts;
   /** What it has logged. */
   readonly lines: string[] = [];
 
-  constructor(redis: RedisOptions) {
+  constructor(redis: RedisOptions, limit = LIMIT, now = Date.now) {
+    super(limit, { now });
     this.#counts = new ReplicaCounts(redis, pino({ base: null }, { write: (line) => this.lines.push(line) }));
-    this.#counts.follow([LIMIT], () => this.#memory);
+    this.#counts.follow([new PublishedCounts(limit, this.table)]);
   }
 
   /** What keys are made with. */
   get seeds(): string {
-    return new PublishedCounts(this.#memory).seeds.join(' ');
-  }
-
-  /** How many of so many requests are let in. */
-  sendRequest(requests: number, remoteAddress: string): number {
-    const exchanges = Array.from({ length: requests }, () => {
-      const exchange = new FakeExchange({}, { context: { remoteAddress } });
-      this.#guard.admit(exchange);
-      return exchange;
-    });
-    return exchanges.filter(({ refusedWith }) => refusedWith === undefined).length;
-  }
-
-  /** Requests of an address that it knows of. */
-  known(address: string): number {
-    const table = new CountTable(this.#memory);
-    table.addToKey(address);
-    return table.count(table.find(Math.floor(Date.now() / LIMIT.windowMs)), 1);
+    return this.table.seeds.join(' ');
   }
 
   close(): void {
@@ -69,7 +48,8 @@ describeWithRedis('a rate limit of several replicas', function () {
   const published = (requests: number): Promise<void> =>
     waitFor(`a count of ${requests} in Redis`, async () => {
       const [key] = await redis.keys('test:limits:{*').catch(() => []);
-      const counts = key === undefined ? [] : await redis.hvals(key);
+      const fields = Object.entries(key === undefined ? {} : await redis.hgetall(key));
+      const counts = fields.filter(([field]) => /^-?\d+:-?\d+$/.test(field)).map(([, count]) => count);
       return counts.reduce((sum, count) => sum + Number(count), 0) === requests;
     });
 
@@ -100,13 +80,62 @@ describeWithRedis('a rate limit of several replicas', function () {
   });
 
   it('is one limit', async () => {
-    expect(one.sendRequest(6, '192.0.2.1')).to.equal(6);
+    expect(one.admitted(6, '192.0.2.1')).to.equal(6);
     await published(6);
-    expect(other.sendRequest(1, '192.0.2.1')).to.equal(1);
-    await until(() => other.known('192.0.2.1') === 7);
-    expect(other.sendRequest(9, '192.0.2.1')).to.equal(3);
-    expect(other.sendRequest(11, '192.0.2.2')).to.equal(10);
+    expect(other.admitted(1, '192.0.2.1')).to.equal(1);
+    await until(() => other.count('192.0.2.1') === 7);
+    expect(other.admitted(9, '192.0.2.1')).to.equal(3);
+    expect(other.admitted(11, '192.0.2.2')).to.equal(10);
   });
+
+  it('publishes idle counts again after Redis has evicted them, and only once', async () => {
+    expect([one.admitted(6), other.admitted(2)]).to.deep.equal([6, 2]);
+    await published(8);
+    await redis.del(await redis.keys('test:limits:{*'));
+    expect(other.admitted(1)).to.equal(1);
+    await published(9);
+    await until(() => one.lines.length > 0);
+    expect(one.lines[0]).to.include('Redis has lost counts');
+    expect(one.admitted(1)).to.equal(1);
+    await until(() => one.count('192.0.2.1') === 10);
+    expect(one.admitted(1)).to.equal(0);
+  });
+
+  it('shares the keys and counts of 0.8.1', async () => {
+    const hash = 'old:limits:{rate_limiters/test}:1000000000000:1';
+    // What that release derives from these seeds for 192.0.2.1.
+    const field = '413061689:32436080';
+    await redis.set('old:limits:seeds', '1 2');
+    await redis.hset(hash, field, 6);
+    one.close();
+    one = new Replica({ ...options, keyPrefix: 'old' });
+    await until(() => one.seeds === '1 2');
+    expect(one.admitted(1)).to.equal(1);
+    await until(() => one.count('192.0.2.1') === 7);
+    expect(one.admitted(9)).to.equal(3);
+    await until(async () => (await redis.hget(hash, field)) === '10');
+  });
+
+  for (const [kind, limit, soon] of [
+    ['a window', LIMIT, 0],
+    ["nginx's bucket", { ...LIMIT, refillMs: 1e11 }, 3],
+  ] as const) {
+    it(`counts the burst of another replica for as long as its own, in ${kind}`, async () => {
+      let now = 1.9e12;
+      for (const replica of [one, other]) replica.close();
+      [one, other] = [new Replica(options, limit, () => now), new Replica(options, limit, () => now)];
+      await until(() => one.seeds === other.seeds);
+      expect(one.admitted(9)).to.equal(9);
+      const hash = 'test:limits:{rate_limiters/test}:1000000000000:1';
+      await until(async () => (await redis.hvals(hash)).includes('9 900000000000'));
+      expect(other.admitted(1)).to.equal(1);
+      await until(() => other.count('192.0.2.1') === 10);
+      now += 0.3e12;
+      expect(other.admitted(20)).to.equal(soon);
+      now += 0.7e12;
+      expect(other.admitted(20)).to.equal(10 - soon);
+    });
+  }
 
   it('is what workers of several processes count with', async () => {
     const start = async (): Promise<CachingPool> => {
@@ -142,26 +171,26 @@ describeWithRedis('a rate limit of several replicas', function () {
 
   it('holds for each alone while Redis is gone, and for all when it is back with nothing in it', async () => {
     await server.stop();
-    expect([one.sendRequest(11, '192.0.2.1'), other.sendRequest(11, '192.0.2.1')]).to.deep.equal([10, 10]);
-    expect([one.sendRequest(6, '192.0.2.2'), other.sendRequest(2, '192.0.2.2')]).to.deep.equal([6, 2]);
+    expect([one.admitted(11, '192.0.2.1'), other.admitted(11, '192.0.2.1')]).to.deep.equal([10, 10]);
+    expect([one.admitted(6, '192.0.2.2'), other.admitted(2, '192.0.2.2')]).to.deep.equal([6, 2]);
     await server.run();
     await published(28);
-    expect(other.sendRequest(1, '192.0.2.2')).to.equal(1);
-    await until(() => other.known('192.0.2.2') === 9);
-    expect(other.sendRequest(9, '192.0.2.2')).to.equal(1);
+    expect(other.admitted(1, '192.0.2.2')).to.equal(1);
+    await until(() => other.count('192.0.2.2') === 9);
+    expect(other.admitted(9, '192.0.2.2')).to.equal(1);
   });
 
   it('holds for each alone while Redis hangs, and counts nothing twice when it goes on', async () => {
     server.signal('SIGSTOP');
-    expect(one.sendRequest(2, '192.0.2.1')).to.equal(2);
+    expect(one.admitted(2, '192.0.2.1')).to.equal(2);
     await until(() => one.lines.length > 0);
     expect(one.lines[0]).to.include('rate limits apply per replica');
-    expect(one.sendRequest(2, '192.0.2.1')).to.equal(2);
+    expect(one.admitted(2, '192.0.2.1')).to.equal(2);
     server.signal('SIGCONT');
     await published(4);
-    other.sendRequest(1, '192.0.2.1');
-    await until(() => other.known('192.0.2.1') === 5);
-    expect(other.sendRequest(9, '192.0.2.1')).to.equal(5);
+    other.admitted(1, '192.0.2.1');
+    await until(() => other.count('192.0.2.1') === 5);
+    expect(other.admitted(9, '192.0.2.1')).to.equal(5);
     await until(() => one.lines.length === 2);
     expect(one.lines[1]).to.include('rate limits are shared between replicas again');
   });

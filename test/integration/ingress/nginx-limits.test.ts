@@ -4,6 +4,7 @@ import { expect } from 'chai';
 
 import { IngressFixture, type FixtureIngress } from '../../support/ingress/ingress-fixture.js';
 import type { Response } from '../../support/ingress/fixture-service.js';
+import { sendRequest } from '../../support/ingress/send-request.js';
 import { until } from '../../support/until.js';
 
 /** Responses that wait for {@link letGo}, those of both gateways of the fixture. */
@@ -18,7 +19,7 @@ async function letGo(requests: number): Promise<void> {
 describe('limits of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  const perSecond = fixture.ingress('per-second', '{limit-rps: 1, limit-burst-multiplier: 3}');
+  fixture.ingress('per-second', '{limit-rps: 1, limit-burst-multiplier: 3}');
   const perMinute = fixture.ingress('per-minute', 'limit-rpm: 1');
   const excepted = fixture.ingress('excepted', '{limit-rpm: 1, limit-whitelist: 127.0.0.0/8}');
   const connections = fixture.ingress('connections', 'limit-connections: 2', {
@@ -45,7 +46,12 @@ describe('limits of ingress-nginx', function () {
 
   it('respond with 503 to a client that has used up the burst, which comes after a request in time', async () => {
     const begun = performance.now();
-    const allowed = (await statusesOf(perSecond, 20)).indexOf(503);
+    // A migrated policy does not refill gradually, so only the Ingress gets these requests.
+    const send = () => sendRequest(fixture.ports, { host: 'per-second.test', path: '/' });
+    let allowed = 0;
+    let response = await send();
+    for (; response.status === 200 && allowed < 20; allowed++) response = await send();
+    expect([response.status, response.headers['retry-after']]).to.deep.equal([503, '1']);
     // Each second that the requests take allows one more.
     expect(allowed).to.be.within(4, 4 + Math.floor((performance.now() - begun) / 1000));
     expect(await statusesOf(perMinute, 7)).to.deep.equal([200, 200, 200, 200, 200, 200, 503]);

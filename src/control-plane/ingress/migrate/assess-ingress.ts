@@ -4,7 +4,7 @@ import type { Service } from '../../apis/core/service.js';
 import type { Ingress, IngressBackend } from '../../apis/ingress/index.js';
 import { NO_EXTERNAL_NAME } from '../../graph/references/external-name.js';
 import { parseDirectives } from '../../snippets/parse-directives.js';
-import { slidingLimit } from '../annotations/nginx/limits.js';
+import { bucketLimit } from '../annotations/nginx/limits.js';
 import { secretCopiesOf } from '../copied-secrets.js';
 import { NO_DEFAULT } from '../default-certificate.js';
 import type { ServedIngress } from '../served-ingress.js';
@@ -34,13 +34,13 @@ function explainRateLimits({ ingress, features }: ServedIngress): readonly Findi
       features.traffic?.rateLimits?.find(
         (one) =>
           Number.isInteger(burstOf(one.limit)) &&
-          slidingLimit(rate, unitMs, burstOf(one.limit)).window === one.window,
+          bucketLimit(rate, unitMs, burstOf(one.limit)).window === one.window,
       ) ?? {};
     if (limit === undefined) return [];
     const atOnce = `${String(limit)} requests at once (${String(rate)} × limit-burst-multiplier ${String(burstOf(limit))}, plus one)`;
     return {
       what: PREFIX + annotation,
-      message: `becomes limit: ${String(limit)}, window: ${window}. nginx allows ${atOnce}, and this window keeps the average of ${String(rate)} per ${unit}`,
+      message: `becomes limit: ${String(limit)}, window: ${window}. nginx allows ${atOnce}, and this window keeps the average of ${String(rate)} per ${unit}. A client that has used the whole limit waits for up to one window, whereas nginx refills it gradually`,
       effect: 'none',
     };
   });

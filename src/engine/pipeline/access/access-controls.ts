@@ -77,7 +77,7 @@ export class AccessControls {
   #compile(control: PlainControl): CompiledControl | undefined {
     try {
       const step = this.#types.stepOf(control);
-      return step.compile(control, this.#services, memoryOfControl(control, step));
+      return step.compile(control, this.#services, ...memoryOfControl(control, step));
     } catch (error) {
       this.#services.onFault(control.key, messageOf(error));
       return undefined;

@@ -77,10 +77,17 @@ export interface ControlStep<C extends AccessControl = AccessControl> {
   readonly responds?: 'always' | 'from-backends';
   /** No rule refers to it, and its key may change with its content, so its slot is removed with it. */
   readonly isData?: boolean;
-  /** Throws if the control cannot be used. `memory` is that of `createMemory`, shared by all workers. */
-  compile(control: PlainControl<C>, services: ControlServices, memory: SharedArrayBuffer): CompiledControl;
+  /** Throws if the control cannot be used. All workers share the `memory` of `createMemory` and the `pool` of `createPool`. */
+  compile(
+    control: PlainControl<C>,
+    services: ControlServices,
+    memory: SharedArrayBuffer,
+    pool: SharedArrayBuffer,
+  ): CompiledControl;
   /** Runs on the main thread when a control is added or changed. It may keep the `previous` memory. */
   createMemory?(control: PlainControl<C>, previous?: SharedArrayBuffer): SharedArrayBuffer | undefined;
+  /** Runs on the main thread for the first control of this type. All controls of the type share the result. */
+  createPool?(): SharedArrayBuffer;
   /** Whether the memory of a control that is no longer served is kept, as `previous` for its return. */
   retainsMemory?(memory: SharedArrayBuffer): boolean;
   /** Runs on the main thread when a worker has died with requests in progress. */

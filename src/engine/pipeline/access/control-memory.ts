@@ -4,14 +4,26 @@
  */
 import type { ControlStep, PlainControl } from './compiled-control.js';
 
-const joined = new WeakMap<PlainControl, SharedArrayBuffer>();
+type ControlMemory = readonly [memory: SharedArrayBuffer, pool: SharedArrayBuffer];
 
-/** Makes this thread keep the control's counts in `memory`. */
-export function joinControlMemory(control: PlainControl, memory: SharedArrayBuffer): void {
-  joined.set(control, memory);
+const NO_MEMORY = new SharedArrayBuffer(0);
+const joined = new WeakMap<PlainControl, ControlMemory>();
+const privatePools = new Map<ControlStep, SharedArrayBuffer>();
+
+/** Makes this thread keep the control's counts in `memory` and `pool`. */
+export function joinControlMemory(
+  control: PlainControl,
+  memory: SharedArrayBuffer,
+  pool: SharedArrayBuffer = NO_MEMORY,
+): void {
+  joined.set(control, [memory, pool]);
 }
 
 /** Returns private memory if no other thread knows the control. */
-export function memoryOfControl(control: PlainControl, step: ControlStep): SharedArrayBuffer {
-  return joined.get(control) ?? step.createMemory?.(control) ?? new SharedArrayBuffer(0);
+export function memoryOfControl(control: PlainControl, step: ControlStep): ControlMemory {
+  const shared = joined.get(control);
+  if (shared) return shared;
+  const pool = privatePools.get(step) ?? step.createPool?.() ?? NO_MEMORY;
+  privatePools.set(step, pool);
+  return [step.createMemory?.(control) ?? NO_MEMORY, pool];
 }

@@ -101,11 +101,12 @@ export interface WorkerComposition {
   /** The URL of the module that a worker thread runs. */
   readonly entry: string;
   readonly controls: ControlTypes;
-  readonly shareWithReplicas: (redis: RedisOptions, logger: Logger) => ReplicaSharing;
+  readonly startUpkeep: (redis: RedisOptions | undefined, logger: Logger) => ControlUpkeep;
 }
 
-/** Runs on the main thread, and exchanges with other replicas what controls keep in shared memory. */
-export interface ReplicaSharing {
-  follow(controls: List<AccessControl>, memoryOf: (control: string) => SharedArrayBuffer | undefined): void;
+/** Runs on the main thread. Frees what controls keep in shared memory, and exchanges it with other replicas. */
+export interface ControlUpkeep {
+  /** `memoryOf` takes the key of a control, or a type for its pool. */
+  follow(controls: List<AccessControl>, memoryOf: (key: string) => SharedArrayBuffer | undefined): void;
   close(): void;
 }

@@ -15,7 +15,7 @@ import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 /** How many controls that are no longer served keep their memory. The one that left first loses it. */
 const MAX_RETAINED = 256;
 
-/** Memory by the key of the route, access control or Service that counts in it. */
+/** Memory by the key of the route, access control or Service that counts in it. A pool has the type of its controls. */
 export type CounterBuffers = readonly (readonly [key: string, memory: SharedArrayBuffer])[];
 
 /**
@@ -25,6 +25,7 @@ export type CounterBuffers = readonly (readonly [key: string, memory: SharedArra
 export class SharedBuffers {
   readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
   readonly #ofControls = new Map<string, SharedArrayBuffer>();
+  readonly #pools = new Map<string, SharedArrayBuffer>();
   readonly #retained = new BoundedMap<SharedArrayBuffer>(MAX_RETAINED);
   /** The retry budgets that each route counts in. A budget lasts as long as any route uses it. */
   readonly #budgetsOfRoutes = new Map<string, CounterBuffers>();
@@ -37,7 +38,12 @@ export class SharedBuffers {
 
   /** Allocates memory for the routes and controls of a revision that is about to be served. */
   allocate({ routes, accessControls }: ConfigurationDelta): CounterBuffers {
+    for (const control of accessControls?.upserts ?? []) {
+      const pool = this.#pools.get(control.type) ?? this.#types.stepOf(control).createPool?.();
+      if (pool) this.#pools.set(control.type, pool);
+    }
     return [
+      ...(accessControls ? this.#pools : []),
       ...create(routes, memoryOfCounts),
       ...this.#allocateBudgets(routes?.upserts ?? []),
       ...create(accessControls, (control) =>
@@ -95,11 +101,11 @@ export class SharedBuffers {
   }
 
   ofControl(key: string): SharedArrayBuffer | undefined {
-    return this.#ofControls.get(key) ?? this.#retained.get(key);
+    return this.#ofControls.get(key) ?? this.#retained.get(key) ?? this.#pools.get(key);
   }
 
   all(): CounterBuffers {
-    return [...this.#ofRoutes, ...this.#ofControls, ...this.#budgets()];
+    return [...this.#ofRoutes, ...this.#ofControls, ...this.#pools, ...this.#budgets()];
   }
 
   /** The requests of a lost worker have ended, but it can no longer report that. */
@@ -121,7 +127,7 @@ export function joinBuffers(parts: readonly ConfigurationDelta[], buffers: Count
   }
   for (const control of parts.flatMap(({ accessControls }) => accessControls?.upserts ?? [])) {
     const memory = byKey.get(control.key);
-    if (memory) joinControlMemory(control, memory);
+    if (memory) joinControlMemory(control, memory, byKey.get(control.type));
   }
 }
 

@@ -36,7 +36,7 @@ import {
   type Outcomes,
   PURGE,
   SURVEY,
-  type ReplicaSharing,
+  type ControlUpkeep,
   type WorkerComposition,
   type WorkerStart,
 } from './protocol.js';
@@ -76,8 +76,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   readonly #cacheStates = new Map<string, TierState>();
   readonly #rows = new CounterRows();
   readonly #buffers: SharedBuffers;
-  /** If absent, rate limits apply to this process alone. */
-  readonly #replicas: ReplicaSharing | undefined;
+  readonly #upkeep: ControlUpkeep;
   readonly #sessions = SessionTable.allocate();
   /** The health of the endpoints of upstreams that have their own settings. */
   readonly endpoints: EndpointWatch;
@@ -104,7 +103,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       options.logger.warn({ cache, bytes }, 'the cache has less memory than configured');
     });
     const redis = redisOf(options.dataPlane.caches);
-    this.#replicas = redis && options.composition.shareWithReplicas(redis, options.logger);
+    this.#upkeep = options.composition.startUpkeep(redis, options.logger);
     this.#tiers = new LowerTiers({
       caches: options.dataPlane.caches,
       shared: this.#caches,
@@ -222,7 +221,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     for (const slot of this.#slots) clearTimeout(slot.restart);
     clearInterval(this.#watchdogTimer);
     this.endpoints.close();
-    this.#replicas?.close();
+    this.#upkeep.close();
     await Promise.all([this.#tiers.close(), ...this.#liveWorkers().map((worker) => worker.terminate())]);
   }
 
@@ -268,7 +267,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     this.#serving = configuration;
     this.#buffers.keep(delta, counts);
     this.queues.keep(delta.upstreams, queues);
-    this.#replicas?.follow(configuration.accessControls, (control) => this.#buffers.ofControl(control));
+    this.#upkeep.follow(configuration.accessControls, (control) => this.#buffers.ofControl(control));
     this.endpoints.rows.settle(delta);
     this.endpoints.apply(configuration.upstreams, configuration.certificates);
     this.#revision = revision;

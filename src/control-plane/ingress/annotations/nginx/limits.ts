@@ -1,4 +1,5 @@
 import { parseDuration } from '../../../../shared/util/text/duration.js';
+import { REFILL_MS, type WithRefillInterval } from '../../../apis/ingress/refill-interval.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
@@ -71,7 +72,7 @@ export function readLimits(annotations: AnnotationReader): IngressFeatures {
     ...(exceptAddresses && { exceptAddresses }),
   });
   const ofRequests = (rate: number, unitMs: number): readonly RateLimit[] =>
-    rate > 0 ? [{ ...slidingLimit(rate, unitMs, burst), ...common('limit-req-status-code') }] : [];
+    rate > 0 ? [{ ...bucketLimit(rate, unitMs, burst), ...common('limit-req-status-code') }] : [];
   const overall = readGlobalLimit(annotations);
   const rateLimits: readonly RateLimit[] = [
     ...(connections > 0 ? [{ connections, ...common('limit-conn-status-code') }] : []),
@@ -86,16 +87,16 @@ export function readLimits(annotations: AnnotationReader): IngressFeatures {
 }
 
 /**
- * nginx allows a burst of `rate * burst` requests on top of the current one. The equivalent sliding window allows that
- * many in the time that the rate needs to earn them.
+ * nginx allows a burst of `rate * burst` requests on top of the current one. The window is the time that the rate
+ * needs to earn them.
  */
-export function slidingLimit(
+export function bucketLimit(
   rate: number,
   unitMs: number,
   burst: number,
-): Pick<RateLimit, 'limit' | 'window'> {
+): Pick<RateLimit, 'limit' | 'window'> & WithRefillInterval {
   const limit = rate * burst + 1;
-  return { limit, window: printDuration(Math.ceil((limit * unitMs) / rate)) };
+  return { limit, window: printDuration(Math.ceil((limit * unitMs) / rate)), [REFILL_MS]: unitMs / rate };
 }
 
 /** `limit-rate` and `limit-rate-after`, in kilobytes. */

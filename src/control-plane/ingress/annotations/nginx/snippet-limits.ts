@@ -1,4 +1,5 @@
 /** `limit_req` and `limit_conn` at the top of a snippet, as rate limits of the policy. */
+import { REFILL_MS, type WithRefillInterval } from '../../../apis/ingress/refill-interval.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { Directive } from '../../../snippets/parse-directives.js';
 import { assignedBy } from '../../../snippets/vocabulary.js';
@@ -9,7 +10,7 @@ import { printDuration } from './print-duration.js';
 import { refusalStatusOf } from './refusal-status.js';
 import { requestKeyOf, variablesIn } from './request-variables.js';
 
-type RateLimit = NonNullable<TricksterTrafficPolicy['spec']['rateLimits']>[number];
+type RateLimit = NonNullable<TricksterTrafficPolicy['spec']['rateLimits']>[number] & WithRefillInterval;
 type Counter = Pick<RateLimit, 'keys' | 'exceptAddresses'>;
 
 const UNAVAILABLE = 503;
@@ -91,9 +92,9 @@ function toRequestLimit(directive: Directive, zone: Directive): RateLimit | unde
   const burst = optionOf(directive, 'burst') ?? '0';
   if (amount === undefined || !/^\d{1,8}$/.test(burst)) return undefined;
   const intervalMs = (unit === 's' ? SECOND_MS : 60 * SECOND_MS) / Number(amount);
-  // The window holds the burst and the current request, and is at least a second long.
+  // The bucket holds the burst and the current request, and at least the requests of one second.
   const limit = Math.max(Number(burst) + 1, Math.ceil(SECOND_MS / intervalMs));
-  return { limit, window: printDuration(Math.round(limit * intervalMs)) };
+  return { limit, window: printDuration(Math.round(limit * intervalMs)), [REFILL_MS]: intervalMs };
 }
 
 function toCounter(key: string, http: readonly Directive[]): Counter | undefined {

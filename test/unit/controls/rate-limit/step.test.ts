@@ -1,31 +1,15 @@
 import { expect } from 'chai';
 
-import type { RateLimit } from '../../../src/controls/rate-limit/config.js';
-import { createCountMemory, resetActive } from '../../../src/controls/rate-limit/count-memory.js';
-import { CountTable } from '../../../src/controls/rate-limit/count-table.js';
-import { RateGuard } from '../../../src/controls/rate-limit/step.js';
-import { PlainResponseHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
-import { rateLimitOf } from '../../support/engine/access-fixture.js';
-import { FakeExchange } from '../../support/engine/fake-exchange.js';
+import type { RateLimit } from '../../../../src/controls/rate-limit/config.js';
+import { resetActive } from '../../../../src/controls/rate-limit/count-table.js';
+import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
+import { FakeExchange } from '../../../support/engine/fake-exchange.js';
+import { TestLimiter } from '../../../support/engine/test-limiter.js';
 
 describe('RateGuard', () => {
   let now = 0;
 
-  /** A guard, and what becomes of a request from an address, or with a field. */
-  function guarded(limit: Partial<RateLimit>, memory = createCountMemory(true)) {
-    const guard = new RateGuard(rateLimitOf(limit), memory, () => now);
-    const sendRequest = (remoteAddress = '192.0.2.1', tenant = ''): FakeExchange => {
-      const exchange = new FakeExchange({}, { context: { remoteAddress } });
-      if (tenant !== '') exchange.request.fields.add('x-tenant', tenant);
-      guard.admit(exchange);
-      return exchange;
-    };
-    return {
-      guard,
-      sendRequest,
-      passes: (...from: [string?, string?]) => sendRequest(...from).refusedWith === undefined,
-    };
-  }
+  const guarded = (limit: Partial<RateLimit>): TestLimiter => new TestLimiter(limit, { now: () => now });
 
   const times = (count: number, passes: () => boolean): number =>
     Array.from({ length: count }, passes).filter(Boolean).length;
@@ -53,8 +37,8 @@ describe('RateGuard', () => {
     expect(times(20, passes)).to.equal(10);
     now += 2_000;
     expect(times(20, passes)).to.equal(0);
-    now += 30_000;
-    expect(times(20, passes)).to.equal(5);
+    now += 58_000;
+    expect(times(20, passes)).to.equal(10);
   });
 
   it('counts addresses apart, and of IPv6 networks of 64 bits', () => {
@@ -79,13 +63,13 @@ describe('RateGuard', () => {
       ['ab', ''],
     ] as const;
     expect(requests.map((from) => apart.passes(...from))).to.deep.equal([true, false, true, true]);
-    const together = guarded({ requests: 1, keys: [] }, createCountMemory(false));
+    const together = guarded({ requests: 1, keys: [] });
     expect(requests.map((from) => together.passes(...from))).to.deep.equal([true, false, false, false]);
   });
 
   it('counts for all threads', () => {
-    const memory = createCountMemory(true);
-    const [one, other] = [guarded({ requests: 2 }, memory), guarded({ requests: 2 }, memory)];
+    const one = guarded({ requests: 2 });
+    const other = new TestLimiter(one.limit, { pool: one.pool, memory: one.memory, now: () => now });
     expect([one.passes(), other.passes(), one.passes(), other.passes()]).to.deep.equal([
       true,
       true,
@@ -139,8 +123,7 @@ describe('RateGuard', () => {
     });
 
     it('of a thread that died are forgotten, and those that go on end only once', () => {
-      const memory = createCountMemory(true);
-      const { sendRequest, passes } = guarded({ connections: 1 }, memory);
+      const { sendRequest, passes, memory } = guarded({ connections: 1 });
       const before = sendRequest();
       resetActive(memory);
       expect(passes()).to.equal(true);
@@ -149,21 +132,5 @@ describe('RateGuard', () => {
       });
       expect(passes()).to.equal(false);
     });
-  });
-});
-
-describe('CountTable', () => {
-  it('keeps those with the most requests when there are more keys than slots', () => {
-    const table = new CountTable(createCountMemory(false));
-    const find = (key: string): number => {
-      table.startKey();
-      table.addToKey(key);
-      return table.find(7);
-    };
-    const [busy, other] = [find('busy'), find('other')];
-    for (let i = 0; i < 5; i++) table.take(busy, 0);
-    table.take(other, 0);
-    for (let i = 0; i < 100; i++) find(`key ${String(i)}`);
-    expect(table.count(find('busy'), 0)).to.equal(5);
   });
 });

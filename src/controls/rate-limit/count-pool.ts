@@ -1,0 +1,55 @@
+/** The 32-bit cells of one key. */
+export const ENTRY_CELLS = 20;
+export const PAGE_BITS = 6;
+export const PAGE_ENTRIES = 1 << PAGE_BITS;
+const PAGE_CELLS = PAGE_ENTRIES * ENTRY_CELLS;
+
+/** The bound for the counters of all rate limits in a process. */
+const POOL_BYTES = 128 * 1024 * 1024;
+/** The share of the pages that is kept for limits that have none yet. */
+const RESERVED = 1 / 8;
+const FREE = 0;
+
+/** The system commits the memory as it is used. */
+export function createCountPool(bytes: number = POOL_BYTES): SharedArrayBuffer {
+  return new SharedArrayBuffer(bytes);
+}
+
+/**
+ * The pages in which all rate limits of a process keep their keys. A page is never taken from a limit that uses it. Once
+ * half of the pages are in use, a namespace gets more only while it has fewer than remain free.
+ */
+export class CountPool {
+  /** The namespace of each page, as a number. These cells follow the pages. */
+  readonly #owners: Int32Array;
+
+  constructor(memory: SharedArrayBuffer) {
+    const pages = Math.floor(memory.byteLength / Int32Array.BYTES_PER_ELEMENT / (PAGE_CELLS + 1));
+    this.#owners = new Int32Array(memory, pages * PAGE_CELLS * Int32Array.BYTES_PER_ELEMENT, pages);
+  }
+
+  /** Returns the first cell of a page, or -1. It is the lowest free page, so that committed memory is reused first. */
+  allocate(owner: number, isFirst: boolean): number {
+    const owners = this.#owners;
+    for (let page = owners.indexOf(FREE); page >= 0; page = owners.indexOf(FREE, page)) {
+      if (page >= owners.length / 2 && !this.#mayGrow(owner, isFirst)) break;
+      if (Atomics.compareExchange(owners, page, FREE, owner) === FREE) return page * PAGE_CELLS;
+    }
+    return -1;
+  }
+
+  release(firstCell: number): void {
+    Atomics.store(this.#owners, firstCell / PAGE_CELLS, FREE);
+  }
+
+  #mayGrow(owner: number, isFirst: boolean): boolean {
+    const reserved = this.#owners.length * RESERVED;
+    let free = 0;
+    let own = 0;
+    for (const each of this.#owners) {
+      if (each === FREE) free++;
+      else if (each === owner) own++;
+    }
+    return isFirst ? Math.min(own, reserved / 2) < free : own < free - reserved;
+  }
+}

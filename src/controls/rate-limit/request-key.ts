@@ -1,0 +1,78 @@
+import type { Snapshot } from '../../engine/pipeline/exchange/client/request-edits.js';
+import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
+import { cookieOf } from '../../engine/pipeline/exchange/message/cookies.js';
+import { queryParam } from '../../engine/pipeline/routing/query-string.js';
+import { KEY_HEADER, WITH_SCHEME } from '../authentication/api-key/config.js';
+import { withoutPrefix } from '../authentication/token-location.js';
+
+/** Extracts the rate limit key of a request, or `''` if the request lacks it. */
+export type RequestKey = (exchange: LimitExchange, request: Snapshot) => string;
+
+/** Compiles one of `REQUEST_KEYS`. */
+export function compileRequestKey(text: string): RequestKey {
+  const colon = text.indexOf(':');
+  const kind = colon < 0 ? text : text.slice(0, colon);
+  const name = colon < 0 ? '' : text.slice(colon + 1);
+  switch (kind) {
+    case 'client_ip':
+      return clientNetwork;
+    case 'user':
+      return orAddress(({ caller }) => (caller?.principal ?? '') || caller?.user);
+    case 'claim':
+      return orAddress(({ caller }) => caller?.claim?.(name));
+    case 'host':
+      return ({ request }) => request.hostname;
+    case 'route':
+      return ({ rule }) => rule?.route ?? '';
+    case 'header':
+      return headerKey(name.toLowerCase());
+    case 'cookie':
+      return (_exchange, { fields }) => cookieOf(fields.getAll('cookie'), name) ?? '';
+    case 'query':
+      return (_exchange, { path }) => queryParam(path, name, path.indexOf('?') + 1 || path.length) ?? '';
+    default:
+      throw new Error(`a request has no "${text}"`);
+  }
+}
+
+/** Callers without the value are counted by address: one counter for all of them would let any of them block the rest. */
+function orAddress(valueOf: (exchange: LimitExchange) => string | undefined): RequestKey {
+  return (exchange) => {
+    const value = valueOf(exchange) ?? '';
+    return value === '' ? clientNetwork(exchange) : `=${value}`;
+  };
+}
+
+function headerKey(name: string): RequestKey {
+  if (name === 'host') return ({ request }) => request.hostname;
+  if (name === KEY_HEADER) return apiKey;
+  return (_exchange, { fields }) => fields.get(name) ?? '';
+}
+
+/** The limit counts before authentication has moved a key out of `Authorization`. */
+function apiKey({ rule }: LimitExchange, { fields }: Snapshot): string {
+  const key = fields.get(KEY_HEADER);
+  if (key !== undefined || rule?.guards?.isCredentialHeader?.(KEY_HEADER) !== true) return key ?? '';
+  return withoutPrefix(fields.get(WITH_SCHEME.name), WITH_SCHEME.prefix) ?? '';
+}
+
+/** A subscriber controls 64 bits of an IPv6 address (RFC 6177), and must not be able to pose as unlimited clients. */
+function clientNetwork(exchange: LimitExchange): string {
+  const address = exchange.client.address;
+  return address.includes(':') ? firstGroups(address) : address;
+}
+
+/** Returns the first four groups in a canonical form. */
+function firstGroups(address: string): string {
+  const [before = '', after] = address.split('::');
+  const first = before === '' ? [] : before.split(':');
+  if (after !== undefined && first.length < 4) {
+    const last = after === '' ? [] : after.split(':');
+    while (first.length + last.length < 8) first.push('0');
+    first.push(...last);
+  }
+  return first
+    .slice(0, 4)
+    .map((group) => group.replace(/^0+(?=.)/, '').toLowerCase())
+    .join(':');
+}

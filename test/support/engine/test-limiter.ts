@@ -1,0 +1,57 @@
+import type { RateLimit } from '../../../src/controls/rate-limit/config.js';
+import { createCountPool } from '../../../src/controls/rate-limit/count-pool.js';
+import { CountTable, createCountMemory } from '../../../src/controls/rate-limit/count-table.js';
+import { RateGuard } from '../../../src/controls/rate-limit/step.js';
+import { rateLimitOf } from './access-fixture.js';
+import { FakeExchange } from './fake-exchange.js';
+
+interface LimiterParts {
+  readonly pool?: SharedArrayBuffer;
+  readonly memory?: SharedArrayBuffer;
+  readonly now?: () => number;
+}
+
+/** A rate limit as one thread runs it. */
+export class TestLimiter {
+  readonly limit: RateLimit;
+  readonly pool: SharedArrayBuffer;
+  readonly memory: SharedArrayBuffer;
+  readonly table: CountTable;
+  readonly guard: RateGuard;
+
+  constructor(settings: Partial<RateLimit>, { pool, memory, now }: LimiterParts = {}) {
+    this.limit = rateLimitOf(settings);
+    this.pool = pool ?? createCountPool(64 * 1024);
+    this.memory = memory ?? createCountMemory(this.limit);
+    this.table = new CountTable(this.limit, this.memory, this.pool, now);
+    this.guard = new RateGuard(this.limit, this.table);
+  }
+
+  readonly sendRequest = (remoteAddress = '192.0.2.1', tenant = ''): FakeExchange => {
+    const exchange = new FakeExchange({}, { context: { remoteAddress } });
+    if (tenant !== '') exchange.request.fields.add('x-tenant', tenant);
+    this.guard.admit(exchange);
+    return exchange;
+  };
+
+  readonly passes = (remoteAddress?: string, tenant?: string): boolean =>
+    this.sendRequest(remoteAddress, tenant).refusedWith === undefined;
+
+  /** How many of so many requests are admitted. */
+  admitted(requests: number, remoteAddress?: string): number {
+    return Array.from({ length: requests }, () => this.passes(remoteAddress)).filter(Boolean).length;
+  }
+
+  /** Counts requests of a key without deciding on them. Returns the requests of all replicas in this window. */
+  count(key: string, requests = 0): number {
+    const { table } = this;
+    table.startKey();
+    table.addToKey(key);
+    table.lock();
+    const at = requests > 0 ? table.open(table.endKey()) : table.find(table.endKey());
+    for (let left = requests; at >= 0 && left > 0; left--) table.counter.take(at);
+    const total = at < 0 ? 0 : table.counter.total(at);
+    table.unlock();
+    return total;
+  }
+}
