@@ -74,8 +74,8 @@ class ShapeRun {
     // Each connection reaches one worker.
     for (let round = 0; round < WORKERS; round++)
       await inParallel(tenants.length, (nth) => this.#untilServed(tenants[nth]));
-    const [, estimate = 'unknown'] = /"idle":(\d+)/.exec(gateway.output) ?? [];
-    console.log(`  all visited: ${this.#memory()}, estimate ${estimate} MiB`);
+    const [, counts = '', estimate = '?'] = /("rules".*),"usesCaches".*"idle":(\d+)/.exec(gateway.output) ?? [];
+    console.log(`  all visited: ${this.#memory()}; estimate ${estimate} MiB for ${counts.replaceAll('"', '')}`);
   }
 
   async measureChanges(newTenant: (nth: number) => Tenant, tenants: readonly Tenant[]): Promise<void> {
