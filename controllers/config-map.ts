@@ -6,8 +6,8 @@ import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**
- * ConfigMaps hold class parameters, CA certificates, IP lists and error pages. All are selected; the aggregator keeps
- * only those that something refers to.
+ * ConfigMaps hold class parameters, CA certificates, IP lists and error pages. All are selected; the source keeps
+ * the data of a large one only if something refers to it.
  */
 @injectable()
 export class ConfigMapReconciler implements ResourceSource<ConfigMap> {

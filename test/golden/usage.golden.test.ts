@@ -4,7 +4,6 @@ import { expect } from 'chai';
 
 import { ObjectUsage } from '../../src/control-plane/aggregation/object-usage.js';
 import { withForeignPolicies } from '../../src/control-plane/apis/cluster-snapshot.js';
-import { keyOf } from '../../src/control-plane/apis/meta.js';
 import { clusterFrom } from '../support/translation/cluster.js';
 import { printCase, readCase, runCase } from './golden-case.js';
 
@@ -19,10 +18,8 @@ describe('objects that count as unused', () => {
         options: () => [one.options, 'infra/edge'],
         requestConfigMaps: () => undefined,
       });
-      const selected = usage.select(withForeignPolicies(clusterFrom(one.objects), one.foreignPolicies), [])!;
-      const used = one.objects.filter(
-        (object) => selected[object.kind].has(keyOf(object)) && usage.isUsed(object),
-      );
+      usage.select(withForeignPolicies(clusterFrom(one.objects), one.foreignPolicies), []);
+      const used = one.objects.filter((object) => usage.isUsed(object));
       if (used.length === one.objects.length) continue;
       compared++;
       expect(printCase(runCase(one, used)), file).to.equal(printCase(runCase(one, one.objects)));

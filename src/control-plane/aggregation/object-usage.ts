@@ -48,15 +48,18 @@ export class ObjectUsage {
   #observed = EMPTY_CLUSTER;
   #options: object | undefined;
   #settings: readonly unknown[] = [];
+  /** Those in use, including stubs. */
   #configMaps = EMPTY_CLUSTER.ConfigMap;
+  /** All but the stubs. */
+  #readable = EMPTY_CLUSTER.ConfigMap;
 
   constructor(inputs: UsageInputs) {
     this.#inputs = inputs;
   }
 
   /**
-   * Returns the snapshot with only the ConfigMaps in use, or undefined while the data of one is being read. If that takes
-   * long, it becomes a reported gap, and the ConfigMap is left out.
+   * Returns the snapshot without the stubs of ConfigMaps, or undefined while the data of one in use is being read. If
+   * that takes long, it becomes a reported gap, and the ConfigMap is left out.
    */
   select(observed: ClusterSnapshot, gaps: readonly SourceGap[]): ClusterSnapshot | undefined {
     const before = this.#configMaps;
@@ -67,17 +70,11 @@ export class ObjectUsage {
     this.#followSettings();
     this.#decide(mayRelease);
     if (this.#configMaps !== before) this.#inputs.requestConfigMaps(new Set(this.#configMaps.keys()));
-    const unread = [...this.#configMaps].filter(([, one]) => one instanceof ConfigMapStub);
-    if (!unread.every(([, { metadata }]) => gaps.some((gap) => blocksConfigMaps(gap, metadata.namespace))))
-      return undefined;
-    if (unread.length === 0) return { ...observed, ConfigMap: this.#configMaps };
-    return {
-      ...observed,
-      ConfigMap: updateMap(
-        this.#configMaps,
-        unread.map(([key]) => [key, undefined]),
-      ),
-    };
+    const mustWait = [...this.#configMaps.values()].some(
+      (one) =>
+        one instanceof ConfigMapStub && !gaps.some((gap) => blocksConfigMaps(gap, one.metadata.namespace)),
+    );
+    return mustWait ? undefined : { ...observed, ConfigMap: this.#readable };
   }
 
   /** Whether a change of this object can matter, given the last snapshot that was selected. */
@@ -87,18 +84,14 @@ export class ObjectUsage {
       return resemblesAddressService(object) || this.#mentions.has(namespace, name);
     if (object.kind === 'EndpointSlice')
       return this.#mentions.has(namespace, labels?.[SERVICE_NAME_LABEL] ?? name);
+    if (object.kind === 'ConfigMap') return this.#usesConfigMap(namespace, name);
     if (object.kind === 'Namespace') return this.#mentions.has(name, name);
     return object.kind !== 'Secret' || this.#mentions.has(namespace, name);
   }
 
   #follow(observed: ClusterSnapshot): void {
     const [before, options] = [this.#observed, this.#inputs.options()];
-    for (const key of changedKeys(before.ConfigMap, observed.ConfigMap)) {
-      this.#undecided.add(key);
-      for (const word of wordsOf(key))
-        if (observed.ConfigMap.has(key)) this.#configMapsByWord.add(word, key);
-        else this.#configMapsByWord.remove(word, key);
-    }
+    this.#followConfigMaps(before.ConfigMap, observed.ConfigMap);
     for (const { kind } of KINDS.filter((one) => !LEAF_KINDS.has(one.kind)))
       for (const key of changedKeys<AnyObject>(before[kind], observed[kind])) {
         this.#count(observed[kind].get(key), 1);
@@ -107,6 +100,22 @@ export class ObjectUsage {
     replace([this.#mentions], before.foreignPolicies, observed.foreignPolicies);
     replace([this.#mentions, this.#configMapMentions, this.#settingMentions], this.#options, options);
     [this.#observed, this.#options] = [observed, options];
+  }
+
+  #followConfigMaps(before: ClusterSnapshot['ConfigMap'], after: ClusterSnapshot['ConfigMap']): void {
+    const changes = [...changedKeys(before, after)].map((key) => [key, after.get(key)] as const);
+    for (const [key, configMap] of changes) {
+      this.#undecided.add(key);
+      for (const word of wordsOf(key)) this.#configMapsByWord[configMap ? 'add' : 'remove'](word, key);
+    }
+    this.#readable = updateMap(
+      this.#readable,
+      changes.map(([key, one]) => [key, one instanceof ConfigMapStub ? undefined : one]),
+    );
+  }
+
+  #usesConfigMap(namespace: string, name: string): boolean {
+    return name === HOST_RECORD_NAME || this.#configMapMentions.has(namespace, name);
   }
 
   #count(object: AnyObject | undefined, amount: 1 | -1): void {
@@ -139,7 +148,7 @@ export class ObjectUsage {
   #decide(mayRelease: boolean): void {
     const changes = [...this.#undecided].flatMap((key) => {
       const { namespace, name } = parseNamespacedName(key);
-      const isUsed = name === HOST_RECORD_NAME || this.#configMapMentions.has(namespace, name);
+      const isUsed = this.#usesConfigMap(namespace, name);
       const isHeld = !isUsed && !mayRelease && this.#configMaps.has(key);
       if (!isHeld) this.#undecided.delete(key);
       const configMap = isUsed || isHeld ? this.#observed.ConfigMap.get(key) : undefined;

@@ -94,6 +94,31 @@ describe('kube/kube-sources', () => {
     await until(() => seen.snapshots.at(-1)?.size === 500);
   });
 
+  it('keeps the data of a large ConfigMap only on request, also through a relist', async () => {
+    const put = (name: string): unknown =>
+      server.put(inNamespace('ns', 'configmaps', name), {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        data: { text: 'x'.repeat(3_000) },
+      });
+    ['a', 'b'].forEach(put);
+    const { sources } = open();
+    const seen = follow(sources, 'ConfigMap');
+    const withData = (): string =>
+      [...seen.snapshots.at(-1)!]
+        .flatMap(([key, one]) => (JSON.stringify(one).includes('xxx') ? key : []))
+        .join();
+    await until(() => seen.keys === 'ns/a ns/b' && server.watching === 1);
+    expect(withData()).to.equal('');
+    sources.configMaps.request(new Set(['ns/a']));
+    await until(() => withData() === 'ns/a');
+    server.endWatches('reset');
+    put('c');
+    server.compact();
+    await until(() => seen.keys === 'ns/a ns/b ns/c');
+    expect(withData()).to.equal('ns/a');
+  });
+
   it('begins again without pages when a continue token has expired', async () => {
     for (let index = 0; index < 501; index += 1)
       server.put(inNamespace('ns', 'services', `s${index}`), service());
