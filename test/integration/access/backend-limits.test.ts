@@ -41,6 +41,7 @@ describe('a rate limit with count: Backend', function () {
   /** Backend requests by path. */
   const seen = new Map<string, number>();
   let mirrored = 0;
+  let held: ServerResponse | undefined;
 
   fixture.service('app', (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://app');
@@ -55,6 +56,8 @@ describe('a rate limit with count: Backend', function () {
   });
   fixture.service('mirror', (_request, response) => response.end(String(++mirrored)));
 
+  fixture.service('narrow', (_request, response) => (held = response));
+
   function site(name: string, { rule = {}, traffic = {}, cache = {} } = {}): void {
     fixture.route(name, [rule]);
     fixture.cache(name, cache);
@@ -64,6 +67,14 @@ describe('a rate limit with count: Backend', function () {
   site('pages');
   site('series', { cache: { provider: 'prometheus' } });
   site('checked', { cache: { provider: 'prometheus', timeSeries: { selfCheckPercent: 100 } } });
+  site('queue', {
+    rule: { backendRefs: [{ name: 'narrow', port: 80 }] },
+    traffic: { rateLimits: [{ ...LIMIT, limit: 1 }] },
+  });
+  fixture.traffic('narrow', {
+    targetRefs: [{ kind: 'Service', name: 'narrow' }],
+    backends: { concurrency: { maxRequests: 1 } },
+  });
   site('retry', { rule: { retry: { attempts: 2, codes: [503] } } });
   site('login', { traffic: { authentication: { basic: BASIC } } });
   site('both', { traffic: { rateLimits: [{ ...LIMIT, keys: [], limit: 5 }, LIMIT] } });
@@ -197,6 +208,14 @@ describe('a rate limit with count: Backend', function () {
       200: 5,
     });
     expect(await inTurn(4, (index) => get('edit', `/edited-${index}`, 'a'))).to.equal('200 200 200 429');
+  });
+
+  it("refuses a request before it waits in the backend's queue", async () => {
+    const first = get('queue', '/first', 'a');
+    await until(() => held !== undefined);
+    expect((await get('queue', '/second', 'a')).status).to.equal(429);
+    held?.end();
+    expect((await first).status).to.equal(200);
   });
 
   it('counts retries once', async () => {

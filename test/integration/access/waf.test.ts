@@ -80,6 +80,7 @@ describeWithModSecurity('the web application firewall', () => {
         cached: {},
         'every-hit': { inspectCacheHits: true },
         mirrored: {},
+        limited: {},
         detect: { mode: 'detect', ...small },
         paranoid: { paranoiaLevel: 4 },
         lenient: { threshold: 100, allowedMethods: ['GET'] },
@@ -114,6 +115,7 @@ describeWithModSecurity('the web application firewall', () => {
       });
       for (const name of ['cached', 'every-hit'])
         fixture.cache(name, { freshness: { statusTTLs: { 403: '1m' } } });
+      fixture.traffic('limited', { rateLimits: [{ limit: 1, window: '24h', count: 'Backend' }] });
       fixture.traffic('mirrored', { mirror: { backendRef: APP } });
       fixture.traffic('secrets', { authentication: { basic: BASIC } });
       const path = { type: 'ReplaceFullPath', replaceFullPath: '/internal' };
@@ -142,6 +144,13 @@ describeWithModSecurity('the web application firewall', () => {
         expect(await post('plain', MULTIPART, body, { isHttp2 })).to.equal(200);
         expect(received.map(({ bytes }) => bytes)).to.deep.equal([body.length]);
       });
+
+    it('inspects nothing for a client that is over its limit of backend requests', async () => {
+      const attack = { path: `/?${SQL_QUERY}` };
+      expect([await statusOf('limited', attack), await statusOf('limited', attack)]).to.deep.equal([
+        403, 429,
+      ]);
+    });
 
     it('shows the client an ID, and the operator the rule, the field and an exclusion, but no value', async () => {
       const { headers, body } = await fixture.send({

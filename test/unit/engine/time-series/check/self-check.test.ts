@@ -25,6 +25,8 @@ class Lab {
   now = START;
   status = 200;
   tail = '';
+  /** Fetches are aborted without an outcome. */
+  losesFetches = false;
   /** The value of a step in a request that begins at `start`, or undefined if it has none. */
   valueAt: (time: number, start: number, query: string) => number | undefined = (time) => time % 97;
   readonly sent: { readonly steps: number; readonly authorization: string | undefined }[] = [];
@@ -92,7 +94,7 @@ class Lab {
       ? this.#serve(exchange, target, exchange.request.fields.get('authorization'), exchange.tap)
       : exchange.body;
     while (this.#pending.length > 0) this.#pending.shift()!();
-    const status = isForwarded ? this.status : exchange.status;
+    const status = isForwarded ? this.status : (exchange.refusedWith?.status ?? exchange.status);
     return status === 200 ? body === this.#responseFor(target).body : status;
   }
 
@@ -126,6 +128,10 @@ class Lab {
   ): string {
     const { body, steps } = this.#responseFor(target);
     this.sent.push({ steps, authorization });
+    if (this.losesFetches) {
+      tap?.onAbort();
+      return '';
+    }
     tap?.onHead(exchange, new PlainResponseHead(this.status, new FieldList(), body.length));
     tap?.onData(new BodyChunk().set(Buffer.from(body), 0, body.length, true));
     tap?.onEnd(undefined);
@@ -138,6 +144,15 @@ function lateLab(minutes: number, policy: Partial<CachePolicy> = {}): Lab {
   lab.valueAt = (time) => (time <= lab.now - minutes * 60 ? time % 97 : undefined);
   return lab;
 }
+
+it('a range query fails after a bounded number of lost fetches', () => {
+  const lab = new Lab();
+  expect(lab.request()).to.equal(true);
+  lab.now += 600;
+  lab.losesFetches = true;
+  expect(lab.request()).to.equal(502);
+  expect(lab.sent.length).to.be.within(3, 40);
+});
 
 describe('the self-check of time series', function () {
   this.timeout(60_000);
