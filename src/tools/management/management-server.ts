@@ -13,6 +13,7 @@ import {
 
 interface Caller {
   readonly remoteAddress: string | undefined;
+  readonly localAddress: string | undefined;
   readonly headers: IncomingHttpHeaders;
 }
 
@@ -22,7 +23,9 @@ interface Denial {
 }
 
 const RULE = 'Request data is served only through localhost or with a management token';
-const LOOPBACK_PEER = /^(?:::1$|(?:::ffff:)?127\.)/;
+/** Istio's sidecar has this source address, also if it is configured to forward to loopback. */
+const SIDECAR_ADDRESS = /^(?:::ffff:)?127\.0\.0\.6$/;
+const LOOPBACK_ADDRESS = /^(?:::1$|(?:::ffff:)?127\.)/;
 const LOOPBACK_HOST = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d{1,5})?$/i;
 const PROXY_HEADERS = ['forwarded', 'via', 'x-forwarded-for'];
 
@@ -43,11 +46,14 @@ export async function guardRequestData(
 
 /**
  * A loopback peer is not enough. After DNS rebinding, another site's page connects from the operator's own browser, but
- * with that site's name as its Host. A local proxy connects from loopback on behalf of anyone.
+ * with that site's name as its Host. A local proxy connects from loopback on behalf of anyone. A mesh's sidecar adds no
+ * header, but connects to the pod's address, whereas `kubectl port-forward` connects to loopback.
  */
-function isLocal({ remoteAddress = '', headers }: Caller): boolean {
+function isLocal({ remoteAddress = '', localAddress = '', headers }: Caller): boolean {
   return (
-    LOOPBACK_PEER.test(remoteAddress) &&
+    LOOPBACK_ADDRESS.test(remoteAddress) &&
+    LOOPBACK_ADDRESS.test(localAddress) &&
+    !SIDECAR_ADDRESS.test(remoteAddress) &&
     LOOPBACK_HOST.test(headers.host ?? '') &&
     !PROXY_HEADERS.some((name) => name in headers) &&
     // Another site cannot read a response, but it could occupy the tail streams. Following a link is harmless.
@@ -141,7 +147,8 @@ async function replyTo(paths: Paths, request: PortRequest): Promise<Reply> {
   const handler = entryAt(handlers, url);
   const known = [...Object.keys(handlers), ...Object.keys(actions)];
   if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
-  const caller = { remoteAddress: request.socket.remoteAddress, headers: request.headers };
+  const { remoteAddress, localAddress } = request.socket;
+  const caller = { remoteAddress, localAddress, headers: request.headers };
   return await handler(url, { denyRequestData: () => guardRequestData(caller, paths.gate) });
 }
 

@@ -28,12 +28,22 @@ describe('the dashboard on the management port', () => {
     }
   });
 
-  it('withholds request data from a remote peer that sends Host: localhost', async () => {
-    const from = (remoteAddress: string) =>
-      guardRequestData({ remoteAddress, headers: { host: 'localhost:8484' } }, undefined);
-    for (const peer of ['192.0.2.1', '::ffff:192.0.2.127', '2001:db8::1', '::1:1'])
+  it('withholds request data from a remote peer or a sidecar that sends Host: localhost', async () => {
+    const from = (remoteAddress: string, localAddress = '127.0.0.1') =>
+      guardRequestData({ remoteAddress, localAddress, headers: { host: 'localhost:8484' } }, undefined);
+    for (const peer of [
+      '192.0.2.1',
+      '::ffff:192.0.2.127',
+      '2001:db8::1',
+      '::1:1',
+      '127.0.0.6',
+      '::ffff:127.0.0.6',
+      '::6',
+    ])
       expect(await from(peer), peer).to.include({ status: 401 });
+    for (const pod of ['192.0.2.1', '::ffff:192.0.2.1', '2001:db8::1'])
+      expect(await from('127.0.0.1', pod), pod).to.include({ status: 401 });
     for (const peer of ['127.0.0.1', '::ffff:127.0.0.1', '::1'])
-      expect(await from(peer), peer).to.equal(undefined);
+      expect(await from(peer, peer), peer).to.equal(undefined);
   });
 });
