@@ -21,7 +21,7 @@ export const RESPONSE_REASONS = {
   'proxy-cache-min-uses': 'the URL has been requested fewer times than proxy_cache_min_uses of the snippet',
   snippet: 'a snippet has a cache key or a bypass condition, which time series do not support',
   'no-store':
-    'the response has "Cache-Control: no-store"; remove it in the backend if the response may be shared',
+    'the response has "Cache-Control: no-store" or "Surrogate-Control: no-store"; remove it in the backend if the response may be shared',
   'no-cache': 'the response has "Cache-Control: no-cache" and no validator; send an ETag or Last-Modified',
   private:
     'the response has "Cache-Control: private"; remove it in the backend if the response may be shared',

@@ -16,6 +16,13 @@ export function cacheControlOf(fields: Fields): CacheControl {
   return { directives: parseDirectives(fields.getAll('cache-control')), isTargeted: false };
 }
 
+/** As in Varnish, `no-store` is the only directive of `Surrogate-Control` that applies, whichever surrogate it names. */
+export function forbidsSurrogates(fields: Fields): boolean {
+  return (
+    fields.has('surrogate-control') && parseDirectives(fields.getAll('surrogate-control')).has('no-store')
+  );
+}
+
 const KEY = '[a-z*][a-z0-9_.*-]*';
 const STRING = '"(?:[ !#-\\[\\]-~]|\\\\["\\\\])*"';
 const ITEM = `(?:${STRING}|-?\\d{1,15}(?:\\.\\d{1,3})?|[A-Za-z*][!#$%&'*+.^_\`|~:/\\w-]*|\\?[01]|:[A-Za-z0-9+/=]*:)`;

@@ -10,7 +10,7 @@ import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.j
 import type { CacheKeys } from '../keys/cache-keys.js';
 import { isHtml, VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected } from '../keys/vary.js';
-import { type CacheControl, cacheControlOf } from '../semantics/cache-control.js';
+import { type CacheControl, cacheControlOf, forbidsSurrogates } from '../semantics/cache-control.js';
 import type { Directives } from '../semantics/directives.js';
 import {
   type ArrivedResponse,
@@ -202,7 +202,7 @@ export function isPrivate(
 ): boolean {
   const { directives } = cacheControlOf(fields);
   if (restrictionOf(directives) || (fields.has('set-cookie') && !ignoresSetCookie)) return true;
-  return isAuthenticated && !isShared(directives);
+  return forbidsSurrogates(fields) || (isAuthenticated && !isShared(directives));
 }
 
 // — serving —

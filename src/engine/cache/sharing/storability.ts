@@ -1,7 +1,7 @@
 /** The rules of RFC 9111 §3. Only the gate applies them. */
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import { type CacheControl, cacheControlOf } from '../semantics/cache-control.js';
+import { type CacheControl, cacheControlOf, forbidsSurrogates } from '../semantics/cache-control.js';
 import { type Directives, fieldNamesOf, secondsOf } from '../semantics/directives.js';
 import {
   type ArrivedResponse,
@@ -123,6 +123,7 @@ function refusalOf(
 ): CacheReason | undefined {
   // Partial content is not combined, and a 304 is not a complete response.
   if (status < 200 || status === 206 || status === 304 || isPreconditionError(status)) return 'status';
+  if (forbidsSurrogates(fields)) return 'no-store';
   if (directives.has('must-understand')) {
     if (!UNDERSTOOD.has(status)) return 'must-understand';
   } else if (directives.has('no-store')) {

@@ -1,6 +1,8 @@
 import { expect } from 'chai';
 import type { BackendEntry } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import { isPrivate } from '../../../../../src/engine/cache/sharing/gate.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { backendOf, CacheHarness, type OriginResponse } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange, routeEntryOf } from '../../../../support/engine/fake-exchange.js';
 
@@ -276,5 +278,39 @@ describe('an error that concerns one request', () => {
     harness.sendRequest(ANN, { status: 500 });
     expect(harness.send({ headers: { cookie: 'sid=bob' } }).body).to.equal('old');
     expect(harness.sendRequest({}, page(RESERVE, 'new')).body).to.equal('new');
+  });
+});
+
+describe('Surrogate-Control', () => {
+  for (const [value, isStored] of [
+    ['no-store', false],
+    ['content="ESI/1.0", No-Store', false],
+    ['no-store;edge', false],
+    ['no-store-remote', true],
+    ['max-age=0, content="no-store"', true],
+  ] as const)
+    it(`${isStored ? 'allows' : 'prevents'} storing with ${value}`, () => {
+      for (const name of ['cache-control', 'cdn-cache-control']) {
+        const harness = new CacheHarness({ policy: { overrideTtlMs: 60_000 } });
+        const headers = { [name]: 'public, max-age=60, must-understand', 'surrogate-control': value };
+        harness.sendRequest({}, { headers });
+        expect(harness.send().ended).to.equal(isStored);
+        expect(
+          isPrivate(new FieldList(Object.entries(headers).flat()), {
+            isAuthenticated: false,
+            ignoresSetCookie: false,
+          }),
+        ).to.equal(!isStored);
+      }
+    });
+
+  it('removes a stored response with the no-store of a 304', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, page('max-age=1'));
+    harness.pass(2_000);
+    expect(
+      harness.sendRequest({}, { status: 304, headers: { 'surrogate-control': 'no-store' } }).body,
+    ).to.equal('page');
+    expect(harness.send().ended).to.equal(false);
   });
 });
