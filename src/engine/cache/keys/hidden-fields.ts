@@ -3,6 +3,10 @@ import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
 import { cookieNameOf, cookiePairsOf, isLoginCookie } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { isAnalyticsCookie } from '../sharing/known-cookies.js';
+
+/** Where lenient parsers, such as Python's and those of RFC 2109, begin another cookie without a semicolon. */
+const LENIENT_SEPARATOR = /[^!-~]|[,"]/;
 
 export function hasOrHad(request: Fields, name: string): boolean {
   return request.has(name) || request.removedValues(name).length > 0;
@@ -13,11 +17,25 @@ export function hasOrHad(request: Fields, name: string): boolean {
  * no backend can read them, and the caller stands for them.
  */
 export function cookieNamesOf(request: Fields): readonly string[] {
-  const removed = cookiePairsOf(request.removedValues('cookie')).map(cookieNameOf);
-  return [
-    ...cookiePairsOf(request.getAll('cookie')).map(cookieNameOf),
-    ...removed.filter((name) => !isLoginCookie(name)),
-  ];
+  const removed = namesIn(request.removedValues('cookie'));
+  return [...namesIn(request.getAll('cookie')), ...removed.filter((name) => !isLoginCookie(name))];
+}
+
+/** Includes the cookies that a backend may find inside the value of an analytics cookie: `_ga=1, session=ann`. */
+function namesIn(lines: readonly string[]): readonly string[] {
+  const names: string[] = [];
+  for (const pair of cookiePairsOf(lines)) {
+    const name = cookieNameOf(pair);
+    names.push(name);
+    const last = pair.lastIndexOf('=');
+    if (last <= name.length || !isAnalyticsCookie(name)) continue;
+    for (const inner of pair
+      .slice(0, last + 1)
+      .split(LENIENT_SEPARATOR)
+      .slice(1))
+      if (inner !== '') names.push(cookieNameOf(inner));
+  }
+  return names;
 }
 
 /** The names that {@link cookieNamesOf} leaves out. */

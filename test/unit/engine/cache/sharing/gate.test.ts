@@ -314,3 +314,35 @@ describe('Surrogate-Control', () => {
     expect(harness.send().ended).to.equal(false);
   });
 });
+
+describe('an analytics cookie', () => {
+  const hiding = [
+    '1, sid=ann',
+    '1,sid=ann',
+    '1 sid = ann',
+    '1\tsid=ann',
+    '1\xa0sid=ann',
+    '"1"sid=ann',
+    ' sid=ann',
+  ];
+  const usual = [
+    'GA1.1.2.3',
+    '1700000000,1700000001',
+    'ID=1:T=2',
+    '1.utmcsr=a|utmctr=two words',
+    'eyJpZCI6MX0==',
+  ];
+  for (const policy of [
+    { cookiesRequirePublic: true },
+    { bypassCookies: ['*'], bypassExceptCookies: ['_ga'] },
+    { bypassCookies: ['sid'] },
+  ])
+    it(`is personal if its value could hide another cookie, under ${JSON.stringify(policy)}`, () => {
+      const shared = [...hiding, ...usual].filter((value) => {
+        const harness = new CacheHarness({ policy });
+        harness.sendRequest({ headers: { cookie: `_ga=${value}` } }, page('max-age=60'));
+        return harness.send().ended;
+      });
+      expect(shared).to.deep.equal(usual);
+    });
+});
