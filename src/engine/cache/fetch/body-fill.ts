@@ -172,7 +172,7 @@ export class BodyFill implements ProgressHandler {
   }
 
   #shared(): void {
-    this.#services.flights.recordStored(this.#fetch.request);
+    this.#services.flights.recordStored(this.#fetch.request, this.#fetch.requestedAtMs);
     this.#fetch.endFlight(STORED);
   }
 

@@ -31,6 +31,8 @@ interface CollapsingServices {
 export interface SharedWork {
   /** Identifies the fetch in all workers and replicas. Another replica stores its result under this key. */
   readonly key: CacheKey;
+  /** Limits the wait for a response that may turn out to be personal, unless the policy sets a wait. */
+  readonly patienceMs?: number;
   /** Whether the store now holds what makes the fetch unnecessary. */
   isSatisfied(): boolean;
   /** Serves the request from what another fetch has stored. Returns false if that is not possible. */
@@ -53,8 +55,9 @@ export class CollapsedForwarding {
 
   /** Fetches a response from the backend, or waits for the fetch of another request. */
   fetch(request: CacheRequest, cause: FetchCause): CacheVerdict {
-    const { now, fetches, variants, again } = this.#services;
-    if (!this.#mayCollapse(request, cause.stale)) return fetches.begin(request, cause);
+    const { now, flights, fetches, variants, again } = this.#services;
+    const patienceMs = cause.stale ? Infinity : flights.patienceOf(request);
+    if (patienceMs === 0 || !this.#mayCollapse(request, cause.stale)) return fetches.begin(request, cause);
     const { reason, stale } = cause;
     const nowMs = now();
     const staleMs = stale?.response.arrivedAtMs ?? 0;
@@ -66,6 +69,7 @@ export class CollapsedForwarding {
     };
     const work: SharedWork = {
       key: request.key,
+      patienceMs,
       // With a variant index, the waiting requests start again under their own keys.
       isSatisfied: () => hasMoved() || this.#hasArrived(request, sinceMs),
       serve: () => this.#serveArrived(request, sinceMs, stale),
@@ -109,7 +113,7 @@ export class CollapsedForwarding {
     const { flights, fetches } = this.#services;
     const { exchange, plan } = request;
     if (plan.policy.collapsedForwarding === 'off' || flights.isUncacheable(request)) return false;
-    if (stale ? !isReusable(stale.response, plan.policy) : !flights.expectsSharing(request)) return false;
+    if (stale && !isReusable(stale.response, plan.policy)) return false;
     if (!flights.of(request.key) && !mayLead(request, stale)) return false;
     // A backend may hold back the head of an event stream until its first event, so such a request waits for no other.
     if (exchange.request.fields.get('accept') === 'text/event-stream') return false;
@@ -129,7 +133,7 @@ export class CollapsedForwarding {
   ): WaitingRequest {
     const { fallback } = this.#services;
     const { exchange } = request;
-    const { waitMs, isFailure } = waitOf(request);
+    const { waitMs, isFailure } = waitOf(request, work.patienceMs);
     const fetchAlone = (): void => {
       exchange.restartTimeout();
       work.fetchAlone();
@@ -207,13 +211,16 @@ const LOOP_WAIT_MS = 2_000;
  * A collapsed request waits as long as it would for its own response, unless the policy sets a shorter wait. Only the end
  * of the longer wait counts as a failure of the backend.
  */
-function waitOf({ exchange, plan }: CacheRequest): { waitMs: number; isFailure: boolean } {
+function waitOf(
+  { exchange, plan }: CacheRequest,
+  patienceMs = Infinity,
+): { waitMs: number; isFailure: boolean } {
   const ownWaitMs = Math.min(
     headWaitOf(exchange) || Infinity,
     (exchange.route?.rule.requestMs ?? 0) || Infinity,
   );
   const loopWaitMs = hasPassedGateway(exchange.cdnLoop) ? LOOP_WAIT_MS : Infinity;
-  const collapseWaitMs = Math.min(plan.policy.collapseWaitMs ?? Infinity, loopWaitMs);
+  const collapseWaitMs = Math.min(plan.policy.collapseWaitMs ?? patienceMs, loopWaitMs);
   // 0 would mean no limit.
   if (collapseWaitMs < ownWaitMs) return { waitMs: Math.max(1, collapseWaitMs), isFailure: false };
   return { waitMs: ownWaitMs === Infinity ? 0 : ownWaitMs, isFailure: true };

@@ -61,15 +61,16 @@ export class Flights {
     this.#forecast.recordRefused(request, this.#services.now());
   }
 
-  recordStored(request: CacheRequest): void {
+  recordStored(request: CacheRequest, requestedAtMs: number): void {
     const { key, requester } = request;
     this.#uncacheable.delete(key.text);
     if (requester.isPersonal) this.#personal.delete(key.text);
-    this.#forecast.recordShared(request, this.#services.now());
+    this.#forecast.recordShared(request, requestedAtMs, this.#services.now());
   }
 
-  expectsSharing(request: CacheRequest): boolean {
-    return this.#forecast.expectsSharing(request);
+  /** See `SharingForecast.patienceOf`. */
+  patienceOf(request: CacheRequest): number {
+    return this.#forecast.patienceOf(request);
   }
 
   begin(request: CacheRequest, key: CacheKey): Flight {

@@ -6,50 +6,58 @@ import type { CachePlan } from '../cache-plan.js';
 import type { CacheRequest } from '../cache-request.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 
-const MAX_GROUPS = 64;
+const MAX_GROUPS = 256;
 const MAX_GROUP_LENGTH = 64;
 /** A public response does not outweigh a personal one of its group for this long. */
 const PERSONAL_MS = 120_000;
+/** A fetch that takes this many times longer than the shared ones of its group may be a user's long poll. */
+const PATIENCE_FACTOR = 4;
+const MIN_PATIENCE_MS = 1_000;
+/** How much of the patience that a slow response has earned remains after each faster one. */
+const PATIENCE_DECAY = 0.9;
 
-/** What the responses to requests with cookies under `RequirePublic` have shown. */
-interface CookieHistory {
-  hasOnlyShared: boolean;
-  /** By group of URLs: 0 if its responses are shared, or else until when it counts as personal. */
-  readonly groups: BoundedMap<number>;
+/** What the responses to requests with cookies under `RequirePublic` have shown about a group of URLs. */
+interface Group {
+  readonly patienceMs: number;
+  readonly personalUntilMs: number;
 }
+
+const UNKNOWN: Group = { patienceMs: 0, personalUntilMs: 0 };
 
 export class SharingForecast {
   /** The plans under which a response to an authorized request was stored, as those of a registry are. */
   readonly #sharingPlans = new WeakSet<CachePlan>();
   /** Browsers send their cookies for public files and personal pages of one route alike, so its URLs are told apart. */
-  readonly #histories = new WeakMap<CachePlan, CookieHistory>();
+  readonly #groups = new WeakMap<CachePlan, BoundedMap<Group>>();
 
-  expectsSharing({ requester, plan, exchange }: CacheRequest): boolean {
-    if (requester.consent !== 'cookie') return !isAuthorized(requester) || this.#sharingPlans.has(plan);
-    const history = this.#histories.get(plan);
-    return history !== undefined && (history.hasOnlyShared || history.groups.get(groupOf(exchange)) === 0);
+  /** How long another request's fetch is worth waiting for, in ms: from 0 to `Infinity`. */
+  patienceOf({ requester, plan, exchange }: CacheRequest): number {
+    if (requester.consent === 'cookie')
+      return this.#groups.get(plan)?.get(groupOf(exchange))?.patienceMs ?? 0;
+    return !isAuthorized(requester) || this.#sharingPlans.has(plan) ? Infinity : 0;
   }
 
-  recordShared({ requester, plan, exchange }: CacheRequest, nowMs: number): void {
+  recordShared({ requester, plan, exchange }: CacheRequest, requestedAtMs: number, nowMs: number): void {
     if (requester.consent === 'cookie') {
-      const { groups } = this.#historyOf(plan);
-      const group = groupOf(exchange);
-      if ((groups.get(group) ?? 0) <= nowMs) groups.set(group, 0);
+      const groups = this.#groupsOf(plan);
+      const name = groupOf(exchange);
+      const before = groups.get(name) ?? UNKNOWN;
+      if (before.personalUntilMs > nowMs) return;
+      const earnedMs = PATIENCE_FACTOR * (nowMs - requestedAtMs);
+      const patienceMs = Math.max(MIN_PATIENCE_MS, earnedMs, Math.floor(PATIENCE_DECAY * before.patienceMs));
+      groups.set(name, { patienceMs, personalUntilMs: 0 });
     } else if (isAuthorized(requester)) this.#sharingPlans.add(plan);
   }
 
   recordRefused({ requester, plan, exchange }: CacheRequest, nowMs: number): void {
-    if (requester.consent !== 'cookie') return;
-    const history = this.#historyOf(plan);
-    history.hasOnlyShared = false;
-    history.groups.set(groupOf(exchange), nowMs + PERSONAL_MS);
+    if (requester.consent === 'cookie')
+      this.#groupsOf(plan).set(groupOf(exchange), { patienceMs: 0, personalUntilMs: nowMs + PERSONAL_MS });
   }
 
-  #historyOf(plan: CachePlan): CookieHistory {
-    let history = this.#histories.get(plan);
-    if (!history)
-      this.#histories.set(plan, (history = { hasOnlyShared: true, groups: new BoundedMap(MAX_GROUPS) }));
-    return history;
+  #groupsOf(plan: CachePlan): BoundedMap<Group> {
+    let groups = this.#groups.get(plan);
+    if (!groups) this.#groups.set(plan, (groups = new BoundedMap(MAX_GROUPS)));
+    return groups;
   }
 }
 

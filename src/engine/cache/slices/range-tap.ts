@@ -119,7 +119,7 @@ export class RangeTap extends FetchTap {
     const span = this.#host.open(fetch, exchange, slices, part);
     if (!slices.isOneSlice) slices.describe(since);
     else if (!isReusable(whole, request.plan.policy)) fetch.endFlight(ALONE);
-    this.services.flights.recordStored(request);
+    this.services.flights.recordStored(request, fetch.requestedAtMs);
     const miss = { status: 'kmiss', cacheStatus: `fwd=${reason}; fwd-status=206; stored` } as const;
     const outcome = { ...(this.#terms.outcome ?? miss), ownFields: this.#ownFields(arrival, whole) };
     // Another version has arrived, so the stored slices that the client was to get are of no use.

@@ -379,7 +379,7 @@ describe('requests with cookies under RequirePublic', () => {
   const PERSONAL = { headers: { 'cache-control': 'private' } };
   const cases: readonly [string, Record<string, OriginResponse>, target: string, waits: boolean][] = [
     ['before any response', {}, '/live/2.ts', false],
-    ['on a route whose responses are public', { '/live/1.ts': PUBLIC }, '/other', true],
+    ['for a long poll after a public script', { '/app.js': PUBLIC }, '/poll', false],
     ['after an error', { '/live/1.ts': PUBLIC, '/live/3.ts': { status: 404 } }, '/live/2.ts', true],
     ['for public files beside personal pages', { '/cart': PERSONAL, '/a/1.ts': PUBLIC }, '/a/b/2.ts?c', true],
     ['for personal pages beside public files', { '/cart': PERSONAL, '/1.ts': PUBLIC }, '/orders', false],
@@ -393,6 +393,23 @@ describe('requests with cookies under RequirePublic', () => {
         harness.sendRequest({ ...ANN, target: path }, response);
       for (const user of [ANN, BOB]) harness.send({ ...user, target });
       expect(harness.pending.length).to.equal(waits ? 1 : 2);
+    });
+
+  for (const [tookMs, policy, waitMs] of [
+    [0, {}, 1_000],
+    [2_000, {}, 8_000],
+    [0, { collapseWaitMs: 5_000 }, 5_000],
+  ] as const)
+    it(`wait ${waitMs} ms where a similar URL was public after ${tookMs} ms`, () => {
+      const harness = new CacheHarness({ policy: { cookiesRequirePublic: true, ...policy } });
+      harness.send({ ...ANN, target: '/api/products' });
+      harness.pass(tookMs);
+      harness.reply(PUBLIC);
+      for (const user of [ANN, BOB]) harness.send({ ...user, target: '/api/poll' });
+      harness.pass(waitMs - 200);
+      expect(harness.pending.length).to.equal(1);
+      harness.pass(400);
+      expect(harness.pending.length).to.equal(2);
     });
 });
 
