@@ -152,6 +152,20 @@ describe('the disk tier at its limits', function () {
     after.close();
   });
 
+  it('counts the files of a deleted directory until workers have closed them', () => {
+    const reading = new Map([[1, 20 * MIB]]);
+    const users = { ...NO_USERS, isOpen: (file: number) => reading.has(file), openSizes: () => reading };
+    const store = new DiskStore({ base: folder.at('default'), maxBytes: 32 * MIB, users });
+    store.start();
+    for (let index = 0; index < 200; index++)
+      store.write(addressOf(`${index}`), recordOf(`${index}`, 100_000));
+    expect(usedBytes()).to.be.within(4 * MIB, 12 * MIB);
+    expect(store.files.reserve(20 * MIB)).to.equal(undefined);
+    reading.clear();
+    expect(store.files.reserve(20 * MIB)).to.be.a('number');
+    store.close();
+  });
+
   it('does not bring back a purged object that was being moved when the disk failed', async () => {
     const tier = new FilesTier(
       { folder: folder.path, cache: 'default', maxSizeBytes: 4 * MIB, logger: createLogger('silent') },

@@ -27,6 +27,8 @@ const CLOSING_MS = 2_000;
 export interface FileUsers {
   /** Whether a worker has the file open. */
   isOpen(file: number): boolean;
+  /** The room that each open file takes. */
+  openSizes?(): Iterable<readonly [file: number, bytes: number]>;
   /** Whether clients use the object, so that it should outlive its segment. */
   isInUse(key: string): boolean;
   /** Memory must no longer refer to the file under these keys, and workers should close it. */
@@ -69,12 +71,15 @@ export class DataFiles {
   readonly #filling = new Map<number, number>();
   /** Evicted files that are still open. */
   readonly #closing = new Map<number, { readonly bytes: number; readonly untilMs: number }>();
+  /** The sizes of the files of a deleted directory that workers still have open. */
+  readonly #deleted: Map<number, number>;
   #segment: Segment | undefined;
   #isClosed = false;
 
   constructor(options: DataFilesOptions) {
     this.#options = options;
     this.#index = options.index;
+    this.#deleted = new Map(options.users.openSizes?.());
     this.segmentBytes = Math.min(MAX_SEGMENT_BYTES, wholePages(options.maxBytes / 64));
   }
 
@@ -159,7 +164,7 @@ export class DataFiles {
     if (this.#filling.has(file)) return true;
     const known = this.#index.file(file);
     if (!known) {
-      // The directory was deleted. The file takes room outside the size limit for as long as a worker keeps it open.
+      // The directory was deleted. The file takes room for as long as a worker keeps it open.
       this.#options.users.withdraw(file, []);
       return false;
     }
@@ -201,6 +206,8 @@ export class DataFiles {
 
   /** Deletes the files that have neither objects nor users. */
   sweep(): void {
+    for (const file of this.#deleted.keys())
+      if (!this.#options.users.isOpen(file) || this.#index.file(file)) this.#deleted.delete(file);
     for (const file of this.#index.emptyFiles()) this.#deleteIfUnused(file);
   }
 
@@ -219,7 +226,8 @@ export class DataFiles {
   }
 
   get #maxBytes(): number {
-    return this.#options.maxBytes - this.#options.otherBytes();
+    const { maxBytes, otherBytes } = this.#options;
+    return [...this.#deleted.values()].reduce((left, bytes) => left - bytes, maxBytes - otherBytes());
   }
 
   /** What can be written before `makeRoom` evicts. */

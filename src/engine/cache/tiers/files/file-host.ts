@@ -69,6 +69,8 @@ export class FileHost {
   readonly #memory: SharedStore;
   readonly #keep: FileHostOptions['keep'];
   readonly #workers = new Set<Worker>();
+  /** The sizes of the open files. Unlike the index, they outlast the deletion of the directory. */
+  readonly #sizes = new Map<number, number>();
   readonly #verifier = new FileVerifier();
   readonly #reference = new BodyReference();
   readonly #timer = setInterval(() => {
@@ -81,6 +83,7 @@ export class FileHost {
     this.#keep = keep;
     tier.users = {
       isOpen: (file) => [...this.#workers].some(({ open }) => open.has(file)),
+      openSizes: () => this.#sizes,
       withdraw: (file, keys) => {
         this.#withdraw(file, keys);
       },
@@ -96,6 +99,7 @@ export class FileHost {
       this.#tier.use(({ files, index }) => {
         if (!files.inspect(file)) return undefined;
         count(worker, file, 1);
+        this.#sizes.set(file, index.file(file)?.bytes ?? 0);
         index.use(file);
         return files.pathOf(file);
       }),
@@ -189,6 +193,7 @@ export class FileHost {
       const reserved = await this.#tier.use((store) => {
         const file = store.files.reserve(length, known, announced);
         if (file !== undefined && known === undefined) count(worker, file, 1);
+        if (file !== undefined) this.#sizes.set(file, length);
         store.appendSpared();
         return file === undefined ? undefined : { file, path: store.files.pathOf(file) };
       });
@@ -242,6 +247,7 @@ export class FileHost {
       worker.counts.hasFiles = this.#tier.isOpen;
       for (const file of worker.open.keys()) open.add(file);
     }
+    for (const file of this.#sizes.keys()) if (!open.has(file)) this.#sizes.delete(file);
     this.#tier
       .use(({ files, index }) => {
         for (const file of open) if (files.inspect(file)) index.use(file);

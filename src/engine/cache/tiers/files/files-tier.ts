@@ -255,6 +255,7 @@ export class FilesTier implements TierBacking {
     const users: FileUsers = {
       isInUse: this.#events.isInMemory,
       isOpen: (file) => this.users.isOpen(file),
+      openSizes: () => this.users.openSizes?.() ?? [],
       withdraw: (file, keys) => {
         this.users.withdraw(file, keys);
       },
