@@ -47,6 +47,16 @@ function scan(round: number): readonly Item[] {
   return repeat(150, (index) => itemOf({ ...ALL_SIZES, name: `scan${round}` }, index));
 }
 
+/** The same files in the same order, as builds fetch them. 60 of them take a third of the cache. */
+function loop(files: number, rounds: number): readonly Item[] {
+  return repeat(files * rounds, (index) => itemOf(IMAGES, index % files));
+}
+
+/** Fills the cache with downloads that are requested twice, and then never again. */
+function abandoned(): readonly Item[] {
+  return repeat(60, (index) => itemOf(DOWNLOADS, index >> 1));
+}
+
 export const WORKLOADS: Readonly<Record<string, () => readonly Item[]>> = {
   /** Pages, images and a few downloads. */
   site: () => {
@@ -72,5 +82,17 @@ export const WORKLOADS: Readonly<Record<string, () => readonly Item[]>> = {
       ...repeat(1500, () => pick(IMAGES, random)),
       ...repeat(5000, () => pick({ ...PAGES, name: 'news' }, random)),
     ];
+  },
+  /** The first round looks like a scan, so a cache that resists scans loses up to one round of hits to LRU. */
+  loop: () => [...abandoned(), ...loop(60, 50)],
+  /** A loop that does not fit into the cache. */
+  'long-loop': () => [...abandoned(), ...loop(260, 6)],
+  /** The site, all of whose URLs change twice. */
+  replaced: () => {
+    const random = seededRandom(5);
+    return repeat(12_000, (index) => {
+      const { name, bytes } = visit(random);
+      return { name: `v${Math.floor(index / 4000)}-${name}`, bytes };
+    });
   },
 };

@@ -14,6 +14,7 @@ interface Entry {
   bytes: number;
   expiresAtMs: number;
   uses: number;
+  usedAt: number;
 }
 
 /** A cache without content, which evicts by the real cache's algorithm. */
@@ -21,21 +22,30 @@ export class SimulatedCache {
   readonly #entries = new Map<string, Entry>();
   readonly #lists: EvictionLists<Entry>;
   #freeBytes: number;
+  #clock = 0;
 
   constructor(capacityBytes: number) {
-    const ghosts = new Map<string, Fifo<Entry>>();
+    const ghosts = new Map<string, { readonly from: Fifo<Entry>; readonly usedAt: number }>();
+    const entries = this.#entries;
     this.#freeBytes = capacityBytes;
     this.#lists = {
       small: new Queue(),
       main: new Queue(),
+      get count(): number {
+        return entries.size;
+      },
       usesOf: ({ uses }) => uses,
       setUses: (entry, uses) => {
         entry.uses = uses;
       },
       sizeOf: ({ bytes }) => bytes,
-      ghostOf: ({ key }) => ghosts.get(key),
-      addGhost: ({ key }, from) => {
-        ghosts.set(key, from);
+      idleTimeOf: ({ usedAt }) => this.#clock - usedAt,
+      ghostOf: ({ key }) => {
+        const ghost = ghosts.get(key);
+        return ghost && { from: ghost.from, idleTime: this.#clock - ghost.usedAt };
+      },
+      addGhost: ({ key, usedAt }, from) => {
+        ghosts.set(key, { from, usedAt });
       },
       extraSize: 0,
     };
@@ -51,12 +61,13 @@ export class SimulatedCache {
     const entry = this.#entries.get(key);
     if (!entry) return false;
     entry.uses = Math.min(MAX_USES, entry.uses + 1);
+    entry.usedAt = this.#clock;
     return atMs < entry.expiresAtMs;
   }
 
   store(key: string, bodyBytes: number, expiresAtMs: number): void {
     const known = this.#entries.get(key);
-    const entry = known ?? { key, bytes: 0, expiresAtMs, uses: 0 };
+    const entry = known ?? { key, bytes: 0, expiresAtMs, uses: 0, usedAt: ++this.#clock };
     // A 304 renews a body whose size it does not show.
     const bytes = Math.max(entry.bytes, bodyBytes + OVERHEAD_BYTES);
     this.#freeBytes -= bytes - entry.bytes;

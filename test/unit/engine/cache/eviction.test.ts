@@ -4,6 +4,7 @@ import { cacheKeyOf } from '../../../../src/engine/cache/stores/cache-key.js';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import { bodyOf, expected, found, store, storedOf } from '../../../support/engine/cache-store-contract.js';
 import { privateStore } from '../../../support/engine/private-store.js';
+import { seededRandom } from '../../../support/seeded-random.js';
 
 describe('eviction', () => {
   const KEPT = 20;
@@ -103,5 +104,71 @@ describe('eviction', () => {
     expect(target.begin(cacheKeyOf('b'), expected(60_000))).to.not.equal(undefined);
     expect(target.begin(cacheKeyOf('c'), expected(50_000))).to.equal(undefined);
     expect(use(target, 'a')).to.equal(true);
+  });
+});
+
+describe('content that is requested again and again', () => {
+  const CAPACITY = 1_600_000;
+  const BYTES = 10_000;
+  const create = (): CacheStore => privateStore({ maxSizeBytes: 2_000_000, maxObjectBytes: 100_000 });
+  const keysOf = (name: string, share: number, bytes = BYTES): string[] =>
+    Array.from({ length: (share * CAPACITY) / bytes }, (_, index) => `${name}-${index}`);
+
+  /** Requests each key, and returns the share of hits. */
+  function request(target: CacheStore, keys: readonly string[], bytes = BYTES): number {
+    const hits = keys.filter((key) => {
+      if (bodyOf(target, target.lookup(cacheKeyOf(key))[0]) !== undefined) return true;
+      store(target, key, { response: storedOf(key, bytes), body: 'x'.repeat(bytes) });
+      return false;
+    });
+    return hits.length / keys.length;
+  }
+
+  function filled(bytes: number, uses: number): CacheStore {
+    const target = create();
+    for (const key of keysOf('old', 1.3, bytes)) request(target, [key, key], bytes);
+    for (let use = 0; use < uses; use++) request(target, keysOf('old', 1.3, bytes).reverse(), bytes);
+    return target;
+  }
+
+  const random = seededRandom(1);
+  const orders: Record<string, (keys: string[]) => string[]> = {
+    'the same order': (keys) => keys,
+    'alternating order': (keys) => keys.reverse(),
+    'random order': (keys) => keys.sort(() => random() - 0.5),
+  };
+  for (const [name, reorder] of Object.entries(orders))
+    it(`replaces unused content in ${name}`, () => {
+      for (const [oldBytes, oldUses] of [
+        [80_000, 0],
+        [80_000, 4],
+        [5_000, 4],
+      ] as const)
+        for (const share of [0.2, 0.4, 0.8]) {
+          const [target, keys] = [filled(oldBytes, oldUses), keysOf('new', share)];
+          const ratios = [1, 2, 3, 4, 5].map(() => request(target, reorder(keys)));
+          expect(ratios.at(-1), `${share} after ${oldBytes} bytes: ${ratios.join()}`).to.be.above(0.9);
+        }
+    });
+
+  it('does so between scans, and stays when it is revalidated', () => {
+    const [target, keys] = [filled(80_000, 0), keysOf('new', 0.4)];
+    const ratios = [1, 2, 3, 4, 5, 6].map((round) => {
+      const ratio = request(target, keys);
+      for (const stored of keys.flatMap((key) => target.lookup(cacheKeyOf(key))))
+        target.replace(stored, stored.response, target.moment);
+      request(target, keysOf(`scan${round}`, 1.5));
+      return ratio;
+    });
+    expect(Math.min(...ratios.slice(3)), ratios.join()).to.be.above(0.9);
+  });
+
+  it('is not displaced by a crawler that repeats a loop of three times the cache', () => {
+    const [target, popular, crawl] = [create(), keysOf('hot', 0.7), keysOf('crawl', 3)];
+    request(target, [...popular, ...popular]);
+    for (let round = 0; round < 4; round++) {
+      request(target, crawl);
+      expect(request(target, popular)).to.equal(1);
+    }
   });
 });

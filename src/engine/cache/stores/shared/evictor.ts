@@ -188,7 +188,10 @@ export class Evictor {
     const { reused = [], unused = [] } = Object.groupBy(unmoved, (slot) =>
       this.#isReused(slot) ? 'reused' : 'unused',
     );
-    for (const slot of unused) this.#remove(slot);
+    for (const slot of unused) {
+      this.#lists.addGhost(slot, this.#lists.small);
+      this.#remove(slot);
+    }
     return reused;
   }
 

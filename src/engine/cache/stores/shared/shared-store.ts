@@ -24,7 +24,16 @@ import { GuardedIndex } from './guarded-index.js';
 import { type Description, RecentViews, SharedObject } from './shared-object.js';
 import { type PendingBody, SharedWriter, type WriterHost } from './shared-writer.js';
 import type { StoreIndex } from './store-index.js';
-import { EVICTIONS, LIVE, OBJECTS, StoreMemory, UNIT, UNUSED_SLOT, USED_UNITS } from './store-memory.js';
+import {
+  CLOCK,
+  EVICTIONS,
+  LIVE,
+  OBJECTS,
+  StoreMemory,
+  UNIT,
+  UNUSED_SLOT,
+  USED_UNITS,
+} from './store-memory.js';
 
 export interface SharedStoreOptions {
   /** Created by `createStoreMemory`. Its size is the budget. */
@@ -120,6 +129,8 @@ export class SharedStore implements CacheStore {
     if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
     const uses = this.#memory.uses.get(object.slot);
     if (uses < MAX_USES) this.#memory.uses.set(object.slot, uses + 1);
+    const time = this.#memory.header.get(CLOCK);
+    if (this.#memory.usedAt.get(object.slot) !== time) this.#memory.usedAt.set(object.slot, time);
     this.#memory.hits.add(object.slot, 1);
     object.countHit();
     return this.#bodyOf(object);

@@ -1,12 +1,9 @@
-import type { EvictionLists, Fifo } from '../eviction-order.js';
+import type { EvictionLists, Fifo, Ghost } from '../eviction-order.js';
 import { MAIN_QUEUE, SlotQueue, SMALL_QUEUE } from './slot-queue.js';
-import { EVICTIONS, EXTRA_UNITS, OBJECTS, type StoreMemory } from './store-memory.js';
+import { CLOCK, EXTRA_UNITS, OBJECTS, type StoreMemory } from './store-memory.js';
 
-/**
- * An evicted key counts as recent for this many evictions for each stored object. With a longer memory nearly every key of a
- * long tail qualifies, and pushes out more popular ones.
- */
-const GHOST_SHARE = 0.5;
+/** The time of a ghost shares its cell with a queue number, so all times are compared without that many upper bits. */
+const QUEUE_BITS = 2;
 
 /** The state of the eviction order in shared memory. Sizes are in units. The caller must hold the lock. */
 export class SlotLists implements EvictionLists<number> {
@@ -18,6 +15,10 @@ export class SlotLists implements EvictionLists<number> {
     this.#memory = memory;
     this.small = new SlotQueue(memory, SMALL_QUEUE);
     this.main = new SlotQueue(memory, MAIN_QUEUE);
+  }
+
+  get count(): number {
+    return this.#memory.header.get(OBJECTS);
   }
 
   get extraSize(): number {
@@ -40,20 +41,28 @@ export class SlotLists implements EvictionLists<number> {
     return this.small.sizeOf(slot);
   }
 
-  ghostOf(slot: number): Fifo<number> | undefined {
-    const { ghosts, ghostTimes, keyHash, header, buckets } = this.#memory;
-    const bucket = keyHash.get(slot) & (buckets - 1);
-    if (ghosts.get(bucket) !== keyHash.get(slot)) return undefined;
-    const time = ghostTimes.get(bucket);
-    const age = ((header.get(EVICTIONS) << 1) - (time & ~1)) >>> 1;
-    if (age > header.get(OBJECTS) * GHOST_SHARE) return undefined;
-    return (time & 1) === 1 ? this.main : this.small;
+  idleTimeOf(slot: number): number {
+    return this.#timeSince(this.#memory.usedAt.get(slot));
   }
 
-  addGhost(slot: number, from: Fifo<number>): void {
-    const { ghosts, ghostTimes, keyHash, header, buckets } = this.#memory;
+  ghostOf(slot: number): Ghost<number> | undefined {
+    const { ghosts, ghostTimes, keyHash, buckets } = this.#memory;
     const bucket = keyHash.get(slot) & (buckets - 1);
+    if (ghosts.get(bucket) !== keyHash.get(slot)) return undefined;
+    const cell = ghostTimes.get(bucket);
+    const from = cell & MAIN_QUEUE ? this.main : cell & SMALL_QUEUE ? this.small : undefined;
+    return { from, idleTime: this.#timeSince(cell >>> QUEUE_BITS) };
+  }
+
+  addGhost(slot: number, from?: Fifo<number>): void {
+    const { ghosts, ghostTimes, keyHash, usedAt, buckets } = this.#memory;
+    const bucket = keyHash.get(slot) & (buckets - 1);
+    const queue = from === this.main ? MAIN_QUEUE : from ? SMALL_QUEUE : 0;
     ghosts.set(bucket, keyHash.get(slot));
-    ghostTimes.set(bucket, (header.get(EVICTIONS) << 1) | Number(from === this.main));
+    ghostTimes.set(bucket, (usedAt.get(slot) << QUEUE_BITS) | queue);
+  }
+
+  #timeSince(time: number): number {
+    return ((this.#memory.header.get(CLOCK) - time) << QUEUE_BITS) >>> QUEUE_BITS;
   }
 }

@@ -9,6 +9,7 @@ import { SlotLists } from './slot-lists.js';
 import { GONE_QUEUE, MAIN_QUEUE, SlotQueue, SMALL_QUEUE } from './slot-queue.js';
 import { TagChains } from './tag-chains.js';
 import {
+  CLOCK,
   FREE,
   FREE_SLOT,
   GONE,
@@ -101,7 +102,7 @@ export class StoreIndex {
    * false, and frees the slot, if there is no room for the description.
    */
   publish(slot: number, text: EncodedDescription): boolean {
-    const { keyHash, variantHash, uriHash, textLength, uses, header } = this.#memory;
+    const { keyHash, variantHash, uriHash, textLength, uses, usedAt, header } = this.#memory;
     if (!this.#hasTextSlot(slot, text.bytes)) {
       this.#freeLater(slot);
       return false;
@@ -113,6 +114,8 @@ export class StoreIndex {
     variantHash.set(slot, text.variant);
     uriHash.set(slot, text.uri);
     uses.set(slot, 0);
+    header.add(CLOCK, 1);
+    usedAt.set(slot, header.get(CLOCK));
     this.setState(slot, LIVE);
     this.link(slot);
     header.add(OBJECTS, 1);
@@ -159,7 +162,11 @@ export class StoreIndex {
     this.setState(slot, GONE);
     const { queue } = this.#memory;
     if (queue.get(slot) === SMALL_QUEUE) this.lists.small.remove(slot);
-    else if (queue.get(slot) === MAIN_QUEUE) this.lists.main.remove(slot);
+    else if (queue.get(slot) === MAIN_QUEUE) {
+      this.lists.main.remove(slot);
+      // Its next version need not pass the small queue again.
+      this.lists.addGhost(slot);
+    }
     this.keys.remove(slot);
     this.uris.remove(slot);
     this.tags.remove(slot);

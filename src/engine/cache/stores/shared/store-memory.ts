@@ -11,7 +11,7 @@ const MAX_SLOTS = 2 ** 22;
 const CELL = Int32Array.BYTES_PER_ELEMENT;
 
 /** The number of columns for each slot, excluding the leases. */
-const SLOT_COLUMNS = 16;
+const SLOT_COLUMNS = 17;
 const BUCKET_COLUMNS = 6;
 /** The number of nodes, made of 32-bit numbers, that fit in a unit. Nodes precede a description. */
 const NODES_PER_UNIT = UNIT / 16;
@@ -43,6 +43,8 @@ export const QUEUES = 8;
 export const LEASE_CELLS = 20;
 /** See `EvictionLists.extraSize`. */
 export const EXTRA_UNITS = 21;
+/** The number of objects that have been added, which is the time for eviction. */
+export const CLOCK = 22;
 
 /**
  * A store in one block of shared memory, as large as its budget: first the tables, then the slab that holds
@@ -82,6 +84,8 @@ export class StoreMemory {
   readonly older: Cells;
   readonly newer: Cells;
   readonly uses: Cells;
+  /** The {@link CLOCK} when the object was added or last used. */
+  readonly usedAt: Cells;
   /** How often the object was leased, for reports. */
   readonly hits: Cells;
 
@@ -94,7 +98,7 @@ export class StoreMemory {
   readonly versions: Cells;
   /** The hashes of evicted keys. */
   readonly ghosts: Cells;
-  /** The count of evictions at which each of them was evicted, and in the lowest bit whether it left the main queue. */
+  /** The `usedAt` of each of them, and in the lowest bits the queue that evicted it. */
   readonly ghostTimes: Cells;
 
   readonly purges: Cells;
@@ -140,6 +144,7 @@ export class StoreMemory {
     this.older = perSlot();
     this.newer = perSlot();
     this.uses = perSlot();
+    this.usedAt = perSlot();
     this.hits = perSlot();
     this.keyHeads = perBucket();
     this.uriHeads = perBucket();
