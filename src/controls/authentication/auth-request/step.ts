@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import type { ServiceResponse } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
 import type { SnippetExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import { ownPassesOf } from '../../../engine/pipeline/exchange/message/cdn-loop.js';
 import { cookieKeyOf } from '../../../engine/pipeline/exchange/message/cookies.js';
 import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../engine/pipeline/exchange/message/fields.js';
@@ -27,6 +28,7 @@ import type { MethodStep } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { AuthRequest } from './config.js';
+import { hasFailed, OutageCheck } from './outage.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 import type { ServiceCredentials } from '../../../shared/ir/access-control.js';
 import {
@@ -77,6 +79,9 @@ export interface DecisionCache {
   readonly durations: ReadonlyMap<number, number>;
 }
 
+/** `isProvoked` marks a failure that does not fail open, because the request has caused it. */
+type Outcome = AuthOutcome & { readonly isProvoked?: true };
+
 const MAX_REMEMBERED = 20_000;
 
 /**
@@ -88,7 +93,8 @@ export class ServiceAuthenticator implements Authenticator {
   readonly strip: ((request: RequestHead) => void) | undefined;
   readonly #options: AuthRequestOptions;
   readonly #known = new ExpiringMap<AuthOutcome>(MAX_REMEMBERED);
-  readonly #pending = new Map<string, Promise<AuthOutcome>>();
+  readonly #pending = new Map<string, Promise<Outcome>>();
+  readonly #outage = new OutageCheck();
   readonly #responseHeaders: readonly string[];
   readonly #responseFields: IdentityFields;
   readonly #snippetHeaders: readonly string[];
@@ -127,18 +133,15 @@ export class ServiceAuthenticator implements Authenticator {
     return this.#evaluate(outcome, exchange, run);
   }
 
-  #responseFor(
-    exchange: SnippetExchange,
-    run: AuthSnippetRun | undefined,
-  ): AuthOutcome | Promise<AuthOutcome> {
+  #responseFor(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
     const { memory, now } = this.#options;
     if (!memory) return this.#callService(exchange, run);
     const key = requestKey(memory.key, exchange, this.#claimsOf(exchange));
     return (
       this.#known.get(key, now()) ??
       this.#pending.get(key)?.then((outcome) =>
-        // Clients that merely share an address or a path must not get each other's session cookie.
-        setsCookie(outcome) && !namesCredentials(memory.key) && !exchange.closed
+        // Clients that merely share an address or a path must not get each other's session cookie or failure.
+        (outcome.isProvoked ?? (setsCookie(outcome) && !namesCredentials(memory.key))) && !exchange.closed
           ? this.#callService(exchange, run)
           : outcome,
       ) ??
@@ -147,11 +150,7 @@ export class ServiceAuthenticator implements Authenticator {
   }
 
   /** Requests with the same key wait for the same response. */
-  #learn(
-    key: string,
-    response: Promise<AuthOutcome>,
-    durations: ReadonlyMap<number, number>,
-  ): Promise<AuthOutcome> {
+  #learn(key: string, response: Promise<Outcome>, durations: ReadonlyMap<number, number>): Promise<Outcome> {
     const learnt = response.then((outcome) => {
       this.#pending.delete(key);
       const durationMs = durations.get(outcome.status) ?? 0;
@@ -164,12 +163,34 @@ export class ServiceAuthenticator implements Authenticator {
     return learnt;
   }
 
-  #callService(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Promise<AuthOutcome> {
-    const { upstream, wheel, timeoutMs, failOpen: failsOpen } = this.#options;
-    const needsBody = (status: number): boolean => status >= 300 && status < 500;
+  #callService(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
     const head = this.#queryAbout(exchange);
     run?.editRequest(head);
+    const call = this.#send(exchange, head);
+    if (!this.#options.failOpen) return call;
+    return call.then(async (outcome): Promise<Outcome> => {
+      const probe = (): Promise<AuthOutcome> =>
+        this.#send({ rule: exchange.rule, cdnLoop: ownPassesOf(exchange.cdnLoop) }, this.#probeFor(exchange));
+      if (!hasFailed(outcome) || (await this.#outage.confirms(head, outcome, probe))) return outcome;
+      const detail = `${detailOf(outcome)}; failOpen does not apply, because the request may be the cause`;
+      return { status: 503, detail, isProvoked: true };
+    });
+  }
+
+  #send(exchange: Pick<SnippetExchange, 'cdnLoop' | 'rule'>, head: RequestHead): Promise<AuthOutcome> {
+    const { upstream, wheel, timeoutMs, failOpen: failsOpen } = this.#options;
+    const needsBody = (status: number): boolean => status >= 300 && status < 500;
     return callAuthService(exchange, { upstream: upstream(), wheel, timeoutMs, head, needsBody, failsOpen });
+  }
+
+  /** The query about an anonymous `GET /`. */
+  #probeFor({ client, originalAuthority }: SnippetExchange): PlainRequestHead {
+    const host = /^[a-z\d.-]{1,253}(?=:|$)/i.exec(originalAuthority)?.[0] ?? 'localhost';
+    const { authority = host, method = 'GET', path, scheme } = this.#options;
+    const fields = new FieldList(['x-forwarded-host', host, 'x-forwarded-proto', client.scheme]);
+    fields.set('x-forwarded-for', client.address);
+    this.#describe({ client, originalAuthority: host, originalMethod: 'GET', originalPath: '/' }, fields);
+    return new PlainRequestHead({ method, scheme, authority, path, fields });
   }
 
   #queryAbout(exchange: SnippetExchange): PlainRequestHead {
@@ -186,9 +207,8 @@ export class ServiceAuthenticator implements Authenticator {
   }
 
   #fieldsAbout(exchange: SnippetExchange): FieldList {
-    const { setHeaders } = this.#options;
     const allowed = this.#requestHeaders;
-    const { request, client } = exchange;
+    const { request } = exchange;
     const fields = new FieldList();
     request.fields.forEach((name, value) => {
       const isReported = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name, exchange);
@@ -197,19 +217,23 @@ export class ServiceAuthenticator implements Authenticator {
     this.#claimsOf(exchange)?.forEach((name, value) => {
       if (!request.fields.has(name) && (allowed?.has(name) ?? true)) fields.add(name, value);
     });
-    // The names that services for nginx and for Traefik read.
-    // The service decides about the host that selected the backend. A proxy may pass on a forged `X-Forwarded-Host`.
-    fields.set('x-original-url', `${client.scheme}://${exchange.originalAuthority}${exchange.originalPath}`);
-    fields.set('x-original-method', exchange.originalMethod);
-    fields.set('x-forwarded-method', exchange.originalMethod);
-    fields.set('x-forwarded-uri', exchange.originalPath);
-    fields.set('x-auth-request-redirect', exchange.originalPath);
-    fields.set('x-real-ip', client.address);
-    for (const { name, value } of setHeaders) fields.set(name.toLowerCase(), value);
+    this.#describe(exchange, fields);
     // A service that reads headers as CGI variables must not find the client's spelling beside the gateway's.
     for (const name of fields.underscoredNames())
       if (fields.has(withHyphens(name)) && request.fields.has(name)) fields.remove(name);
     return fields;
+  }
+
+  #describe({ client, originalAuthority, originalMethod, originalPath }: Original, fields: FieldList): void {
+    // The names that services for nginx and for Traefik read.
+    // The service decides about the host that selected the backend. A proxy may pass on a forged `X-Forwarded-Host`.
+    fields.set('x-original-url', `${client.scheme}://${originalAuthority}${originalPath}`);
+    fields.set('x-original-method', originalMethod);
+    fields.set('x-forwarded-method', originalMethod);
+    fields.set('x-forwarded-uri', originalPath);
+    fields.set('x-auth-request-redirect', originalPath);
+    fields.set('x-real-ip', client.address);
+    for (const { name, value } of this.#options.setHeaders) fields.set(name.toLowerCase(), value);
   }
 
   /** The client's values of the headers that this service returns. They were removed from the request for all other steps. */
@@ -231,13 +255,13 @@ export class ServiceAuthenticator implements Authenticator {
     );
   }
 
-  #evaluate(outcome: AuthOutcome, exchange: SnippetExchange, run: AuthSnippetRun | undefined): Verdict {
+  #evaluate(outcome: Outcome, exchange: SnippetExchange, run: AuthSnippetRun | undefined): Verdict {
     const { failOpen, signIn } = this.#options;
     const { status } = outcome;
-    if (!('fields' in outcome) || status >= 500 || status < 200) {
-      const detail = 'detail' in outcome ? outcome.detail : `returned status ${String(status)}`;
-      return failOpen ? ANONYMOUS : denial(503, `authentication service failed: ${detail}`);
-    }
+    if (!('fields' in outcome) || hasFailed(outcome))
+      return failOpen && !outcome.isProvoked
+        ? ANONYMOUS
+        : denial(503, `authentication service failed: ${detailOf(outcome)}`);
     const { fields } = outcome;
     if (status < 300) return this.#admission(fields, run);
     return status === 401 && signIn && isNavigation(exchange)
@@ -257,6 +281,13 @@ export class ServiceAuthenticator implements Authenticator {
     };
   }
 }
+
+function detailOf(failure: AuthOutcome): string {
+  return 'detail' in failure ? failure.detail : `returned status ${String(failure.status)}`;
+}
+
+/** What a query says about the client's request. */
+type Original = Pick<SnippetExchange, 'client' | 'originalAuthority' | 'originalMethod' | 'originalPath'>;
 
 /** Relays the service's own response, except for a 304, which would make the client use its cache. */
 function refusal({ status, fields, body }: ServiceResponse): Verdict {

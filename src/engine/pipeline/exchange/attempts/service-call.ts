@@ -94,6 +94,8 @@ class Attempt implements UpstreamHandler {
  * A call takes no slot of a concurrency limit: it would wait behind the very requests that depend on it.
  */
 export abstract class ServiceCall extends Timer implements Sender<EndpointConnector> {
+  /** See `ServiceFault.isDropped`. */
+  protected isDropped = false;
   #isOver = false;
   readonly #options: ServiceCallOptions;
   readonly #startedAt = performance.now();
@@ -247,7 +249,8 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
 
   onAttemptFailed(attempt: Attempt, failure: UpstreamFailure): void {
     if (this.#isOver) return;
-    const { status } = failure;
+    const { status, kind } = failure;
+    this.isDropped ||= kind === 'early' || kind === 'protocol' || kind === 'truncated';
     const { isQuery } = this.#options;
     const outcome = { failure, method: this.#method, isQuery, reused: attempt.stream.reused };
     reportFailure(attempt.connector, outcome, attempt.sentAt);
@@ -299,6 +302,8 @@ export interface ServiceResponse {
 export interface ServiceFault {
   readonly status: number;
   readonly detail: string;
+  /** An endpoint got the request, and then closed, reset the stream or sent an invalid response. */
+  readonly isDropped?: boolean;
 }
 
 export interface BufferedCallOptions extends ServiceCallOptions {
@@ -355,7 +360,7 @@ export class BufferedCall extends ServiceCall {
       // A redirect is of no use without its headers.
       const head = this.#head ?? { status: known < 400 ? 403 : known, fields: new FieldList() };
       done({ ...head, body: Buffer.alloc(0), isCut: true });
-    } else done({ status, detail });
+    } else done({ status, detail, isDropped: this.isDropped });
   }
 
   #finish(isCut: boolean): void {

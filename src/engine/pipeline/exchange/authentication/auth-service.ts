@@ -33,7 +33,10 @@ interface AuthCall {
 }
 
 /** Never rejects. */
-export function callAuthService({ cdnLoop, rule }: StepExchange, call: AuthCall): Promise<AuthOutcome> {
+export function callAuthService(
+  { cdnLoop, rule }: Pick<StepExchange, 'cdnLoop' | 'rule'>,
+  call: AuthCall,
+): Promise<AuthOutcome> {
   const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody, failsOpen } = call;
   writeCdnLoop(head.fields, cdnLoop);
   const options = { wheel, timeoutMs, namespace: rule?.namespace, maxBytes: MAX_DENIAL_BYTES, needsBody };

@@ -33,6 +33,11 @@ export function hasPassedGateway(received: string): boolean {
   return received.includes(PSEUDONYM);
 }
 
+/** The passes through gateways of this kind, without any other text of the client. */
+export function ownPassesOf(received: string): string {
+  return received.split(PSEUDONYM).slice(1).fill(PSEUDONYM).join(', ');
+}
+
 /** Adds this pass to an outgoing request. `parameter` is `name=value`. */
 export function writeCdnLoop(fields: Fields, received: string, parameter?: string): void {
   if (received === '' && parameter === undefined) {

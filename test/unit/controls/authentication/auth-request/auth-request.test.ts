@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { expect } from 'chai';
 import {
   ServiceAuthenticator,
@@ -198,6 +200,65 @@ describe('an authentication service queried about each request', () => {
     );
     expect(exchange.proceeded).to.equal(1);
     expect(exchange.request.fields.has('x-user')).to.equal(false);
+  });
+
+  describe('with failOpen', () => {
+    type Reply = number | 'early' | 'protocol' | 'truncated' | 'connect';
+    async function play(replies: readonly Reply[]): Promise<void> {
+      for (const reply of replies) {
+        if (typeof reply === 'number') service.sendResponse(reply);
+        else service.handler?.onUpstreamFailure({ kind: reply, detail: reply });
+        await nextTurn();
+      }
+    }
+
+    const large = { headers: { cookie: 'a'.repeat(5_000) } };
+    const many = {
+      headers: Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`h${index}`, ''])),
+    };
+    // A second reply is that to the probe.
+    for (const [title, request, replies, isAdmitted] of [
+      ['a usual request', {}, [500], true],
+      ['a usual request', {}, ['connect'], true],
+      ['a usual request', {}, ['early', 'early'], true],
+      ['a usual request', {}, ['early', 401], false],
+      ['a usual request', {}, ['protocol', 200], false],
+      ['a usual request', {}, ['truncated', 302], false],
+      ['a usual request', {}, [501, 401], false],
+      ['a usual request', {}, [505, 401], false],
+      ['a large cookie', large, [502, 401], false],
+      ['a large cookie', large, [502, 502], true],
+      ['many headers', many, [500, 401], false],
+      ['a rare method', { method: 'BREW' }, [500, 401], false],
+      ['a byte outside ASCII', { headers: { a: '\xff' } }, [500, 401], false],
+      ['a byte outside ASCII', { headers: { a: '\xff' } }, ['connect', 'connect'], true],
+      ['a control character', { headers: { a: 'a\x01b' } }, ['early'], false],
+      ['DEL', { headers: { a: 'a\x7fb' } }, [503], false],
+    ] as const)
+      it(`${isAdmitted ? 'admits' : 'refuses'} ${title} after ${replies.join(' and ')}`, async () => {
+        const exchange = new FakeExchange(request);
+        guardOf({ failOpen: true, method: undefined }).admit(exchange);
+        await play(replies);
+        expect([exchange.proceeded, exchange.refusedWith?.status]).to.deep.equal(
+          isAdmitted ? [1, undefined] : [0, 503],
+        );
+      });
+
+    it("probes without the client's text, and does not pass its failure on to a request with the same key", async () => {
+      const guard = guardOf({ failOpen: true, memory: { key: [], durations: new Map([[503, 1_000]]) } });
+      const [first, second] = [
+        new FakeExchange({ target: '/canary', headers: { a: 'canary' } }),
+        new FakeExchange(),
+      ];
+      first.cdnLoop = 'canary';
+      for (const exchange of [first, second]) guard.admit(exchange);
+      await play(['early']);
+      expect(service.requests?.fields.toList().toFlat().join())
+        .to.contain('x-original-url')
+        .and.not.contain('canary');
+      await play([401, 200]);
+      expect([first.proceeded, second.proceeded]).to.deep.equal([0, 1]);
+    });
   });
 
   it('is not queried again for the same key while its response counts', async () => {

@@ -1,0 +1,63 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
+import { expect } from 'chai';
+
+import { AccessFixture } from '../../support/access/access-fixture.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
+import { FixtureService } from '../../support/ingress/fixture-service.js';
+
+const UNUSUAL = {
+  'a large cookie': { cookie: `a=${'b'.repeat(6_000)}` },
+  'a large CDN-Loop': { 'cdn-loop': 'b'.repeat(6_000) },
+  'a byte outside ASCII': { 'x-a': 'a\xffb' },
+};
+const SERVICE_PROTOCOLS = { http1: 'http', http2: 'kubernetes.io/h2c' };
+
+describeOverProtocols('an authentication service that fails open', (protocol) => {
+  const fixture = new AccessFixture(protocol);
+  let isDown = false;
+  /** Like uWSGI, it drops a request that it cannot read. */
+  const respond = ({ rawHeaders }: IncomingMessage, response: ServerResponse): void => {
+    if (isDown || !/^[ -~]{0,4096}$/.test(rawHeaders.join(''))) response.destroy(new Error('unreadable'));
+    else response.writeHead(401).end();
+  };
+  const services = Object.entries(SERVICE_PROTOCOLS).map(([name, appProtocol]) => {
+    const port = { port: 80, appProtocol };
+    return new FixtureService(name, [respond], { ports: [port] });
+  });
+
+  before(async () => {
+    fixture.service('app', (_request, response) => response.end());
+    for (const service of services) {
+      const { name } = service;
+      fixture.object(await service.start());
+      fixture.route(name);
+      fixture.traffic(name, {
+        authentication: { service: { backendRef: { name, port: 80 }, failOpen: true } },
+      });
+    }
+    await fixture.start();
+  });
+
+  after(async () => {
+    await fixture.stop();
+    for (const service of services) service.stop();
+  });
+
+  // Node's clients refuse to send a control character.
+  const control = { headers: { 'x-a': 'a\x01b' }, isHttp10: true };
+  for (const { name } of services) {
+    const statusOf = async (request: object): Promise<number> =>
+      (await fixture.send({ host: `${name}.test`, ...request })).status;
+
+    it(`admits a request that it cannot read over ${name} only in an outage`, async () => {
+      for (isDown of [false, true]) {
+        for (const [title, headers] of Object.entries(UNUSUAL))
+          for (const isHttp2 of [false, true])
+            expect(await statusOf({ headers, isHttp2 }), title).to.equal(isDown ? 200 : 503);
+        expect(await statusOf(control)).to.be.oneOf([400, 401, 503]);
+        expect(await statusOf({})).to.equal(isDown ? 200 : 401);
+      }
+    });
+  }
+});
