@@ -21,7 +21,7 @@ import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { mayBlock, type Waf } from './config.js';
 import { appliesTo, type RequestTarget, suggestDirectives, suggestExclusion } from './exclusions.js';
-import { RulesUnusable } from './inspector/inspector-process.js';
+import { RulesUnusable, Uninspectable } from './inspector/inspector-process.js';
 import type { Inspection, Inspectors } from './inspector/inspectors.js';
 import type { Decompression, RuleSource, Verdict } from './inspector/protocol.js';
 import { observationOf, oversizeOf } from './observation.js';
@@ -151,7 +151,8 @@ class Firewall implements CompiledControl, BackendCheck {
     try {
       outcome = await this.#inspect(checked, id, ending);
     } catch (error) {
-      const { failOpen } = this.#control;
+      // A client must not get past rules that block by making its own inspection fail.
+      const failOpen = error instanceof Uninspectable ? this.#onlyReports : this.#control.failOpen;
       if (!failOpen && !checked.isWaiting()) return CLIENT_LEFT;
       const status = this.#noteUnusable(error) ? 500 : 503;
       outcome = {

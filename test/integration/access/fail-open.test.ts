@@ -5,6 +5,9 @@ import { expect } from 'chai';
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import { describeWithModSecurity } from '../../support/modsecurity.js';
+import { NO_LOAD_SHEDDING } from '../../support/no-load-shedding.js';
+import { until } from '../../support/until.js';
 
 const UNUSUAL = {
   'a large cookie': { cookie: `a=${'b'.repeat(6_000)}` },
@@ -60,4 +63,39 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
       }
     });
   }
+});
+
+describeWithModSecurity('a firewall that fails open [extended]', () => {
+  const fixture = new AccessFixture();
+  /** Each backtracks up to PCRE's limit on each argument of `slow`. */
+  const slowRules = Array.from(
+    { length: 100 },
+    (_, index) => `SecRule ARGS "@rx ^(a|a)+$" "id:${1001 + index},phase:1,pass"`,
+  );
+  const slow = {
+    path: `/?${Array.from({ length: 80 }, (_, index) => `q${index}=${'a'.repeat(40)}b`).join('&')}`,
+  };
+
+  before(async () => {
+    fixture.service('app', (_request, response) => response.end());
+    const rules = [...slowRules, 'SecRule ARGS marker "id:1000,phase:1,deny,status:403"'].join('\n');
+    for (const mode of ['block', 'detect']) {
+      fixture.route(mode);
+      fixture.traffic(mode, { waf: { mode, rules, coreRuleSet: false, failOpen: true } });
+    }
+    await fixture.start(2, { engine: { workers: 2, waf: { timeout: '2s' }, ...NO_LOAD_SHEDDING } });
+    // While its first process starts, the firewall is unavailable.
+    await until(
+      async () => (await fixture.send({ host: 'block.test', path: '/?q=marker' })).status === 403,
+      100,
+      120_000,
+    );
+  });
+
+  after(() => fixture.stop());
+
+  it('refuses a request that makes its own inspection fail, unless it only detects', async () => {
+    expect((await fixture.send({ host: 'block.test', ...slow })).status).to.equal(503);
+    expect((await fixture.send({ host: 'detect.test', ...slow })).status).to.equal(200);
+  });
 });

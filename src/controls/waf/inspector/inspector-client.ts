@@ -4,7 +4,7 @@ import { BroadcastChannel } from 'node:worker_threads';
 import type { MessageBus } from '../../../engine/base/threads/message-bus.js';
 import type { ThreadChannel } from '../../../engine/base/threads/thread-channel.js';
 import type { Requester } from '../../../shared/util/async/fair-queue.js';
-import { RulesUnusable } from './inspector-process.js';
+import { RulesUnusable, Uninspectable } from './inspector-process.js';
 import { type Inspection, LARGE_BYTES } from './inspectors.js';
 import {
   ABANDON,
@@ -63,6 +63,7 @@ export class InspectorClient {
       const sent = body.length > LARGE_BYTES ? body.length : alone(body);
       const result = await channel.call(RUN, { id, namespace, key: source.key, transaction, body: sent });
       if ('unusable' in result) throw new RulesUnusable(result.unusable);
+      if ('uninspectable' in result) throw new Uninspectable(result.uninspectable);
       return result;
     } finally {
       this.#jobs.delete(id);

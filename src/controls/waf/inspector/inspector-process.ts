@@ -45,6 +45,9 @@ export class RulesUnusable extends Error {
   }
 }
 
+/** The process was working on this request when it reached a limit or crashed, so the request may be the cause. */
+export class Uninspectable extends Error {}
+
 /** Rules can read the environment, and the gateway's may hold credentials. */
 const environment = (): NodeJS.ProcessEnv => ({ LD_LIBRARY_PATH: process.env['LD_LIBRARY_PATH'] });
 
@@ -99,6 +102,7 @@ export class InspectorProcess {
   readonly #socket: Socket | undefined;
   /** The keys of the loaded rule sets, least recently used first. */
   readonly #loaded = new Set<string>();
+  #isInspecting = false;
   #received: Buffer = NO_BODY;
   #call: PromiseWithResolvers<InspectorReply> | undefined;
 
@@ -112,7 +116,11 @@ export class InspectorProcess {
       this.stop(`the inspector process cannot be started: ${error.message}`);
     });
     this.#child.on('exit', (code, signal) => {
-      this.stop(`the inspector process crashed (${signal ?? `exit code ${String(code)}`})`);
+      // A request that fills the memory meets the process's own limit first, so SIGKILL has another cause.
+      this.stop(
+        `the inspector process crashed (${signal ?? `exit code ${String(code)}`})`,
+        signal !== 'SIGKILL',
+      );
     });
     this.#child.unref();
     // Node sets no streams if the process is out of descriptors, and reports an error instead.
@@ -144,24 +152,26 @@ export class InspectorProcess {
   /** The rule set must be loaded. At the deadline the process is killed, because a rule cannot be interrupted. */
   async inspect(key: string, transaction: Transaction, body: Buffer, timeoutMs: number): Promise<Verdict> {
     const reply = await this.#send({ type: 'inspect', key, ...transaction }, body, timeoutMs);
-    if ('problem' in reply) throw new Error(reply.problem);
+    if ('problem' in reply) throw new Uninspectable(reply.problem);
     return reply;
   }
 
-  stop(reason: string): void {
+  stop(reason: string, isDueToCall = false): void {
     this.hasEnded = true;
     this.#child.kill('SIGKILL');
     this.#socket?.destroy();
-    this.#call?.reject(new Error(reason));
+    this.#call?.reject(isDueToCall && this.#isInspecting ? new Uninspectable(reason) : new Error(reason));
   }
 
   async #send(request: InspectorRequest, body: Buffer, timeoutMs: number): Promise<InspectorReply> {
     if (this.hasEnded) throw new Error('the inspector process has ended');
     const call = Promise.withResolvers<InspectorReply>();
     this.#call = call;
+    this.#isInspecting = request.type === 'inspect';
     const deadline = setTimeout(() => {
       this.stop(
         `the ${request.type === 'load' ? 'rules took' : 'inspection took'} longer than ${timeoutMs} ms`,
+        true,
       );
     }, timeoutMs);
     this.#socket?.cork();

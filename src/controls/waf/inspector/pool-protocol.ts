@@ -29,7 +29,10 @@ export interface PoolJob {
 }
 
 /** Worker to pool. */
-export const RUN = new ThreadMethod<PoolJob, Verdict | { readonly unusable: string }>('run');
+export const RUN = new ThreadMethod<
+  PoolJob,
+  Verdict | { readonly unusable: string } | { readonly uninspectable: string }
+>('run');
 export const ABANDON = new ThreadMethod<readonly number[], undefined>('abandon');
 
 /** Pool to worker. The argument is the ID of a job. */

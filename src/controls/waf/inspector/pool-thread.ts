@@ -3,7 +3,7 @@ import { BroadcastChannel, parentPort, workerData } from 'node:worker_threads';
 
 import type { ThreadChannel } from '../../../engine/base/threads/thread-channel.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import { RulesUnusable } from './inspector-process.js';
+import { RulesUnusable, Uninspectable } from './inspector-process.js';
 import { type InspectorOptions, Inspectors } from './inspectors.js';
 import {
   ABANDON,
@@ -66,6 +66,7 @@ function connect({ thread, name }: PoolConnection): void {
       return await run(job, worker, () => waiting.has(job.id));
     } catch (error) {
       if (error instanceof RulesUnusable) return { unusable: error.message };
+      if (error instanceof Uninspectable) return { uninspectable: error.message };
       throw error;
     } finally {
       waiting.delete(job.id);
