@@ -64,6 +64,10 @@ describe('the response of a FastCGI application', () => {
     'a carriage return in a value': output('X-A: 1\rX-B: 2\n\n'),
     'an interim status': output('Status: 101\n\n'),
     'two lengths': output('Content-Length: 1\nContent-Length: 2\n\nab'),
+    'another version': output('\n').fill(2, 0, 1),
+    'another request ID': output('\n').fill(2, 3, 4),
+    'an endless head': Buffer.concat([record(6, 'a'.repeat(40_000)), record(6, 'a'.repeat(40_000))]),
+    'a length that is no number': output('Content-Length: 0x2\n\nab'),
     'a short body': output('Content-Length: 3\n\nab'),
   }))
     it(`is refused for ${what}`, () => {

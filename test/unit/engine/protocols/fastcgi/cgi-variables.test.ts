@@ -39,3 +39,23 @@ describe('cgiVariables', () => {
     expect(split('/i.php/a', {})).to.deep.equal(['/www/i.php/a', undefined]);
   });
 });
+
+describe('the variables that a client controls', () => {
+  it('include neither HTTP_PROXY nor a header that could pass for another', () => {
+    const fields = new FieldList(['proxy', 'a', 'x_user', 'b', 'x.user', 'c', 'x-user', 'ann']);
+    const head = new PlainRequestHead({
+      method: 'GET',
+      scheme: 'http',
+      authority: 'a.test',
+      path: '/',
+      fields,
+    });
+    const ofHeaders = [...cgiVariables(head, undefined, {})].filter(([name]) => name.startsWith('HTTP_'));
+    expect(Object.fromEntries(ofHeaders)).to.deep.equal({ HTTP_HOST: 'a.test', HTTP_X_USER: 'ann' });
+  });
+
+  it('name no file outside the root, and have no NUL', () => {
+    expect(split('/%2e%2e/a.php', {})[0]).to.equal('/www/a.php');
+    expect(split('/a.png%00.php', {})[0]).to.equal('/www/a.png%00.php');
+  });
+});
