@@ -456,6 +456,13 @@ const responses: readonly (readonly [
   ['CR in the reason', 'HTTP/1.1 200 O\rA: b\r\n\r\n', 'response-status-line-invalid'],
   ['two digits', 'HTTP/1.1 20 OK\r\n\r\n', 'response-status-line-invalid'],
   ['four digits', 'HTTP/1.1 2000 OK\r\n\r\n', 'response-status-line-invalid'],
+  ...['x200', ' 099', ' :00', ' 2/0', ' 2:0', ' 20/', ' 20:'].map(
+    (status) =>
+      [`the status "${status}"`, `HTTP/1.1${status} OK\r\n\r\n`, 'response-status-line-invalid'] as const,
+  ),
+  ['NUL in place of CR', 'HTTP/1.1 200 OK\0\n\r\n', 'irregular'],
+  ['Connection that only begins with close', OK + 'Connection: closed\r\n\r\n', 'ok'],
+  ['Connection as long as close', OK + 'Connection: other\r\n\r\n', 'ok'],
   ['not HTTP', 'SSH-2.0-OpenSSH\r\n', 'response-status-line-invalid'],
   ['a fold after the status line', OK + ' A: b\r\n\r\n', 'response-header-invalid'],
   ['CR in a value', OK + 'A: b\rC: d\r\n\r\n', 'response-header-invalid'],

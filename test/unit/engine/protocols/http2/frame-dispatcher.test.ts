@@ -116,6 +116,12 @@ describe('FrameDispatcher', () => {
     expect(receive(SETTINGS, priority).received).to.include(`error ${frame.PROTOCOL_ERROR} of 3`);
   });
 
+  it('does not repeat the last header block for a malformed frame', () => {
+    const whole = frameOf(frame.HEADERS, frame.FLAG_END_HEADERS, 1, block);
+    const { received } = receive(SETTINGS, whole, frameOf(frame.HEADERS, frame.FLAG_PADDED, 3, Buffer.of(9)));
+    expect(received.at(-1)).to.equal(`error ${frame.PROTOCOL_ERROR}`);
+  });
+
   it('awaits a head until settings have come', () => {
     expect(receive().awaitsHead).to.equal(true);
     expect(receive(SETTINGS).awaitsHead).to.equal(false);
@@ -142,7 +148,7 @@ describe('FrameDispatcher', () => {
     [
       'one that another stream goes on with',
       frame.PROTOCOL_ERROR,
-      [SETTINGS, opening, frameOf(frame.CONTINUATION, 0, 3)],
+      [SETTINGS, opening, frameOf(frame.CONTINUATION, frame.FLAG_END_HEADERS, 3, block.subarray(2))],
     ],
     ['CONTINUATION of nothing', frame.PROTOCOL_ERROR, [SETTINGS, frameOf(frame.CONTINUATION, 0, 1)]],
     [
@@ -150,6 +156,14 @@ describe('FrameDispatcher', () => {
       frame.COMPRESSION_ERROR,
       [SETTINGS, frameOf(frame.HEADERS, 4, 1, Buffer.from([0xff]))],
     ],
+    [
+      'a reset of a wrong size',
+      frame.FRAME_SIZE_ERROR,
+      [SETTINGS, frameOf(frame.RST_STREAM, 0, 1, Buffer.alloc(5))],
+    ],
+    ['SETTINGS of a stream', frame.PROTOCOL_ERROR, [SETTINGS, frameOf(frame.SETTINGS, 0, 1)]],
+    ['PING of a stream', frame.PROTOCOL_ERROR, [SETTINGS, frameOf(frame.PING, 0, 1, Buffer.alloc(8))]],
+    ['GOAWAY of a stream', frame.PROTOCOL_ERROR, [SETTINGS, frameOf(frame.GOAWAY, 0, 1, Buffer.alloc(8))]],
     ['DATA of no stream', frame.PROTOCOL_ERROR, [SETTINGS, frameOf(frame.DATA, 0, 0)]],
     ['PUSH_PROMISE', frame.PROTOCOL_ERROR, [SETTINGS, frameOf(frame.PUSH_PROMISE, 0, 1, uint32(2))]],
     [

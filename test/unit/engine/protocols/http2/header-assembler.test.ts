@@ -58,5 +58,6 @@ describe('header blocks of HTTP/2, put together', () => {
     long.begin(0, 5, payload('a'.repeat(262_144)));
     expect(long.go(0, payload(''))).to.equal(0);
     expect(long.go(0, payload('a'))).to.equal(CALM);
+    expect(long.go(END_HEADERS, payload('a'))).to.equal(CALM);
   });
 });

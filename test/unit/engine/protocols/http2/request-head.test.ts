@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { RESULT_NAMES } from '../../../../../src/engine/base/http/known-fields.js';
 import { readRequest, type RequestTemplate } from '../../../../../src/engine/protocols/http2/request-head.js';
 
 const BASE = [':method', 'GET', ':scheme', 'https', ':path', '/a', ':authority', 'a.test'];
@@ -21,6 +22,13 @@ function read(fields: readonly string[], trusted = false): RequestTemplate {
 }
 
 describe('request heads of HTTP/2', () => {
+  it("lose the headers that report the gateway's own results", () => {
+    const forged = [...RESULT_NAMES].flatMap((name) => [name, 'a']);
+    expect(read([...BASE, ...forged, 'x-a', 'b'], true).fields).to.deep.equal(
+      read([...BASE, 'x-a', 'b'], true).fields,
+    );
+  });
+
   it('are as large as their names and values', () => {
     expect(read([...BASE, 'x-a', 'abc']).bytes).to.equal([...BASE, 'x-a', 'abc'].join('').length);
   });

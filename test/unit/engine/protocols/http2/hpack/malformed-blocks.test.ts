@@ -22,6 +22,7 @@ describe('header blocks that end the connection', () => {
     ['a literal without a value', '40 01 61'],
     ['a literal whose value is cut', '40 01 61 05 62'],
     ['a length that is cut', '40 7f'],
+    ['a length of a value that goes on for ever', '40 01 61 7f ff ff ff 82'],
     ['a name with bad Huffman padding', '40 81 00 01 61'],
     ['a value that holds EOS', '40 01 61 84 ff ff ff ff'],
     ['a table larger than allowed', '3f e2 1f'],
@@ -133,6 +134,7 @@ describe('long header blocks', () => {
 describe('Huffman codes that are none', () => {
   for (const [title, hex] of [
     ['EOS', 'ffffffff'],
+    ['EOS before a symbol', 'fffffffc1f'],
     ['padding of eight bits', '1fff'],
     ['padding with zeros', '18'],
   ] as const) {
