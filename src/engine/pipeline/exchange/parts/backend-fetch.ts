@@ -115,12 +115,16 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     this.#state = 'unsent';
     if (this.#search) [exchange.backend, this.#search] = [this.#search.backend, undefined];
-    const newest = exchange.bodyCollectedAt > 0 ? exchange.backend?.upstream?.newest : undefined;
-    if (newest) this.#useUpstream(newest);
+    if (exchange.bodyCollectedAt > 0) this.#followEdits();
     const target = exchange.backend?.upstream;
     if (target?.hasQueue === true) this.#joinQueue(target);
     const unavailable = this.#attempts.begin(exchange.backend?.upstream, exchange.preferred, this.#place);
     if (unavailable) this.onUnavailable(unavailable);
+  }
+
+  #followEdits(): void {
+    const newest = this.#exchange.backend?.upstream?.newest;
+    if (newest) this.#useUpstream(newest);
   }
 
   beginElsewhere(): boolean {
