@@ -114,8 +114,9 @@ async function play(
   scenario: Scenario,
   through: GatewayUnderTest,
   all: Participants,
+  withinMs = limitMs,
 ): Promise<{ fault: string | undefined; ms: number }> {
-  const stage = { ...all, ...(await through.prepare(scenario, all.backend)), limitMs };
+  const stage = { ...all, ...(await through.prepare(scenario, all.backend)), limitMs: withinMs };
   const startedAt = performance.now();
   const fault = await runTrial(scenario, stage);
   return { fault, ms: performance.now() - startedAt };
@@ -129,7 +130,7 @@ async function lateness(scenario: Scenario, firstMs: number, all: Participants):
   const isLate = (): boolean => ownMs > Math.max(releaseMs * LATE.factor, releaseMs + LATE.ms);
   if (isLong || !reachesRelease(scenario.client)) return [];
   for (let done = 1; done < CONTROL_RUNS && isLate(); done++) {
-    const released = await play(scenario, await all.release(), all);
+    const released = await play(scenario, await all.release(), all, limitMs / LATE.factor);
     releaseMs = released.fault === undefined ? Math.max(releaseMs, released.ms) : Infinity;
     if (isLate()) ownMs = Math.min(ownMs, (await play(scenario, all.gateway, all)).ms);
   }

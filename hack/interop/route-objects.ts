@@ -63,12 +63,9 @@ export function featureObjects(
     ...(has('concurrency limit') && { concurrency: { maxRequests: 200 } }),
     ...(isEdited && edit === 'settings' && { connectTimeout: '7s' }),
   };
-  const rule = {
-    ...(has('authentication') && { filters: [AUTHENTICATION] }),
-    ...(has('timeouts') && { timeouts: { request: `${timeoutMs}ms` } }),
-    ...(has('retries') && { retry: { codes: [500], attempts: 2, backoff: '10ms' } }),
-  };
-  const entry = has('buffering') ? ingress(path, name, 'on') : httpRoute(path, name, rule);
+  const entry = has('buffering')
+    ? ingress(path, name, 'on')
+    : httpRoute(path, name, ruleFields(has, timeoutMs));
   return [
     entry,
     ...serviceObjects(name, backend, settings),
@@ -78,6 +75,14 @@ export function featureObjects(
       ? [policy('Cache', entry, { handler: 'proxycache', freshness: { defaultTTL: '1m' } })]
       : []),
   ];
+}
+
+function ruleFields(has: (feature: Feature) => boolean, timeoutMs: number): object {
+  return {
+    ...(has('authentication') && { filters: [AUTHENTICATION] }),
+    ...(has('timeouts') && { timeouts: { request: `${timeoutMs}ms` } }),
+    ...(has('retries') && { retry: { codes: [500], attempts: 2, backoff: '10ms' } }),
+  };
 }
 
 function httpRoute(path: string, name: string, rule: object = {}): Manifest {

@@ -96,7 +96,7 @@ class Trial {
     const { route, neighborsBackend } = this.#stage;
     if (!route || !neighborsBackend) throw new Error('only a scenario with features can have neighbors');
     const session = await this.#open('go/http', route.plainFront);
-    for (let count = 0; count < NEIGHBORS.count; count++)
+    for (let count = 0; count < NEIGHBORS.count && this.#phase !== 'closed'; count++)
       await this.#start(session, NEIGHBORS.call, pathTo(neighborsBackend)).started;
     await pause(NEIGHBORS.fillMs);
   }
