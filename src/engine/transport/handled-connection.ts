@@ -1,12 +1,18 @@
 import { messageOf } from '../../shared/util/errors.js';
+import { REPORT_BYTES, SocketBuffers } from './socket-buffers.js';
+import { socketMemory } from './socket-memory.js';
 import type { ConnectionHandler, FaultReport, TransportError } from './transport.js';
 
 /**
  * Guards the calls from a connection to its handler. An exception in the handler is a bug, which is reported and ends
- * the connection.
+ * the connection. Every read passes here, so it also reports them to the socket's {@link SocketBuffers}.
  */
 export abstract class HandledConnection {
   handler: ConnectionHandler;
+  /** Negative while there is no socket, or if the transport cannot tell. */
+  abstract readonly fd: number;
+  #bytesUntilReport = REPORT_BYTES.first;
+  #buffers: SocketBuffers | undefined = undefined;
   readonly #report: FaultReport;
   /** Why a write failed, while the connection stays open for reading. */
   protected writeFault: TransportError | undefined = undefined;
@@ -19,7 +25,31 @@ export abstract class HandledConnection {
   /** Ends the connection with the error; `onClose` follows. */
   abstract fail(error: TransportError): void;
 
+  get buffers(): SocketBuffers {
+    return (this.#buffers ??= new SocketBuffers(this));
+  }
+
+  /** Called for an established socket. A large default buffer would fill before the first read. */
+  protected checkBuffers(): void {
+    if (socketMemory.isFilling) this.buffers.onReceived(0);
+  }
+
+  /** The successor takes over the socket. */
+  protected handOverBuffers(successor: HandledConnection): void {
+    successor.#buffers = this.#buffers;
+    if (this.#buffers) this.#buffers.socket = successor;
+    this.#buffers = undefined;
+  }
+
+  protected reportRoom(): void {
+    this.#buffers?.onRoom();
+  }
+
   received(buffer: Buffer, length: number): void {
+    if ((this.#bytesUntilReport -= length) < 0) {
+      this.buffers.onReceived(REPORT_BYTES.next - this.#bytesUntilReport);
+      this.#bytesUntilReport = REPORT_BYTES.next;
+    }
     try {
       this.handler.onRead(buffer, length);
     } catch (error) {

@@ -1,11 +1,10 @@
-/** What the kernel knows about the peer of a TCP socket, and the options that depend on it, for every transport. */
+/** What the kernel knows about the peer and the buffers of a TCP socket, for every transport. */
 import { loadSystemCalls, type SystemCalls } from './epoll/system-calls.js';
 import type { Connection, SocketProgress } from './transport.js';
 
 /** Data that was retransmitted without any acknowledgement for this long is taken as lost. */
 const UNACKNOWLEDGED_MS = 2_500;
 /** Offsets in Linux's `struct tcp_info`. */
-const STATE = 0;
 const RETRANSMITS = 2;
 const UNACKED_SEGMENTS = 24;
 const LAST_DATA_SENT = 44;
@@ -14,7 +13,8 @@ const LAST_ACK_RECEIVED = 56;
 const SEGMENTS_IN = 140;
 const UNSENT_BYTES = 144;
 const MIN_ROUND_TRIP_MICROS = 148;
-const TCP_CLOSE = 7;
+/** Offsets in the result of `SO_MEMINFO`. */
+const MEMORY = { received: 0, receiveLimit: 4, sendLimit: 12, unsent: 20 } as const;
 
 const info = Buffer.alloc(MIN_ROUND_TRIP_MICROS + 4);
 /** Null if the system calls are unavailable. */
@@ -50,28 +50,37 @@ export function stalledMsOf(connection: Pick<Connection, 'progress'> | undefined
   return connection?.progress?.()?.stalledMs ?? Infinity;
 }
 
-/** The bytes that wait in the kernel. A reset has discarded them. */
-export function unsentBytesOf(fd: number): number {
-  return read(fd) && info[STATE] !== TCP_CLOSE ? info.readUInt32LE(UNSENT_BYTES) : 0;
+/** The shortest so far, or 0 if it is unknown. */
+export function roundTripMicrosOf(fd: number): number {
+  return read(fd) ? info.readUInt32LE(MIN_ROUND_TRIP_MICROS) : 0;
 }
 
-/** Fixes the size of the receive buffer, unless the round trip is longer than `maxMicros`. Returns whether it did. */
-export function limitReceiveBuffer(fd: number, bytes: number, maxMicros: number): boolean {
-  const micros = read(fd) ? info.readUInt32LE(MIN_ROUND_TRIP_MICROS) : 0;
-  if (micros === 0 || micros > maxMicros) return false;
-  // Only automatic tuning would raise the window above its initial size.
-  system?.setOption(fd, 'TCP_WINDOW_CLAMP', 2 * bytes);
-  return system?.setOption(fd, 'SO_RCVBUF', bytes) === 0;
+/** In bytes, including the kernel's overhead. `unsent` includes what has not been acknowledged. */
+export type BufferUsage = Readonly<Record<keyof typeof MEMORY, number>>;
+
+export function bufferUsageOf(fd: number): BufferUsage | undefined {
+  if (!read(fd, 'SO_MEMINFO')) return undefined;
+  return {
+    received: info.readUInt32LE(MEMORY.received),
+    receiveLimit: info.readUInt32LE(MEMORY.receiveLimit),
+    sendLimit: info.readUInt32LE(MEMORY.sendLimit),
+    unsent: info.readUInt32LE(MEMORY.unsent),
+  };
 }
 
-/** Lets the kernel tune the receive buffer again. That needs Linux 5.14. */
-export function releaseReceiveBuffer(fd: number): boolean {
-  return fd >= 0 && system?.setOption(fd, 'SO_BUF_LOCK', 0) === 0;
+/** Returns whether the option was set. */
+export function setSocketOption(...[fd, option, value]: Parameters<SystemCalls['setOption']>): boolean {
+  return systemFor(fd)?.setOption(fd, option, value) === 0;
 }
 
-function read(fd: number): boolean {
+function read(fd: number, option: 'TCP_INFO' | 'SO_MEMINFO' = 'TCP_INFO'): boolean {
+  return systemFor(fd)?.readOption(fd, option, info.fill(0)) === 0;
+}
+
+function systemFor(fd: number): SystemCalls | null {
+  if (fd < 0) return null;
   if (system === undefined) system = tryLoad();
-  return system !== null && fd >= 0 && system.readTcpInfo(fd, info.fill(0)) >= 0;
+  return system;
 }
 
 function tryLoad(): SystemCalls | null {

@@ -34,8 +34,12 @@ const RESERVE = 1 / 16;
 /** Applies until the process has read its options. */
 export const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
 
-/** About what the kernel holds for one socket of a slow transfer if nothing limits its buffer. */
-const LARGE_SOCKET_BYTES = 5 * 1024 * 1024;
+/**
+ * The table also adds up the buffers of sockets, which are outside the budget: what they can hold, what they do hold, and
+ * the part of the first that belongs to sockets with a grant from the reserve.
+ */
+const SOCKET_GAUGES = { claimed: 0, queued: 1, reserved: 2 } as const;
+export type SocketGauge = keyof typeof SOCKET_GAUGES;
 
 /** The table counts in KiB, so that 32 bits are enough. */
 const UNIT = 1024;
@@ -54,9 +58,9 @@ const TALLY = 1 + NAMESPACE_CELLS;
 const ALL = 0;
 const REQUIRED = ALL + TALLY;
 const BY_USE = REQUIRED + TALLY;
-const LARGE_SOCKETS = BY_USE + MEMORY_USES.length;
+const SOCKETS = BY_USE + MEMORY_USES.length;
 /** These cells are counters, not gauges, so they survive the thread. */
-const REFUSALS = LARGE_SOCKETS + 1;
+const REFUSALS = SOCKETS + Object.keys(SOCKET_GAUGES).length;
 const ROW = REFUSALS + MEMORY_USES.length;
 
 /** What another thread needs to draw on the same budget. */
@@ -113,19 +117,15 @@ export class MemoryBudget {
     return this.#sum(REFUSALS + MEMORY_USES.indexOf(use));
   }
 
-  /**
-   * Whether one more socket of a slow transfer may have the kernel's own buffer. Such buffers may take as much again as the
-   * budget, so that they displace no copies.
-   */
-  takeLargeSocket(): boolean {
-    Atomics.add(this.#cells, HEADER + this.#row * ROW + LARGE_SOCKETS, 1);
-    if (this.#sum(LARGE_SOCKETS) * LARGE_SOCKET_BYTES <= this.limitBytes) return true;
-    this.returnLargeSocket();
-    return false;
+  socketBytes(gauge: SocketGauge): number {
+    return this.#sum(SOCKETS + SOCKET_GAUGES[gauge]) * UNIT;
   }
 
-  returnLargeSocket(): void {
-    Atomics.sub(this.#cells, HEADER + this.#row * ROW + LARGE_SOCKETS, 1);
+  /** Replaces the figure of one socket. */
+  countSocket(gauge: SocketGauge, formerBytes: number, bytes: number): void {
+    const units = unitsOf(bytes) - unitsOf(formerBytes);
+    if (units !== 0)
+      Atomics.add(this.#cells, HEADER + this.#row * ROW + SOCKETS + SOCKET_GAUGES[gauge], units);
   }
 
   /** In the main thread: a row for a thread that is about to start. */

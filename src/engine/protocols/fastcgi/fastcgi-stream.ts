@@ -27,7 +27,6 @@ import {
   type WriteOutcome,
   WRITTEN,
 } from '../../transport/transport.js';
-import { ReceiveLimit } from '../../transport/receive-limit.js';
 import type { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
 import { CgiRequest } from './cgi-request.js';
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
@@ -190,7 +189,6 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.#options.reachability?.endConnecting();
     this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
-    ReceiveLimit.apply(this.#connection);
     this.#connection?.readInto(READ_BUFFER);
     this.#connection?.resume();
     if (

@@ -55,7 +55,6 @@ export class BoundConnections {
       },
     };
     this.#bindings.set(connection, binding);
-    connection.isBound = true;
     binding.logins.add(binding);
     return binding;
   }

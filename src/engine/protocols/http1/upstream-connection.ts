@@ -22,7 +22,6 @@ import {
   type WriteOutcome,
 } from '../../transport/transport.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import { ReceiveLimit } from '../../transport/receive-limit.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import type { RawResponseHead } from './raw-heads.js';
@@ -78,17 +77,12 @@ export class Http1UpstreamConnection
   readonly endpoint: UpstreamEndpoint;
   readonly readsAfterWriteFailure = true;
   reused = false;
-  /** It carries a login, and serves only that client. */
-  isBound = false;
   rosterIndex = -1;
   readonly #worker: Http1UpstreamWorker;
   readonly #owner: ConnectionOwner<Http1UpstreamConnection>;
   readonly #request: RequestWriter;
   readonly #response: ResponseReader;
   #transport: Connection | undefined;
-  #receiveLimit: ReceiveLimit | undefined;
-  /** A response has taken more than one read, and may have changed the receive limit. */
-  #hasStreamed = false;
   #state = CONNECTING;
   #handler: UpstreamHandler | undefined;
   #namespace: string | undefined;
@@ -240,7 +234,6 @@ export class Http1UpstreamConnection
     if (!this.#borrowed) return;
     this.#borrowed = false;
     if (this.#state === CLOSED) return;
-    if (this.#response.phase !== TUNNEL) this.#receiveLimit?.onResume(performance.now());
     this.#transport?.resume();
   }
 
@@ -253,7 +246,6 @@ export class Http1UpstreamConnection
 
   holdReading(): void {
     this.#borrowed = true;
-    this.#receiveLimit?.onPause(performance.now());
     this.#transport?.pause();
   }
 
@@ -279,7 +271,6 @@ export class Http1UpstreamConnection
   onConnect(): void {
     if (this.#state !== CONNECTING) return;
     this.#state = CONNECTED;
-    this.#receiveLimit = ReceiveLimit.apply(this.#transport);
     this.#owner.reachability?.succeeded();
     this.#owner.reachability?.endConnecting();
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
@@ -322,8 +313,6 @@ export class Http1UpstreamConnection
         this.#worker.expireHead();
         return;
       case BODY:
-        this.#hasStreamed = true;
-        this.#receiveLimit?.onRead(length, this.#worker.wheel.elapsedMs);
         this.#deliver(undefined, chunk);
         return;
       case MALFORMED:
@@ -444,23 +433,13 @@ export class Http1UpstreamConnection
     if (this.#state !== CONNECTED) return;
     if (outcome === PENDING) this.#response.leaveBuffer();
     const { done, pending } = this.#request;
-    if (!this.#response.keeps || this.#ended || !done || pending || this.#endsTooLargeToKeep()) {
+    if (!this.#response.keeps || this.#ended || !done || pending) {
       this.#destroy();
       return;
     }
     if (this.#isNotifiedOfReads) this.#response.giveBuffer();
     else this.#response.takeBuffer();
     this.#owner.onIdle(this);
-  }
-
-  /** A grown receive buffer must not pass to another client, but closing a bound connection would end its login. */
-  #endsTooLargeToKeep(): boolean {
-    if (!this.#hasStreamed) return false;
-    this.#hasStreamed = false;
-    this.#receiveLimit?.restart();
-    if (!this.#receiveLimit?.isLifted) return false;
-    this.#receiveLimit.release();
-    return !this.isBound;
   }
 
   #fail(kind: UpstreamFailure['kind'], detail: string): void {
@@ -512,7 +491,6 @@ export class Http1UpstreamConnection
     if (this.#state === CONNECTED) this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
     else if (this.#state === CONNECTING) this.#owner.reachability?.endConnecting();
     this.#state = CLOSED;
-    this.#receiveLimit?.release();
     backendConnections.delete(this);
     this.#worker.wheel.remove(this);
     this.#response.stop(!this.#calling && !this.#borrowed);

@@ -1,7 +1,6 @@
 import { isUnspecified } from '../unspecified-address.js';
 import { isExhaustion, ListenError, toSystemError } from '../transport-faults.js';
 import { SILENT_ACCEPT_MS, type Acceptor, type ListenOptions } from '../transport.js';
-import { UNSENT_BYTES } from './low-water-marks.js';
 import { ReadAllowance } from './read-allowance.js';
 import { EPOLLIN, type Reactor, type Watcher } from './reactor.js';
 import { ADDRESS_BYTES, decodeAddress, localAddressOf, type SocketAddress } from './socket-addresses.js';
@@ -39,8 +38,6 @@ export class EpollListener implements Acceptor, Watcher {
       const { code, message } = toSystemError(status);
       throw new ListenError(code, `listen ${options.address} port ${options.port}: ${message}`);
     }
-    // Accepted sockets inherit it. A sandbox that lacks the option still works.
-    system.setOption(fd, 'TCP_NOTSENT_LOWAT', UNSENT_BYTES);
     const local = localAddressOf(system, fd) ?? options;
     this.address = local.address;
     this.port = local.port;

@@ -73,8 +73,6 @@ export abstract class EpollStream
   #queue: Buffer[] | undefined = undefined;
   /** Bytes of a file follow the batched writes at once, and may share a segment with them. */
   #isFileNext = false;
-  /** The bytes of files that the kernel has accepted since it last had no room. */
-  #burstBytes = 0;
   #isEnding = false;
   #hasPeerEnded = false;
   #isDeferred = false;
@@ -106,6 +104,7 @@ export abstract class EpollStream
     else this.#watchesRoom = true;
     const status = fd < 0 ? fd : this.#watch(isConnected);
     if (status !== 0) this.fail(status);
+    else if (isConnected) this.checkBuffers();
   }
 
   #watch(isAccepted: boolean): number {
@@ -116,6 +115,7 @@ export abstract class EpollStream
   /** Hands the open, still unwritten socket to a stream that has none, without notifying the handler. */
   protected handOver(successor: EpollStream): void {
     this.reactor.handOver(this.fd, successor);
+    this.handOverBuffers(successor);
     successor.fd = this.fd;
     successor.isClient = this.isClient;
     successor.#state = OPEN;
@@ -154,6 +154,7 @@ export abstract class EpollStream
   #connected(): void {
     this.#state = OPEN;
     this.settled();
+    this.checkBuffers();
     this.notify('onConnect');
     if (!this.isClosed) this.#drain();
   }
@@ -306,14 +307,11 @@ export abstract class EpollStream
     this.#isFileNext = false;
     if (this.isClosed || this.#isEnding) return FAILED;
     if (this.#isFree()) {
-      const { length } = span;
       const status = sendSpan(this.reactor.system, this.fd, span);
-      this.#burstBytes += length - span.length;
       if (status !== 0) this.fail(status);
       if (status !== 0 || span.length === 0) return status === 0 ? WRITTEN : FAILED;
       this.#awaitRoom([]);
-      this.reactor.marks.onFileWaits(this, this.#burstBytes);
-      this.#burstBytes = 0;
+      this.buffers.onFileWaits();
     }
     this.#owesDrain = true;
     return PENDING;
@@ -390,13 +388,13 @@ export abstract class EpollStream
   #awaitRoom(queue: Buffer[]): Buffer[] {
     if (!this.#watchesRoom) this.reactor.rewatch(this.fd, this, STREAM_EVENTS | EPOLLOUT);
     this.#watchesRoom = true;
-    if (this.isClient) this.reactor.marks.onWait(this);
+    this.buffers.onWait();
     return (this.#queue = queue);
   }
 
   #drain(): void {
     if (this.writeFault) return;
-    if (this.isClient) this.reactor.marks.onRoom(this);
+    this.reportRoom();
     if (this.#queue !== undefined) this.#sendAll(this.#queue);
     if (this.#queue !== undefined || this.isClosed) return;
     if (this.#owesDrain) {
@@ -449,7 +447,6 @@ export abstract class EpollStream
     this.#state = CLOSED;
     this.#error = error;
     this.#queue = undefined;
-    if (this.#watchesRoom && this.isClient) this.reactor.marks.onClose(this);
     this.reactor.close(this.fd);
     this.fd = -1;
     this.#defer();

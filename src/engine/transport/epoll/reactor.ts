@@ -10,7 +10,6 @@ import { JointSends } from './joint-sends.js';
 import { LateWatches } from './late-watches.js';
 import type { LibuvLoop } from './libuv-loop.js';
 import { GuestDriver, HostDriver, type LoopDriver } from './loop-driver.js';
-import { LowWaterMarks } from './low-water-marks.js';
 import { MIN_READERS, ReadAhead } from './read-ahead.js';
 import { EVENT_WORDS, type Pinned, type SystemCalls } from './system-calls.js';
 import { MAX_TRANSFERS, Transfers } from './transfers.js';
@@ -73,7 +72,6 @@ export class Reactor {
   readonly batch: WriteBatch;
   readonly report: FaultReport;
   readonly sends: JointSends;
-  readonly marks: LowWaterMarks;
   readonly overload = new Overload();
   readonly #clients = new ClientQueue(this.overload);
   /** The latest poll used the queue of clients. */
@@ -109,7 +107,6 @@ export class Reactor {
     this.#descriptors = descriptors;
     const transfers = new Transfers(system, descriptors);
     this.sends = batch.joint = new JointSends(transfers);
-    this.marks = new LowWaterMarks(system);
     this.#ahead = new ReadAhead(transfers);
     batch.steady = this.#ahead.readBuffer;
   }

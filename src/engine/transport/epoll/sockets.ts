@@ -1,6 +1,7 @@
 /** Sockets with the same options as those of the other transports. Results are a descriptor or a negative errno. */
 import { constants } from 'node:os';
 import { BACKEND_KEEP_ALIVE, CLIENT_KEEP_ALIVE, type KeepAlive } from '../transport.js';
+import { BASE_BYTES } from '../socket-buffers.js';
 import type { Reactor } from './reactor.js';
 import { encodeAddress, familyOf, type SocketAddress } from './socket-addresses.js';
 import { AF_INET6, SOCK_STREAM, type SystemCalls } from './system-calls.js';
@@ -49,6 +50,8 @@ function openSocket(
 /** Accepted sockets inherit these options from the listening socket. */
 function tune(system: SystemCalls, fd: number, type: number, keepAlive: KeepAlive): number {
   if (type !== SOCK_STREAM) return 0;
+  // A sandbox that lacks this option still works.
+  system.setOption(fd, 'TCP_NOTSENT_LOWAT', BASE_BYTES);
   return (
     system.setOption(fd, 'TCP_NODELAY', 1) ||
     system.setOption(fd, 'SO_KEEPALIVE', 1) ||

@@ -28,6 +28,7 @@ const OPTIONS = {
   SO_KEEPALIVE: [1, 9],
   SO_LINGER: [1, 13],
   SO_REUSEPORT: [1, 15],
+  SO_MEMINFO: [1, 55],
   SO_BUF_LOCK: [1, 72],
   TCP_NODELAY: [6, 1],
   TCP_KEEPIDLE: [6, 4],
@@ -226,9 +227,10 @@ export class SystemCalls {
     return this.#result(status) || 0 - (value[0] ?? 0);
   }
 
-  /** Fills `info` with the start of `struct tcp_info`. */
-  readTcpInfo(fd: number, info: Buffer): number {
-    return this.#result(this.#c.getsockopt(fd, ...OPTIONS.TCP_INFO, info, this.#lengthOf(info)));
+  /** Fills `value` with the start of the option's structure. */
+  readOption(fd: number, option: 'TCP_INFO' | 'SO_MEMINFO', value: Buffer): number {
+    const [level, name] = OPTIONS[option];
+    return this.#result(this.#c.getsockopt(fd, level, name, value, this.#lengthOf(value)));
   }
 
   receive(fd: number, buffer: Buffer): number {

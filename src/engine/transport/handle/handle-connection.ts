@@ -13,10 +13,12 @@ import { HandleInput } from './handle-input.js';
 import { HandleOutput, type OutputContext } from './handle-output.js';
 import { TlsLayer } from './handle-tls.js';
 import type { ClientSessions } from '../tls/client-sessions.js';
-import { probePeer, progressOf } from '../tcp-info.js';
+import { BASE_BYTES } from '../socket-buffers.js';
+import { probePeer, progressOf, setSocketOption } from '../tcp-info.js';
 import { CONNECT_TIMEOUT, NO_HANDLER, toSystemError } from '../transport-faults.js';
 import {
   FAILED,
+  PENDING,
   BACKEND_KEEP_ALIVE,
   type Connection,
   type ConnectionHandler,
@@ -162,7 +164,11 @@ export class HandleConnection extends HandledConnection implements Connection, H
   }
 
   write(bytes: Buffer, more?: Buffer): WriteOutcome {
-    return this.closed || this.#ending ? FAILED : this.#output.write(bytes, more);
+    const outcome = this.closed || this.#ending ? FAILED : this.#output.write(bytes, more);
+    // TLS accepts one write of any size, whether or not the kernel has room.
+    if (this.#client && this.isConnected && (outcome === PENDING || (this.#tls && bytes.length > BASE_BYTES)))
+      this.buffers.onWait();
+    return outcome;
   }
 
   writeConstant(bytes: Buffer): WriteOutcome {
@@ -221,6 +227,8 @@ export class HandleConnection extends HandledConnection implements Connection, H
     }
     this.isConnected = true;
     this.#raw.setNoDelay(true);
+    setSocketOption(this.fd, 'TCP_NOTSENT_LOWAT', BASE_BYTES);
+    this.checkBuffers();
     const tls = this.#client?.tls;
     if (tls === undefined) {
       if (this.#output.connected()) this.ready();
@@ -248,6 +256,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
   /** Every buffer whose write was `PENDING` may be reused. */
   drained(): void {
     if (this.closed) return;
+    this.reportRoom();
     if (this.#output.takeDrain()) this.notify('onDrain');
     this.#shutWhenIdle();
   }

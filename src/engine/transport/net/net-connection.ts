@@ -34,6 +34,8 @@ interface ConnectContext {
 
 /** A Node TCP socket, optionally wrapped in a TLS socket. */
 export class NetConnection extends HandledConnection implements Connection, NetInputOwner, NetTlsOwner {
+  /** Node.js documents no way to the descriptor. */
+  readonly fd = -1;
   closed = false;
   handshaking: boolean;
   readonly remoteAddress: string;
