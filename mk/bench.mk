@@ -15,7 +15,7 @@ bench-guard: build ## fail if a scenario costs more than at its best commit; SCE
 	@npx --no-install tsx hack/bench/guard.ts $(SCENARIOS)
 
 .PHONY: bench-downloads
-bench-downloads: build ## kernel memory of slow downloads, and speed with delay; DOWNLOADS=1000 BASELINE=DIST
+bench-downloads: build ## memory of slow downloads and paused uploads, and speed with delay; DOWNLOADS=1000 UPLOADS=500 BASELINE=DIST
 	@unshare --net sh -c 'ip link set lo up && $(NODE) --import ./hack/register-typescript.mjs hack/bench/slow-downloads.ts'
 
 .PHONY: bench-engine

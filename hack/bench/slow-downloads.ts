@@ -1,9 +1,11 @@
 /**
- * Measures the kernel memory of slow downloads beside a full cache, and the speed of a fast download with and without
- * delay. Run it in a network namespace of its own. `DOWNLOADS=n`; `BASELINE=DIST` adds another build.
+ * Measures the memory of slow downloads and of uploads to a paused backend beside a full cache, and the speed of fast
+ * transfers. The gateway is told that it has the default limit of 2 GiB, which nothing enforces. Run it in a network
+ * namespace of its own. `DOWNLOADS=n`, `UPLOADS=n`; `BASELINE=DIST` adds another build.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -11,6 +13,7 @@ import { promisify } from 'node:util';
 import { stringify } from 'yaml';
 
 import { launchGateway } from '../../test/support/launch-gateway.js';
+import { NO_LOAD_SHEDDING } from '../../test/support/no-load-shedding.js';
 import { once, waitFor } from '../../test/support/until.js';
 import { makeCertificate } from './bench-certificate.js';
 import { gatewayObjects, httpRoutes } from './contenders/bench-objects.js';
@@ -19,6 +22,10 @@ import { cpuMicros, proportionalBytes } from './process-meter.js';
 
 const MIB = 1024 * 1024;
 const DOWNLOADS = Number(process.env['DOWNLOADS'] ?? 1000);
+const UPLOADS = Number(process.env['UPLOADS'] ?? 500);
+/** The backend pauses when it has read this much for each upload. */
+const READ_BYTES = 2 * MIB;
+const LIMIT_BYTES = 2048 * MIB;
 /** The others hold several MiB for each download, and 1,000 would reach the kernel's `tcp_mem`. */
 const PEER_DOWNLOADS = Math.min(DOWNLOADS, 100);
 const DELAY_MS = 20;
@@ -26,6 +33,15 @@ const [ADDRESS, PORT, ORIGIN, MANAGEMENT] = ['10.200.0.1', 8080, 9000, 8484];
 
 const directory = mkdtempSync(path.join(tmpdir(), 'slow-downloads-'));
 const children: ChildProcess[] = [];
+
+let bytesUntilPause = 0;
+const receiver = createServer((request, response) => {
+  request
+    .on('end', () => response.end())
+    .on('data', ({ length }: Buffer) => {
+      if (request.url === '/upload/paused' && (bytesUntilPause -= length) <= 0) request.pause();
+    });
+});
 
 async function shell(command: string): Promise<string> {
   return (await promisify(execFile)('sh', ['-ec', command], { maxBuffer: 16 * MIB })).stdout;
@@ -57,7 +73,8 @@ async function createClientNetwork(): Promise<string> {
     ip addr add 10.201.0.1/24 dev direct; ip addr add 10.202.0.1/24 dev tap0
     for link in direct delayed far tap0 tap1; do ip link set $link up; done
     ${inside} sh -ec 'ip addr add 10.201.0.2/24 dev direct; ip addr add 10.202.0.2/24 dev delayed
-      ip link set direct up; ip link set delayed up'`);
+      ip link set direct up; ip link set delayed up
+      ip route add ${ADDRESS} via 10.201.0.1; ip route add ${ADDRESS} via 10.202.0.1 metric 1'`);
   start(`vde_switch --hub --tap tap0 --sock ${directory}/vde`);
   await untilSuccess(`ls ${directory}/vde/ctl`);
   start(`wirefilter -v ${directory}/vde:tap://tap1 -d ${DELAY_MS}`);
@@ -72,7 +89,7 @@ async function startNginx(name: string, address: string, server: string): Promis
   writeFileSync(
     file,
     `daemon off; pid ${file}.pid; events { worker_connections 8192; }
-    http { access_log off; ${temporary.join(' ')} server { ${server} } }`,
+    http { access_log off; error_log stderr crit; client_max_body_size 0; proxy_request_buffering off; send_timeout 10m; ${temporary.join(' ')} server { ${server} } }`,
   );
   const child = start(`nginx -e stderr -c ${file}`);
   await untilSuccess(`curl -sI http://${address}/large`);
@@ -85,34 +102,65 @@ async function socketBytes(filter: string): Promise<number> {
   return [...fields].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
 }
 
-async function measure(name: string, pid: number, count: number, inside: string): Promise<void> {
-  const url = `http://${ADDRESS}:${PORT}/large`;
-  const download = async (via: string, seconds: number): Promise<string> => {
-    await shell(`${inside} ip route replace ${ADDRESS} via ${via}`);
-    const before = cpuMicros(pid);
-    const output = await shell(
-      `${inside} curl -s -m ${seconds} -o /dev/null -w '%{size_download} %{speed_download}' ${url} || true`,
-    );
-    const [bytes = 0, speed = 0] = output.split(' ').map(Number);
-    return `${(speed / 1e6).toFixed(0)} MB/s, ${(((cpuMicros(pid) - before) * 1e3) / bytes).toFixed(2)} CPU s/GB`;
-  };
-  await shell(`${inside} sysctl -qw net.ipv4.tcp_rmem='4096 131072 16777216'`);
-  console.log(`${name}: one download, ${2 * DELAY_MS} ms round trip: ${await download('10.202.0.1', 5)}`);
-  console.log(`${name}: one download, no delay: ${await download('10.201.0.1', 5)}`);
-  await shell(`${inside} sysctl -qw net.ipv4.tcp_rmem='4096 131072 131072'`);
+async function measureSpeed(name: string, pid: number, inside: string): Promise<void> {
+  await shell(
+    `${inside} sysctl -qw net.ipv4.tcp_rmem='4096 131072 16777216' net.ipv4.tcp_wmem='4096 16384 4194304'`,
+  );
+  for (const [link, device] of [
+    [`${2 * DELAY_MS} ms round trip`, 'delayed'],
+    ['no delay', 'direct'],
+  ])
+    for (const [kind, target] of [
+      ['download', 'large'],
+      ['upload', `upload/fast -T ${directory}/large`],
+    ]) {
+      const before = cpuMicros(pid);
+      const output = await shell(
+        `${inside} curl -s -m 4 --interface ${device} -o /dev/null -w '%{size_${kind}} %{speed_${kind}}' http://${ADDRESS}:${PORT}/${target} || true`,
+      );
+      const [bytes = 0, speed = 0] = output.split(' ').map(Number);
+      const cost = ((cpuMicros(pid) - before) * 1e3) / bytes;
+      console.log(
+        `${name}: one ${kind}, ${link}: ${(speed / 1e6).toFixed(0)} MB/s, ${cost.toFixed(2)} CPU s/GB`,
+      );
+    }
+}
+
+/** Returns the process of the clients, which are still connected. */
+async function measureMemory(
+  name: string,
+  pid: number,
+  inside: string,
+  [kind, count]: readonly ['download' | 'upload', number],
+): Promise<ChildProcess> {
+  await shell(
+    `${inside} sysctl -qw net.ipv4.tcp_rmem='4096 131072 131072' net.ipv4.tcp_wmem='4096 16384 524288'`,
+  );
+  bytesUntilPause = kind === 'upload' ? count * READ_BYTES : 0;
+  const url = `http://${ADDRESS}:${PORT}/${kind === 'upload' ? 'upload/paused' : 'large'}`;
   const clients = start(
-    `${inside} ${process.execPath} ${import.meta.dirname}/slow-clients.ts ${url} ${count}`,
+    `${inside} ${process.execPath} ${import.meta.dirname}/slow-clients.ts ${url} ${count} ${kind}`,
   );
   await new Promise((resolve, reject) => clients.once('exit', reject).stdout?.once('data', resolve));
-  await wait(3000);
+  await waitFor('the pause of the backend', () => bytesUntilPause <= 0, 100, 120_000);
+  await wait(8000);
   const [client, backend] = [await socketBytes(`sport = ${PORT}`), await socketBytes(`dport = ${ORIGIN}`)];
   const each = (bytes: number): string => (bytes / count / MIB).toFixed(2);
   const total = ((client + backend + proportionalBytes(pid)) / MIB).toFixed(0);
   console.log(
-    `${name}: ${count} slow downloads: ${each(client + backend)} MiB each in the kernel (client socket ${each(client)}, backend socket ${each(backend)}); ${total} MiB with the process`,
+    `${name}: ${count} slow ${kind}s: ${each(client + backend)} MiB each in the kernel (client socket ${each(client)}, backend socket ${each(backend)}); ${total} MiB with the process`,
   );
-  if (clients.exitCode !== null) throw new Error('a slow download has failed');
-  await stop(clients);
+  if (clients.exitCode !== null) throw new Error(`a slow ${kind} has failed`);
+  return clients;
+}
+
+async function measure(name: string, pid: number, count: number, inside: string): Promise<void> {
+  await measureSpeed(name, pid, inside);
+  const downloads = await measureMemory(name, pid, inside, ['download', count]);
+  if (name === 'gateway') await measureSpeed(`${name}, beside them`, pid, inside);
+  await stop(downloads);
+  await stop(await measureMemory(name, pid, inside, ['upload', Math.ceil((UPLOADS * count) / DOWNLOADS)]));
+  receiver.closeAllConnections();
 }
 
 async function measureGateway(
@@ -134,12 +182,21 @@ async function measureGateway(
     objects.map((one) => stringify(withAddress(one))).join('---\n'),
   );
   const kubernetes = { defaults: { addressing: 'pool' } };
+  const listeners = { default: { max_request_body_size_bytes: -1 } };
+  const limit = path.join(directory, 'limit.cjs');
+  writeFileSync(limit, `process.constrainedMemory = () => ${LIMIT_BYTES};`);
   writeFileSync(
     configuration,
-    stringify({ kubernetes, engine: { workers: 2 }, mgmt: { listen_port: MANAGEMENT } }),
+    stringify({
+      kubernetes,
+      listeners,
+      engine: { workers: 2, ...NO_LOAD_SHEDDING },
+      mgmt: { listen_port: MANAGEMENT },
+    }),
   );
   const gateway = await launchGateway(['run', '--config', configuration, '--source', source], MANAGEMENT, {
     dist,
+    env: { NODE_OPTIONS: `--require ${limit}` },
   });
   try {
     if (count === DOWNLOADS) await shell(`curl -sf 'http://${ADDRESS}:${PORT}/c/small?[1-2400]' >/dev/null`);
@@ -161,11 +218,16 @@ try {
     truncateSync(path.join(directory, name), bytes);
   }
   const inside = await createClientNetwork();
+  await once(
+    receiver.listen({ path: `${directory}/receiver`, writableAll: true, backlog: 4096 }),
+    'listening',
+  );
   const origin = `127.0.0.1:${ORIGIN}`;
   await startNginx(
     'origin',
     origin,
-    `listen ${origin} sndbuf=128k; root ${directory}; sendfile on; expires 1h;`,
+    `listen ${origin} sndbuf=128k rcvbuf=128k; root ${directory}; sendfile on; expires 1h;
+    location /upload/ { client_body_buffer_size 128k; proxy_pass http://unix:${directory}/receiver; }`,
   );
   const proxy = `listen ${ADDRESS}:${PORT}; location / { proxy_pass http://${origin}; proxy_buffering off; proxy_buffer_size 64k; proxy_buffers 4 64k; }`;
   const nginx = await startNginx('proxy', `${ADDRESS}:${PORT}`, proxy);
@@ -176,5 +238,6 @@ try {
   await measureGateway('gateway', undefined, DOWNLOADS, inside);
 } finally {
   for (const child of children.toReversed()) await stop(child);
+  receiver.close().closeAllConnections();
   rmSync(directory, { recursive: true });
 }
