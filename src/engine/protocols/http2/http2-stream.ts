@@ -5,6 +5,7 @@ import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { PooledBuffer } from '../../transport/buffer-pool.js';
 import { DEFAULT_WINDOW } from './frame.js';
+import type { FrameSizer } from './frame-sizer.js';
 import { frameBuffers, type FrameWriter } from './frame-writer.js';
 import { inboundGather } from './inbound-gather.js';
 import type { HeaderEncoder } from './hpack/header-encoder.js';
@@ -18,6 +19,8 @@ export interface StreamHost {
   sendWindow: number;
   /** Largest DATA payload. */
   readonly maxFrame: number;
+  /** Absent towards clients. */
+  readonly sizer?: FrameSizer<Http2Stream>;
   /** Queues a stream that has DATA to send and room in its own window. */
   enqueue(stream: Http2Stream): void;
   /** DATA was sent. */
@@ -131,6 +134,11 @@ export abstract class Http2Stream {
     return this.#out !== NONE || this.#outTrailers !== undefined;
   }
 
+  /** See {@link FrameSizer}. */
+  get expectsMore(): boolean {
+    return false;
+  }
+
   protected send(chunk: BodyChunk): WriteOutcome {
     if (this.gone || this.localClosed) return FAILED;
     if (this.#out === NONE) {
@@ -138,7 +146,7 @@ export abstract class Http2Stream {
       this.#outStart = chunk.start;
       this.#outEnd = chunk.end;
     } else {
-      // Only what was sent along with the head may still wait here, and that is a copy.
+      // Only a copy may still wait here: what was sent along with the head, or a few gathered bytes.
       this.#out = Buffer.concat([this.#out.subarray(this.#outStart, this.#outEnd), chunk.view()]);
       this.#outStart = 0;
       this.#outEnd = this.#out.length;
@@ -164,7 +172,7 @@ export abstract class Http2Stream {
 
   /**
    * Sends at most `frames` DATA frames of the pending output, as the windows and the writer allow.
-   * @returns true if no output is left.
+   * @returns true if the stream can take the next chunk.
    */
   pump(frames: number): boolean {
     const { host } = this;
@@ -174,14 +182,12 @@ export abstract class Http2Stream {
       const left = this.#outEnd - this.#outStart;
       let length = left;
       if (left > 0) {
-        if (this.sendWindow <= 0) return false;
-        length = Math.min(left, host.maxFrame, this.sendWindow, host.sendWindow);
-        if (length > 0 && sent < frames) length = Math.min(length, writer.dataRoom());
-        else length = 0;
-        if (length <= 0) {
-          host.enqueue(this);
-          return false;
+        if (host.sizer?.gathers(this, left)) {
+          this.detachOutput();
+          return true;
         }
+        length = this.#nextLength(left, sent < frames);
+        if (length === 0) return false;
       }
       const last = this.#outLast && length === left;
       writer.data(this.id, length, last);
@@ -198,6 +204,17 @@ export abstract class Http2Stream {
     }
     if (this.#outTrailers) this.#finish();
     return true;
+  }
+
+  /** The length of the next DATA frame, or 0 if the stream must wait. */
+  #nextLength(left: number, hasTurn: boolean): number {
+    if (this.sendWindow <= 0) return 0;
+    const { host } = this;
+    const room = hasTurn && host.sendWindow > 0 ? host.writer.dataRoom() : 0;
+    const allowed = Math.min(left, host.maxFrame, this.sendWindow, host.sendWindow, room);
+    if (allowed > 0) return host.sizer?.lengthOf(this, allowed, left) ?? allowed;
+    host.enqueue(this);
+    return 0;
   }
 
   /** Runs {@link pump} for a write that was `PENDING`. */

@@ -25,6 +25,7 @@ import {
   SETTINGS_ENABLE_PUSH,
   SETTINGS_MAX_HEADER_LIST_SIZE,
 } from './frame.js';
+import { FrameSizer } from './frame-sizer.js';
 import { MAX_HEADER_LENGTH } from './header-assembler.js';
 import type { HeaderBlock } from './header-block.js';
 import { Http2Connection } from './http2-connection.js';
@@ -88,6 +89,7 @@ export class Http2UpstreamConnection
   implements BackendConnection
 {
   rosterIndex = -1;
+  readonly sizer: FrameSizer<Http2Stream>;
   /**
    * Set by the connector: it carries only requests above the backend's header limit. It closes with the last of them,
    * because Node.js accepts such a request only before its settings are acknowledged.
@@ -115,6 +117,7 @@ export class Http2UpstreamConnection
     super(transport, undefined);
     this.#owner = owner;
     this.#secure = options.secure;
+    this.sizer = new FrameSizer(options.wheel, this.peer);
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
     this.#silence = new SilenceWatch(this, options.wheel);
     this.#resets = new RecentResets(options.wheel.now);
@@ -335,6 +338,13 @@ export class Http2UpstreamConnection
     super.onDrain();
     this.#startWaiting();
     this.#closeIfDone();
+  }
+
+  protected override onWritable(): void {
+    this.sizer.forEachAwaitingWindow((stream) => {
+      if (this.streams.get(stream.id) === stream) this.enqueue(stream);
+    });
+    super.onWritable();
   }
 
   protected override isIdle(id: number): boolean {

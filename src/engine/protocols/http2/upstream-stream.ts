@@ -11,9 +11,10 @@ import type {
   UpstreamHandler,
   UpstreamStream,
 } from '../../pipeline/exchange/contracts/upstream.js';
+import { isGrpc } from '../../pipeline/exchange/responses/grpc-response.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { WIDE_READ_BYTES } from '../../transport/buffer-pool.js';
-import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { CANCEL, DEFAULT_WINDOW, REFUSED_STREAM } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import type { ResponseTemplate } from './response-head.js';
@@ -61,6 +62,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #sentLast = false;
   #sentTrailers: Fields | undefined;
   #restarts = 0;
+  /** The bytes of a declared `Content-Length` that the stream has not been given yet. */
+  #missingBytes: number;
   readonly #isHead: boolean;
   #upgrade: string;
   readonly #webSocketKey: string;
@@ -86,6 +89,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     const { head, chunk } = request;
     this.#head = head.lease();
     this.#namespace = request.namespace;
+    this.#missingBytes = head.contentLength;
     this.#isHead = head.method === 'HEAD';
     this.#upgrade = head.upgrade;
     this.#webSocketKey = head.upgrade === 'websocket' ? (head.fields.get('sec-websocket-key') ?? '') : '';
@@ -102,6 +106,11 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   override get awaitsBody(): boolean {
     return false;
+  }
+
+  /** In a gRPC call, or once the response has begun, the client may wait for a reply to what it has sent. */
+  override get expectsMore(): boolean {
+    return this.#missingBytes > 0 && !this.#hasHead && !this.#over && !isGrpc(this.#head.value);
   }
 
   get hasBody(): boolean {
@@ -139,6 +148,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   /** Keeps a copy of the sent data for replay, as long as it is small. */
   #record(chunk: BodyChunk): void {
     this.#sentLast = chunk.last;
+    this.#missingBytes = chunk.last ? 0 : this.#missingBytes - chunk.length;
     if (!this.#isReplayable || chunk.length === 0) return;
     const bytes = (this.#sent?.bytes ?? 0) + chunk.length;
     const fits = bytes <= ALWAYS_REPLAYED || (bytes <= MAX_REPLAYED && mayBuffer(bytes, this.#namespace));
@@ -291,6 +301,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   sendData(chunk: BodyChunk): WriteOutcome {
     if (this.#over) return FAILED;
+    if (chunk.length === 0 && !chunk.last) return WRITTEN;
     this.#record(chunk);
     const outcome = this.send(chunk);
     if (outcome === PENDING) this.#owesDrain = true;
