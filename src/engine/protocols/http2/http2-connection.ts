@@ -147,11 +147,11 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   reset(stream: Http2Stream, code: number): void {
     stream.gone = true;
     this.sendReset(stream.id, code, stream.receiveWindow);
-    this.#remove(stream.id);
+    this.removeStream(stream.id);
   }
 
   forget(stream: Http2Stream): void {
-    this.#remove(stream.id);
+    this.removeStream(stream.id);
     stream.onEvicted();
   }
 
@@ -168,7 +168,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     return this.#receiveFlow.grow(stream.receiveLimit);
   }
 
-  #remove(id: number): void {
+  protected removeStream(id: number): void {
     const stream = this.streams.delete(id);
     if (!stream) return;
     this.#turns.remove(stream);
@@ -295,7 +295,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     }
     stream.gone = true;
     this.#lastResetReceived = Math.max(this.#lastResetReceived, id);
-    this.#remove(id);
+    this.removeStream(id);
     stream.onPeerReset(code);
     this.onAbandoned(stream);
   }

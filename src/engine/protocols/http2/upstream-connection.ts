@@ -18,13 +18,7 @@ import { isExhaustion } from '../../transport/transport-faults.js';
 import type { Connection, TransportError } from '../../transport/transport.js';
 import { ConnectionWatch, type WatchLimits } from './connection-watch.js';
 import { readTrailers } from './field-rules.js';
-import {
-  CANCEL,
-  MAX_WINDOW,
-  PROTOCOL_ERROR,
-  SETTINGS_ENABLE_PUSH,
-  SETTINGS_MAX_HEADER_LIST_SIZE,
-} from './frame.js';
+import { MAX_WINDOW, PROTOCOL_ERROR, SETTINGS_ENABLE_PUSH, SETTINGS_MAX_HEADER_LIST_SIZE } from './frame.js';
 import { FrameSizer } from './frame-sizer.js';
 import { MAX_HEADER_LENGTH } from './header-assembler.js';
 import type { HeaderBlock } from './header-block.js';
@@ -105,8 +99,8 @@ export class Http2UpstreamConnection
   #usable = true;
   #nextId = 1;
   #waiting: Waiting[] = [];
-  /** Upgrades that wait for the backend's settings. */
-  #upgrades: Waiting[] = [];
+  /** Upgrades and restarted requests. */
+  #awaitingSettings: Waiting[] = [];
   #hasSettings = false;
   #unconnected: UpstreamFailure | undefined;
   readonly #watch: ConnectionWatch;
@@ -131,7 +125,7 @@ export class Http2UpstreamConnection
 
   /** The number of requests on this connection, including queued ones. */
   get load(): number {
-    return this.streams.size + this.#waiting.length + this.#upgrades.length;
+    return this.streams.size + this.#waiting.length + this.#awaitingSettings.length;
   }
 
   get namespace(): string | undefined {
@@ -152,7 +146,7 @@ export class Http2UpstreamConnection
    * Jetty has the same limit for both, and counts other control frames as resets.
    */
   get hasRoom(): boolean {
-    return this.streams.size + this.#waiting.length + 2 * this.#resets.count < this.#maxStreams;
+    return this.load + 2 * this.#resets.count < this.#maxStreams;
   }
 
   get #maxStreams(): number {
@@ -206,8 +200,8 @@ export class Http2UpstreamConnection
    * settings.
    */
   #holdUpgrade(stream: Http2UpstreamStream, head: RequestHead): void {
-    if (!this.#hasSettings && this.#upgrades.length < MAX_WAITING) {
-      this.#upgrades.push({ stream, head: PlainRequestHead.of(head) });
+    if (!this.#hasSettings && this.#awaitingSettings.length < MAX_WAITING) {
+      this.#awaitingSettings.push({ stream, head: PlainRequestHead.of(head) });
       return;
     }
     // The handler is not called before this call returns.
@@ -221,24 +215,25 @@ export class Http2UpstreamConnection
     return this.peer.connectProtocol || (this.#hasSettings && stream.ignoreUpgrade());
   }
 
-  #decideUpgrades(): void {
-    const upgrades = this.#upgrades;
-    this.#upgrades = [];
-    for (const waiting of upgrades) {
-      if (this.#takesUpgrade(waiting.stream)) this.#waiting.push(waiting);
-      else waiting.stream.onUnconnected(NO_TUNNELS);
-    }
+  /** Called once the backend's settings are known. */
+  #queue(waiting: Waiting): void {
+    if (waiting.head.upgrade === '' || this.#takesUpgrade(waiting.stream)) this.#waiting.push(waiting);
+    else waiting.stream.onUnconnected(NO_TUNNELS);
   }
 
   #mayStart(): boolean {
     return this.#acceptsHead && this.#waiting.length === 0;
   }
 
-  /** Takes over a stream that another connection has not served. */
+  /**
+   * Takes over a stream that another connection has not served. The kernel may still accept connections for a server that is
+   * stopping, so the request waits for the settings. Until then, it can safely go to another endpoint.
+   */
   adopt(stream: Http2UpstreamStream, head: RequestHead): void {
     stream.replayOn(this);
-    if (this.#mayStart()) this.#start(stream, head);
-    else this.#waiting.push({ stream, head });
+    if (this.#hasSettings) this.#queue({ stream, head });
+    else this.#awaitingSettings.push({ stream, head });
+    this.#startWaiting();
   }
 
   #start(stream: Http2UpstreamStream, head: RequestHead): void {
@@ -402,12 +397,16 @@ export class Http2UpstreamConnection
     this.#retire();
     // RFC 9113 §6.8: streams above the last identifier were not and will not be processed.
     const detail = 'the backend has sent GOAWAY';
+    // Taken first, or they would start here as soon as a stream has made room.
+    const waiting = this.#takeWaiting();
     for (const stream of this.streams.values()) {
       if (stream.id <= lastStreamId) continue;
-      this.reset(stream, CANCEL);
+      // For the backend, the stream was never opened, so RST_STREAM could be a connection error (§6.4).
+      stream.gone = true;
+      this.removeStream(stream.id);
       stream.onLost(detail, 'unprocessed');
     }
-    for (const { stream } of this.#takeWaiting()) stream.onLost(detail, 'unprocessed');
+    for (const { stream } of waiting) stream.onLost(detail, 'unprocessed');
     this.#closeIfDone();
   }
 
@@ -416,16 +415,16 @@ export class Http2UpstreamConnection
   }
 
   #takeWaiting(): readonly Waiting[] {
-    const waiting = [...this.#waiting, ...this.#upgrades];
+    const waiting = [...this.#waiting, ...this.#awaitingSettings];
     this.#waiting = [];
-    this.#upgrades = [];
+    this.#awaitingSettings = [];
     return waiting;
   }
 
   protected override onSettings(): void {
     this.#hasSettings = true;
     this.#owner.onSettings(this.peer);
-    this.#decideUpgrades();
+    for (const waiting of this.#awaitingSettings.splice(0)) this.#queue(waiting);
     this.#startWaiting();
   }
 

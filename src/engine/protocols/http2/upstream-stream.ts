@@ -173,7 +173,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   /** RFC 9113 §8.7: any request that the backend has not processed may be sent again. */
   #mayRestart(): boolean {
-    return this.#isReplayable && this.#upgrade === '' && this.#restarts++ < MAX_RESTARTS;
+    return this.#isReplayable && this.#restarts++ < MAX_RESTARTS;
   }
 
   /** Called once the stream has its identifier. Writes the head and any queued data. */
@@ -262,7 +262,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   override onLost(detail: string, why: Loss, cause?: CauseId): void {
     if (why === 'unprocessed' && this.#mayRestart()) this.#owner.restart(this, this.#head.value);
-    else if (why === 'unprocessed' && !this.#hasHead) this.#fail('connect', detail);
+    else if (why === 'unprocessed' && !this.#hasHead) this.onUnconnected({ kind: 'connect', detail });
     else if (why === 'fault') this.#fail('protocol', detail, cause);
     else if (this.remoteClosed) this.keepInput();
     else this.#fail(this.#hasHead ? 'truncated' : 'early', detail);
@@ -272,10 +272,12 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     if (!this.#over && !this.#hasHead) this.#handler.onUpstreamSilent?.();
   }
 
-  /** Called if no connection could be established. */
+  /** Called if no connection has taken the request. The exchange gets the body back, for another endpoint. */
   onUnconnected(failure: UpstreamFailure): void {
     this.gone = true;
-    this.#failWith(failure);
+    this.#failWith(
+      this.#isReplayable && this.#sent ? { ...failure, unsentBody: this.#sent.join() } : failure,
+    );
   }
 
   #fail(kind: UpstreamFailure['kind'], detail: string, cause?: CauseId): void {

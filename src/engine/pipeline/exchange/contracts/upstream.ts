@@ -159,7 +159,7 @@ export interface UpstreamFailure {
   readonly isLocal?: boolean;
   /** The status of a response that failed before its head was delivered. */
   readonly status?: number | undefined;
-  /** The whole request body, if the stream had to buffer it and has sent none of it. */
+  /** The request body so far, if the stream has kept it and the backend has processed none of it. */
   readonly unsentBody?: Buffer | undefined;
 }
 
