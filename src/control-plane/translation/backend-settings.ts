@@ -61,12 +61,13 @@ function toBalancing(settings: BackendSettings): Pick<ir.BackendSettings, 'balan
 
 /** How requests are sent, as far as it concerns the protocol. */
 function toRequestSettings(
-  { fastCGI, sendTimeout, keepAlive, concurrency }: BackendSettings,
+  { fastCGI, sendTimeout, keepAlive, http2Connections, concurrency }: BackendSettings,
   { protocol }: BackendProtocol,
 ): ir.BackendSettings {
   return {
     ...(protocol !== 'stream' && sendTimeout !== undefined && { sendTimeoutMs: msOf(sendTimeout, 0) }),
-    ...(protocol === 'http' && keepAlive === false && { isSingleUse: true }),
+    ...((protocol === 'http' || protocol === 'h2c') && keepAlive === false && { isSingleUse: true }),
+    ...(protocol === 'h2c' && http2Connections !== undefined && { http2Connections }),
     ...(protocol === 'fastcgi' && fastCGI && { fastCgi: fastCGI }),
     ...(protocol !== 'stream' && concurrency && toConcurrency(concurrency)),
   };

@@ -60,8 +60,10 @@ export interface BackendSettings {
   readonly connectTimeoutMs?: number;
   /** How long an endpoint may accept no more of a request body, in ms. 0 or absent means no limit. */
   readonly sendTimeoutMs?: number;
-  /** Each HTTP/1.1 connection carries only one request. */
+  /** Each HTTP connection carries only one request. */
   readonly isSingleUse?: boolean;
+  /** The number of busy HTTP/2 connections to an endpoint, per worker, from which clients share them. */
+  readonly http2Connections?: number;
   readonly balancing?: Balancing;
   readonly health?: HealthCheck;
   readonly ejection?: Ejection;

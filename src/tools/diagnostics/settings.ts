@@ -28,7 +28,7 @@ const PUBLIC_FIELDS: readonly RegExp[] = [
   /^authentication\.\w+\.(required|timeout|failOpen|sessionLifetime|forwardCredentials|forwardToken)$/,
   /^authentication\.\w+\.(usersFrom\.name|keysFrom\.name|caFrom\.name|requiredClaims\.claim)$/,
   /^backends\.(balancing|concurrency|ejection|retry|sessionCookie)\./,
-  /^backends\.(routingMode|protocol|proxyProtocol|connectTimeout|sendTimeout|keepAlive|slowStart|panicThreshold)$/,
+  /^backends\.(routingMode|protocol|proxyProtocol|connectTimeout|sendTimeout|keepAlive|http2Connections|slowStart|panicThreshold)$/,
   /^backends\.healthCheck\.(interval|timeout|failureThreshold|recoveryThreshold|http\.(method|expectedStatuses))$/,
   /^validation\.(hostname|wellKnownCACertificates|caCertificateRefs\.(kind|name))$/,
   /^sessionPersistence\.(type|absoluteTimeout|idleTimeout)$/,

@@ -31,10 +31,16 @@ export interface Http2ConnectorOptions {
   readonly counters: Counters;
   /** Connections that may be open at a time. */
   readonly maxConnections?: number;
+  /** See `BackendSettings.http2Connections`. */
+  readonly http2Connections?: number | undefined;
+  /** Each connection carries one request. */
+  readonly isSingleUse?: boolean;
   readonly limits?: WatchLimits;
 }
 
-/** The number of connections used while they have free streams. Fewer connections mean more frames in each write. */
+/** More connections isolate more clients, but cost both sides CPU time, because each write carries fewer frames. */
+const CONNECTIONS_BEFORE_SHARING = 8;
+/** The number of shared connections used while they have free streams. */
 const FEW_CONNECTIONS = 4;
 /** The number of streams on every connection before another of those few connections is opened. */
 const STREAMS_BEFORE_ANOTHER = 128;
@@ -60,12 +66,27 @@ function canServe(connection: Http2UpstreamConnection, hasBody: boolean): boolea
   return connection.hasRoom && (!hasBody || connection.sendWindow > 0);
 }
 
+function takesMore(connection: Http2UpstreamConnection, hasBody: boolean): boolean {
+  return connection.load < STREAMS_BEFORE_ANOTHER && canServe(connection, hasBody);
+}
+
 function isBetter(one: Http2UpstreamConnection, other: Http2UpstreamConnection, hasBody: boolean): boolean {
   const serves = canServe(one, hasBody);
   return serves === canServe(other, hasBody) ? one.load < other.load : serves;
 }
 
-/** Requests to one endpoint over a few multiplexed HTTP/2 connections. */
+/** What a request needs of a connection. */
+interface Demand {
+  readonly client: object | undefined;
+  readonly hasBody: boolean;
+  /** The connection must have been opened since one last ended. */
+  readonly isFresh: boolean;
+}
+
+/**
+ * Requests to one endpoint over a few multiplexed HTTP/2 connections. Servers close a whole connection for what one client
+ * does, each by its own rules. So a connection carries one client connection at a time, until many are busy.
+ */
 export class Http2Connector implements EndpointConnector, UpstreamConnectionOwner {
   readonly endpoint: UpstreamEndpoint;
   readonly reachability: Reachability | undefined;
@@ -73,10 +94,11 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   active = 0;
   readonly #options: Http2ConnectorOptions;
   readonly #maxConnections: number;
-  /** The connections that accept new streams. */
+  readonly #sharesFrom: number;
+  /** The connections that accept new streams, oldest first. */
   #usable: Http2UpstreamConnection[] = [];
-  /** Connections that were open when another one ended, and may have been lost with it. */
-  #doubtful: readonly Http2UpstreamConnection[] = [];
+  /** So many of the first usable connections were open when another one ended, and may have been lost with it. */
+  #doubtful = 0;
   /** The limits that the endpoint announced last. */
   #maxStreams: number | undefined;
   #maxHeadBytes = Infinity;
@@ -87,14 +109,19 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     this.endpoint = options.endpoint;
     this.reachability = options.reachability;
     this.#options = options;
-    this.#maxConnections = options.maxConnections ?? MAX_CONNECTIONS;
+    this.#sharesFrom = options.http2Connections ?? CONNECTIONS_BEFORE_SHARING;
+    this.#maxConnections = options.maxConnections ?? Math.max(MAX_CONNECTIONS, this.#sharesFrom);
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
     this.active++;
     const { head, chunk } = request;
     const hasBody = !chunk.last || chunk.length > 0 || head.upgrade !== '';
-    return this.#choose(head, hasBody, request).open(request, handler);
+    const demand = { client: request.sender?.context, hasBody, isFresh: request.reuse === FRESH };
+    const connection = this.#choose(head, demand, request);
+    const stream = connection.open(request, handler);
+    if (this.#options.isSingleUse) connection.finish();
+    return stream;
   }
 
   retire(): void {
@@ -107,24 +134,23 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     for (const connection of [...this.#all]) connection.destroy();
   }
 
-  /**
-   * Returns the best connection, or a new one if all are busy. A request for a fresh connection gets one that was opened
-   * since one last ended.
-   */
-  #choose(head: RequestHead, hasBody: boolean, request?: OutboundRequest): Http2UpstreamConnection {
+  #choose(head: RequestHead, demand: Demand, limits?: ConnectLimits): Http2UpstreamConnection {
     // The limit is advisory (RFC 9113 §6.5.2), but Netty enforces it by closing, which must not end other requests.
     const isLarge = head.bytes > this.#maxHeadBytes;
-    const isFresh = request?.reuse === FRESH;
-    let best: Http2UpstreamConnection | undefined;
-    for (const connection of this.#usable) {
-      if (connection.isForLargeHeads !== isLarge || (isFresh && this.#doubtful.includes(connection)))
-        continue;
-      if (best === undefined || isBetter(connection, best, hasBody)) best = connection;
-    }
-    if (best !== undefined && !this.#wantsAnother(best, hasBody)) return best;
-    const connection = this.#connect(request);
+    const connection = this.#findOpen(demand, isLarge) ?? this.#connect(limits);
     connection.isForLargeHeads = isLarge;
     return connection;
+  }
+
+  /** Returns the client's own connection, or else the least loaded one. Undefined if a new one is better. */
+  #findOpen({ client, hasBody, isFresh }: Demand, isLarge: boolean): Http2UpstreamConnection | undefined {
+    let best: Http2UpstreamConnection | undefined;
+    for (const connection of isFresh ? this.#usable.slice(this.#doubtful) : this.#usable) {
+      if (connection.isForLargeHeads !== isLarge) continue;
+      if (!isLarge && connection.servedClient === client && takesMore(connection, hasBody)) return connection;
+      if (best === undefined || isBetter(connection, best, hasBody)) best = connection;
+    }
+    return best && !this.#wantsAnother(best, hasBody) ? best : undefined;
   }
 
   #wantsAnother(best: Http2UpstreamConnection, hasBody: boolean): boolean {
@@ -134,9 +160,17 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
       const count = usable.filter(({ isForLargeHeads }) => isForLargeHeads).length;
       return count < this.#maxConnections * LARGE_HEADS_SHARE;
     }
-    return (
-      !canServe(best, hasBody) || (best.load >= STREAMS_BEFORE_ANOTHER && usable.length < FEW_CONNECTIONS)
-    );
+    if (!canServe(best, hasBody)) return true;
+    if (best.load >= STREAMS_BEFORE_ANOTHER && usable.length < FEW_CONNECTIONS) return true;
+    return best.load > 0 && !this.#mayShare();
+  }
+
+  /** A connection that rests after many resets does not count, or one client could make all others share. */
+  #mayShare(): boolean {
+    let count = 0;
+    for (const connection of this.#usable)
+      if (!connection.isForLargeHeads && (connection.load > 0 || connection.hasRoom)) count++;
+    return count >= this.#sharesFrom;
   }
 
   #connect(request: ConnectLimits | undefined): Http2UpstreamConnection {
@@ -176,7 +210,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   onUnusable(connection: Http2UpstreamConnection): void {
     this.#usable = this.#usable.filter((usable) => usable !== connection);
-    this.#doubtful = [...this.#usable];
+    this.#doubtful = this.#usable.length;
   }
 
   onSettings({ maxConcurrentStreams, maxHeaderListSize }: PeerSettings): void {
@@ -193,8 +227,11 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     }
   }
 
+  /** A server that stops or reloads sends GOAWAY on all its connections, so only a fresh one is of use. */
   restart(stream: Http2UpstreamStream, head: RequestHead): void {
-    this.#choose(head, stream.hasBody).adopt(stream, head);
+    const connection = this.#choose(head, { client: stream.client, hasBody: stream.hasBody, isFresh: true });
+    connection.adopt(stream, head);
+    if (this.#options.isSingleUse) connection.finish();
   }
 
   onStreamOver(): void {

@@ -89,6 +89,8 @@ export class Http2UpstreamConnection
    * because Node.js accepts such a request only before its settings are acknowledged.
    */
   isForLargeHeads = false;
+  /** The `client` of all requests since the connection was last idle. */
+  servedClient: object | 'several' | undefined = undefined;
   /** Of the latest request. */
   #namespace: string | undefined;
   /** The requests in progress may belong to several namespaces. */
@@ -142,7 +144,7 @@ export class Http2UpstreamConnection
   }
 
   /**
-   * A stream that was reset takes two places for a while, so a backend sees clearly fewer resets than it allows streams.
+   * A stream that was reset counts twice for a while, so a backend sees clearly fewer resets than it allows streams.
    * Jetty has the same limit for both, and counts other control frames as resets.
    */
   get hasRoom(): boolean {
@@ -171,13 +173,12 @@ export class Http2UpstreamConnection
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
-    const { head, namespace } = request;
-    this.#isShared = this.load > 0 && (this.#isShared || namespace !== this.#namespace);
-    this.#namespace = namespace;
+    const { head } = request;
     const stream = new Http2UpstreamStream(this, this.#owner, request, {
       handler,
       reused: this.#connected && this.#nextId > 1,
     });
+    this.#recordSender(stream);
     if (head.upgrade !== '' && !this.#takesUpgrade(stream)) {
       this.#holdUpgrade(stream, head);
     } else if (this.#mayStart()) {
@@ -193,6 +194,13 @@ export class Http2UpstreamConnection
       });
     }
     return stream;
+  }
+
+  #recordSender({ client, namespace }: Http2UpstreamStream): void {
+    const isBusy = this.load > 0;
+    this.servedClient = isBusy && client !== this.servedClient ? 'several' : client;
+    this.#isShared = isBusy && (this.#isShared || namespace !== this.#namespace);
+    this.#namespace = namespace;
   }
 
   /**
@@ -230,6 +238,7 @@ export class Http2UpstreamConnection
    * stopping, so the request waits for the settings. Until then, it can safely go to another endpoint.
    */
   adopt(stream: Http2UpstreamStream, head: RequestHead): void {
+    this.#recordSender(stream);
     stream.replayOn(this);
     if (this.#hasSettings) this.#queue({ stream, head });
     else this.#awaitingSettings.push({ stream, head });

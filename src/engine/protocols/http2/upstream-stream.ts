@@ -49,13 +49,15 @@ const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 /** One request to an HTTP/2 backend, and its response. Waits without a connection while all are full. */
 export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   readonly reused: boolean;
+  /** Identifies the client's connection. Undefined for the gateway's own requests. */
+  readonly client: object | undefined;
+  readonly namespace: string | undefined;
   /** RST_STREAM overtakes the DATA frames that wait in the backend's buffers. */
   readonly isAbortLossy = true;
   readonly #owner: UpstreamStreamOwner;
   readonly #handler: UpstreamHandler;
   /** A restart can come after the client has left, when its codec would reuse the head. */
   readonly #head: Lease<RequestHead>;
-  readonly #namespace: string | undefined;
   /** A copy of all data sent so far, while the request can be replayed. */
   #sent: BodyStore | undefined;
   #isReplayable = true;
@@ -88,7 +90,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.reused = init.reused;
     const { head, chunk } = request;
     this.#head = head.lease();
-    this.#namespace = request.namespace;
+    this.client = request.sender?.context;
+    this.namespace = request.namespace;
     this.#missingBytes = head.contentLength;
     this.#isHead = head.method === 'HEAD';
     this.#upgrade = head.upgrade;
@@ -151,8 +154,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#missingBytes = chunk.last ? 0 : this.#missingBytes - chunk.length;
     if (!this.#isReplayable || chunk.length === 0) return;
     const bytes = (this.#sent?.bytes ?? 0) + chunk.length;
-    const fits = bytes <= ALWAYS_REPLAYED || (bytes <= MAX_REPLAYED && mayBuffer(bytes, this.#namespace));
-    if (!fits || !(this.#sent ??= new BodyStore('request-body', this.#namespace)).add(chunk))
+    const fits = bytes <= ALWAYS_REPLAYED || (bytes <= MAX_REPLAYED && mayBuffer(bytes, this.namespace));
+    if (!fits || !(this.#sent ??= new BodyStore('request-body', this.namespace)).add(chunk))
       this.#endReplay();
   }
 

@@ -24,11 +24,19 @@ export function httpConnectors(services: ConnectorServices): ConnectorFactory {
   const { transport: network, wheel, counters } = services;
   const worker = new Http1UpstreamWorker(services);
   return (upstream, endpoint, tls, report) => {
-    const { protocol, connectTimeoutMs, fastCgi = {}, isSingleUse = false } = upstream;
+    const { protocol, connectTimeoutMs, fastCgi = {}, isSingleUse = false, http2Connections } = upstream;
     const reachability = new Reachability();
     const create = (transport: { readonly tls?: ClientTlsOptions }): EndpointConnector => {
       const options = { endpoint, reachability, connectTimeoutMs, ...transport };
-      if (protocol === 'h2c') return new Http2Connector({ ...options, transport: network, wheel, counters });
+      if (protocol === 'h2c')
+        return new Http2Connector({
+          ...options,
+          transport: network,
+          wheel,
+          counters,
+          isSingleUse,
+          http2Connections,
+        });
       if (protocol === 'fastcgi')
         return new FastCgiConnector({ ...options, transport: network, counters, settings: fastCgi });
       return new Http1Connector(worker, { ...options, isSingleUse });

@@ -282,7 +282,16 @@ const backendsGroup = Type.Object(
     ),
     keepAlive: Type.Optional(
       Type.Boolean({
-        description: 'Whether HTTP/1.1 connections are reused. Defaults to true.',
+        description:
+          'Whether an HTTP/1.1 or HTTP/2 connection carries more than one request. Defaults to true.',
+      }),
+    ),
+    http2Connections: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 10_000,
+        description:
+          'How many HTTP/2 connections each worker opens to an endpoint before clients share them. Defaults to 8.',
       }),
     ),
     retry: Type.Optional(retry),

@@ -19,6 +19,7 @@ export interface BackendSettings {
   readonly connectTimeoutMs?: number;
   readonly sendTimeout?: string;
   readonly keepAlive?: boolean;
+  readonly http2Connections?: number;
   readonly retry?: NonNullable<BackendsSpec['retry']>;
   readonly concurrency?: NonNullable<BackendsSpec['concurrency']>;
   readonly slowStartMs?: number;

@@ -70,7 +70,9 @@ export function readKeepAlive(annotations: AnnotationReader): IngressFeatures {
   const connection = annotations.text('connection-proxy-header')?.toLowerCase();
   const isOld = annotations.oneOf('proxy-http-version', ['1.0', '1.1']) === '1.0';
   const closes = connection === undefined ? isOld : connection === 'close';
-  return closes ? { traffic: { backends: { keepAlive: false } } } : {};
+  // Neither annotation affects nginx's `grpc_pass`.
+  const isGrpc = /^GRPCS?$/i.test(annotations.text('backend-protocol') ?? '');
+  return closes && !isGrpc ? { traffic: { backends: { keepAlive: false } } } : {};
 }
 
 /** `proxy-request-buffering`. Unlike in ingress-nginx, it is off by default. */
