@@ -30,6 +30,10 @@ export const HTTP2_CAUSES = {
     text: 'the backend sent no frame for 60 s, although it was probed',
     fix: 'The process of the backend is blocked, or its node is lost. Check its logs and its CPU limit.',
   },
+  'http2-backend-goaway': {
+    text: 'the backend sent GOAWAY with an error, or closed the connection after GOAWAY while requests were open',
+    fix: "The detail has the backend's reason. If one client provokes it, raise `backends.http2Connections` so that fewer clients share a connection.",
+  },
   'http2-frame-flood': {
     text: 'the peer sent too many frames that serve no request',
     fix: 'Block the client if this persists.',

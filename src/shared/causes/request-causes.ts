@@ -222,7 +222,7 @@ export const REQUEST_CAUSES = {
     status: 503,
     error: 'connection_terminated',
     text: 'the backend closed the connection before it responded',
-    fix: 'Look for crashes and out-of-memory kills.',
+    fix: 'Look for crashes and out-of-memory kills. After GOAWAY, the log has the reason, and `backends.http2Connections` can keep more clients apart.',
   },
   'backend-timeout': {
     status: 504,

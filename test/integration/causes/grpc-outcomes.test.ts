@@ -75,7 +75,7 @@ describe('the outcome of a gRPC call', function () {
     }
     stream.respond(head, { waitForTrailers: true });
     stream.on('wantTrailers', () => {
-      if (route === 'broken') stream.destroy(new Error('crashed'));
+      if (route === 'broken') stream.session?.destroy(new Error('crashed'));
       else stream.sendTrailers(status);
     });
     stream.end(Buffer.alloc(5));

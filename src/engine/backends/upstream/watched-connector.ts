@@ -252,8 +252,9 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     this.#handler?.onUpstreamFailure(failure);
   }
 
-  /** A backend may close a connection that was idle, or whose client has stalled. */
-  #isExcused({ kind }: UpstreamFailure): boolean {
+  /** A backend may close a connection that was idle, or whose client has stalled. A reset call counts like its status. */
+  #isExcused({ kind, grpcCode }: UpstreamFailure): boolean {
+    if (grpcCode !== undefined && !isGrpcServerError(grpcCode)) return true;
     return kind === 'early' && (this.reused || this.#clock.isClientStalled(performance.now()));
   }
 

@@ -38,7 +38,8 @@ export interface FrameListener<T> {
   /** The payload must be echoed in the acknowledgement. */
   onPing(payload: Payload): void;
   onPingAck(): void;
-  onGoAway(lastStreamId: number): void;
+  /** `text` is the start of the debug data, as printable ASCII. */
+  onGoAway(lastStreamId: number, code: number, text: string): void;
   /** A frame that costs work, and neither begins nor carries a message. */
   onIdleFrame(): void;
   onStreamError(id: number, code: number, detail: string): void;
@@ -52,6 +53,7 @@ export interface HeaderForm {
 }
 
 const SHORT_CONTINUATION = 512;
+const MAX_DEBUG_BYTES = 200;
 
 /**
  * Dispatches the peer's frames to a connection. It handles everything that needs no stream state: the order
@@ -134,8 +136,7 @@ export class FrameDispatcher<T> implements FrameSink {
         this.#onPing(flags, payload);
         return;
       case GOAWAY:
-        this.#listener.onGoAway(numberAt(payload) & MAX_WINDOW);
-        this.#listener.onIdleFrame();
+        this.#onGoAway(payload);
         return;
       case PRIORITY:
         this.#onPriority(id, payload);
@@ -191,6 +192,14 @@ export class FrameDispatcher<T> implements FrameSink {
   }
 
   /** The frame is validated and then ignored (RFC 9113 §5.3.2; RFC 7540 §5.3.1 for self-dependency). */
+  #onGoAway(payload: Payload): void {
+    const { buffer, start, end } = payload;
+    const data = buffer.toString('latin1', start + 8, Math.min(end, start + 8 + MAX_DEBUG_BYTES));
+    const text = data.replaceAll(/[^ -~]/g, '?');
+    this.#listener.onGoAway(numberAt(payload) & MAX_WINDOW, buffer.readUInt32BE(start + 4), text);
+    this.#listener.onIdleFrame();
+  }
+
   #onPriority(id: number, payload: Payload): void {
     const listener = this.#listener;
     if (payload.end - payload.start !== 5)

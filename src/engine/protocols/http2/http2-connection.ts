@@ -71,7 +71,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   /** Whether neither side has ever used this stream. */
   protected abstract isIdle(id: number): boolean;
   abstract takeGathered(stream: S, last: boolean): void;
-  abstract onGoAway(lastStreamId: number): void;
+  abstract onGoAway(lastStreamId: number, code: number, text: string): void;
   /** The peer's settings have changed. */
   protected abstract onSettings(): void;
   /** A stream left {@link streams}. */

@@ -17,8 +17,15 @@ import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import { isExhaustion } from '../../transport/transport-faults.js';
 import type { Connection, TransportError } from '../../transport/transport.js';
 import { ConnectionWatch, type WatchLimits } from './connection-watch.js';
+import { errorNameOf } from './error-codes.js';
 import { readTrailers } from './field-rules.js';
-import { MAX_WINDOW, PROTOCOL_ERROR, SETTINGS_ENABLE_PUSH, SETTINGS_MAX_HEADER_LIST_SIZE } from './frame.js';
+import {
+  MAX_WINDOW,
+  NO_ERROR,
+  PROTOCOL_ERROR,
+  SETTINGS_ENABLE_PUSH,
+  SETTINGS_MAX_HEADER_LIST_SIZE,
+} from './frame.js';
 import { FrameSizer } from './frame-sizer.js';
 import { MAX_HEADER_LENGTH } from './header-assembler.js';
 import type { HeaderBlock } from './header-block.js';
@@ -69,6 +76,12 @@ interface Waiting {
   readonly head: RequestHead;
 }
 
+interface GoAway {
+  readonly code: number;
+  /** May quote another client's request, so it is only for the operator. */
+  readonly text: string;
+}
+
 const NO_TUNNELS: UpstreamFailure = {
   kind: 'protocol',
   detail: 'the backend does not support upgrades over HTTP/2',
@@ -105,6 +118,8 @@ export class Http2UpstreamConnection
   #awaitingSettings: Waiting[] = [];
   #hasSettings = false;
   #unconnected: UpstreamFailure | undefined;
+  /** The backend's first GOAWAY with an error, or else its latest. */
+  #goAway: GoAway | undefined;
   readonly #watch: ConnectionWatch;
   readonly #silence: SilenceWatch;
   readonly #resets: RecentResets;
@@ -402,13 +417,17 @@ export class Http2UpstreamConnection
     stream.take(inboundGather.finish(last));
   }
 
-  override onGoAway(lastStreamId: number): void {
+  override onGoAway(lastStreamId: number, code: number, text: string): void {
+    if (!this.#goAway || this.#goAway.code === NO_ERROR) {
+      this.#goAway = { code, text };
+      if (code !== NO_ERROR) this.#reportGoAway(this.#goAway);
+    }
     this.#retire();
-    // RFC 9113 §6.8: streams above the last identifier were not and will not be processed.
-    const detail = 'the backend has sent GOAWAY';
+    const detail = goAwayDetailOf(code);
     // Taken first, or they would start here as soon as a stream has made room.
     const waiting = this.#takeWaiting();
     for (const stream of this.streams.values()) {
+      // RFC 9113 §6.8: streams above the last identifier were not and will not be processed.
       if (stream.id <= lastStreamId) continue;
       // For the backend, the stream was never opened, so RST_STREAM could be a connection error (§6.4).
       stream.gone = true;
@@ -417,6 +436,10 @@ export class Http2UpstreamConnection
     }
     for (const { stream } of waiting) stream.onLost(detail, 'unprocessed');
     this.#closeIfDone();
+  }
+
+  #reportGoAway({ code, text }: GoAway): void {
+    reportCause('http2-backend-goaway', this.causePeer, `GOAWAY ${errorNameOf(code)}${text && `: ${text}`}`);
   }
 
   #loseWaiting(failure: UpstreamFailure): void {
@@ -449,7 +472,10 @@ export class Http2UpstreamConnection
       this.#loseWaiting(this.#unconnected ?? { kind: 'connect', detail });
       return;
     }
-    super.onEnded(detail, cause);
+    const goAway = cause === undefined ? this.#goAway : undefined;
+    // A graceful GOAWAY is routine, unless the backend has not waited for its requests.
+    if (goAway?.code === NO_ERROR && this.streams.size > 0) this.#reportGoAway(goAway);
+    super.onEnded(goAway ? goAwayDetailOf(goAway.code) : detail, cause);
     this.#loseWaiting({ kind: 'connect', detail });
   }
 
@@ -469,6 +495,10 @@ export class Http2UpstreamConnection
     this.#silence.stop();
     this.#owner.onClosed(this, this.#connected);
   }
+}
+
+function goAwayDetailOf(code: number): string {
+  return `the backend sent GOAWAY with ${errorNameOf(code)}`;
 }
 
 /** System error codes have no underscore. EPROTO is excluded, because it results from a TLS alert of the peer. */

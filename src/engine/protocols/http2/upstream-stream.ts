@@ -15,6 +15,7 @@ import { isGrpc } from '../../pipeline/exchange/responses/grpc-response.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { WIDE_READ_BYTES } from '../../transport/buffer-pool.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
+import { errorNameOf, grpcCodeOfReset } from './error-codes.js';
 import { CANCEL, DEFAULT_WINDOW, REFUSED_STREAM } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import type { ResponseTemplate } from './response-head.js';
@@ -260,7 +261,14 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     // RFC 9113 §8.1: a server may reset the stream after a complete response, to stop the upload.
     if (this.remoteClosed) this.keepInput();
     else if (code === REFUSED_STREAM) this.onLost('the backend refused the stream', 'unprocessed');
-    else this.#fail(this.#hasHead ? 'truncated' : 'early', `the backend reset the stream with code ${code}`);
+    else {
+      this.#failWith({
+        kind: this.#hasHead ? 'truncated' : 'early',
+        detail: `the backend reset the stream with ${errorNameOf(code)}`,
+        status: this.#response?.status,
+        grpcCode: isGrpc(this.#head.value) ? grpcCodeOfReset(code) : undefined,
+      });
+    }
   }
 
   override onLost(detail: string, why: Loss, cause?: CauseId): void {

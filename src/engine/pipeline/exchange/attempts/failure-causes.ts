@@ -34,6 +34,6 @@ export function connectCauseOf(kind: UpstreamFailure['kind'], error: TransportEr
 /** What the client gets if no further attempt follows. */
 export function failureOfAttempt(failure: UpstreamFailure, status = statusOf(failure)): Failure {
   const general = BY_KIND[failure.kind];
-  const { cause = general, detail } = failure;
-  return { cause, status, detail, error: CAUSES[cause].error ?? CAUSES[general].error };
+  const { cause = general, detail, grpcCode } = failure;
+  return { cause, status, detail, grpcCode, error: CAUSES[cause].error ?? CAUSES[general].error };
 }

@@ -17,6 +17,8 @@ export interface Failure extends FailureOptions {
   readonly status: number;
   /** For the logs and `grpc-message`. */
   readonly detail: string;
+  /** For `grpc-status`, which otherwise follows from `status`. */
+  readonly grpcCode?: number | undefined;
   /** For `Proxy-Status`, if the cause has none. */
   readonly error?: ProxyError | undefined;
 }

@@ -159,6 +159,8 @@ export interface UpstreamFailure {
   readonly isLocal?: boolean;
   /** The status of a response that failed before its head was delivered. */
   readonly status?: number | undefined;
+  /** The status of a gRPC call that the backend has reset. */
+  readonly grpcCode?: number | undefined;
   /** The request body so far, if the stream has kept it and the backend has processed none of it. */
   readonly unsentBody?: Buffer | undefined;
 }

@@ -263,7 +263,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.#endOrphan();
     if (exchange.closed) return;
     if (failure.unsentBody) exchange.body.restore(failure.unsentBody);
-    if (!this.isCommitted) this.#attemptFailed(failure, reused);
+    if (failure.grpcCode !== undefined && exchange.clock.isPastClientDeadline) this.requestTimedOut(true);
+    else if (!this.isCommitted) this.#attemptFailed(failure, reused);
     else if (this.isSeparate) exchange.abandonFetch();
     else this.#response.breakOff(failureOfAttempt(failure, 502));
   }

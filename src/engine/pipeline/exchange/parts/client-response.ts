@@ -105,7 +105,7 @@ export class ClientResponse implements Carrier {
     };
     const isCall = isGrpc(exchange.request);
     const page: ErrorResponse = isCall
-      ? { head: grpcResponse(status, detail), body: EMPTY }
+      ? { head: grpcResponse(failure), body: EMPTY }
       : this.#pageOf(failure, pageCause);
     const send = ({ head, body }: ErrorResponse): void => {
       if (exchange.closed || this.responded) return;
@@ -424,9 +424,9 @@ export class ClientResponse implements Carrier {
       exchange.fail(failure);
       return;
     }
-    const { cause, status, detail } = failure;
+    const { cause, detail } = failure;
     const trailers =
-      exchange.status === 200 && !this.isSent ? grpcTrailers(exchange.request, status, detail) : undefined;
+      exchange.status === 200 && !this.isSent ? grpcTrailers(exchange.request, failure) : undefined;
     if (trailers) exchange.grpc = grpcOutcomeOf(failure);
     // The stream copies the chunk that it still sends, so its producer must not have released it yet.
     exchange.stream.abort(trailers);

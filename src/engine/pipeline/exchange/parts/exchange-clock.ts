@@ -64,6 +64,11 @@ export class ExchangeClock implements WheelEntry {
     this.#arm(startedAt);
   }
 
+  /** The timer may fire later than that of a backend with the same `grpc-timeout`, which may round it down to whole ms. */
+  get isPastClientDeadline(): boolean {
+    return this.#isClientDeadline && isDue(this.#request, performance.now() + 1);
+  }
+
   /** The total is at most doubled. */
   restartRequest(at: number): void {
     const requestMs = this.#exchange.rule?.requestMs ?? 0;

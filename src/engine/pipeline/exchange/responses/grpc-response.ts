@@ -37,12 +37,15 @@ export function grpcOutcomeIn(fields: Fields): GrpcOutcome | undefined {
 }
 
 /** For an error of the gateway itself. A client chooses its deadline, so that counts like a backend's DEADLINE_EXCEEDED. */
-export function grpcOutcomeOf({ cause, status }: Failure): GrpcOutcome {
-  return { code: grpcCodeOf(status), httpStatus: cause === 'client-deadline' ? 200 : status };
+export function grpcOutcomeOf(failure: Failure): GrpcOutcome {
+  return {
+    code: grpcCodeOf(failure),
+    httpStatus: failure.cause === 'client-deadline' ? 200 : failure.status,
+  };
 }
 
-function grpcCodeOf(httpStatus: number): number {
-  return GRPC_STATUS.get(httpStatus) ?? UNKNOWN;
+function grpcCodeOf({ grpcCode, status }: Failure): number {
+  return grpcCode ?? GRPC_STATUS.get(status) ?? UNKNOWN;
 }
 
 export function isGrpc(head: RequestHead): boolean {
@@ -50,10 +53,10 @@ export function isGrpc(head: RequestHead): boolean {
 }
 
 /** The gateway's own error in the form of gRPC: a head that is also the trailers (Trailers-Only), without a body. */
-export function grpcResponse(status: number, text: string): PlainResponseHead {
+export function grpcResponse(failure: Failure): PlainResponseHead {
   return new PlainResponseHead(
     200,
-    new FieldList(['content-type', 'application/grpc', ...statusFields(status, text)]),
+    new FieldList(['content-type', 'application/grpc', ...statusFields(failure)]),
   );
 }
 
@@ -61,13 +64,13 @@ export function grpcResponse(status: number, text: string): PlainResponseHead {
  * The trailers that fail a call whose response has begun. Clients report a reset stream as INTERNAL, and do not retry it.
  * Undefined for other requests, including gRPC-Web: their clients would take the response for complete.
  */
-export function grpcTrailers(request: RequestHead, status: number, text: string): FieldList | undefined {
+export function grpcTrailers(request: RequestHead, failure: Failure): FieldList | undefined {
   const isCall = request.method === 'POST' && request.acceptsTrailers;
   return isCall && /^application\/grpc(?:$|[+;])/.test(request.fields.get('content-type') ?? '')
-    ? new FieldList(statusFields(status, text))
+    ? new FieldList(statusFields(failure))
     : undefined;
 }
 
-function statusFields(status: number, text: string): string[] {
-  return ['grpc-status', String(grpcCodeOf(status)), 'grpc-message', text];
+function statusFields(failure: Failure): string[] {
+  return ['grpc-status', String(grpcCodeOf(failure)), 'grpc-message', failure.detail];
 }

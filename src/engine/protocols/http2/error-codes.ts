@@ -1,0 +1,23 @@
+/** What the error code of a backend's RST_STREAM or GOAWAY means to operators and to gRPC clients. */
+import { GRPC_CODES } from '../../../shared/formats/http/grpc-status.js';
+
+/** RFC 9113 §7, by number. */
+const NAMES: readonly string[] = (
+  'NO_ERROR PROTOCOL_ERROR INTERNAL_ERROR FLOW_CONTROL_ERROR SETTINGS_TIMEOUT STREAM_CLOSED FRAME_SIZE_ERROR ' +
+  'REFUSED_STREAM CANCEL COMPRESSION_ERROR CONNECT_ERROR ENHANCE_YOUR_CALM INADEQUATE_SECURITY HTTP_1_1_REQUIRED'
+).split(' ');
+
+/** gRPC over HTTP/2, Errors. Every other code is INTERNAL, except that a refused stream counts as a failed connection. */
+const GRPC_STATUS: Readonly<Record<string, string>> = {
+  CANCEL: 'CANCELLED',
+  ENHANCE_YOUR_CALM: 'RESOURCE_EXHAUSTED',
+  INADEQUATE_SECURITY: 'PERMISSION_DENIED',
+};
+
+export function errorNameOf(code: number): string {
+  return NAMES[code] ?? `code ${code}`;
+}
+
+export function grpcCodeOfReset(code: number): number {
+  return GRPC_CODES.indexOf(GRPC_STATUS[errorNameOf(code)] ?? 'INTERNAL');
+}
