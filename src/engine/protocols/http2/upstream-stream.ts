@@ -74,6 +74,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #response: PlainResponseHead | undefined;
   #hasHead = false;
   #isTunnel = false;
+  #isBodyless = false;
   #endsWithHead = false;
   #owesDrain = false;
   /** The handler gets no further calls. */
@@ -220,12 +221,14 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     }
     this.#response = new PlainResponseHead(status, fields, contentLength, '2.0');
     // RFC 9110 §6.4.1: content-length may describe a body that is not sent.
-    const isBodyless = this.#isHead || status === 304 || status === 204;
-    this.expectedLength = isBodyless ? 0 : contentLength;
+    this.#isBodyless = this.#isHead || status === 304 || status === 204;
+    this.expectedLength = this.#isBodyless ? -1 : contentLength;
     return status !== 204 || contentLength <= 0;
   }
 
   protected override deliver(chunk: BodyChunk): WriteOutcome {
+    if (this.#isBodyless && this.#over) return FAILED;
+    if (this.#isBodyless && chunk.length > 0) return this.#endBeforeBody();
     const { last } = chunk;
     const head = this.#response;
     this.#response = undefined;
@@ -235,7 +238,15 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return outcome;
   }
 
+  /** Some servers send a body where none is allowed. Its frames cannot be taken for another response, so the head stands. */
+  #endBeforeBody(): WriteOutcome {
+    this.deliver(new BodyChunk().clear(true));
+    if (!this.remoteClosed) this.end(CANCEL);
+    return FAILED;
+  }
+
   protected override deliverTrailers(fields: FieldList): void {
+    if (this.#isBodyless && this.#over) return;
     this.#finish();
     this.#handler.onUpstreamTrailers(fields);
     this.#dropRequest();
