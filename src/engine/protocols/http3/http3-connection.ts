@@ -23,8 +23,12 @@ export const MAX_WASTED_REQUESTS = 1000;
 const WASTED_PER_MS = 0.1;
 /** Time after GOAWAY and the last response, for the client to read them and close the connection itself. */
 const LINGER_MS = 500;
-/** The same, while a client that may still be reading has not acknowledged GOAWAY. */
+/** How long a client has to acknowledge GOAWAY. */
 const GOAWAY_MS = 3_000;
+/** Time after that acknowledgement, for requests whose packets were lost or that the client had already queued. */
+const IN_TRANSIT_MS = 500;
+/** Names the highest possible stream, 2^62 - 4, so it rejects no request. */
+const FIRST_GOAWAY = frame(GOAWAY, Buffer.from('fffffffffffffffc', 'hex'));
 /** How slowly, and for how long, a client may read the responses that it has acknowledged. */
 const SLOW_READER = { bytesPerMs: 16, maxMs: 60_000 };
 const REMEMBERED_BYTES = 1024;
@@ -47,7 +51,9 @@ export class Http3Connection implements QuicHandler, RequestHost {
   readonly #requests = new Set<Http3RequestStream>();
   #nextRequestId = 0;
   #wasted = 0;
-  #isDraining = false;
+  /** `announced`: new requests may still be in transit. `final`: the client has been sent the last stream ID. */
+  #draining: 'no' | 'announced' | 'final' = 'no';
+  #finalGoAwayAt = Infinity;
   #isClosed = false;
   #isAdvancing = false;
   #current: Http3RequestStream | undefined = undefined;
@@ -75,7 +81,7 @@ export class Http3Connection implements QuicHandler, RequestHost {
   }
 
   get isDraining(): boolean {
-    return this.#isDraining;
+    return this.#draining !== 'no';
   }
 
   onActivity(): void {
@@ -96,20 +102,38 @@ export class Http3Connection implements QuicHandler, RequestHost {
       this.#readBy = Math.min(Math.max(this.#readBy, now) + readMs, now + SLOW_READER.maxMs);
       this.#deliveredBytes = 0;
     }
-    if (this.#requests.size > 0) return;
-    const idleMs = now - (this.#emptySince ??= now);
+    const idleMs = this.#requests.size > 0 ? undefined : now - (this.#emptySince ??= now);
+    if (this.#draining === 'announced') this.#awaitRequestsInTransit(now);
+    else if (idleMs !== undefined) this.#onIdle(idleMs, now);
+  }
+
+  #onIdle(idleMs: number, now: number): void {
     const { keepAliveTimeoutMs } = this.context.settings;
-    if (this.#isDraining) this.#endAfterLingering(idleMs, now);
+    if (this.isDraining) this.#endAfterLingering(idleMs, now);
     else if (keepAliveTimeoutMs > 0 && idleMs >= keepAliveTimeoutMs) this.drain('http3-keep-alive-timeout');
   }
 
-  /** RFC 9114 section 5.2: requests that were accepted are served, and the client may repeat later ones elsewhere. */
+  /**
+   * RFC 9114 section 5.2: the first GOAWAY stops new requests, and a second one names the last. A client may repeat a
+   * rejected request, but Firefox repeats no POST.
+   */
   drain(cause: CauseId = 'http3-drained'): void {
-    if (this.#isDraining) return;
+    if (this.isDraining) return;
     reportCause(cause, this.context);
-    this.#acceptStreams();
-    this.#isDraining = true;
+    this.#draining = 'announced';
     this.#emptySince = undefined;
+    // Other clients need the memory, so an eviction does not wait for a client that may have vanished.
+    if (cause === 'quic-idle-evicted') this.#finalGoAwayAt = 0;
+    this.#control?.write(FIRST_GOAWAY, false);
+    this.#quic.wake();
+  }
+
+  #awaitRequestsInTransit(now: number): void {
+    const waitMs = this.#control?.unacknowledged === 0 ? IN_TRANSIT_MS : GOAWAY_MS;
+    this.#finalGoAwayAt = Math.min(this.#finalGoAwayAt, now + waitMs);
+    if (now < this.#finalGoAwayAt || this.#isClosed) return;
+    this.#acceptStreams();
+    this.#draining = 'final';
     this.#control?.write(frame(GOAWAY, varints(this.#nextRequestId)), false);
     this.#quic.wake();
   }
@@ -201,7 +225,7 @@ export class Http3Connection implements QuicHandler, RequestHost {
       if (stream.id % 4 !== 0) {
         this.#peerStreams.add(stream);
         this.#count(true);
-      } else if (this.#isDraining && stream.id >= this.#nextRequestId) this.#reject(stream);
+      } else if (this.#draining === 'final' && stream.id >= this.#nextRequestId) this.#reject(stream);
       else this.#open(stream);
     }
   }

@@ -283,14 +283,31 @@ describe('Http3Connection', () => {
   });
 
   it('sends GOAWAY after the keep-alive timeout, then closes', () => {
-    for (const now of [0, 75_000, 75_500]) fixture.connection.onClock(now);
+    for (const now of [0, 75_000, 75_500, 76_000]) fixture.connection.onClock(now);
     expect([fixture.quic.control.written.subarray(-3), fixture.quic.closeCode]).to.eql([
       frame(GOAWAY, varints(0)),
       undefined,
     ]);
-    fixture.connection.onClock(76_000);
+    fixture.connection.onClock(76_500);
     expect([fixture.quic.closeCode, causes]).to.eql([ERROR.none, ['http3-keep-alive-timeout']]);
   });
+
+  for (const [client, unacknowledged, finalAt] of [
+    ['has acknowledged it', 0, 500],
+    ['does not acknowledge it', 10, 3000],
+  ] as const)
+    it(`serves requests that cross GOAWAY for ${finalAt} ms if the client ${client}`, () => {
+      const { connection, quic, seen } = fixture;
+      connection.drain();
+      expect(quic.control.written.subarray(-10).toString('hex')).to.equal('0708fffffffffffffffc');
+      quic.control.unacknowledged = unacknowledged;
+      for (const now of [0, finalAt - 1]) connection.onClock(now);
+      const crossing = fixture.open([requestFrame('/', POST)]);
+      connection.onClock(finalAt);
+      expect(quic.control.written.subarray(-3)).to.eql(frame(GOAWAY, varints(4)));
+      const late = fixture.open([requestFrame('/', POST)]);
+      expect([seen.length, crossing.resetCode, late.resetCode]).to.eql([1, undefined, ERROR.requestRejected]);
+    });
 
   it('has at most 100 requests open', () => {
     for (let count = 0; count < 110; count++) fixture.open([requestFrame('/')]);
@@ -367,7 +384,7 @@ describe('Http3Connection', () => {
       fixture.connection.onActivity();
       fixture.connection.onClock(0);
       fixture.connection.drain();
-      for (const now of [drainAt, drainAt + 500]) fixture.connection.onClock(now);
+      for (const now of [drainAt, drainAt + 500, drainAt + 1000]) fixture.connection.onClock(now);
       expect([fixture.quic.isAbandoned, fixture.quic.closeCode]).to.eql([
         isAbandoned,
         isAbandoned ? undefined : ERROR.none,
