@@ -79,7 +79,11 @@ export class Backend {
 
   async #start(): Promise<Server> {
     const stack = stackOf(this.#name);
-    if (stack !== 'nginx') return this.#serve(this.#peers[stack], this.endpoint);
+    if (stack !== 'nginx') {
+      const peer = this.#peers[stack];
+      if (!peer) throw new Error(`${stack} is installed only for the long cases`);
+      return this.#serve(peer, this.endpoint);
+    }
     const upstream = await proxyEndpoint({ protocol: 'h1', tls: false });
     await this.#serve(this.#peers.go, upstream);
     return startProxy(this.#run, 'nginx', { listen: this.endpoint, upstream });

@@ -1,5 +1,6 @@
 /** Scenarios that are written out: combinations that have failed before, and those that outlast a real timeout. */
 import type { Scenario } from './scenarios.js';
+import { LONG_STRICT_CASES, SHORT_STRICT_CASES } from './strict-peer-cases.js';
 
 const MB = 1_000_000;
 
@@ -8,6 +9,7 @@ function named(cases: Readonly<Record<string, Omit<Scenario, 'id' | 'behavior'>>
 }
 
 export const SHORT_CASES = named({
+  ...SHORT_STRICT_CASES,
   'largest-bodies': { client: 'go/h2', backend: 'go/http', call: { upload: 100 * MB, size: 100 * MB } },
   // Go returns flow-control credit for every 4 KiB that the application reads.
   'window-updates-of-backend': {
@@ -98,6 +100,7 @@ export const FEATURE_CASES = named({
 });
 
 export const LONG_CASES = named({
+  ...LONG_STRICT_CASES,
   'edit-during-inspected-upload': {
     client: 'go/h2',
     backend: 'go/http',

@@ -198,13 +198,16 @@ async function judge(scenario: Scenario, all: Participants): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const peers = installPeers();
+  const peers = installPeers(isLong);
   // Long cases run side by side, so each has a backend of its own.
   const keyOf = ({ id, backend }: Pick<Scenario, 'id' | 'backend'>): string => (isLong ? id : backend);
   const backends = new Map<string, Backend>();
-  for (const one of isLong
-    ? LONG_CASES
-    : ([...BACKENDS, FASTCGI_BACKEND] as const).map((backend) => ({ id: '', backend })))
+  const names = new Set([
+    ...BACKENDS,
+    FASTCGI_BACKEND,
+    ...SHORT_CASES.map(({ backend }) => backend),
+  ] as const);
+  for (const one of isLong ? LONG_CASES : [...names].map((backend) => ({ id: '', backend })))
     backends.set(keyOf(one), await Backend.create(run, peers, one.backend));
   const build = checkout ? path.resolve(checkout, 'dist') : undefined;
   const neighborsBackend = await Backend.create(run, peers, FASTCGI_BACKEND);

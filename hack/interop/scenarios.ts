@@ -32,6 +32,8 @@ export interface Scenario {
   readonly client: ClientName;
   readonly backend: BackendName;
   readonly call: Partial<Call>;
+  /** The client first makes these calls, one after another. */
+  readonly before?: readonly Partial<Call>[];
   /** The client makes the call this many times at once, and repeats that in `rounds`. */
   readonly parallel?: number;
   readonly rounds?: number;
@@ -42,6 +44,8 @@ export interface Scenario {
   readonly compress?: boolean;
   /** Limits the client's bandwidth in each direction. Over QUIC, the link loses 1 % of the datagrams instead. */
   readonly bytesPerSecond?: number;
+  /** Delays the datagrams of a QUIC client. */
+  readonly roundTripMs?: number;
   /** The backend is stopped with SIGSTOP during the calls, or for `ms`. */
   readonly freeze?: { readonly ms?: number };
   /** When the response has started, a new process takes over the backend's port and the old one drains. */

@@ -46,8 +46,12 @@ export const BACKENDS = [
 /** Only scenarios with route features use it, because nginx and HAProxy are not set up for it. */
 export const FASTCGI_BACKEND = 'go/fastcgi';
 
-export type ClientName = (typeof CLIENTS)[number];
-export type BackendName = (typeof BACKENDS)[number] | typeof FASTCGI_BACKEND;
+/** The generator chooses from the lists. The other peers have written cases only. */
+export type ClientName = (typeof CLIENTS)[number] | `firefox/${'h2' | 'h3'}`;
+export type BackendName =
+  | (typeof BACKENDS)[number]
+  | typeof FASTCGI_BACKEND
+  | `${'tomcat' | 'kestrel'}/${'http' | 'https' | 'h2c' | 'h2'}`;
 
 type StackOf<Name> = Name extends `${infer Stack}/${string}` ? Stack : never;
 

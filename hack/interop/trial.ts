@@ -4,9 +4,10 @@ import type { Backend } from './backend.js';
 import { type Call, DEFAULT_CALL, faultOf, type Outcome, PATTERN, pause, queryOf } from './call.js';
 import type { Session } from './clients/client.js';
 import type { Clients } from './clients/clients.js';
+import { startDistantLink } from './distant-link.js';
 import { pathTo } from './route-objects.js';
 import type { Scenario } from './scenarios.js';
-import { startSlowLink } from './slow-link.js';
+import { type Link, startSlowLink } from './slow-link.js';
 import { type ClientName, type Endpoint, isGrpc, stackOf } from './stacks.js';
 
 export interface Stage {
@@ -73,11 +74,9 @@ class Trial {
   }
 
   async #play(): Promise<void> {
-    const { client, bytesPerSecond } = this.#scenario;
+    const { client, before = [] } = this.#scenario;
     const { front } = this.#stage;
-    // Chromium is told to use QUIC for one port.
-    const link =
-      bytesPerSecond && client !== 'chromium/h3' ? await startSlowLink(front, bytesPerSecond) : undefined;
+    const link = await this.#startLink();
     if (link) this.#cleanups.push(link.close.bind(link));
     const own = await this.#open(client, link?.endpoint ?? front);
     const other = await this.#open(isGrpc(client) ? 'go/grpc' : 'go/http', front);
@@ -87,6 +86,10 @@ class Trial {
     ];
     if (this.#scenario.neighbors) await this.#startNeighbors();
     this.#enter('the calls');
+    for (const call of before) {
+      const fault = await this.#start(own, call).fault;
+      if (fault !== undefined) throw new Error(`an earlier call: ${fault}`);
+    }
     await Promise.all([this.#act(own), this.#edit()]);
     this.#enter('the bystanders');
     await Promise.all(bystanders.map((finish) => finish()));
@@ -109,6 +112,14 @@ class Trial {
 
   #pathOf(compress?: boolean): string {
     return this.#stage.route?.path ?? pathTo(this.#stage.backend, compress);
+  }
+
+  #startLink(): Promise<Link> | undefined {
+    const { client, bytesPerSecond, roundTripMs } = this.#scenario;
+    const { front } = this.#stage;
+    if (roundTripMs) return startDistantLink(front, roundTripMs);
+    // Chromium is told to use QUIC for one port.
+    return bytesPerSecond && client !== 'chromium/h3' ? startSlowLink(front, bytesPerSecond) : undefined;
   }
 
   /** Stops a trial that has failed from going on. */

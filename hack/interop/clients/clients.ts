@@ -9,6 +9,7 @@ import { ChildClient } from './child-client.js';
 import { chromiumClient } from './chromium-client.js';
 import type { Client } from './client.js';
 import { curlClient } from './curl-client.js';
+import { firefoxClient } from './firefox-client.js';
 import { nodeClient } from './node-client.js';
 
 export type Clients = (name: ClientName) => Client;
@@ -22,6 +23,7 @@ export function startClients(run: TestRun, peers: Peers, gateway: Gateway): Clie
     node: nodeClient(readFileSync(gateway.caFile)),
     curl: curlClient(gateway.caFile),
     chromium: chromiumClient(gateway),
+    firefox: firefoxClient(run, gateway.caFile),
     nginx: nginxClient(run, go),
   };
   return (name) => clients[stackOf(name)];
