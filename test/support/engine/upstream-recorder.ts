@@ -31,7 +31,7 @@ export class UpstreamRecorder implements UpstreamHandler {
   readonly stream: UpstreamStream;
 
   constructor(
-    connector: EndpointConnector,
+    connector: Pick<EndpointConnector, 'open'>,
     init: Partial<RequestHeadInit> = {},
     body?: Buffer,
     reuse: Reuse = ANY,
