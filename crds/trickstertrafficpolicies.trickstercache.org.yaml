@@ -2218,8 +2218,14 @@ spec:
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
                     keepAlive:
-                      description: Whether HTTP/1.1 connections are reused. Defaults to true.
+                      description: Whether an HTTP/1.1 or HTTP/2 connection carries more than one request. Defaults to true.
                       type: boolean
+                    http2Connections:
+                      description: How many HTTP/2 connections each worker opens to an endpoint before clients share them. Defaults
+                        to 8.
+                      minimum: 1
+                      maximum: 10000
+                      type: integer
                     retry:
                       description: Retries for route rules that have no retry setting of their own.
                       type: object
