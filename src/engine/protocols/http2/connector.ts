@@ -100,7 +100,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   /** So many of the first usable connections were open when another one ended, and may have been lost with it. */
   #doubtful = 0;
   /** The limits that the endpoint announced last. */
-  #maxStreams: number | undefined;
+  maxStreams: number | undefined;
   #maxHeadBytes = Infinity;
   readonly #all = new Set<Http2UpstreamConnection>();
   #retired = false;
@@ -182,7 +182,6 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
       secure: tls !== undefined,
       wheel,
       limits: limits ?? LIMITS,
-      maxStreams: this.#maxStreams,
     });
     this.#all.add(connection);
     this.#usable.push(connection);
@@ -214,7 +213,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   onSettings({ maxConcurrentStreams, maxHeaderListSize }: PeerSettings): void {
-    this.#maxStreams = maxConcurrentStreams;
+    this.maxStreams = Math.max(maxConcurrentStreams, 1);
     this.#maxHeadBytes = maxHeaderListSize;
   }
 

@@ -53,6 +53,8 @@ const LAST_USABLE_ID = MAX_WINDOW - 2;
 
 /** The callbacks from a connection to the connector that created it. */
 export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
+  /** The limit that a connection assumes until it has got the backend's settings. At least 1. */
+  readonly maxStreams: number | undefined;
   onConnected(connection: Http2UpstreamConnection): void;
   /** Called before the requests fail, if the endpoint has refused or ignored the connection, or its handshake has failed. */
   onUnreachable(): void;
@@ -67,8 +69,6 @@ export interface UpstreamConnectionOptions {
   readonly secure: boolean;
   readonly wheel: TimerWheel;
   readonly limits: WatchLimits;
-  /** The assumed limit until the backend announces its own. */
-  readonly maxStreams: number | undefined;
 }
 
 interface Waiting {
@@ -132,7 +132,7 @@ export class Http2UpstreamConnection
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
     this.#silence = new SilenceWatch(this, options.wheel);
     this.#resets = new RecentResets(options.wheel.now);
-    if (options.maxStreams !== undefined) this.peer.maxConcurrentStreams = Math.max(options.maxStreams, 1);
+    if (owner.maxStreams !== undefined) this.peer.maxConcurrentStreams = owner.maxStreams;
     transport.handler = this;
     backendConnections.add(this);
     this.writer.bytes(CLIENT_PREFACE);
@@ -163,7 +163,8 @@ export class Http2UpstreamConnection
    * Jetty has the same limit for both, and counts other control frames as resets.
    */
   get hasRoom(): boolean {
-    return this.load + 2 * this.#resets.count < this.#maxStreams;
+    const announced = this.#hasSettings ? MAX_STREAMS : (this.#owner.maxStreams ?? MAX_STREAMS);
+    return this.load + 2 * this.#resets.count < Math.min(this.#maxStreams, announced);
   }
 
   get #maxStreams(): number {
