@@ -241,7 +241,7 @@ export class Http2UpstreamConnection
 
   /** Called once the backend's settings are known. */
   #queue(waiting: Waiting): void {
-    if (waiting.head.upgrade === '' || this.#takesUpgrade(waiting.stream)) this.#waiting.push(waiting);
+    if (!waiting.stream.isUpgrade || this.#takesUpgrade(waiting.stream)) this.#waiting.push(waiting);
     else waiting.stream.onUnconnected(NO_TUNNELS);
   }
 
@@ -298,8 +298,16 @@ export class Http2UpstreamConnection
 
   /** Without the backend's settings, unacknowledged data may only mean that its accept queue is full. */
   probePeer(): void {
-    if (!this.#hasSettings || this.transport.probePeer?.() !== false) return;
-    for (const stream of this.streams.values()) stream.onSilent();
+    if (!this.#hasSettings) this.#startWithoutSettings();
+    else if (this.transport.probePeer?.() === false)
+      for (const stream of this.streams.values()) stream.onSilent();
+  }
+
+  /** A server that selects its protocol by the first request, as with cmux, sends no settings before it. */
+  #startWithoutSettings(): void {
+    for (const waiting of this.#awaitingSettings.splice(0))
+      (waiting.stream.isUpgrade ? this.#awaitingSettings : this.#waiting).push(waiting);
+    this.#startWaiting();
   }
 
   onAddressGone(): void {

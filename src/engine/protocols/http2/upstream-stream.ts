@@ -118,6 +118,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return this.#missingBytes > 0 && !this.#hasHead && !this.#over && !isGrpc(this.#head.value);
   }
 
+  get isUpgrade(): boolean {
+    return this.#upgrade !== '';
+  }
+
   get hasBody(): boolean {
     return !this.#endsWithHead;
   }

@@ -274,6 +274,15 @@ describe('Connections to an HTTP/2 backend', () => {
     ]);
   });
 
+  it('restart a request at a server that sends its settings only after one', async () => {
+    const pool = poolOf();
+    await pool.open();
+    pool.greeting = undefined;
+    pool.first.goAway();
+    for (let count = 0; count < 40; count++) await pool.pass(100);
+    expect(pool.requestCounts).to.eql([1, 1]);
+  });
+
   for (const ends of [true, false])
     it(`deliver a response to HEAD without its ${ends ? 'complete' : 'endless'} body`, async () => {
       const pool = poolOf();
