@@ -120,7 +120,7 @@ describe('HTTP/2 backends of the built gateway', function () {
   });
 
   for (const [code, status] of [
-    ['NO_ERROR', '13'],
+    ['NO_ERROR', '14'],
     ['INTERNAL_ERROR', '13'],
     ['REFUSED_STREAM', '14'],
     ['CANCEL', '1'],

@@ -9,6 +9,8 @@ const NAMES: readonly string[] = (
 
 /** gRPC over HTTP/2, Errors. Every other code is INTERNAL, except that a refused stream counts as a failed connection. */
 const GRPC_STATUS: Readonly<Record<string, string>> = {
+  // The specification has INTERNAL, which clients do not retry. But Node.js sends this as it closes a connection.
+  NO_ERROR: 'UNAVAILABLE',
   CANCEL: 'CANCELLED',
   ENHANCE_YOUR_CALM: 'RESOURCE_EXHAUSTED',
   INADEQUATE_SECURITY: 'PERMISSION_DENIED',
