@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { Http2ServerResponse } from 'node:http2';
 
 import { expect } from 'chai';
 
@@ -21,7 +22,10 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
   let isDown = false;
   /** Like uWSGI, it drops a request that it cannot read. */
   const respond = ({ rawHeaders }: IncomingMessage, response: ServerResponse): void => {
-    if (isDown || !/^[ -~]{0,4096}$/.test(rawHeaders.join(''))) response.destroy(new Error('unreadable'));
+    if (rawHeaders.includes('x-fatal') && response instanceof Http2ServerResponse)
+      response.stream.session?.destroy();
+    else if (isDown || !/^[ -~]{0,4096}$/.test(rawHeaders.join('')))
+      response.destroy(new Error('unreadable'));
     else response.writeHead(401).end();
   };
   const services = Object.entries(SERVICE_PROTOCOLS).map(([name, appProtocol]) => {
@@ -45,6 +49,16 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
   after(async () => {
     await fixture.stop();
     for (const service of services) service.stop();
+  });
+
+  it('admits nobody while some requests keep ending its shared HTTP/2 connection', async () => {
+    isDown = false;
+    const client = async (index: number): Promise<void> => {
+      const headers = index % 3 === 0 ? {} : { 'x-fatal': '1' };
+      for (let round = 0; round < 8; round++)
+        expect((await fixture.send({ host: 'http2.test', headers })).status).to.be.oneOf([401, 503]);
+    };
+    await Promise.all(Array.from({ length: 9 }, (_, index) => client(index)));
   });
 
   // Node's clients refuse to send a control character.

@@ -29,7 +29,7 @@ export class OutageCheck {
 
   /**
    * Whether the failure of a query was an outage. If the query may have caused it, a probe has to fail too.
-   * @param probe sends a query without the client's method, path and headers.
+   * @param probe sends a query without the client's method, path and headers, on a connection of its own.
    */
   async confirms(
     query: RequestHead,
@@ -38,7 +38,7 @@ export class OutageCheck {
   ): Promise<boolean> {
     const fields = query.fields.toList().toFlat();
     const text = query.authority + fields.join('');
-    // RFC 9110 §5.5: such a request is invalid, and a service may close a connection over it that the probe shares.
+    // RFC 9110 §5.5: such a request is invalid, whatever the state of the service.
     if (CONTROL_CHARACTER.test(text)) return false;
     const isSmall = text.length <= USUAL_BYTES && fields.length / 2 <= USUAL_FIELDS;
     if (isSmall && USUAL_METHODS.has(query.method) && !NOT_ASCII.test(text) && !isRejection(failure))

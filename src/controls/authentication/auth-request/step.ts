@@ -170,17 +170,33 @@ export class ServiceAuthenticator implements Authenticator {
     if (!this.#options.failOpen) return call;
     return call.then(async (outcome): Promise<Outcome> => {
       const probe = (): Promise<AuthOutcome> =>
-        this.#send({ rule: exchange.rule, cdnLoop: ownPassesOf(exchange.cdnLoop) }, this.#probeFor(exchange));
+        this.#send(
+          { rule: exchange.rule, cdnLoop: ownPassesOf(exchange.cdnLoop) },
+          this.#probeFor(exchange),
+          true,
+        );
       if (!hasFailed(outcome) || (await this.#outage.confirms(head, outcome, probe))) return outcome;
       const detail = `${detailOf(outcome)}; failOpen does not apply, because the request may be the cause`;
       return { status: 503, detail, isProvoked: true };
     });
   }
 
-  #send(exchange: Pick<SnippetExchange, 'cdnLoop' | 'rule'>, head: RequestHead): Promise<AuthOutcome> {
+  #send(
+    exchange: Pick<SnippetExchange, 'cdnLoop' | 'rule'>,
+    head: RequestHead,
+    isExclusive = false,
+  ): Promise<AuthOutcome> {
     const { upstream, wheel, timeoutMs, failOpen: failsOpen } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
-    return callAuthService(exchange, { upstream: upstream(), wheel, timeoutMs, head, needsBody, failsOpen });
+    return callAuthService(exchange, {
+      upstream: upstream(),
+      wheel,
+      timeoutMs,
+      head,
+      needsBody,
+      failsOpen,
+      isExclusive,
+    });
   }
 
   /** The query about an anonymous `GET /`. */
@@ -203,6 +219,8 @@ export class ServiceAuthenticator implements Authenticator {
       authority: authority ?? request.authority,
       path,
       fields,
+      // A head above the service's limit must not end the connection that other clients' queries share.
+      bytes: this.#requestHeaders ? 0 : request.bytes,
     });
   }
 

@@ -115,12 +115,12 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
     this.active++;
-    const { head, chunk } = request;
+    const { head, chunk, isExclusive = false } = request;
     const hasBody = !chunk.last || chunk.length > 0 || head.upgrade !== '';
     const demand = { client: request.sender?.context, hasBody, isFresh: request.reuse === FRESH };
-    const connection = this.#choose(head, demand, request);
+    const connection = isExclusive ? this.#connect(request) : this.#choose(head, demand, request);
     const stream = connection.open(request, handler);
-    if (this.#options.isSingleUse) connection.finish();
+    if (isExclusive || this.#options.isSingleUse) connection.finish();
     return stream;
   }
 

@@ -27,7 +27,7 @@ export interface ServiceRequest {
   readonly body: Buffer | undefined;
 }
 
-export interface ServiceCallOptions {
+export interface ServiceCallOptions extends Pick<OutboundRequest, 'isExclusive'> {
   readonly wheel: TimerWheel;
   readonly timeoutMs: number;
   /** The namespace that the connection and a buffered response are charged to. */
@@ -141,13 +141,14 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   sendTo(connector: EndpointConnector): void {
     if (!this.#request) return;
     const { headFor, body } = this.#request;
-    const { namespace, timeoutMs } = this.#options;
+    const { namespace, timeoutMs, isExclusive } = this.#options;
     const head = headFor(connector.endpoint);
     this.#method = head.method;
     this.#latest = new Attempt(this, connector, {
       head,
       chunk: body ? new BodyChunk().set(body, 0, body.length, true) : new BodyChunk().clear(true),
       reuse: this.#attempts.reuse(CERTAIN),
+      isExclusive,
       namespace,
       connectLimitMs: this.#attempts.connectLimitMs(timeoutMs),
       timeoutMs,
@@ -249,8 +250,9 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
 
   onAttemptFailed(attempt: Attempt, failure: UpstreamFailure): void {
     if (this.#isOver) return;
-    const { status, kind } = failure;
-    this.isDropped ||= kind === 'early' || kind === 'protocol' || kind === 'truncated';
+    const { status, kind, cause } = failure;
+    // In HTTP/2, `connect` also stands for a request that was waiting on a connection which another one has ended.
+    this.isDropped ||= kind !== 'timeout' && cause !== 'backend-connect-timeout';
     const { isQuery } = this.#options;
     const outcome = { failure, method: this.#method, isQuery, reused: attempt.stream.reused };
     reportFailure(attempt.connector, outcome, attempt.sentAt);
@@ -302,7 +304,7 @@ export interface ServiceResponse {
 export interface ServiceFault {
   readonly status: number;
   readonly detail: string;
-  /** An endpoint got the request, and then closed, reset the stream or sent an invalid response. */
+  /** An attempt has ended otherwise than by a timeout: it was refused, closed, reset or got an invalid response. */
   readonly isDropped?: boolean;
 }
 

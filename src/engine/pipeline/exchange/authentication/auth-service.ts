@@ -28,6 +28,8 @@ interface AuthCall {
   readonly head: RequestHead;
   readonly body?: Buffer | undefined;
   readonly failsOpen?: boolean;
+  /** See `OutboundRequest.isExclusive`. */
+  readonly isExclusive?: boolean;
   /** Whether this status denies the request. The client then gets the body, and the denial stands without it too. */
   readonly needsBody: (status: number) => boolean;
 }
@@ -37,11 +39,25 @@ export function callAuthService(
   { cdnLoop, rule }: Pick<StepExchange, 'cdnLoop' | 'rule'>,
   call: AuthCall,
 ): Promise<AuthOutcome> {
-  const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody, failsOpen } = call;
+  const {
+    upstream,
+    wheel,
+    timeoutMs = AUTH_TIMEOUT_MS,
+    head,
+    body,
+    needsBody,
+    failsOpen,
+    isExclusive,
+  } = call;
   writeCdnLoop(head.fields, cdnLoop);
   const options = { wheel, timeoutMs, namespace: rule?.namespace, maxBytes: MAX_DENIAL_BYTES, needsBody };
   // A check may carry the client's method, but only asks whether that request is allowed.
-  return callService(upstream, head, { ...options, isQuery: true, isBodyOptional: true, failsOpen }, body);
+  return callService(
+    upstream,
+    head,
+    { ...options, isQuery: true, isBodyOptional: true, failsOpen, isExclusive },
+    body,
+  );
 }
 
 interface ServiceDeclaration {

@@ -58,6 +58,8 @@ export interface OutboundRequest extends ConnectLimits {
   /** The first part of the body. `last` is set if it is the whole body. */
   readonly chunk: BodyChunk;
   readonly reuse: Reuse;
+  /** No other request shares its connection meanwhile, so none can make it fail. That always holds in HTTP/1.1. */
+  readonly isExclusive?: boolean | undefined;
   /** The namespace that the connection is charged to; undefined for a request that no route causes. */
   readonly namespace: string | undefined;
   /** Absent if the gateway itself originates the request. */

@@ -203,7 +203,7 @@ describe('an authentication service queried about each request', () => {
   });
 
   describe('with failOpen', () => {
-    type Reply = number | 'early' | 'protocol' | 'truncated' | 'connect';
+    type Reply = number | 'early' | 'protocol' | 'truncated' | 'connect' | 'timeout';
     async function play(replies: readonly Reply[]): Promise<void> {
       for (const reply of replies) {
         if (typeof reply === 'number') service.sendResponse(reply);
@@ -219,7 +219,9 @@ describe('an authentication service queried about each request', () => {
     // A second reply is that to the probe.
     for (const [title, request, replies, isAdmitted] of [
       ['a usual request', {}, [500], true],
-      ['a usual request', {}, ['connect'], true],
+      ['a usual request', {}, ['connect', 'connect'], true],
+      ['a usual request', {}, ['connect', 401], false],
+      ['a usual request', {}, ['timeout'], true],
       ['a usual request', {}, ['early', 'early'], true],
       ['a usual request', {}, ['early', 401], false],
       ['a usual request', {}, ['protocol', 200], false],
