@@ -18,6 +18,7 @@ interface Manifest {
   readonly metadata: { readonly name: string; readonly namespace?: string };
   readonly data?: Readonly<Record<string, string>>;
   readonly spec?: unknown;
+  readonly rules?: readonly { readonly resources: readonly string[]; readonly verbs: readonly string[] }[];
   readonly subjects?: readonly { readonly namespace?: string }[];
 }
 
@@ -98,6 +99,27 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
         'Role shop/trickster-gateway-status',
       ];
       if (!isDeepStrictEqual(names, expected)) throw new Error(names.join(', '));
+    },
+  ],
+  [
+    'Secrets are read, and Services are written, only in the narrowed namespaces',
+    () => {
+      const narrow = ['secretNamespaces={shop}', 'confineServiceWrites=true'];
+      for (const [values, resource, verb, expected] of [
+        [[], 'secrets', 'list', 'ClusterRole'],
+        [narrow, 'secrets', 'list', 'shop,trickster-gateway'],
+        [narrow, 'services', 'patch', 'trickster-gateway'],
+        [narrow, 'services', 'list', 'ClusterRole'],
+        [[...narrow, 'watchNamespaces={shop,blog}'], 'secrets', 'list', 'shop'],
+        [[...narrow, 'config.kubernetes.read_only=true'], 'services', 'patch', ''],
+      ] as const) {
+        const granted = render(...values)
+          .filter(({ rules }) =>
+            rules?.some((one) => one.resources.includes(resource) && one.verbs.includes(verb)),
+          )
+          .map(({ kind, metadata }) => metadata.namespace ?? kind);
+        if (granted.join() !== expected) throw new Error(`${verb} ${resource}: ${granted.join()}`);
+      }
     },
   ],
   [

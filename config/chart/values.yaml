@@ -38,6 +38,10 @@ ingressClass:
 
 # Serve only these namespaces, with a Role in each instead of a ClusterRole. Empty means all.
 watchNamespaces: []
+# Read Secrets only in these namespaces and the release's own, with a Role in each. Empty means all.
+secretNamespaces: []
+# Create and patch Services only in the release's namespace. See docs/guides/narrow-role.md for both.
+confineServiceWrites: false
 # Let routes from several namespaces share a hostname.
 crossNamespacePaths: false
 # Serve HTTP/3 on HTTPS listeners, and add port 443/UDP to the Service. The load balancer must support mixed protocols.

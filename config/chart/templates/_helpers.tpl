@@ -26,6 +26,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $_ := set $kubernetes "gateway_class_controller_name" .Values.controllerName }}
 {{- end }}
 {{- with .Values.watchNamespaces }}{{ $_ := set $kubernetes "watch_namespaces" . }}{{ end }}
+{{- with .Values.secretNamespaces }}{{ $_ := set $kubernetes "secret_namespaces" . }}{{ end }}
 {{- $defaults := dict }}
 {{- if .Values.crossNamespacePaths }}{{ $_ := set $defaults "cross_namespace_paths" true }}{{ end }}
 {{- if .Values.http3 }}{{ $_ := set $defaults "http3" true }}{{ end }}

@@ -5,8 +5,31 @@ metadata:
   name: {{ $name }}
 {{- $files := dict $name "read" (printf "%s-status" $name) "status" }}
 {{- if .Values.config.kubernetes }}{{ if .Values.config.kubernetes.read_only }}{{ $files = dict $name "read" }}{{ end }}{{ end }}
-{{- range $role, $rules := $files }}
-{{- range $namespace := $.Values.watchNamespaces | default (list "") }}
+{{- /* These resources leave the general roles, and get Roles in fewer namespaces. */}}
+{{- $narrowed := dict }}
+{{- with .Values.secretNamespaces }}
+{{- $_ := set $narrowed "read" (dict "resource" "secrets" "namespaces" (append . $.Release.Namespace | uniq)) }}
+{{- end }}
+{{- if .Values.confineServiceWrites }}
+{{- $_ := set $narrowed "status" (dict "resource" "services" "namespaces" (list .Release.Namespace)) }}
+{{- end }}
+{{- $roles := dict }}
+{{- range $role, $file := $files }}
+{{- $narrow := get $narrowed $file | default dict }}
+{{- $rules := list }}
+{{- range ($.Files.Get (printf "generated/%s-rules.yaml" $file) | fromYaml).rules }}
+{{- if has $narrow.resource .resources }}
+{{- $rule := dict "apiGroups" .apiGroups "resources" (list $narrow.resource) "verbs" .verbs }}
+{{- $_ := set $roles (printf "%s-%s" $name $narrow.resource) (dict "rules" (list $rule) "namespaces" $narrow.namespaces) }}
+{{- $_ := set . "resources" (without .resources $narrow.resource) }}
+{{- end }}
+{{- if .resources }}{{ $rules = append $rules . }}{{ end }}
+{{- end }}
+{{- $_ := set $roles $role (dict "rules" $rules "namespaces" ($.Values.watchNamespaces | default (list ""))) }}
+{{- end }}
+{{- range $role, $grant := $roles }}
+{{- range $namespace := $grant.namespaces }}
+{{- if has $namespace ($.Values.watchNamespaces | default $grant.namespaces) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ if $namespace }}Role{{ else }}ClusterRole{{ end }}
@@ -15,7 +38,7 @@ metadata:
   {{- if $namespace }}
   namespace: {{ $namespace }}
   {{- end }}
-{{ $.Files.Get (printf "generated/%s-rules.yaml" $rules) }}
+rules: {{- toYaml $grant.rules | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ if $namespace }}RoleBinding{{ else }}ClusterRoleBinding{{ end }}
@@ -29,6 +52,7 @@ roleRef:
   kind: {{ if $namespace }}Role{{ else }}ClusterRole{{ end }}
   name: {{ $role }}
 subjects: {{- include "trickster-gateway.subject" $ | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- if .Values.watchNamespaces }}

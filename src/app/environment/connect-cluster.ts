@@ -18,6 +18,7 @@ import { KubeSources, type NamespaceScope } from '../../control-plane/kube/watch
 import { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
 import { hostRecordIn, hostRecordLocation } from '../../control-plane/status/host-record-writer.js';
 import { findMissingListeners } from '../../control-plane/status/missing-listeners.js';
+import { secretScope } from '../../control-plane/secrets/secret-scope.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import { reportGatewayApi } from '../../tools/diagnostics/report-gateway-api.js';
@@ -101,11 +102,13 @@ function clusterSources(
   { client, discovery, statuses, hostRecord }: ClusterAccess,
 ): ObjectSources {
   const published = options.publishedService;
+  const { secretNamespaces, isSecretRead } = secretScope(options, hostRecord.namespace);
   const sources = new KubeSources({
     client,
     discovery,
     decode: decodeObject,
     scope: scopeOf(options),
+    secretNamespaces,
     statuses,
     metrics: kubeMetrics(metrics),
     logger: logger.child({ component: 'reflector' }),
@@ -145,6 +148,7 @@ function clusterSources(
     ),
     hostRecordIn: (cluster) => hostRecordIn(cluster, hostRecord),
     requestConfigMaps: sources.configMaps.request,
+    isSecretRead,
     requestSecrets: (keys) => sources.requestNamedSecrets(keys),
   };
 }

@@ -58,6 +58,8 @@ export interface ObjectSources {
   readonly requestConfigMaps?: (keys: ReadonlySet<string>) => void;
   /** Sets the Secrets (`namespace/name`) that something refers to. Resolves once they are read, with the newest Secrets. */
   requestSecrets(keys: ReadonlySet<string>): Promise<ClusterSnapshot['Secret']>;
+  /** Absent if every Secret is read. */
+  readonly isSecretRead?: (key: string) => boolean;
 }
 
 /** Writes the outcomes of passes: statuses, Events, and the objects that are created for Gateways. */

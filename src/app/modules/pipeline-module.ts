@@ -116,7 +116,10 @@ function createTranslate({ options$, libraries, sources }: PipelineParts): Trans
   return (input) => {
     const { settings } = input;
     if (current?.settings !== settings)
-      current = { settings, translator: createTranslator(settings, libraries) };
+      current = {
+        settings,
+        translator: createTranslator(settings, { ...libraries, isSecretRead: sources.isSecretRead }),
+      };
     return current.translator({
       ...input,
       ...publishedService(input.cluster, published),

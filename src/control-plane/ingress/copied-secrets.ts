@@ -53,6 +53,12 @@ export function withOriginalSecret(problem: ProblemRecord): ProblemRecord {
   return { ...problem, reference: { ...reference, key }, cause: cause.replace(reference.key, () => key) };
 }
 
+/** The key of a copy's original, or else the given key. */
+export function originalSecretKey(key: string): string {
+  const { name } = parseNamespacedName(key);
+  return isCopy(name) ? originalOf(name) : key;
+}
+
 function isCopy(name: string): boolean {
   return isImplied({ namespace: '', name });
 }

@@ -23,6 +23,8 @@ import { NO_DEFAULT } from './default-certificate.js';
 import { EVERY_HOST, certificatesOf, hasCertificate } from './implied-listeners.js';
 import { withFieldsOf } from './ingress-fields.js';
 import type { ServedIngress } from './served-ingress.js';
+import type { Libraries } from '../graph/libraries.js';
+import { unavailableSecret } from '../graph/references/unavailable-secret.js';
 
 /** Implied kinds that belong to one Ingress and are named after it. */
 const INGRESS_KINDS: ReadonlySet<string> = new Set([
@@ -35,6 +37,7 @@ const INGRESS_KINDS: ReadonlySet<string> = new Set([
 export function ingressEvents(
   planned: readonly PlannedEvent[],
   served: ReadonlyMap<string, ServedIngress>,
+  knownOwnEvents: OwnEvents,
 ): readonly PlannedEvent[] {
   return inOrder([...messagesOfIngress(planned, served), ...collect(served.values(), knownOwnEvents)]);
 }
@@ -73,14 +76,17 @@ function isAboutStandIn(
   return served.missingSecrets !== undefined || (hasOwnListener && listener === EVERY_HOST);
 }
 
-const knownOwnEvents = perObject(ownEvents);
+export type OwnEvents = (served: ServedIngress) => readonly PlannedEvent[];
 
-function ownEvents({
-  ingress,
-  features,
-  withoutCertificate = [],
-  missingSecrets = [],
-}: ServedIngress): readonly PlannedEvent[] {
+/** Derives the Events about the fields of an unchanged Ingress only once. */
+export function cachedOwnEvents(libraries: Libraries): OwnEvents {
+  return perObject((served: ServedIngress) => ownEvents(served, libraries));
+}
+
+function ownEvents(
+  { ingress, features, withoutCertificate = [], missingSecrets = [] }: ServedIngress,
+  libraries: Libraries,
+): readonly PlannedEvent[] {
   const ref = objectRefOf('Ingress', ingress);
   return [
     ...(features.problems ?? []).map((problem) =>
@@ -98,8 +104,8 @@ function ownEvents({
         atField(
           'spec.tls',
           suffixed(
-            absentObject('Secret', `${ref.namespace}/${name}`),
-            '; its hosts have the default certificate until it is created',
+            unavailableSecret(`${ref.namespace}/${name}`, libraries),
+            '; its hosts have the default certificate until it is available',
           ),
         ),
         'InvalidCertificate',

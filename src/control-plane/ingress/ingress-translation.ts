@@ -7,7 +7,7 @@ import type { SnippetSupport } from '../snippets/vocabulary.js';
 import type { KnownNames } from './annotations/dialect.js';
 import { keyOfDefault, SecretsWithDefault, type DefaultCertificate } from './default-certificate.js';
 import { IngressExpander } from './expand-ingresses.js';
-import { ingressEvents } from './ingress-events.js';
+import { cachedOwnEvents, ingressEvents, type OwnEvents } from './ingress-events.js';
 import { IngressStatuses } from './ingress-statuses.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { IngressSettings } from './settings.js';
@@ -23,6 +23,7 @@ interface Settings {
 /** Wraps a translation that knows only the Gateway API, so that it serves Ingresses too. */
 export class IngressTranslation {
   readonly #expander: IngressExpander;
+  readonly #ownEvents: OwnEvents;
   readonly #statuses = new IngressStatuses();
   readonly #byKey = new Memo<ReadonlyMap<string, ServedIngress>>();
   readonly #events = new Memo<PlannedStatuses['events']>();
@@ -40,6 +41,7 @@ export class IngressTranslation {
         : defaultCertificate
           ? { defaultCertificate: key }
           : { fallbackCertificate: key };
+    this.#ownEvents = cachedOwnEvents(libraries);
     this.#expander = new IngressExpander(
       { ...ingress, ...certificates },
       {
@@ -65,7 +67,7 @@ export class IngressTranslation {
     if (ingresses.length + implied.length + own.length === 0) return translation;
     const served = this.#byKey.get('all', [ingresses], () => new Map(ingresses.map((one) => [one.key, one])));
     const events = this.#events.get('all', [translation.events, served, own], () =>
-      ingressEvents([...translation.events, ...own], served),
+      ingressEvents([...translation.events, ...own], served, this.#ownEvents),
     );
     const statuses = this.#statuses.of(translation.statuses, served);
     return { ...translation, statuses, events };

@@ -64,6 +64,7 @@ export interface KubernetesOptions {
   readonly ingress: IngressOptions;
   readonly watchNamespaces?: readonly string[];
   readonly namespaceSelector?: Readonly<Record<string, string>>;
+  readonly secretNamespaces?: readonly string[];
   readonly allowedLocalNetworks: readonly string[];
   /** `namespace/name`. */
   readonly sharedServices: readonly string[];
@@ -114,6 +115,11 @@ const readControllerName: Reader<string> = (given) =>
     ? { value: given }
     : { problem: 'must be a domain and a path, such as example.com/gateway-controller' };
 
+const readNamespace: Reader<string> = (given) =>
+  typeof given === 'string' && /^[a-z0-9-]{1,63}$/.test(given)
+    ? { value: given }
+    : { problem: 'must be the name of a namespace, such as shop' };
+
 const readServiceKey: Reader<string> = (given) =>
   typeof given === 'string' && /^[a-z0-9-]+\/[a-z0-9-]+$/.test(given)
     ? { value: given }
@@ -150,6 +156,12 @@ export const kubernetesSection = section(
       named(value(readName, { meaning: '' }), {
         named: 'label',
         meaning: 'Labels that select the namespaces to watch. Mutually exclusive with `watch_namespaces`.',
+      }),
+    ),
+    secret_namespaces: Type.Optional(
+      list(value(readNamespace, { meaning: '' }), {
+        otherwise: 'all watched namespaces',
+        meaning: "Secrets are read only in these namespaces and the gateway's own.",
       }),
     ),
     allowed_local_networks: Type.Optional(
@@ -211,6 +223,7 @@ export const kubernetesSection = section(
     ingress: given.ingress,
     ...(given.watch_namespaces && { watchNamespaces: given.watch_namespaces }),
     ...(given.namespace_selector && { namespaceSelector: given.namespace_selector }),
+    ...(given.secret_namespaces && { secretNamespaces: given.secret_namespaces }),
     allowedLocalNetworks: given.allowed_local_networks ?? [],
     sharedServices: given.shared_services ?? [],
     allowsExternalNames: given.external_names,

@@ -296,6 +296,25 @@ describe('kube/kube-sources', () => {
     expect(server.count('GET', SERVICES)).to.equal(0);
   });
 
+  for (const [scope, expected] of [
+    [{ mode: 'all' }, 'one/tls one/users'],
+    [{ mode: 'names', names: ['one', 'two'] }, 'one/tls one/users'],
+    [{ mode: 'names', names: ['two'] }, ''],
+  ] as const)
+    it(`requests Secrets only in their listed namespaces, within ${JSON.stringify(scope)}`, async () => {
+      for (const namespace of ['one', 'two']) {
+        server.put(inNamespace(namespace, 'secrets', 'tls'), secret('kubernetes.io/tls'));
+        server.put(inNamespace(namespace, 'secrets', 'users'), secret('Opaque'));
+      }
+      server.put(inNamespace('two', 'services', 'b'), service());
+      const { sources } = open({ scope, secretNamespaces: ['one'] });
+      const [secrets, services] = [follow(sources, 'Secret'), follow(sources, 'Service')];
+      await sources.requestNamedSecrets(new Set(['one/users', 'two/users']));
+      await until(() => secrets.keys === expected && services.keys === 'two/b');
+      for (const path of ['/api/v1/secrets', '/api/v1/namespaces/two/secrets'])
+        expect(server.count('GET', path)).to.equal(0);
+    });
+
   it('narrows to namespaces by label, also when labels change', async () => {
     const namespace = (tier: string): object => ({
       apiVersion: 'v1',

@@ -3,6 +3,7 @@ import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { CERTIFICATES_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
 import { decodeBase64 } from './certificate-secret.js';
+import { unavailableSecret } from './unavailable-secret.js';
 
 /** CA certificates that a reference leads to, or why it leads to none. */
 export type CaBundle = { readonly pem: string } | ({ readonly fault: 'kind' | 'reference' } & WithMessage);
@@ -19,7 +20,11 @@ export function readCaBundle(
     return { fault: 'kind', message };
   }
   const object = lookup.find(kind === 'Secret' ? 'secrets' : 'configMaps', key);
-  if (!object) return { fault: 'reference', ...absentObject(kind, key) };
+  if (!object)
+    return {
+      fault: 'reference',
+      ...(kind === 'Secret' ? unavailableSecret(key, libraries) : absentObject(kind, key)),
+    };
   const value = object.data?.['ca.crt'];
   const text = kind === 'Secret' ? decodeBase64(value) : value;
   if (text === undefined) return { fault: 'reference', ...invalidObject(kind, key, ' has no ca.crt') };

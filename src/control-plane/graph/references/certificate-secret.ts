@@ -9,6 +9,7 @@ import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import type { Libraries } from '../libraries.js';
 import type { CertificateNode } from './certificate-node.js';
 import { PROBLEMS } from '../../../shared/causes/object-problems.js';
+import { unavailableSecret } from './unavailable-secret.js';
 
 /** Reads the pair out of a Secret of type kubernetes.io/tls and has it checked. */
 export function readCertificateSecret(
@@ -20,6 +21,8 @@ export function readCertificateSecret(
   const named = (rest: string): Message => invalidObject('Secret', key, rest);
   const chain = decodeBase64(secret?.data?.['tls.crt']);
   const privateKey = decodeBase64(secret?.data?.['tls.key']);
+  if (libraries.isSecretRead?.(key) === false && !secret)
+    return { key: id, problem: unavailableSecret(key, libraries) };
   if (secret === undefined) return broken(id, key, absentObject('Secret', key), libraries);
   if (chain === undefined) return broken(id, key, named(' has no tls.crt'), libraries);
   if (privateKey === undefined) return broken(id, key, named(' has no tls.key'), libraries);

@@ -60,6 +60,8 @@ export interface KubeSourcesOptions {
   readonly discovery: Pick<Discovery, 'served$' | 'probeSoon'>;
   readonly decode: DecodeKind;
   readonly scope: NamespaceScope;
+  /** Narrows the scope for Secrets. */
+  readonly secretNamespaces?: readonly string[] | undefined;
   readonly statuses: StatusCache;
   readonly metrics: KubeMetrics;
   readonly logger: Logger;
@@ -147,7 +149,7 @@ export class KubeSources {
       asSharedSet,
     );
     this.gaps$ =
-      options.scope.mode === 'names'
+      options.scope.mode === 'names' || options.secretNamespaces
         ? combineLatest([this.tracker.gaps$, this.#gone$]).pipe(
             map(([gaps, gone]) => gaps.filter(({ namespace = '' }) => !gone.has(namespace))),
           )
@@ -216,12 +218,12 @@ export class KubeSources {
   }
 
   #openAll<K extends Kind>(kind: K, served: ServedKind): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
-    const { client, logger, scope, scheduler } = this.#options;
+    const { client, logger, scheduler } = this.#options;
     if (kind === 'Secret') {
       const secrets$: Observable<ResourceSnapshot> = this.#secrets.open({
         all: (selection) => this.#openSelected('Secret', served, selection),
         one: (key) => this.#openOne('Secret', served, key),
-        isWatched: (namespace) => scope.mode !== 'names' || scope.names.includes(namespace),
+        isWatched: (namespace) => this.#namespacesOf(kind)?.includes(namespace) ?? true,
       });
       // The kind is Secret.
       return secrets$ as Observable<ResourceSnapshot<ObjectsByKind[K]>>;
@@ -241,10 +243,12 @@ export class KubeSources {
     const path = collectionPath(served);
     if (kind === 'Namespace' && scope.mode === 'selector')
       return this.#reflect(kind, { path, labelSelector: scope.selector }, {});
-    if (scope.mode !== 'names' || (!served.namespaced && kind !== 'Namespace'))
+    const namespaces = this.#namespacesOf(kind);
+    if (!namespaces || (!served.namespaced && kind !== 'Namespace'))
       return this.#reflect(kind, { path, ...selection }, {});
+    if (namespaces.length === 0) return NEVER.pipe(startWith(NOTHING));
     return mergeSnapshots(
-      scope.names.map((namespace) => {
+      namespaces.map((namespace) => {
         // Allowed by a role that names the namespaces.
         if (kind === 'Namespace')
           return this.#reflect(kind, { path, fieldSelector: `metadata.name=${namespace}` }, { namespace });
@@ -259,6 +263,14 @@ export class KubeSources {
         );
       }),
     );
+  }
+
+  /** Undefined if one watch covers all namespaces. */
+  #namespacesOf(kind: Kind): readonly string[] | undefined {
+    const { scope, secretNamespaces } = this.#options;
+    const watched = scope.mode === 'names' ? scope.names : undefined;
+    if (kind !== 'Secret' || !secretNamespaces) return watched;
+    return secretNamespaces.filter((namespace) => watched?.includes(namespace) ?? true);
   }
 
   #narrowed<K extends Kind>(

@@ -43,6 +43,8 @@ import { type PodFlags, PodForwards } from './pod-forwards.js';
 import { checkPodMemory } from './pod-memory.js';
 import { type ServedPart, servedParts } from './served-parts.js';
 import { plannedProblems } from '../../../control-plane/planning/planned-problems.js';
+import { secretScope } from '../../../control-plane/secrets/secret-scope.js';
+import { lostSecrets } from './lost-secrets.js';
 
 type Flags = ValidateOptions & PodFlags;
 
@@ -91,6 +93,7 @@ export async function compareWithLive(
     ...newFaults(next, live, options.kubernetes.controllerName),
     ...causesOf(lost, next),
     ...lost,
+    ...(await narrowingLosses(kubectl, live.cluster, next, { flags, options })),
     ...removedAnnotations(next, live),
     ...invalidFirewalls(next, options, warnings),
   ];
@@ -119,6 +122,30 @@ function implicitOrders({ statuses }: Translation): ReadonlySet<string> {
         .flatMap(({ conditions }) => conditions.filter(isWarning))
         .map(({ message }) => `${kind} ${namespace}/${name}: ${message}`),
     ),
+  );
+}
+
+/** Without the installed configuration, every Secret counts as read today. */
+async function narrowingLosses(
+  kubectl: Pick<Kubectl, 'json'>,
+  cluster: ClusterSnapshot,
+  next: Translation,
+  {
+    flags: { gatewayNamespace, selector },
+    options: { kubernetes },
+  }: { readonly flags: Flags; readonly options: Options },
+): Promise<readonly Loss[]> {
+  if (!kubernetes.secretNamespaces) return [];
+  const installed = await readInstallation(kubectl, cluster, { gatewayNamespace, selector }).catch(
+    () => undefined,
+  );
+  const before = installed && secretScope(installed.options.kubernetes, gatewayNamespace);
+  const after = secretScope(kubernetes, gatewayNamespace);
+  return lostSecrets(
+    next,
+    cluster,
+    kubernetes.controllerName,
+    (key) => (before?.isSecretRead(key) ?? true) && !after.isSecretRead(key),
   );
 }
 
@@ -155,13 +182,19 @@ function translateLive(
     ...translationSettings(isMounted ? { ...options, tls: {} } : options, 'cluster'),
     ...(isMounted && { defaultCertificate: fallbackCertificate() }),
   };
-  return translate(settings, createLibraries(Date.now), {
-    cluster: watchedPart(all, kubernetes),
-    ...publishedService(all, kubernetes.publishedService),
-    hostRecord: hostRecordIn(all, hostRecordLocation(namespace, kubernetes.controllerName)),
-    accessControls: controls,
-    installedKinds: new Set(KINDS.map(({ kind }) => kind)),
-  });
+  const { isSecretRead } = secretScope(kubernetes, namespace);
+  const secrets = new Map([...all.Secret].filter(([key]) => isSecretRead(key)));
+  return translate(
+    settings,
+    { ...createLibraries(Date.now), isSecretRead },
+    {
+      cluster: watchedPart({ ...all, Secret: secrets }, kubernetes),
+      ...publishedService(all, kubernetes.publishedService),
+      hostRecord: hostRecordIn(all, hostRecordLocation(namespace, kubernetes.controllerName)),
+      accessControls: controls,
+      installedKinds: new Set(KINDS.map(({ kind }) => kind)),
+    },
+  );
 }
 
 function watchedPart(

@@ -1,3 +1,6 @@
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+
 import { expect } from 'chai';
 
 import { translateSnapshot } from '../../../../src/app/translation/translate-files.js';
@@ -10,6 +13,7 @@ import type { ProxyConfiguration } from '../../../../src/shared/ir/proxy-configu
 import { compareWithLive } from '../../../../src/tools/cli/plugin/validate-live.js';
 import type { Report } from '../../../../src/tools/cli/validate-command.js';
 import { redactConfiguration } from '../../../../src/tools/management/management-handlers.js';
+import { selfSigned } from '../../../support/certificates.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import {
   gatewayManifest,
@@ -69,6 +73,7 @@ function validate(
   served: readonly JsonObject[] | undefined,
   live: readonly JsonObject[],
   config = NGINX,
+  flags = {},
   container: object = {},
 ): Promise<Report> {
   const objects = [...BASE, ...live, configMap('settings', { 'trickster-gateway.yaml': config })];
@@ -86,7 +91,7 @@ function validate(
     const { configuration } = translateSnapshot(parseOptions(NGINX, 'test'), cluster);
     return Promise.resolve(redactConfiguration(configuration) as ProxyConfiguration);
   };
-  return compareWithLive({ json }, read, { gatewayNamespace: 'system', selector: 'a=b' });
+  return compareWithLive({ json }, read, { gatewayNamespace: 'system', selector: 'a=b', ...flags });
 }
 
 describe('validate --cluster', () => {
@@ -137,6 +142,33 @@ describe('validate --cluster', () => {
       expect(text).to.match(expected);
       expect(exitCode).to.equal(0);
     });
+
+  it('names an Ingress that secret_namespaces would newly leave with the default certificate', async () => {
+    const { certificate, privateKey } = selfSigned(['admin.test']);
+    const plain = ingress('10.0.0.0/8');
+    const objects = [
+      {
+        ...plain,
+        spec: { ...(plain['spec'] as object), tls: [{ hosts: ['admin.test'], secretName: 'tls' }] },
+      },
+      {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        type: 'kubernetes.io/tls',
+        metadata: { namespace: 'shop', name: 'tls' },
+        data: { 'tls.crt': btoa(certificate), 'tls.key': btoa(privateKey) },
+      },
+    ];
+    const listing = (namespace: string) => NGINX.replace('{', `{ secret_namespaces: [${namespace}],`);
+    const config = `${mkdtempSync(`${tmpdir()}/narrow-`)}/config.yaml`;
+    writeFileSync(config, listing('infra'));
+    const { text, exitCode } = await validate(objects, objects, NGINX, { config });
+    expect(text).to.match(/^Ingress shop\/admin\n.*Secret shop\/tls is not read.*secret_namespaces/);
+    expect(exitCode).to.equal(1);
+    expect(await validate(objects, objects, listing('infra'), { config })).to.include({ exitCode: 0 });
+    writeFileSync(config, listing('shop'));
+    expect(await validate(objects, objects, NGINX, { config })).to.include({ exitCode: 0 });
+  });
 
   it('leaves out what fails already', async () => {
     const objects = [ROUTE, invalidPolicy('False'), ingress('nowhere')];

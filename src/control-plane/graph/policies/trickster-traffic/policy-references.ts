@@ -31,6 +31,7 @@ import type { NamedEndpoint } from '../../references/named-endpoint.js';
 import { isPermitted } from '../../references/reference-grant.js';
 import type { BackendTarget } from '../../references/resolved-backend.js';
 import type { ProblemId } from '../../../../shared/causes/object-problems.js';
+import { unavailableSecret } from '../../references/unavailable-secret.js';
 
 /** The objects that one TricksterTrafficPolicy or TricksterFilter may refer to. */
 export class PolicyReferences implements References {
@@ -58,7 +59,7 @@ export class PolicyReferences implements References {
     if (!this.#watchedSecrets.includes(name))
       throw new Unresolved(atField(field, invalidObject('Secret', key, ' is not watched')));
     const secret = this.#scope.lookup.find('secrets', key);
-    if (!secret) throw new Unresolved(absentObject('Secret', key, field));
+    if (!secret) throw new Unresolved(unavailableSecret(key, this.#scope.libraries, field));
     return Object.fromEntries(
       Object.entries(secret.data ?? {}).map(([entry, value]) => [
         entry,

@@ -1,0 +1,16 @@
+# Reads Secrets only in `shop` and its own namespace, and writes Services only in its own namespace.
+# Each namespace in trickster-gateway.yaml needs a copy of the RoleBinding.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../default
+  - role-binding.yaml
+components:
+  - ../../components/secret-namespaces
+  - ../../components/confine-service-writes
+configMapGenerator:
+  - name: trickster-gateway
+    namespace: trickster-gateway
+    behavior: replace
+    files:
+      - trickster-gateway.yaml
