@@ -5,6 +5,7 @@ import http from 'node:http';
 import https from 'node:https';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
 
 import { freePorts } from '../../../test/support/free-ports.js';
 import { GatewayProcess } from '../../../test/support/launch-gateway.js';
@@ -17,7 +18,6 @@ import { configMap, type Ports, type Shape, sharedObjects, type Tenant } from '.
 const WORKERS = Number(process.env['WORKERS'] ?? 1);
 const CHANGES = Number(process.env['CHANGES'] ?? 9);
 const TIMEOUT_MS = 600_000;
-const PROBE_INTERVAL_MS = 500;
 /** The gateway counts as idle when it takes no more CPU time than this in such a period. */
 const QUIET = { ms: 1_000, cpuMs: 20 };
 
@@ -65,17 +65,15 @@ class ShapeRun {
     const { gateway } = this;
     await gateway.until('its management port', async () => (await this.#manage('ping')) === 200);
     const isReady = async (): Promise<boolean> => !gateway.isRunning || (await this.#manage('ready')) === 200;
-    await this.#measure(
-      'start',
-      1,
-      () => waitFor('readiness', isReady, PROBE_INTERVAL_MS, TIMEOUT_MS),
-      'ping',
-    );
+    await this.#measure('start', 1, () => waitFor('readiness', isReady, QUIET.ms, TIMEOUT_MS), 'ping');
     // Each connection reaches one worker.
     for (let round = 0; round < WORKERS; round++)
       await inParallel(tenants.length, (nth) => this.#untilServed(tenants[nth]));
-    const [, counts = '', estimate = '?'] = /("rules".*),"usesCaches".*"idle":(\d+)/.exec(gateway.output) ?? [];
-    console.log(`  all visited: ${this.#memory()}; estimate ${estimate} MiB for ${counts.replaceAll('"', '')}`);
+    const [, counts = '', estimate = '?'] =
+      /("rules".*),"usesCaches".*"idle":(\d+)/.exec(gateway.output) ?? [];
+    console.log(
+      `  all visited: ${this.#memory()}; estimate ${estimate} MiB for ${counts.replaceAll('"', '')}`,
+    );
   }
 
   async measureChanges(newTenant: (nth: number) => Tenant, tenants: readonly Tenant[]): Promise<void> {
@@ -116,13 +114,9 @@ class ShapeRun {
     probe = 'ready',
   ): Promise<void> {
     const cpuMs = (): number => cpuMicros(this.gateway.pid) / 1000;
-    const probes: Promise<number>[] = [];
-    const timer = setInterval(() => {
-      const sent = performance.now();
-      probes.push(
-        this.#manage(probe).then((status) => (status === 200 ? performance.now() - sent : Infinity)),
-      );
-    }, PROBE_INTERVAL_MS).unref();
+    const workerData = `http://127.0.0.1:${this.#ports.management}/trickster/${probe}`;
+    const prober = new Worker(new URL('probe-thread.ts', import.meta.url), { workerData, execArgv: [] });
+    await once(prober, 'online');
     const costs: number[] = [];
     for (let nth = 0; nth < rounds; nth++) {
       const before = cpuMs();
@@ -134,11 +128,9 @@ class ShapeRun {
       } while (cpuMs() - last > QUIET.cpuMs);
       costs.push(cpuMs() - before);
     }
-    clearInterval(timer);
-    const [median = 0, slowest] = [
-      costs.sort((a, b) => a - b)[rounds >> 1],
-      Math.max(...(await Promise.all(probes))),
-    ];
+    prober.postMessage('stop');
+    const slowest = Number(await once(prober, 'message'));
+    const median = costs.sort((a, b) => a - b)[rounds >> 1] ?? 0;
     console.log(
       `  ${name}: CPU ${median} ms; ${slowest === Infinity ? 'a probe failed' : `slowest probe ${Math.round(slowest)} ms`}`,
     );
