@@ -91,7 +91,8 @@ class ShapeRun {
     });
     await this.#measure('status', 1, () => this.#manage('status'));
     await this.#measure('relist', 1, async () => {
-      await cluster.apply([configMap('team-0/unused', {})]);
+      // No watch sees this version, so all of them have expired.
+      cluster.api.put('/api/v1/namespaces/infra/pods/any', {});
       cluster.api.compact();
       cluster.api.endWatches();
       await wait(3 * QUIET.ms);
