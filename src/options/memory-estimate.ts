@@ -11,14 +11,17 @@ const MIB = 1024 * KIB;
 
 /** Resident KiB, once for the process and once more in each worker. */
 export const MEMORY_COSTS = {
-  base: { process: 110 * KIB, worker: 35 * KIB },
+  base: { process: 125 * KIB, worker: 35 * KIB },
   traffic: { process: 0, worker: 60 * KIB },
-  rules: { process: 9, worker: 4 },
+  rules: { process: 7, worker: 3 },
   backends: { process: 4, worker: 2 },
   controls: { process: 5, worker: 2 },
   certificates: { process: 30, worker: 30 },
   patterns: { process: 0, worker: 20 },
 } as const;
+
+/** While a reload or a change of shared settings is applied, this much of the configuration exists twice. */
+const RELOAD_SHARE = 0.5;
 
 type Item = keyof typeof MEMORY_COSTS;
 
@@ -73,16 +76,17 @@ export function estimateMemory({
   size,
   caches,
   workers,
-}: MemoryDemand): Readonly<Record<'idle' | 'traffic' | 'cache' | 'total', number>> {
+}: MemoryDemand): Readonly<Record<'idle' | 'reload' | 'traffic' | 'cache' | 'total', number>> {
   const costOf = (item: Item): number =>
     (MEMORY_COSTS[item].process + workers * MEMORY_COSTS[item].worker) / KIB;
   const counted = (['rules', 'backends', 'controls', 'certificates', 'patterns'] as const).map(
     (item) => size[item] * costOf(item),
   );
-  const idle = Math.ceil(counted.reduce((sum, part) => sum + part, costOf('base')));
+  const configuration = counted.reduce((sum, part) => sum + part);
+  const [idle, reload] = [Math.ceil(costOf('base') + configuration), Math.ceil(configuration * RELOAD_SHARE)];
   const cacheBytes = Object.values(caches).reduce((sum, { maxSizeBytes }) => sum + maxSizeBytes, 0);
   const [traffic, cache] = [costOf('traffic'), size.usesCaches ? Math.ceil(cacheBytes / MIB) : 0];
-  return { idle, traffic, cache, total: idle + traffic + cache };
+  return { idle, reload, traffic, cache, total: idle + reload + traffic + cache };
 }
 
 export interface MemoryShortage {
@@ -95,7 +99,7 @@ export interface MemoryShortage {
 /** Undefined if everything fits into the limit. */
 export function findMemoryShortage(demand: MemoryDemand, limitBytes: number): MemoryShortage | undefined {
   const { workers } = demand;
-  const { idle, traffic, cache, total } = estimateMemory(demand);
+  const { idle, reload, traffic, cache, total } = estimateMemory(demand);
   const limit = Math.floor(limitBytes / MIB);
   if (total <= limit) return undefined;
   let fittingWorkers = workers - 1;
@@ -103,6 +107,7 @@ export function findMemoryShortage(demand: MemoryDemand, limitBytes: number): Me
     fittingWorkers--;
   const parts = [
     `${idle} when idle`,
+    `${reload} for reloads`,
     `${traffic} for traffic`,
     ...(cache > 0 ? [`${cache} for the cache`] : []),
   ];

@@ -21,7 +21,7 @@ describe('the sizing rule of the manual', () => {
 
   it('has the costs of the estimate', () => {
     const costs = rows
-      .slice(0, -2)
+      .slice(0, -3)
       .map((cells) => cells.slice(0, 2).map((cell) => (parseSize(cell) ?? 0) / 1024));
     expect(costs).to.deep.equal(Object.values(MEMORY_COSTS).map(({ process, worker }) => [process, worker]));
   });
