@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 
 import { freePort } from '../../../test/support/free-port.js';
+import { until } from '../../../test/support/until.js';
 import type { TestRun } from '../../apps/support/test-run.js';
 import { type Outcome, PATTERN } from '../call.js';
 import type { Endpoint } from '../stacks.js';
@@ -37,9 +38,8 @@ export function firefoxClient(run: TestRun, caFile: string): Client {
       const tab = new Tab(port, (id) => requests[id]?.onProgress());
       // Any response of the proxy gives the page its origin, also an error.
       await tab.open(`${originOf(endpoint)}/`);
-      const protocol = await tab.evaluate(protocolOfPage, undefined);
-      if (protocol !== endpoint.protocol)
-        throw new Error(`Firefox uses ${protocol}, not ${endpoint.protocol}`);
+      // Firefox changes to HTTP/3 some time after it has seen `Alt-Svc`.
+      await until(async () => (await tab.evaluate(protocolInUse, undefined)) === endpoint.protocol, 200);
       await tab.evaluate(startSession, undefined);
       await tab.evaluate(storePattern, PATTERN.toString());
       return {
@@ -56,23 +56,22 @@ export function firefoxClient(run: TestRun, caFile: string): Client {
 }
 
 function preferencesFor({ protocol, port }: Endpoint): string {
-  const http3 = {
-    'network.http.http3.disable_when_third_party_roots_found': false,
-    'network.http.http3.alt-svc-mapping-for-testing': `localhost;h3=:${port}`,
-    'network.http.http3.force-use-alt-svc-mapping-for-testing': true,
-  };
   return Object.entries({
     ...NO_BACKGROUND_NETWORKING,
-    ...(protocol === 'h3' ? http3 : { 'network.http.http3.enable': false }),
+    'network.http.http3.enable': protocol === 'h3',
+    'network.http.http3.disable_when_third_party_roots_found': false,
+    // Adds `Alt-Svc`. If this mapping is forced instead, a few requests hang after GOAWAY.
+    'network.http.http3.alt-svc-mapping-for-testing': `localhost;h3=:${port}`,
   })
     .map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`)
     .join('');
 }
 
-/** Runs in the page. */
-function protocolOfPage(): string | undefined {
-  const [navigation] = performance.getEntries() as { nextHopProtocol?: string }[];
-  return navigation?.nextHopProtocol;
+/** Runs in the page. Firefox ignores `Alt-Svc` in the 500 that `/` gets, so the path is an invalid one. */
+async function protocolInUse(): Promise<string | undefined> {
+  await (await fetch('/%00')).text();
+  const entries = performance.getEntriesByType('resource') as { nextHopProtocol?: string }[];
+  return entries.at(-1)?.nextHopProtocol;
 }
 
 /** The parts of BiDi's responses and events that are used. */
