@@ -14,10 +14,11 @@ export function withCanaries<T extends ServedIngress>(
 ): readonly T[] {
   if (!members.some(({ features }) => features.canary)) return members;
   const canaries = new Map<string, Canary>();
-  for (const { ingress, hosts, features } of members) {
+  for (const member of members) {
+    const { ingress, features } = member;
     const { canary } = features;
     if (!canary) continue;
-    for (const [key, { backend }] of keyedPathsOf(ingress, hosts))
+    for (const [key, { backend }] of keyedPathsOf(member))
       if (
         !canaries.has(key) &&
         !idleServices.has(`${ingress.metadata.namespace}/${backend.service?.name ?? ''}`)
@@ -28,33 +29,36 @@ export function withCanaries<T extends ServedIngress>(
   const taken = new Set(
     members
       .filter(({ features }) => !features.canary)
-      .flatMap(({ ingress, hosts }) => keyedPathsOf(ingress, hosts).map(([key]) => key)),
+      .flatMap((member) => keyedPathsOf(member).map(([key]) => key)),
   );
   return members.map((member) => {
     if (member.features.canary)
       return { ...member, hosts: [], features: withLostPathReported(member, taken) };
-    const hasCanary = keyedPathsOf(member.ingress, member.hosts).some(([key]) => canaries.has(key));
+    const hasCanary = keyedPathsOf(member).some(([key]) => canaries.has(key));
     return hasCanary
       ? { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) }
       : member;
   });
 }
 
-function keyedPathsOf(
-  { metadata }: ServedIngress['ingress'],
-  hosts: readonly IngressHost[],
-): readonly (readonly [key: string, path: Path])[] {
+function keyedPathsOf({
+  ingress: { metadata },
+  hosts,
+  features,
+}: ServedIngress): readonly (readonly [key: string, path: Path])[] {
+  const typeOf = ({ pathType }: Path): string =>
+    features.nginxMode === 'strict' && pathType === 'ImplementationSpecific' ? 'Prefix' : pathType;
   return hosts.flatMap(({ host, paths }) =>
-    paths.map((path) => [`${metadata.namespace} ${host} ${path.pathType} ${path.path}`, path] as const),
+    paths.map((path) => [`${metadata.namespace} ${host} ${typeOf(path)} ${path.path}`, path] as const),
   );
 }
 
 function joined(
-  { ingress }: ServedIngress,
+  member: ServedIngress,
   host: IngressHost,
   canaries: ReadonlyMap<string, Canary>,
 ): IngressHost {
-  const paths = keyedPathsOf(ingress, [host]).map(([key, path]) => {
+  const paths = keyedPathsOf({ ...member, hosts: [host] }).map(([key, path]) => {
     const canary = canaries.get(key);
     return canary ? { ...path, canary } : path;
   });
@@ -62,11 +66,9 @@ function joined(
 }
 
 /** Reports a canary that has no main Ingress, because it gets no requests. */
-function withLostPathReported(
-  { ingress, hosts, features }: ServedIngress,
-  taken: ReadonlySet<string>,
-): ServedIngress['features'] {
-  const lost = keyedPathsOf(ingress, hosts).find(([key]) => !taken.has(key));
+function withLostPathReported(member: ServedIngress, taken: ReadonlySet<string>): ServedIngress['features'] {
+  const { features } = member;
+  const lost = keyedPathsOf(member).find(([key]) => !taken.has(key));
   if (!lost) return features;
   const problem = {
     annotation: 'nginx.ingress.kubernetes.io/canary',

@@ -1,4 +1,3 @@
-import { isBelowPath } from '../../shared/formats/http/paths.js';
 import { ROUTE_VARIABLE } from './annotations/nginx/request-variables.js';
 import type { Service } from '../apis/core/index.js';
 import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
@@ -19,7 +18,10 @@ import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
 import { EVERY_HOST, listenerNameOf } from './implied-listeners.js';
 import { type IngressHost, wildcardKindsOf } from './ingress-hosts.js';
-import { rewriteOf, toPathMatch } from './path-match.js';
+import { rewriteOf, redirectedPathOf, toPathMatch } from './path-match.js';
+import type { PathContext } from './path-match.js';
+import { withoutQuery } from './annotations/nginx/redirects.js';
+import { isRedirecting, redirectedRules, redirectsOverTls } from './https-redirects.js';
 
 export interface RouteParts {
   readonly ingress: Ingress;
@@ -35,8 +37,9 @@ export interface RouteParts {
   /** The HTTPS listeners to attach to. Defaults to all. */
   readonly listeners?: readonly string[];
   readonly supportsNginx: boolean;
-  /** Whether its paths are regular expressions. */
-  readonly isRegexHost: boolean;
+  readonly contextOf: (path: string) => PathContext;
+  /** The redirect to HTTPS also applies to the requests that no path of the host matches. */
+  readonly redirectsUnmatched: boolean;
   /** Serves the requests that no path of the host matches. */
   readonly fallback?: IngressBackend;
   readonly serviceOf: (name: string) => Service | undefined;
@@ -71,29 +74,28 @@ export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
       toRoute(parts, { parentRefs: [plain], rules, suffix: ':plain' }),
     ];
   }
-  const redirects = parts.isBehindProxy
-    ? onlyFromHttps(rules, httpsRedirect, overTls)
-    : rules.map((rule) => toRedirect(rule, httpsRedirect));
+  const redirects = redirectedRules(rules, parts.isBehindProxy ? overTls : [], httpsRedirect, parts);
   return [
-    toRoute(parts, { parentRefs: secure, rules: overTls }),
+    toRoute(parts, { parentRefs: secure, rules: [...overTls, ...secureRedirects(rules, parts)] }),
     toRoute(parts, { parentRefs: [plain], rules: redirects, suffix: ':redirect' }),
   ];
 }
 
 /** `force-ssl-redirect` redirects a host without a certificate. So does `spec.tls` if the backend has the certificate. */
 function plainRules(
-  { features, host, ingress, isBehindProxy }: RouteParts,
+  parts: RouteParts,
   rules: readonly HttpRouteRule[],
   redirect: HttpsRedirect,
 ): readonly HttpRouteRule[] {
+  const { features, host, ingress, isBehindProxy } = parts;
   const isPassedThrough =
     features.passesTls === true &&
     host.host !== '' &&
     (ingress.spec.tls ?? []).some(
       ({ hosts = [] }) => hosts.length === 0 || hosts.some((name) => covers(name, host.host)),
     );
-  if (redirect.always || (isPassedThrough && isBehindProxy)) return onlyFromHttps(rules, redirect);
-  return isPassedThrough ? rules.map((rule) => toRedirect(rule, redirect)) : rules;
+  if (!redirect.always && !isPassedThrough) return rules;
+  return redirectedRules(rules, redirect.always || isBehindProxy ? rules : [], redirect, parts);
 }
 
 function covers(name: string, host: string): boolean {
@@ -114,10 +116,17 @@ function routesWithoutCertificate(
   const served = httpsRedirect ? plainRules(parts, rules, httpsRedirect) : rules;
   if (!hasDefault) return [toRoute(parts, { parentRefs: [plain], rules: served })];
   const overTls = rules.map((rule) => withStrictTransport(rule, strictTransport));
+  if (httpsRedirect?.always === true) overTls.push(...secureRedirects(rules, parts));
   return [
     toRoute(parts, { parentRefs: [{ ...set, sectionName: listenerNameOf(host.host) }], rules: overTls }),
     toRoute(parts, { parentRefs: [plain], rules: served, suffix: ':plain' }),
   ];
+}
+
+function secureRedirects(rules: readonly HttpRouteRule[], parts: RouteParts): readonly HttpRouteRule[] {
+  return redirectsOverTls(rules, parts).map((rule) =>
+    withStrictTransport(rule, parts.features.strictTransport),
+  );
 }
 
 function withStrictTransport(rule: HttpRouteRule, value: string | undefined): HttpRouteRule {
@@ -132,7 +141,7 @@ function withStrictTransport(rule: HttpRouteRule, value: string | undefined): Ht
 
 function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   const { host, fallback, features } = parts;
-  if (host.isRedirected === true) return [toHost(host.standsFor)];
+  if (host.isRedirected === true) return [toHost(host.standsFor, features)];
   const rules = host.paths.map((path) => toRule(path, parts));
   const chosen = host.paths.flatMap(({ canary }, index) => {
     const rule = rules[index];
@@ -144,9 +153,12 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   // The default backend gets the rest of the host.
   if (fallback) rules.push(toRule({ path: '/', pathType: 'Prefix', backend: fallback }, parts));
   if (host.hasSnippetRoot === true) rules.push({ matches: [{ path: { type: 'PathPrefix', value: '/' } }] });
-  if (features.appRoot !== undefined) rules.push(toAppRoot(features.appRoot));
+  if (features.appRoot !== undefined) rules.push(toPathRedirect('/', withoutQuery(features.appRoot), 302));
   // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
-  return [...rules, ...chosen];
+  const bare = new Set(
+    host.paths.flatMap((path) => redirectedPathOf(path, features, parts.contextOf(path.path)) ?? []),
+  );
+  return [...rules, ...chosen, ...[...bare].map((path) => toPathRedirect(path, `${path}/`, 301))];
 }
 
 function toRoute(
@@ -179,8 +191,8 @@ function withRequirements(
   return rules.map((rule) => ({ ...rule, filters: [...(rule.filters ?? []), ...refs] }));
 }
 
-function toRule(path: IngressPath, { serviceOf, isRegexHost, features, ingress }: RouteParts): HttpRouteRule {
-  const match = toPathMatch(path, { features, isRegexHost });
+function toRule(path: IngressPath, { serviceOf, contextOf, features, ingress }: RouteParts): HttpRouteRule {
+  const match = toPathMatch(path, features, contextOf(path.path));
 
   const own = filtersAt({ ingress, backend: path.backend }, features.filters);
   const isRedirect = own.some(isRedirecting);
@@ -193,54 +205,24 @@ function toRule(path: IngressPath, { serviceOf, isRegexHost, features, ingress }
   };
 }
 
-function toHost(hostname: string | undefined): HttpRouteRule {
+function toHost(hostname: string | undefined, { wwwStatus = 308 }: IngressFeatures): HttpRouteRule {
   return {
     matches: [{ path: { type: 'PathPrefix', value: '/' } }],
     filters: [
       {
         type: 'RequestRedirect',
-        requestRedirect: { ...(hostname !== undefined && { hostname }), statusCode: 308 },
+        requestRedirect: { ...(hostname !== undefined && { hostname }), statusCode: wwwStatus },
       },
     ],
   };
 }
 
-function toAppRoot(location: string): HttpRouteRule {
-  const path = { type: 'ReplaceFullPath', replaceFullPath: `${location}?` } as const;
+function toPathRedirect(from: string, to: string, statusCode: 301 | 302): HttpRouteRule {
+  const path = { type: 'ReplaceFullPath', replaceFullPath: to } as const;
   return {
-    matches: [{ path: { type: 'Exact', value: '/' } }],
-    filters: [{ type: 'RequestRedirect', requestRedirect: { path, statusCode: 302 } }],
+    matches: [{ path: { type: 'Exact', value: from } }],
+    filters: [{ type: 'RequestRedirect', requestRedirect: { path, statusCode } }],
   };
-}
-
-/** A load balancer in front terminates TLS, and marks the requests that came over HTTPS. */
-function onlyFromHttps(
-  rules: readonly HttpRouteRule[],
-  redirect: HttpsRedirect,
-  overTls = rules,
-): readonly HttpRouteRule[] {
-  const headers = [{ type: 'Exact', name: 'X-Forwarded-Proto', value: 'https' }] as const;
-  const secure = overTls.map((rule) => ({
-    ...rule,
-    matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), ...headers] })),
-  }));
-  return [...secure, ...rules.map((rule) => toRedirect(rule, redirect))];
-}
-
-/** A rule that redirects anyway needs no detour over HTTPS. */
-function toRedirect(rule: HttpRouteRule, { statusCode, exceptPaths }: HttpsRedirect): HttpRouteRule {
-  const isExempt = rule.matches.some((match) =>
-    exceptPaths.some((path) => isBelowPath(match.path.value, path)),
-  );
-  if (isExempt || rule.filters?.some(isRedirecting)) return rule;
-  return {
-    matches: rule.matches,
-    filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https', statusCode } }],
-  };
-}
-
-function isRedirecting({ type }: HttpRouteFilter): boolean {
-  return type === 'RequestRedirect';
 }
 
 /** One backend of an Ingress. */
@@ -327,9 +309,10 @@ function alwaysOrNever(match: (value: string) => HttpHeaderMatch): readonly Choi
  */
 function forOneLabel(
   rules: readonly HttpRouteRule[],
-  { host, pattern }: IngressHost,
+  { host, pattern, standsFor }: IngressHost,
 ): readonly HttpRouteRule[] {
-  if (!host.startsWith('*.')) return rules;
+  // An alias is a `server_name` of nginx, whose wildcard covers several labels.
+  if (!host.startsWith('*.') || (standsFor !== undefined && pattern === undefined)) return rules;
   const name = pattern === undefined ? `[^.]+${host.slice(1).replaceAll('.', '\\.')}` : `(?i:${pattern})`;
   const header = { type: 'RegularExpression', name: 'Host', value: `${name}(:[0-9]+)?` } as const;
   return rules.map((rule) => ({

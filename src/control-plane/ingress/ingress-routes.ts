@@ -8,6 +8,8 @@ import { impliedRoutes, type RouteParts } from './implied-route.js';
 import { wantsRegex } from './path-match.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
+import type { PathContext } from './path-match.js';
+import type { IngressHost } from './ingress-hosts.js';
 
 /** How the Ingresses of a class use a host, as bits. */
 export type HostUse = number;
@@ -15,15 +17,17 @@ export type HostUse = number;
 const ROOTED = 1;
 /** If one path is a regular expression, all are, because they share one order. */
 const REGEX = 2;
+/** An Ingress has a rule for the requests that no path matches. */
+const COVERED = 4;
 
 /** The use of each host that an Ingress names. */
 export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, HostUse> {
   const uses = new Map<string, HostUse>();
-  for (const { hosts, features } of served) {
-    for (const { host, paths } of hosts) {
-      const isRooted = paths.some(({ path, pathType }) => path === '/' && pathType !== 'Exact');
-      const hasRegex = paths.some(({ path }) => wantsRegex(path, features.paths));
-      uses.set(host, (uses.get(host) ?? 0) | (isRooted ? ROOTED : 0) | (hasRegex ? REGEX : 0));
+  for (const member of served) {
+    for (const host of member.hosts) {
+      uses.set(host.host, (uses.get(host.host) ?? 0) | useOf(member, host));
+      for (const { path } of member.features.nginxMode === 'strict' ? host.paths : [])
+        uses.set(pathKey(host.host, path), 0);
     }
   }
   const wildcards = served.flatMap(({ ingress: { metadata, spec }, hosts }) =>
@@ -35,6 +39,34 @@ export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, 
     if (users.some(({ namespace }) => namespace !== users[0]?.namespace))
       uses.set(sharedWildcardKey(host), ROOTED);
   return uses;
+}
+
+function useOf(
+  { ingress, features }: ServedIngress,
+  { paths, hasSnippetRoot, isRedirected }: IngressHost,
+): HostUse {
+  const hasPrefix = (text: string): boolean =>
+    paths.some(({ path, pathType }) => path === text && pathType !== 'Exact');
+  const hasRegex = paths.some(({ path }) => wantsRegex(path, features.paths));
+  const isCovered =
+    hasPrefix('') || (hasSnippetRoot ?? isRedirected ?? ingress.spec.defaultBackend) !== undefined;
+  return (hasPrefix('/') ? ROOTED : 0) | (hasRegex ? REGEX : 0) | (isCovered ? COVERED : 0);
+}
+
+export function pathContextOf(
+  uses: Pick<ReadonlyMap<string, HostUse>, 'get'>,
+  host: string,
+  path: string,
+): PathContext {
+  return {
+    isRegexHost: ((uses.get(host) ?? 0) & REGEX) !== 0,
+    hasBare: /.\/$/.test(path) && uses.get(pathKey(host, path.slice(0, -1))) !== undefined,
+  };
+}
+
+/** With `nginx_strict`, {@link hostUses} has this key for each path. */
+function pathKey(host: string, path: string): string {
+  return `path ${host} ${path}`;
 }
 
 /** The key that {@link hostUses} has for a wildcard in the rules, aliases or certificates of several namespaces. */
@@ -52,7 +84,10 @@ export function routesOf(
     uses,
     services,
     isBehindProxy,
+    oldestOf,
   }: {
+    /** With `nginx_strict`, the oldest Ingress of each host. Its redirect to HTTPS covers the whole host. */
+    readonly oldestOf: ReadonlyMap<string, ServedIngress['ingress']>;
     readonly isBehindProxy: boolean;
     /** As in ingress-nginx, a default backend beside rules serves only the hosts of those rules. */
     readonly isStrict: boolean;
@@ -89,7 +124,8 @@ export function routesOf(
       hasDefault: unsecured.has(host.host),
       isBehindProxy,
       ...(host.host === '' && { listeners: leftOver.map(listenerNameOf) }),
-      isRegexHost: isUsed(host.host, REGEX),
+      contextOf: (path) => pathContextOf(uses, host.host, path),
+      redirectsUnmatched: oldestOf.get(host.host) === ingress && !isUsed(host.host, ROOTED | COVERED),
       ...(defaultBackend && !isUsed(host.host, ROOTED) && { fallback: defaultBackend }),
       serviceOf: (name) => services.get(`${namespace}/${name}`),
     }),
@@ -98,8 +134,10 @@ export function routesOf(
 
 /** Routes depend on Services only through their port numbers. */
 function rememberedRoutes(memory: Memo<readonly HttpRoute[]>, parts: RouteParts): readonly HttpRoute[] {
-  const { serviceOf, listeners, ...others } = parts;
+  const { serviceOf, contextOf, listeners, ...others } = parts;
   const inputs: unknown[] = [listeners?.join(), ...Object.values(others)];
+  for (const { path } of [{ path: '/' }, ...parts.host.paths])
+    inputs.push(Object.values(contextOf(path)).join());
   for (const backend of [
     parts.fallback,
     ...parts.host.paths.flatMap((path) => [path.backend, path.canary?.backend]),

@@ -18,7 +18,7 @@ import {
 } from './implied-listeners.js';
 import type { ImpliedObject } from './implied-objects.js';
 import { impliedCachePolicy, impliedMirror, impliedTrafficPolicy } from './implied-policies.js';
-import { wildcardKindsOf } from './ingress-hosts.js';
+import { wildcardKindsOf, isSolverHost } from './ingress-hosts.js';
 import { type HostUse, routesOf, sharedWildcardKey } from './ingress-routes.js';
 import type { IngressSettings } from './settings.js';
 
@@ -65,6 +65,7 @@ export class NamespaceExpander {
     const hosts = oldest.supportsNginx ? ordered.flatMap((member) => member.hosts) : undefined;
     const { certificates, unsecured } = this.#certificatesOf(ordered, { oldest, isStrict }, lookup);
     const around = {
+      oldestOf: oldestByHost(isStrict ? ordered : []),
       isBehindProxy,
       isStrict,
       certificates,
@@ -135,6 +136,18 @@ export class NamespaceExpander {
       ),
     ]);
   }
+}
+
+function oldestByHost(ordered: readonly ClaimedIngress[]): ReadonlyMap<string, ClaimedIngress['ingress']> {
+  return new Map(
+    ordered
+      .toReversed()
+      .flatMap(({ hosts, ingress }) =>
+        hosts
+          .filter((one) => one.host !== '' && one.paths.length > 0 && !isSolverHost(one))
+          .map(({ host }) => [host, ingress] as const),
+      ),
+  );
 }
 
 function agedOf({ key, ingress }: ClaimedIngress) {

@@ -5,53 +5,76 @@ import { isUnsupported } from '../apis/unsupported-value.js';
 import { textPrefixPattern } from '../../shared/formats/http/text-prefix.js';
 import type { IngressFeatures, PathFeatures } from './annotations/ingress-features.js';
 import { isChallengePath } from './ingress-hosts.js';
+import { locationPattern } from '../../shared/formats/http/location-pattern.js';
 
-/** How the paths of a host are read. */
-export interface PathReading {
-  readonly features: Pick<IngressFeatures, 'paths' | 'ownPaths' | 'hasTextPrefixes'>;
+/** What the other paths of its host mean for a path. */
+export interface PathContext {
   /** If one Ingress of the host uses regular expressions, all do. */
   readonly isRegexHost: boolean;
+  /** The host has the same path without its trailing slash. */
+  readonly hasBare: boolean;
 }
 
-/** `ImplementationSpecific` is a text prefix for ingress-nginx, and otherwise a prefix of whole segments. */
+type Path = Pick<IngressPath, 'path' | 'pathType'>;
+
+/** On a host with regular expressions, `comparePatterns` orders the matches. */
 export function toPathMatch(
-  given: Pick<IngressPath, 'path' | 'pathType'>,
-  reading: PathReading,
+  { path, pathType }: Path,
+  features: IngressFeatures,
+  context: PathContext,
 ): HttpPathMatch {
-  const { paths, ownPaths } = reading.features;
-  // A solver's path is exact also on a host with regular expressions, so that it is recognized as one.
-  const isSolver = !paths && !ownPaths && !isUnsupported(given.pathType) && isChallengePath(given.path);
-  return isSolver ? { type: 'Exact', value: given.path } : toOrdinaryMatch(given, reading);
-}
-
-function toOrdinaryMatch(
-  { path, pathType }: Pick<IngressPath, 'path' | 'pathType'>,
-  { features, isRegexHost }: PathReading,
-): HttpPathMatch {
-  const { paths, ownPaths } = features;
+  const { paths, ownPaths, nginxMode } = features;
   if (isUnsupported(pathType)) return { type: pathType, value: path };
-  const value = path === '' ? '/' : asSent(path);
+  // A solver's path is exact also on a host with regular expressions, so that it is recognized as one.
+  if (!paths && !ownPaths && isChallengePath(path)) return { type: 'Exact', value: path };
+  const sent = asSent(path);
   if (ownPaths?.hasRegex === true && pathType === 'ImplementationSpecific')
-    return { type: 'RegularExpression', value: `(?:${value}).*` };
-  // `/` stays a prefix, so that it ranks last, unless it is rewritten: rewriting needs a regular expression.
-  const staysPrefix = isRewritten(value, paths) ? false : value === '/' || paths?.target === value;
-  if (isRegexHost && !staysPrefix) return { type: 'RegularExpression', value: `(?i:${value}).*` };
-  return pathType === 'ImplementationSpecific' ? toPrefix(value, features) : { type: TYPES[pathType], value };
+    return { type: 'RegularExpression', value: `(?:${sent}).*` };
+  return becomesRegex(sent, features, context)
+    ? { type: 'RegularExpression', value: locationPattern(sent, nginxMode === 'strict') }
+    : toLiteral({ path: sent, pathType }, features);
 }
 
-const TYPES = { Exact: 'Exact', Prefix: 'PathPrefix' } as const;
+/** `/` stays a prefix, so that it ranks last, unless it is rewritten: rewriting needs a regular expression. */
+function becomesRegex(
+  path: string,
+  { paths, nginxMode }: IngressFeatures,
+  { isRegexHost }: PathContext,
+): boolean {
+  if (!isRegexHost) return false;
+  return isRewritten(path, paths) || (path !== '/' && (nginxMode === 'strict' || paths?.target !== path));
+}
 
-/** Only a prefix of whole segments can be replaced. */
-function toPrefix(value: string, { hasTextPrefixes, ownPaths }: PathReading['features']): HttpPathMatch {
-  const isText = hasTextPrefixes === true && !value.endsWith('/') && ownPaths?.replacement === undefined;
-  return isText
-    ? { type: 'RegularExpression', value: textPrefixPattern(value) }
-    : { type: 'PathPrefix', value };
+/** ingress-nginx reads `ImplementationSpecific` as `Prefix`. Without `nginx_strict`, its classes compare it as text. */
+function toLiteral({ path, pathType }: Path, { nginxMode, ownPaths }: IngressFeatures): HttpPathMatch {
+  if (pathType === 'Exact') return { type: 'Exact', value: path };
+  const isText =
+    nginxMode === 'strict'
+      ? hasTrailingSlash(path)
+      : nginxMode === 'default' && pathType === 'ImplementationSpecific' && !path.endsWith('/');
+  // Only a prefix of whole segments can be replaced.
+  return isText && ownPaths?.replacement === undefined
+    ? { type: 'RegularExpression', value: textPrefixPattern(path) }
+    : { type: 'PathPrefix', value: path };
+}
+
+function hasTrailingSlash(path: string): boolean {
+  return /[^/]\/$/.test(path);
+}
+
+/** For `/docs/`, returns `/docs` if nginx redirects that to it. */
+export function redirectedPathOf(
+  { path }: Path,
+  { nginxMode, ownPaths }: IngressFeatures,
+  { isRegexHost, hasBare }: PathContext,
+): string | undefined {
+  const redirects = nginxMode === 'strict' && !ownPaths && !isRegexHost && !hasBare && hasTrailingSlash(path);
+  return redirects ? asSent(path.slice(0, -1)) : undefined;
 }
 
 /** Clients send `/caf%C3%A9` for `/café`. */
 function asSent(path: string): string {
-  return path.toWellFormed().replace(/[^!-~]+/g, encodeURIComponent);
+  return path.toWellFormed().replace(/[^!-~]+/g, encodeURIComponent) || '/';
 }
 
 /** Whether a path makes all paths of its host regular expressions. */

@@ -126,12 +126,14 @@ export interface IngressFeatures {
   readonly strictTransport?: string | undefined;
   readonly paths?: PathFeatures;
   readonly ownPaths?: OwnPaths;
-  /** Paths of type `ImplementationSpecific` are compared as text, as nginx compares a `location`. */
-  readonly hasTextPrefixes?: boolean;
+  /** Set if the annotations of ingress-nginx apply. `strict` stands for `nginx_strict`. */
+  readonly nginxMode?: 'default' | 'strict';
   /** Further names under which the hosts of the rules are served. */
   readonly aliases?: readonly HostAlias[];
   /** Whether `www.a.test` redirects to `a.test` or the reverse, toward the one that has a rule. */
   readonly redirectsWww?: boolean;
+  /** The status of that redirect. Defaults to 308. */
+  readonly wwwStatus?: HttpsRedirect['statusCode'];
   /** The target of the redirect from `/`. */
   readonly appRoot?: string;
   /** The access annotations of other controllers that the owner has not acknowledged. */

@@ -15,6 +15,7 @@ import { wantsRegex } from '../path-match.js';
 import type { ServedIngress } from '../served-ingress.js';
 import { applySnippets, directivesOf } from './apply-snippets.js';
 import { isOverriddenByLocations, isPolicyDirective } from './policy-directives.js';
+import { compareLocations } from '../../../shared/formats/http/location-pattern.js';
 
 /** What the Ingresses of one host have in common. */
 interface SharedHost {
@@ -157,7 +158,7 @@ function routedPathsOf(member: ServedIngress, host: IngressHost, shared?: Shared
   const paths = member.hosts
     .filter((one) => hostKey(member, one) === hostKey(member, host))
     .flatMap((one) => one.paths)
-    .toSorted((a, b) => b.path.length - a.path.length);
+    .toSorted((a, b) => compareLocations(a.path, b.path));
   return [...new Set(paths.flatMap((path) => toLocations(path, competing.isRegex)))];
 }
 

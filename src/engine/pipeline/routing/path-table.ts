@@ -3,6 +3,7 @@ import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, compareCandidates, mayGuard, matchesDecodedPath } from './candidate.js';
 import { compilePatternSet, type PatternSet } from './pattern.js';
 import { type PrefixSet, PrefixSets } from './prefix-set.js';
+import { comparePatterns } from '../../../shared/formats/http/location-pattern.js';
 
 /**
  * The matches of one virtual host by path: exact, then regular expressions (longest pattern first), then the longest
@@ -84,7 +85,7 @@ class SpecialPaths<R> implements PathMatcher<R> {
   constructor(exact: readonly Candidate<R>[], regex: readonly Candidate<R>[], text: readonly Candidate<R>[]) {
     this.#texts = [...byPath(text)].sort(longestFirst);
     this.#exact = byPath(exact);
-    const sorted = [...byPath(regex)].sort(longestFirst);
+    const sorted = [...byPath(regex)].sort(([a], [b]) => comparePatterns(a, b));
     this.#patterns = sorted.length > 0 ? compilePatternSet(sorted.map(([source]) => source)) : undefined;
     this.#patternLeaves = sorted.map(([, leaf]) => leaf);
   }

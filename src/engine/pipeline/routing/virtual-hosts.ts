@@ -1,11 +1,12 @@
 import { mergeSlashes } from '../../../shared/formats/http/paths.js';
-import { readingsOf, nginxPathOf } from '../../../shared/formats/http/path-readings.js';
+import { readingsOf, isAmbiguous, nginxPathOf } from '../../../shared/formats/http/path-readings.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, matchesDecodedPath } from './candidate.js';
 import { HostTable } from './host-table.js';
 import { type Leaf, matchPrefixes, type PathMatcher } from './path-table.js';
 import type { PrefixSet } from './prefix-set.js';
 import type { VirtualHostTable } from './virtual-host-table.js';
+import { isOrderedLocation } from '../../../shared/formats/http/location-pattern.js';
 
 /**
  * The arrays that a request reads on its way from a hostname to a rule. The next version shares the arrays
@@ -136,20 +137,23 @@ export class VirtualHosts<R> {
     const row = this.#layout.rows.find(request.hostname);
     if (row === undefined) return undefined;
     const found = this.#matchEscaped(row, request);
-    return this.#mayDecode && request.path.includes('%') ? this.#matchDecoded(row, request, found) : found;
+    return this.#mayDecode && isAmbiguous(request.path, request.queryStart)
+      ? this.#matchDecoded(row, request, found)
+      : found;
   }
 
-  /** The decoded path decides only between rules that ask for it. A path that is written with escapes keeps its requests. */
+  /** The path as nginx reads it decides between the rules that ask for that. A path written with `%` or `//` keeps its requests. */
   #matchDecoded(
     row: number,
     request: RequestHead,
     found: Candidate<R> | undefined,
   ): Candidate<R> | undefined {
     const path = request.path.slice(0, request.queryStart);
-    if (!path.includes('%')) return found;
-    if (found && (!matchesDecodedPath(found) || found.source.match.path.value.includes('%'))) return found;
-    const decoded = this.#matchAt(row, withPath(request, nginxPathOf(path)));
-    return decoded && matchesDecodedPath(decoded) ? decoded : found;
+    const normalized = nginxPathOf(path);
+    if (normalized === path || (found && !followsDecodedPath(found, path))) return found;
+    const decoded = this.#matchAt(row, withPath(request, normalized));
+    if (decoded) return matchesDecodedPath(decoded) ? decoded : found;
+    return found && isExcluded(found, path) ? undefined : found;
   }
 
   #matchEscaped(row: number, request: RequestHead): Candidate<R> | undefined {
@@ -178,6 +182,22 @@ export class VirtualHosts<R> {
     const paths = special.size > 0 ? special.get(row) : undefined;
     return paths ? paths.match(request, prefix) : prefix;
   }
+}
+
+function followsDecodedPath(found: Candidate<unknown>, path: string): boolean {
+  const { value } = found.source.match.path;
+  return matchesDecodedPath(found) && !value.includes('%') && !(value.includes('//') && path.includes('//'));
+}
+
+/**
+ * Whether a pattern that matches only the raw path loses the request, as `/(?!internal).*` does for `//internal`. Without
+ * `nginx_strict`, `/projects/[^/]+/issues` keeps `/projects/a%2Fb/issues`, because it excludes nothing by name.
+ */
+function isExcluded({ pattern }: Candidate<unknown>, path: string): boolean {
+  if (!pattern) return false;
+  return (
+    isOrderedLocation(pattern.source) || /\(\?<?[!=]/.test(pattern.source) || /(?:\/|%2f){2}/i.test(path)
+  );
 }
 
 function withPath(request: RequestHead, path: string): RequestHead {

@@ -1,4 +1,5 @@
 import { textPrefixOf } from './text-prefix.js';
+import { locationOf } from './location-pattern.js';
 
 /** RFC 3986 section 5.2.4 for a path that begins with `/`. */
 export function resolveDotSegments(path: string): string {
@@ -33,6 +34,6 @@ export function mergeSlashes(path: string): string {
  * it has no alternatives.
  */
 export function isBelowPath(match: string, path: string): boolean {
-  const written = textPrefixOf(match) ?? /^\(\?i:(.*)\)\.\*$/.exec(match)?.[1] ?? match;
+  const written = textPrefixOf(match) ?? locationOf(match) ?? match;
   return !written.includes('|') && `${written}/`.startsWith(path.endsWith('/') ? path : `${path}/`);
 }

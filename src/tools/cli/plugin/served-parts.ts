@@ -8,6 +8,7 @@ import type { HttpRule, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Server } from '../../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import { routeId } from '../../diagnostics/object-ids.js';
+import { locationOf } from '../../../shared/formats/http/location-pattern.js';
 
 export interface ServedPart {
   /** `HTTPRoute shop/cart`. */
@@ -85,8 +86,10 @@ function ofListeners({ listeners }: Server, socket: string): readonly ServedPart
   });
 }
 
+/** Releases translate one path of an Ingress into different matches. */
 function pathOf({ matches: [match] }: HttpRule): string {
-  return !match || match.path.value === '' ? '/' : match.path.value;
+  const value = match?.path.value ?? '';
+  return (locationOf(value) ?? value).replace(/\/$/, '') || '/';
 }
 
 function subjectOf(route: string): string {

@@ -4,7 +4,7 @@ import { toPathMatch } from '../../../../src/control-plane/ingress/path-match.js
 
 describe('toPathMatch', () => {
   const valueOf = (path: string): string | undefined =>
-    toPathMatch({ path, pathType: 'Exact' }, { features: {}, isRegexHost: false }).value;
+    toPathMatch({ path, pathType: 'Exact' }, {}, { isRegexHost: false, hasBare: false }).value;
 
   it('escapes what clients escape', () => {
     expect(valueOf('/café')).to.equal('/caf%C3%A9');

@@ -23,7 +23,9 @@ import { readTelemetry } from './telemetry.js';
 export const NGINX_DIALECT: Dialect = {
   prefix: 'nginx.ingress.kubernetes.io/',
   readers: [
-    () => ({ hasTextPrefixes: true }),
+    (_annotations, _ingress, { settings }) => ({
+      nginxMode: settings.nginxStrict === true ? 'strict' : 'default',
+    }),
     readAccess,
     readAffinity,
     readBackendProtocol,

@@ -5,6 +5,7 @@ import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import { exemptPaths } from './exempt-paths.js';
 import { readLocation } from './location.js';
+import type { ReadingContext } from '../dialect.js';
 
 export const REDIRECT_CODES = [301, 302, 303, 307, 308] as const;
 
@@ -76,17 +77,24 @@ function redirectOf(
 }
 
 /** Ends the target with `?`, so that the query of the request is not appended. */
-function withoutQuery(path: string): string {
+export function withoutQuery(path: string): string {
   const [, target = '', fragment = ''] = /^([^#]*)(#.*)?$/.exec(path) ?? [];
   return `${target}?${fragment}`;
 }
 
 /** `ssl-redirect`, which is on by default, and `force-ssl-redirect`. */
-export function readHttpsRedirect(annotations: AnnotationReader, ingress: Ingress): IngressFeatures {
+export function readHttpsRedirect(
+  annotations: AnnotationReader,
+  ingress: Ingress,
+  { settings }: ReadingContext,
+): IngressFeatures {
   const redirects = annotations.flag('ssl-redirect') ?? true;
   const always = annotations.flag('force-ssl-redirect') ?? false;
   const code = Number(annotations.setting('http-redirect-code') ?? 308);
   const statusCode = REDIRECT_CODES.find((one) => one === code) ?? 308;
   const exceptPaths = exemptPaths(annotations, 'no-tls-redirect-locations', ingress);
-  return redirects || always ? { httpsRedirect: { statusCode, always, exceptPaths } } : {};
+  return {
+    ...((redirects || always) && { httpsRedirect: { statusCode, always, exceptPaths } }),
+    ...(settings.nginxStrict === true && { wwwStatus: statusCode }),
+  };
 }

@@ -1,0 +1,32 @@
+/** The regular expressions that stand for the locations of ingress-nginx, and their order. */
+
+const FORM = /^\(\?i:(.*)\)\.\*\??$/;
+
+/** The order in which ingress-nginx writes locations: longest first, and then in descending order. */
+export function compareLocations(a: string, b: string): number {
+  return b.length - a.length || Number(a < b) - Number(a > b);
+}
+
+/**
+ * Matches what `location ~* ^PATH` matches. Both forms match the same paths. The one that ends with a lazy `.*?` also has
+ * the order of ingress-nginx, and keeps it in the HTTPRoutes that `migrate` prints.
+ */
+export function locationPattern(path: string, isOrdered: boolean): string {
+  return `(?i:${path}).*${isOrdered ? '?' : ''}`;
+}
+
+/** Returns undefined for any other regular expression. */
+export function locationOf(pattern: string): string | undefined {
+  return FORM.exec(pattern)?.[1];
+}
+
+export function isOrderedLocation(pattern: string): boolean {
+  return pattern.endsWith(').*?') && pattern.startsWith('(?i:');
+}
+
+/** The order of the path patterns of a host: longest first, and then alphabetical, except among ordered locations. */
+export function comparePatterns(a: string, b: string): number {
+  const [isA, isB] = [isOrderedLocation(a), isOrderedLocation(b)];
+  if (isA && isB) return compareLocations(a, b);
+  return b.length - a.length || Number(isA) - Number(isB) || Number(a > b) - Number(a < b);
+}
