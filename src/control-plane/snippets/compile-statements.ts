@@ -2,6 +2,7 @@ import type { Condition, LocationMatch, RewriteStatement, Statement } from '../.
 import { pairOf } from './compile-settings.js';
 import { toBytes } from './nginx-values.js';
 import { Unsupported, type Vocabulary } from './vocabulary.js';
+import { parseReplacement } from '../../shared/formats/http/rewrite-target.js';
 
 type Compile = (words: readonly string[], vocabulary: Vocabulary) => Statement;
 
@@ -33,12 +34,12 @@ function compileRewrite(words: readonly string[], vocabulary: Vocabulary): Rewri
   const flag = FLAGS.find((one) => one === (words[2] ?? 'none'));
   if (!flag) throw new Unsupported('the flag must be last, break, redirect or permanent');
   const keepsQuery = !replacement.endsWith('?');
-  const [path = '', ...query] = (keepsQuery ? replacement : replacement.slice(0, -1)).split('?');
   return {
     type: 'rewrite',
     pattern: vocabulary.pattern(pattern),
-    path: vocabulary.template(path),
-    ...(query.length > 0 && { query: vocabulary.template(query.join('?')) }),
+    ...parseReplacement(keepsQuery ? replacement : replacement.slice(0, -1), (part) =>
+      vocabulary.template(part),
+    ),
     keepsQuery,
     flag: ABSOLUTE_URL.test(replacement) && flag !== 'permanent' ? 'redirect' : flag,
   };

@@ -14,6 +14,7 @@ import type { Rewriter } from './config.js';
 import { Template } from './template.js';
 import { hasUrlDerivedAuthority } from '../../engine/pipeline/exchange/sent-authority.js';
 import { noteUrlDerivedRewrite } from '../../engine/cache/keys/cache-keys.js';
+import { parseReplacement, rewriteTarget } from '../../shared/formats/http/rewrite-target.js';
 
 /** Edits query parameters in place. Untouched parameters stay as they were sent. */
 class QueryEdit {
@@ -181,13 +182,16 @@ function expandHeader(name: string, text: string): Edit {
 
 /** The request's query string is kept, after that of the template. */
 function expandPath(text: string): Edit {
-  const [path = '', ...query] = text.split('?');
-  const [paths, queries] = [new Template(path), new Template(query.join('?'))];
+  const replacement = parseReplacement(text, (part) => new Template(part));
   return (request, exchange, captures) => {
     if (!captures && !exchange.route?.pattern) return;
-    const both = [queries.expand(exchange, captures) ?? '', queryOf(request)];
-    request.path = toPathLiteral(paths.expand(exchange, captures) ?? '') || '/';
-    setQuery(request, both.filter((one) => one !== '').join('&'));
+    const { path, query } = rewriteTarget(
+      replacement,
+      queryOf(request),
+      (template) => template.expand(exchange, captures) ?? '',
+    );
+    request.path = toPathLiteral(path) || '/';
+    setQuery(request, query);
   };
 }
 

@@ -145,7 +145,7 @@ export class SnippetState implements VariableSources {
   /** The server snippets that have run. */
   readonly finishedServers = new Set<string>();
   readonly variables = new Map<string, string>();
-  #groups: readonly string[] = [];
+  #groups: readonly string[] | undefined = undefined;
 
   constructor(run: SnippetRun, namespace: string, level: TrustLevel) {
     this.run = run;
@@ -172,7 +172,7 @@ export class SnippetState implements VariableSources {
 
   get(name: string): string {
     this.charge();
-    if (name.length === 1 && name >= '0' && name <= '9') return this.#groups[Number(name)] ?? '';
+    if (name.length === 1 && name >= '0' && name <= '9') return this.#group(name);
     if (isReadOnly(name)) return readVariable(name, this);
     return this.variables.get(name) ?? this.#mapped(name) ?? readVariable(name, this);
   }
@@ -205,6 +205,14 @@ export class SnippetState implements VariableSources {
     for (const [name, group] of match.names)
       this.variables.set(name.toLowerCase(), match.groups[group] ?? '');
     return true;
+  }
+
+  /** Until a directive has matched, the groups are those of the rule's path, which is a location to nginx. */
+  #group(digit: string): string {
+    return (
+      (this.#groups ? this.#groups[Number(digit)] : this.exchange.route?.pattern?.capture(this.uri)(digit)) ??
+      ''
+    );
   }
 
   #isAmong(rules: readonly AddressRule[], address: string): boolean {

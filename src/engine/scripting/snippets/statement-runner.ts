@@ -7,6 +7,7 @@ import type {
 } from '../../../shared/ir/snippet.js';
 import type { SnippetState } from './snippet-state.js';
 import { encodeArgument, encodePath } from './uri-text.js';
+import { rewriteTarget } from '../../../shared/formats/http/rewrite-target.js';
 
 /** The response of `return`, or of a `rewrite` that redirects. */
 export interface Reply {
@@ -74,19 +75,26 @@ export class StatementRunner {
       : value !== '' && value !== '0';
   }
 
-  #rewrite({ path, query, keepsQuery, flag }: RewriteStatement): boolean {
+  #rewrite(statement: RewriteStatement): boolean {
+    const { keepsQuery, flag } = statement;
     const state = this.#state;
     // nginx encodes groups only if the client had encoded something.
     const isEncoded = /[%+]/.test(state.exchange.originalPath.split('?', 1)[0] ?? '');
-    const added = query ? state.expand(query, isEncoded ? encodeArgument : undefined) : '';
-    const args = [added, keepsQuery ? state.args : ''].filter((part) => part !== '').join('&');
-    if (flag === 'redirect' || flag === 'permanent') {
-      const text = `${state.expand(path, encodePath)}${args === '' ? '' : '?'}${args}`;
+    const isRedirect = flag === 'redirect' || flag === 'permanent';
+    const encoders = {
+      path: isRedirect ? encodePath : undefined,
+      query: isEncoded ? encodeArgument : undefined,
+    };
+    const { path, query } = rewriteTarget(statement, keepsQuery ? state.args : '', (template, part) =>
+      state.expand(template, encoders[part]),
+    );
+    if (isRedirect) {
+      const text = query === '' ? path : `${path}?${query}`;
       this.reply = { status: flag === 'permanent' ? 301 : 302, text };
       return false;
     }
-    state.uri = state.expand(path);
-    state.args = args;
+    state.uri = path;
+    state.args = query;
     this.needsRouting = flag !== 'break';
     return flag === 'none';
   }

@@ -30,3 +30,17 @@ export function comparePatterns(a: string, b: string): number {
   if (isA && isB) return compareLocations(a, b);
   return b.length - a.length || Number(isA) - Number(isB) || Number(a > b) - Number(a < b);
 }
+
+/** False if the literal texts with which two locations begin rule out a path that matches both. */
+export function mayOverlap(a: string, b: string): boolean {
+  const [first, second] = [literalStartOf(a), literalStartOf(b)];
+  return first.startsWith(second) || second.startsWith(first);
+}
+
+function literalStartOf(location: string): string {
+  const hasAlternatives = location
+    .replace(/\\./g, '')
+    .replace(/\([^()]*\)/g, '')
+    .includes('|');
+  return hasAlternatives ? '' : (/^[\w/-]*(?![*?{])/.exec(location)?.[0] ?? '').toLowerCase();
+}

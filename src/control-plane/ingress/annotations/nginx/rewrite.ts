@@ -5,6 +5,8 @@ import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import { readLocation } from './location.js';
+import { compareLocations, mayOverlap } from '../../../../shared/formats/http/location-pattern.js';
+import { hostsOf } from '../../ingress-hosts.js';
 
 type Change = NonNullable<TricksterTrafficPolicy['spec']['responseRewriter']>[number];
 
@@ -90,12 +92,12 @@ export function readRewrite(
   const paths = { areRegex, target };
   if (
     settings.nginxStrict !== true &&
-    !OTHER_VARIABLE.test(`${target} ${prefix ?? ''}`) &&
-    !snippetRewrites(annotations)
+    isPlainTarget(target, prefix) &&
+    !snippetHas(annotations, /\b(rewrite|break)\b/)
   )
     return { paths, ...asRewriter(target, prefix) };
   const directives = [
-    ...rewriteDirectives(ingress, target),
+    ...rewriteDirectives(ingress, target, !snippetHas(annotations, /\bif\b/)),
     ...(prefix === undefined ? [] : [toDirective('proxy_set_header', 'X-Forwarded-Prefix', prefix)]),
   ];
   return {
@@ -104,29 +106,56 @@ export function readRewrite(
   };
 }
 
-/** In nginx the annotation is a `rewrite` after the snippet, so a `break` there skips it. */
-function snippetRewrites(annotations: AnnotationReader): boolean {
-  const snippets = [annotations.setting('location-snippet'), annotations.own('configuration-snippet')];
-  return /\b(rewrite|break)\b/.test(snippets.join('\n'));
+/** Whether only groups vary, and none of them can be part of a host. */
+function isPlainTarget(target: string, prefix = ''): boolean {
+  return !OTHER_VARIABLE.test(`${target} ${prefix}`) && !/^https?:\/\/[^/?]*\$/.test(target);
 }
 
-function rewriteDirectives({ spec }: Ingress, target: string): readonly Directive[] {
-  const paths = (spec.rules ?? []).flatMap(({ http }) => (http?.paths ?? []).map(({ path }) => path || '/'));
-  return [...new Set(paths)]
-    .sort((a, b) => b.length - a.length)
-    .map((path) =>
-      toDirective('rewrite', `(?i)^${path}`, path === target ? '$uri' : withSlash(target), 'break'),
+/** In nginx the annotation follows the snippet, so a `break` there skips it. A further `if` would undo the settings of one there. */
+function snippetHas(annotations: AnnotationReader, directive: RegExp): boolean {
+  return directive.test(
+    [annotations.setting('location-snippet'), annotations.own('configuration-snippet')].join('\n'),
+  );
+}
+
+/** All hosts of an Ingress share these directives, so each skips the hosts that do not have its path. */
+function rewriteDirectives(ingress: Ingress, target: string, mayUseIf: boolean): readonly Directive[] {
+  const hosts = hostsOf(ingress).map(({ host, paths }) => ({
+    host,
+    paths: new Set([...paths.map(({ path }) => path || '/'), ...(ingress.spec.defaultBackend ? ['/'] : [])]),
+  }));
+  const ordered = [...new Set(hosts.flatMap(({ paths }) => [...paths]))].sort(compareLocations);
+  return ordered.map((path, index) => {
+    const rewrite = toDirective(
+      'rewrite',
+      `(?i)^${path}`,
+      path === target ? '$uri' : withSlash(target),
+      'break',
     );
+    const shadowed = ordered.slice(index + 1).filter((later) => mayOverlap(path, later));
+    const skipped = hosts.filter(
+      ({ host, paths }) => /^\w/.test(host) && !paths.has(path) && shadowed.some((later) => paths.has(later)),
+    );
+    if (!mayUseIf || skipped.length === 0) return rewrite;
+    const names = skipped.map(({ host }) => host.replaceAll('.', '[.]')).join('|');
+    const words = ['($host', '!~*', `^(?:${names})$`, ')'];
+    return {
+      name: 'if',
+      words,
+      block: [rewrite],
+      source: `if ($host !~* "^(?:${names})$" ) { ${rewrite.source} }`,
+    };
+  });
 }
 
 function withSlash(target: string): string {
   return /^(https?:|[/$])/.test(target) ? target : `/${target}`;
 }
 
-/** The common case needs no snippet. A target with a host is a redirect. */
+/** Unlike a snippet, a rewriter keeps escapes and runs after filters. A target with a host is a redirect. */
 function asRewriter(target: string, prefix: string | undefined): IngressFeatures {
   const location = /^https?:/.test(target) ? readLocation(target) : undefined;
-  const { path = '/', ...origin } = location ?? { path: target.startsWith('/') ? target : `/${target}` };
+  const { path = '/', ...origin } = location ?? { path: withSlash(target) };
   return {
     requestRewriter: [
       // The prefix is built from the path that the client sent, so it comes first.
