@@ -2,6 +2,7 @@ import type { IngressBackend } from '../apis/ingress/index.js';
 import { closedWhereUnguarded, type IngressFeatures } from './annotations/ingress-features.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
+import { servicePortOf } from './backend-reference.js';
 
 /**
  * Resolves an `auth-url` on the host of the request, such as `https://$host/oauth2/auth`. The Service of that path is
@@ -67,8 +68,7 @@ function guarded(
 
 function portOf({ namespace, service }: Found, services: Services): number | undefined {
   const { name, port } = service;
-  const ports = services.get(`${namespace}/${name}`)?.spec.ports;
-  return port.number ?? ports?.find((one) => one.name === port.name)?.port;
+  return servicePortOf(port, services.get(`${namespace}/${name}`))?.port ?? port.number;
 }
 
 function closed(features: IngressFeatures, authPath: string): IngressFeatures {

@@ -12,6 +12,20 @@ export function toBackendRef(
     return { group, kind, name, weight: 1 };
   }
   const { name, port } = service;
-  const number = port.number ?? serviceOf(name)?.spec.ports.find((one) => one.name === port.name)?.port;
+  const number = servicePortOf(port, serviceOf(name))?.port ?? port.number;
   return { group: '', kind: 'Service', name, weight: 1, ...(number !== undefined && { port: number }) };
+}
+
+/** The port with that number or name. Otherwise, as in ingress-nginx, the first port with that `targetPort`. */
+export function servicePortOf(
+  { number, name }: NonNullable<IngressBackend['service']>['port'],
+  service: Service | undefined,
+): Service['spec']['ports'][number] | undefined {
+  const { ports = [], type } = service?.spec ?? {};
+  const own = ports.find((one) => (number === undefined ? one.name === name : one.port === number));
+  // An external name can be reached on a port that its Service does not list.
+  if (own || type === 'ExternalName') return own;
+  return ports.find(
+    ({ targetPort, protocol }) => protocol === 'TCP' && targetPort === (number ?? name ?? ''),
+  );
 }

@@ -177,7 +177,7 @@ export class IngressExpander {
         ...authorityGrants(gateway, authorities),
         gateway,
       );
-      if (first.supportsNginx) others.push(impliedHeaders(gateway, nginx));
+      if (first.supportsNginx) others.push(impliedHeaders(gateway, nginx, this.#settings));
       const { nginxBodyBytes } = this.#settings;
       if (first.supportsNginx && nginxBodyBytes !== undefined)
         others.push(impliedBodyLimit(gateway, nginxBodyBytes));

@@ -8,10 +8,13 @@ import { parseIp } from '../../shared/formats/network/ip-range.js';
 import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-options.js';
 import type { BackendTlsFeatures, IngressFeatures } from './annotations/ingress-features.js';
 import type { Services } from './tracked-objects.js';
+import { servicePortOf } from './backend-reference.js';
+import type { IngressHost } from './ingress-hosts.js';
 
 interface TlsUser {
   readonly ingress: Ingress;
   readonly features: IngressFeatures;
+  readonly hosts: readonly IngressHost[];
 }
 
 type Target = BackendTlsPolicy['spec']['targetRefs'][number];
@@ -42,7 +45,7 @@ export function* backendTlsClaims<T extends TlsUser>(
   const taken = new Map<string, T>();
   for (const user of users) {
     const { namespace } = user.ingress.metadata;
-    for (const backend of user.features.backendTls ? backendsOf(user.ingress) : []) {
+    for (const backend of user.features.backendTls ? backendsOf(user) : []) {
       const target = toTarget(backend, namespace, cluster.Service);
       if (!target) continue;
       const service = `${namespace}/${target.name}`;
@@ -77,16 +80,18 @@ function withExternalName(tls: BackendTlsFeatures, service: Service | undefined)
   return serverName === undefined || parseIp(serverName) ? tls : { serverName, ...tls };
 }
 
-function backendsOf({ spec }: Ingress): readonly IngressBackend[] {
+function backendsOf({ ingress: { spec }, hosts }: TlsUser): readonly IngressBackend[] {
   const ofPaths = (spec.rules ?? []).flatMap(({ http }) => (http?.paths ?? []).map(({ backend }) => backend));
-  return spec.defaultBackend ? [...ofPaths, spec.defaultBackend] : ofPaths;
+  const ofCanaries = hosts.flatMap(({ paths }) =>
+    paths.flatMap(({ canary }) => (canary && canary.hasOwnProtocol !== true ? [canary.backend] : [])),
+  );
+  return [...ofPaths, ...(spec.defaultBackend ? [spec.defaultBackend] : []), ...ofCanaries];
 }
 
 function toTarget({ service }: IngressBackend, namespace: string, services: Services): Target | undefined {
   if (!service) return undefined;
   const { name, port } = service;
-  const ports = services.get(`${namespace}/${name}`)?.spec.ports ?? [];
-  const sectionName = port.name ?? ports.find((one) => one.port === port.number)?.name;
+  const sectionName = servicePortOf(port, services.get(`${namespace}/${name}`))?.name ?? port.name;
   return { group: '', kind: 'Service', name, ...(sectionName && { sectionName }) };
 }
 

@@ -7,6 +7,8 @@ import type { TricksterCachePolicy } from '../apis/policy/trickster-cache-policy
 import { readFlag } from './annotations/annotation-reader.js';
 import type { IngressFeatures } from './annotations/ingress-features.js';
 import { NGINX_BACKEND_DEFAULTS } from './annotations/nginx/proxying.js';
+import type { IngressSettings } from './settings.js';
+import { sendsOnlyClient } from './nginx-defaults.js';
 
 export const POLICY_API_VERSION = 'trickstercache.org/v1alpha1';
 
@@ -79,6 +81,7 @@ const HEADERS = {
 export function impliedHeaders(
   { metadata }: Gateway,
   settings: Readonly<Record<string, string>>,
+  ingress: IngressSettings,
 ): TricksterTrafficPolicy {
   const { name } = metadata;
   return {
@@ -87,7 +90,8 @@ export function impliedHeaders(
     metadata,
     spec: {
       targetRefs: [{ group: GATEWAY_GROUP, kind: 'Gateway', name }],
-      backends: NGINX_BACKEND_DEFAULTS,
+      // ingress-nginx ignores the `appProtocol` of a Service.
+      backends: { ...NGINX_BACKEND_DEFAULTS, ...(ingress.nginxStrict === true && { protocol: 'http1' }) },
       nginx: {
         matchDecodedPath: true,
         // CGI backends read `X_User` as `X-User`.
@@ -97,6 +101,9 @@ export function impliedHeaders(
       },
       requestRewriter: [
         ...Object.entries(HEADERS).map((header) => ['header', 'expand', ...header]),
+        ...(sendsOnlyClient(ingress, settings)
+          ? [['header', 'expand', 'X-Forwarded-For', '${client_ip}']]
+          : []),
         // CGI applications read it as the setting HTTP_PROXY (CVE-2016-5385).
         ['header', 'delete', 'Proxy'],
       ],

@@ -2,6 +2,7 @@ import type { ConfigMap } from '../apis/core/index.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { readFlag } from './annotations/annotation-reader.js';
 import type { ConfigMaps } from './tracked-objects.js';
+import type { IngressSettings } from './settings.js';
 
 /** The settings of the ingress-nginx ConfigMap. */
 export interface NginxDefaults {
@@ -52,4 +53,16 @@ export function defaultsFor(
     return isRequested ? [[name.slice('global-'.length), value] as const] : [];
   });
   return { from, values: Object.fromEntries(entries) };
+}
+
+/** Whether `X-Forwarded-For` is reduced to the client's address. The chain can begin with addresses that the client wrote. */
+export function sendsOnlyClient(
+  { nginxStrict, isBehindProxy }: IngressSettings,
+  values: NginxDefaults['values'] = {},
+): boolean {
+  return (
+    nginxStrict === true &&
+    isBehindProxy === true &&
+    readFlag(values['compute-full-forwarded-for'] ?? '') !== true
+  );
 }

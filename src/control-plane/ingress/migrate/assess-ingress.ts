@@ -11,6 +11,7 @@ import type { ServedIngress } from '../served-ingress.js';
 import type { Finding } from './finding.js';
 import { assessCors } from './plain-cors.js';
 import { plain } from './plain-names.js';
+import { servicePortOf } from '../backend-reference.js';
 
 const PREFIX = 'nginx.ingress.kubernetes.io/';
 const RATES = [
@@ -130,7 +131,7 @@ function assessPort(
 ): readonly Finding[] {
   const { port, name = '' } = service ?? {};
   if (port?.name === undefined || port.number !== undefined) return [];
-  if (known?.spec.ports.some((one) => one.name === port.name)) return [];
+  if (servicePortOf(port, known)) return [];
   const why = known
     ? `Service ${name} has no port of that name`
     : `Service ${name} is not here to look up its number`;

@@ -22,7 +22,9 @@ function plainFilters(filter: HttpRouteFilter): readonly HttpRouteFilter[] {
   if (!cors) return [filter];
   const allowOrigins = cors.allowOrigins?.filter((origin) => ORIGIN.test(origin)) ?? [];
   const allowMethods = cors.allowMethods?.filter((method) => METHODS.has(method)) ?? [];
-  return allowOrigins.length === 0 ? [] : [{ ...filter, cors: { ...cors, allowOrigins, allowMethods } }];
+  return allowOrigins.length === 0
+    ? []
+    : [{ ...filter, cors: { ...cors, allowOrigins, allowMethods, maxAge: Math.max(cors.maxAge, 1) } }];
 }
 
 export function assessCors({ filters = [] }: IngressFeatures): readonly Finding[] {
@@ -36,8 +38,9 @@ export function assessCors({ filters = [] }: IngressFeatures): readonly Finding[
     }));
 }
 
-function foreignTo({ allowOrigins = [], allowMethods = [] }: Cors): readonly string[] {
+function foreignTo({ allowOrigins = [], allowMethods = [], maxAge }: Cors): readonly string[] {
   return [
+    ...(maxAge === 0 ? ['a cors-max-age of 0'] : []),
     ...allowOrigins.filter((origin) => !ORIGIN.test(origin)),
     ...allowMethods.filter((method) => !METHODS.has(method)),
   ];

@@ -13,7 +13,7 @@ export function compileOrigins(patterns: readonly string[]): OriginTest {
     const { scheme, host, port } = parseOrigin(pattern);
     if (host === '*') wildcards.push(anyHostTest(`${scheme}://`, port));
     else if (host.startsWith('*.')) wildcards.push(wildcardTest(`${scheme}://`, `${host.slice(1)}${port}`));
-    else exact.add(`${scheme}://${host}${port}`);
+    else exact.add(pattern === 'null' ? pattern : `${scheme}://${host}${port}`);
   }
   return (origin) => {
     const serialized = origin.toLowerCase();

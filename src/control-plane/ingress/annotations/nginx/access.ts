@@ -20,6 +20,7 @@ export function readAccess(
   const passwords = readPasswords(annotations, context);
   const external = readExternalAuth(annotations, ingress, context);
   const ipACL = readAddresses(annotations);
+  if (!ipACL?.allow) reportEmptyAllowList(annotations, context);
   if (!passwords && !external) return ipACL ? { traffic: { ipACL } } : {};
   const exceptPaths = exemptPaths(annotations, 'no-auth-locations', ingress);
   return {
@@ -34,6 +35,18 @@ export function readAccess(
     },
     ...external?.features,
   };
+}
+
+/** ingress-nginx closes such an Ingress. A chart may also render the empty value for a public one, so the default serves it. */
+function reportEmptyAllowList(annotations: AnnotationReader, { settings }: ReadingContext): void {
+  const isGuard = settings.nginxStrict === true;
+  for (const name of ['allowlist-source-range', 'whitelist-source-range'])
+    if (annotations.has(name) && annotations.own(name) === undefined)
+      annotations.refuse(
+        name,
+        `is empty${isGuard ? '' : ', so every address is allowed'}: list addresses, or remove it`,
+        { isGuard },
+      );
 }
 
 /** With `satisfy: any`, only an allow list can stand in for credentials. Not being denied is not enough. */

@@ -21,6 +21,7 @@ export function readCanary(annotations: AnnotationReader): IngressFeatures {
       weight: Math.min(weight, total),
       total,
       ...(header && { header }),
+      ...(annotations.own('backend-protocol') !== undefined && { hasOwnProtocol: true }),
       ...(cookie !== undefined && { cookie }),
     },
   };

@@ -8,6 +8,7 @@ import type { IngressFeatures, SnippetPart } from '../ingress-features.js';
 import { readConfigMapData } from './references.js';
 import { requestKeyOf, variablesIn } from './request-variables.js';
 import { readSnippet } from './snippets.js';
+import { sendsOnlyClient } from '../../nginx-defaults.js';
 
 type Service = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['authentication']>['service']>;
 
@@ -108,7 +109,7 @@ export function readExternalAuth(
   );
   const method = annotations.matching('auth-method', { form: /^[A-Za-z]{1,16}$/, what: 'method', ...GUARD });
   const responseHeaders = annotations.list('auth-response-headers');
-  const signIn = readSignIn(annotations);
+  const signIn = readSignIn(annotations, context);
   const cache = readAuthCache(annotations, ingress);
   const url = readAuthUrl(annotations, context);
   const snippets = [...readRequest(annotations, url, context), ...signInVariables(annotations, signIn)];
@@ -142,7 +143,16 @@ function readRequest(
   const sources: readonly (readonly [annotation: string, headers: Readonly<Record<string, string>>])[] = [
     ['auth-proxy-set-headers', readConfigMapData(annotations, 'auth-proxy-set-headers', context) ?? {}],
     ['auth-request-redirect', redirect === undefined ? {} : { 'X-Auth-Request-Redirect': redirect }],
-    ['auth-url', { ...NGINX_HEADERS, ...(url?.host !== undefined && { Host: url.host }) }],
+    [
+      'auth-url',
+      {
+        ...NGINX_HEADERS,
+        ...(sendsOnlyClient(context.settings, context.nginx?.values) && {
+          'X-Forwarded-For': '$remote_addr',
+        }),
+        ...(url?.host !== undefined && { Host: url.host }),
+      },
+    ],
   ];
   const snippet = readSnippet(annotations, 'auth-snippet', 'auth', annotations.text('auth-snippet'));
   const taken = new Set(snippet.flatMap(({ directives }) => directives.flatMap(overwrittenHeaders)));
@@ -179,6 +189,7 @@ function signInVariables(annotations: AnnotationReader, signIn: Service['signIn'
 /** `auth-signin` and `auth-signin-redirect-param`. */
 function readSignIn(
   annotations: AnnotationReader,
+  { settings }: ReadingContext,
 ): { readonly url: string; readonly parameter?: string } | undefined {
   const parameter = annotations.matching('auth-signin-redirect-param', {
     form: /^[A-Za-z0-9_-]+$/,
@@ -191,12 +202,22 @@ function readSignIn(
     .replace(/^(https|\{scheme\}):\/\/\{host\}(?=\/)/, '')
     .replace(/^\{scheme\}:/, 'https:');
   if (/^(https?:\/\/|\/)[^\s$]*$/.test(url.replace(SIGN_IN_VARIABLE, '')))
-    return { url, ...(parameter !== undefined && { parameter }) };
+    return {
+      url: settings.nginxStrict === true ? withReturnUrl(url, parameter) : url,
+      ...(parameter !== undefined && { parameter }),
+    };
   annotations.refuse(
     'auth-signin',
     `"${text}" is not a supported URL: begin it with http://, https://, $scheme:// or /`,
   );
   return undefined;
+}
+
+/** ingress-nginx adds its parameter even if another one has the URL of the request. */
+function withReturnUrl(url: string, parameter = 'rd'): string {
+  const isImplied =
+    !/\{(path|url)\}/.test(url) || url.split(/[?&]/).some((pair) => pair.startsWith(`${parameter}=`));
+  return isImplied ? url : `${url}${url.includes('?') ? '&' : '?'}${parameter}={url}`;
 }
 
 type Cache = NonNullable<

@@ -32,14 +32,14 @@ const CORS_HEADERS =
   'DNT, Keep-Alive, User-Agent, X-Requested-With, If-Modified-Since, Cache-Control, Content-Type, Range, Authorization';
 const MAX_AGE = 1_728_000;
 
-const ORIGIN = /^([a-z]+:\/\/(\*\.)?[A-Za-z0-9.-]+(:\d+)?|\*)$/;
+const ORIGIN = /^([a-z]+:\/\/(\*\.)?[A-Za-z0-9.-]+(:\d+)?|\*|null)$/;
 const CORS_NAME = /^[A-Za-z0-9_-]+$|^\*$/;
 
 /** `enable-cors` and `cors-…`. */
 export function readCors(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.flag('enable-cors') ?? false;
-  const origins = listOf(annotations, 'cors-allow-origin', ORIGIN, '*');
-  const isForAll = origins.length === 0 || origins.includes('*');
+  const origins = readOrigins(annotations);
+  const isForAll = origins.includes('*');
   const wantsCredentials = annotations.flag('cors-allow-credentials') ?? true;
   const exposeHeaders = listOf(annotations, 'cors-expose-headers', CORS_NAME, '');
   const cors: Cors = {
@@ -51,9 +51,28 @@ export function readCors(annotations: AnnotationReader): IngressFeatures {
     ),
     allowHeaders: listOf(annotations, 'cors-allow-headers', CORS_NAME, CORS_HEADERS),
     ...(exposeHeaders.length > 0 && { exposeHeaders }),
-    maxAge: annotations.integer('cors-max-age', { min: 1 }) ?? MAX_AGE,
+    maxAge: annotations.integer('cors-max-age') ?? MAX_AGE,
   };
-  return isOn ? { filters: [{ type: 'CORS', cors }], traffic: { nginx: { cors: true } } } : {};
+  return isOn && origins.length > 0
+    ? { filters: [{ type: 'CORS', cors }], traffic: { nginx: { cors: true } } }
+    : {};
+}
+
+/**
+ * Without a valid entry, no origin is allowed. As in ingress-nginx, a value with characters that no origin has, such as a
+ * trailing slash, counts as absent instead.
+ */
+function readOrigins(annotations: AnnotationReader): readonly string[] {
+  const name = 'cors-allow-origin';
+  const text = annotations.text(name);
+  if (text === undefined) return ['*'];
+  if (annotations.list(name)?.some((one) => ORIGIN.test(one))) return listOf(annotations, name, ORIGIN, '');
+  const isIgnored = /[^A-Za-z\d\s.,-]/.test(text.replace(/[a-z]:\/\/|\*\.|:\d/g, ''));
+  annotations.refuse(
+    name,
+    `"${text}" has no valid origin, so ${isIgnored ? 'every' : 'no'} origin is allowed: write origins such as https://app.example.com, separated by commas`,
+  );
+  return isIgnored ? ['*'] : [];
 }
 
 function listOf(annotations: AnnotationReader, name: string, form: RegExp, usual: string): readonly string[] {
