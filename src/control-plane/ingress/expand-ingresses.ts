@@ -42,6 +42,7 @@ import type { IngressSettings } from './settings.js';
 import { HostSnippets } from './snippets/host-snippets.js';
 import { classForStreams, streamServices } from './stream-services.js';
 import { TrackedObjects } from './tracked-objects.js';
+import { withSharedAffinity } from './shared-affinity.js';
 
 export interface ExpandedCluster {
   readonly cluster: ClusterSnapshot;
@@ -128,7 +129,7 @@ export class IngressExpander {
     const certified =
       this.#options.ignoresState === true
         ? claimed
-        : withForeignRestrictions(withMissingCertificates(claimed, secrets), services);
+        : withForeignRestrictions(withMissingCertificates(withSharedAffinity(claimed), secrets), services);
     const guarded = withClientCertificates(withAuthServices(certified, services));
     const ofBackendTls = { BackendTLSPolicy: cluster.BackendTLSPolicy, Service: services };
     const ingresses = this.#snippets.applyTo(

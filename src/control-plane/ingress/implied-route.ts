@@ -22,6 +22,7 @@ import { rewriteOf, redirectedPathOf, toPathMatch } from './path-match.js';
 import type { PathContext } from './path-match.js';
 import { withoutQuery } from './annotations/nginx/redirects.js';
 import { isRedirecting, redirectedRules, redirectsOverTls } from './https-redirects.js';
+import type { WithAffinityCookie } from '../apis/ingress/implied-names.js';
 
 export interface RouteParts {
   readonly ingress: Ingress;
@@ -191,7 +192,10 @@ function withRequirements(
   return rules.map((rule) => ({ ...rule, filters: [...(rule.filters ?? []), ...refs] }));
 }
 
-function toRule(path: IngressPath, { serviceOf, contextOf, features, ingress }: RouteParts): HttpRouteRule {
+function toRule(
+  path: IngressPath & WithAffinityCookie,
+  { serviceOf, contextOf, features, ingress }: RouteParts,
+): HttpRouteRule {
   const match = toPathMatch(path, features, contextOf(path.path));
 
   const own = filtersAt({ ingress, backend: path.backend }, features.filters);
@@ -202,6 +206,7 @@ function toRule(path: IngressPath, { serviceOf, contextOf, features, ingress }: 
     ...(all.length > 0 && { filters: all }),
     ...(!isRedirect && { backendRefs: [toBackendRef(path.backend, serviceOf)] }),
     ...features.rule,
+    ...(path.affinityCookie !== undefined && { affinityCookie: path.affinityCookie }),
   };
 }
 

@@ -2,6 +2,7 @@ import { groupBy } from '../../shared/util/collections/collections.js';
 import { CHALLENGE_PREFIX, type WildcardKind } from '../apis/ingress/implied-names.js';
 import type { Canary } from './canary.js';
 import type { Ingress, IngressPath } from '../apis/ingress/index.js';
+import type { WithAffinityCookie } from '../apis/ingress/implied-names.js';
 
 /** The paths of an Ingress on one host. `''` is every host. */
 export interface IngressHost {
@@ -18,7 +19,7 @@ export interface IngressHost {
 }
 
 /** A path with its field in the Ingress, for messages. */
-interface LocatedPath extends IngressPath {
+interface LocatedPath extends IngressPath, WithAffinityCookie {
   readonly field: string;
   readonly canary?: Canary;
 }

@@ -62,7 +62,7 @@ function toHttpRule(
 ): ir.HttpRule {
   const base = describe(rule, toHttpMatches(rule.matches));
   if (rule.fault) return refuse(base, rule.fault, features);
-  const { timeouts, retry, buffersRequests } = rule.options;
+  const { timeouts, retry, buffersRequests, affinityCookie } = rule.options;
   const caching = features.cacheSettings?.find(({ index }) => index === rule.index);
   const settings = features.backendSettings?.get(rule.index);
   return {
@@ -79,6 +79,15 @@ function toHttpRule(
     timeouts: withSendTimeout(toTimeouts(timeouts ?? {}, features), settings),
     ...toRetries(retry, settings),
     ...(buffersRequests === true && { buffersRequests }),
+    ...(affinityCookie !== undefined && {
+      sessionPersistence: {
+        type: 'cookie',
+        name: affinityCookie,
+        lifetime: 'session',
+        scope: route,
+        isReadOnly: true,
+      },
+    }),
     ...toSessions(rule, { ...base, route }, settings),
   };
 }

@@ -63,7 +63,10 @@ export interface HttpRule {
   readonly timeouts: HttpTimeouts;
   readonly retry?: RetryPolicy;
   readonly compression?: Compression;
-  /** It also takes the requests whose path matches once it is decoded, as in nginx. */
+  /**
+   * It also takes the requests whose path matches once it is decoded, as in nginx. This marks the rules of ingress-nginx
+   * classes, also after `migrate`, so their affinity, redirects and error pages follow ingress-nginx too.
+   */
   readonly matchesDecodedPath?: boolean;
   /** A request body is read before a backend gets the request, as far as the memory budget allows. */
   readonly buffersRequests?: boolean;
@@ -170,6 +173,8 @@ export interface TokenPersistence extends SessionTimes {
   /** Rules with the same scope share their sessions. By default each rule has its own. */
   readonly scope?: string;
   readonly cookie?: SessionCookie;
+  /** The rule follows the cookie of another route, and never sets it. */
+  readonly isReadOnly?: boolean;
 }
 
 /**

@@ -29,6 +29,18 @@ describe('sessions of ingress-nginx', function () {
     '{affinity: cookie, session-cookie-path: "/; Domain=test", session-cookie-name: "a b"}',
   );
 
+  const beside = (name: string, annotations: string, service = fixture.service(name, ...three)) =>
+    fixture.ingress(name, annotations, { host: 'plain.test', service, paths: { [`/${name}`]: 'Prefix' } });
+  beside('shared', '{affinity: cookie, session-cookie-path: /}');
+  beside('apart', 'affinity: cookie');
+  beside('socket', '', plain.service);
+  const application = fixture.ingress('application', '{affinity: cookie, session-cookie-name: SID}', {
+    service: fixture.service(
+      'application',
+      (_request, response) => void response.setHeader('set-cookie', 'SID=own').end(),
+    ),
+  });
+
   // Which endpoint is first depends on nothing that both forms have in common.
   before(() => fixture.start({ isMigrated: false }));
   after(() => fixture.stop());
@@ -46,6 +58,39 @@ describe('sessions of ingress-nginx', function () {
   it('get nothing into their cookie that does not belong there', async () => {
     expect((await cookieOf(odd)).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');
     expect(odd.problems()).to.have.length(2);
+  });
+
+  const podOf = async (cookie: string, ...paths: readonly string[]): Promise<string> => {
+    const pods = new Set<string>();
+    for (const path of [...paths, ...paths, ...paths]) {
+      const { body, headers } = await plain.sendRequest(path, { headers: { cookie } });
+      expect(headers, path).to.not.have.property('set-cookie');
+      pods.add(body);
+    }
+    expect(pods).to.have.length(1);
+    return [...pods].join();
+  };
+
+  it('stay at one endpoint of each Service that shares the cookie, whichever Ingress leads there', async () => {
+    const cookie = (await cookieOf(plain)).replace(/;.*/, '');
+    await podOf(cookie, '/', '/socket');
+    await podOf(cookie, '/shared');
+  });
+
+  it('get a further token where it replaces no other', async () => {
+    const cookie = (await cookieOf(plain)).replace(/;.*/, '');
+    const { body, headers } = await plain.sendRequest('/apart', { headers: { cookie } });
+    const [second = ''] = headers['set-cookie'] ?? [];
+    expect(second).to.contain('Path=/apart');
+    expect(await podOf(`${cookie}; ${second.replace(/;.*/, '')}`, '/apart')).to.equal(body);
+  });
+
+  it("spread the application's values over the endpoints, and leave them in place", async () => {
+    const pods = new Set<string>();
+    for (let value = 0; value < 200 && pods.size < 3; value++)
+      pods.add(await podOf(`INGRESSCOOKIE=${value}`, '/'));
+    expect(pods).to.have.length(3);
+    expect((await application.sendRequest()).headers['set-cookie']?.at(-1)).to.equal('SID=own');
   });
 
   it('stay at one endpoint on all paths', async () => {

@@ -59,6 +59,12 @@ export interface WithRequestBuffering {
   readonly buffersRequests?: boolean;
 }
 
+/** Only the rules of implied routes have this field. */
+export interface WithAffinityCookie {
+  /** The cookie that another Ingress sets for the same Service. */
+  readonly affinityCookie?: string;
+}
+
 export const CHALLENGE_PREFIX = '/.well-known/acme-challenge/';
 
 /** The annotation with which the owner of a host lets other namespaces respond to its ACME challenges. */

@@ -5,7 +5,7 @@ import type {
   HttpRouteRule,
   HttpRouteTimeouts,
 } from '../../apis/gateway/http-route.js';
-import type { WithRequestBuffering } from '../../apis/ingress/implied-names.js';
+import type { WithRequestBuffering, WithAffinityCookie } from '../../apis/ingress/implied-names.js';
 import { trafficSettingsOf } from '../policies/backend-traffic-policy.js';
 import type { Scope } from '../context.js';
 import type { RuleNode, RulesVerdict } from './http-rule.js';
@@ -17,7 +17,7 @@ import { findPatternOverflow } from './pattern-faults.js';
 
 export type HttpRuleNode = RuleNode<HttpRouteMatch, HttpRuleOptions>;
 
-interface HttpRuleOptions extends WithRequestBuffering {
+interface HttpRuleOptions extends WithRequestBuffering, WithAffinityCookie {
   readonly timeouts?: HttpRouteTimeouts;
   readonly retry?: HttpRouteRetry;
 }
@@ -38,7 +38,7 @@ export function resolveHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: S
 }
 
 function resolveRule(
-  rule: HttpRouteRule,
+  rule: HttpRouteRule & WithAffinityCookie,
   index: number,
   route: HttpRoute & WithRequestBuffering,
   scope: Scope,
@@ -57,6 +57,7 @@ function resolveRule(
     options: {
       ...(rule.timeouts && { timeouts: rule.timeouts }),
       ...(rule.retry && { retry: rule.retry }),
+      ...(rule.affinityCookie !== undefined && { affinityCookie: rule.affinityCookie }),
       ...(route.buffersRequests === true && { buffersRequests: true }),
     },
     ...(sessionPersistence && { sessionPersistence }),

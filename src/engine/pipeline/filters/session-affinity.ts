@@ -47,7 +47,7 @@ export class SessionAffinity implements Affinity {
       endpoint: `${endpoint.address}:${endpoint.port}`,
     };
     const isKept = known?.upstream === where.upstream && known.endpoint === where.endpoint;
-    if (isKept && !this.#needsRenewal(known, nowMs)) return;
+    if (isKept && !needsRenewal(this.#options.persistence, known, nowMs)) return;
     const createdAtMs = known?.createdAtMs ?? nowMs;
     const { rule, identity } = this.#options;
     const session = { rule, ...(identity && { id: identity.id }), ...where, createdAtMs, usedAtMs: nowMs };
@@ -58,34 +58,12 @@ export class SessionAffinity implements Affinity {
     const { persistence, identity, tokens } = this.#options;
     const token = tokens.seal(session);
     if (persistence.type === 'cookie') {
-      head.fields.add('set-cookie', this.#cookie(exchange, token, session));
+      head.fields.add('set-cookie', sessionCookie(persistence, exchange, token, session));
       return;
     }
     head.fields.set(persistence.name.toLowerCase(), token);
     // Unlike a browser with a cookie, a client must know the name of the header that it sends back.
     if (identity?.formerName !== undefined) head.fields.set(identity.formerName.toLowerCase(), token);
-  }
-
-  #cookie(exchange: StepExchange, token: string, session: Session): string {
-    const { name, cookie = {} } = this.#options.persistence;
-    const { domain, secure = exchange.client.scheme === 'https' } = cookie;
-    const path = cookie.path ?? exchange.route?.matchedPrefix;
-    return [
-      `${name}=${token}`,
-      `Path=${path === undefined || path === '' ? '/' : path}`,
-      ...this.#maxAge(session),
-      ...(domain === undefined ? [] : [`Domain=${domain}`]),
-      'HttpOnly',
-      ...sameSiteOf(cookie, exchange),
-      ...(secure ? ['Secure'] : []),
-    ].join('; ');
-  }
-
-  #maxAge({ createdAtMs, usedAtMs }: Session): readonly string[] {
-    const { lifetime, absoluteTimeoutMs } = this.#options.persistence;
-    if (lifetime !== 'permanent' || absoluteTimeoutMs === undefined) return [];
-    const leftMs = createdAtMs + absoluteTimeoutMs - usedAtMs;
-    return [`Max-Age=${Math.max(0, Math.floor(leftMs / 1000))}`];
   }
 
   #sessionOf({ request: { fields } }: StepExchange): OpenedSession | undefined {
@@ -98,18 +76,58 @@ export class SessionAffinity implements Affinity {
     };
     const token = read(persistence.name) ?? read(identity?.formerName);
     const session = token === undefined ? undefined : tokens.open(token, rule, identity?.id);
-    return session && !this.#isOver(session, now()) ? session : undefined;
+    return session && !isOver(persistence, session, now()) ? session : undefined;
   }
+}
 
-  #isOver({ createdAtMs, usedAtMs }: Session, nowMs: number): boolean {
-    const { absoluteTimeoutMs = Infinity, idleTimeoutMs = Infinity } = this.#options.persistence;
-    return nowMs - createdAtMs > absoluteTimeoutMs || nowMs - usedAtMs > idleTimeoutMs;
-  }
+export function isOver(
+  { absoluteTimeoutMs = Infinity, idleTimeoutMs = Infinity }: TokenPersistence,
+  { createdAtMs, usedAtMs }: Session,
+  nowMs: number,
+): boolean {
+  return nowMs - createdAtMs > absoluteTimeoutMs || nowMs - usedAtMs > idleTimeoutMs;
+}
 
-  #needsRenewal({ usedAtMs, isAging }: OpenedSession, nowMs: number): boolean {
-    const { idleTimeoutMs } = this.#options.persistence;
-    return isAging || (idleTimeoutMs !== undefined && nowMs - usedAtMs > idleTimeoutMs * RENEWAL_SHARE);
-  }
+export function needsRenewal(
+  { idleTimeoutMs }: TokenPersistence,
+  { usedAtMs, isAging }: OpenedSession,
+  nowMs: number,
+): boolean {
+  return isAging || (idleTimeoutMs !== undefined && nowMs - usedAtMs > idleTimeoutMs * RENEWAL_SHARE);
+}
+
+export function cookiePathOf({ cookie }: TokenPersistence, { route }: StepExchange): string {
+  const path = cookie?.path ?? route?.matchedPrefix ?? '';
+  return path === '' ? '/' : path;
+}
+
+/** The value of `Set-Cookie`. */
+export function sessionCookie(
+  persistence: TokenPersistence,
+  exchange: StepExchange,
+  token: string,
+  session: Session,
+): string {
+  const { name, cookie = {} } = persistence;
+  const { domain, secure = exchange.client.scheme === 'https' } = cookie;
+  return [
+    `${name}=${token}`,
+    `Path=${session.shared?.path ?? cookiePathOf(persistence, exchange)}`,
+    ...maxAgeOf(persistence, session),
+    ...(domain === undefined ? [] : [`Domain=${domain}`]),
+    'HttpOnly',
+    ...sameSiteOf(cookie, exchange),
+    ...(secure ? ['Secure'] : []),
+  ].join('; ');
+}
+
+function maxAgeOf(
+  { lifetime, absoluteTimeoutMs }: TokenPersistence,
+  { createdAtMs, usedAtMs }: Session,
+): readonly string[] {
+  if (lifetime !== 'permanent' || absoluteTimeoutMs === undefined) return [];
+  const leftMs = createdAtMs + absoluteTimeoutMs - usedAtMs;
+  return [`Max-Age=${Math.max(0, Math.floor(leftMs / 1000))}`];
 }
 
 /** Chrome before version 70, iOS 12 and Safari of macOS 10.14: they may drop such a cookie, or take it for `Strict`. */

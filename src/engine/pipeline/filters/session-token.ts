@@ -12,6 +12,8 @@ export interface Session {
   readonly endpoint: string;
   readonly createdAtMs: number;
   readonly usedAtMs: number;
+  /** For a cookie that other rules read too: the hash key for their Services, and its `Path`. */
+  readonly shared?: { readonly key: number; readonly path: string };
 }
 
 export interface OpenedSession extends Session {
@@ -27,21 +29,35 @@ export interface OpenedSession extends Session {
  * Every replica with the same keys accepts it.
  */
 export class SessionTokens extends Signer {
-  /** Earlier releases ignore the last two members, so replicas of both share sessions during a rollout. */
-  seal({ rule, id, upstream, endpoint, createdAtMs, usedAtMs }: Session): string {
+  /** Earlier releases ignore the members after the fourth, so replicas of both share sessions during a rollout. */
+  seal({ rule, id, upstream, endpoint, createdAtMs, usedAtMs, shared }: Session): string {
     const seconds = [createdAtMs, usedAtMs].map((ms) => Math.floor(ms / 1000));
-    const members = [upstream, endpoint, ...seconds, ...(id === undefined ? [] : [id, rule])];
+    const members = [
+      upstream,
+      endpoint,
+      ...seconds,
+      ...(id === undefined ? [] : [id, rule, ...(shared ? [shared.key, shared.path] : [])]),
+    ];
     return this.sign(Buffer.from(JSON.stringify(members)).toString('base64url'), rule);
   }
 
   /** Returns undefined unless the gateway issued the token for this rule, or for one with this `id`. */
   open(token: string, rule: string, id?: string): OpenedSession | undefined {
-    const [upstream, endpoint, created, used, givenId, givenRule] = membersOf(token);
+    const [upstream, endpoint, created, used, givenId, givenRule, key, path] = membersOf(token);
     if (typeof upstream !== 'string' || typeof endpoint !== 'string') return undefined;
     if (typeof created !== 'number' || typeof used !== 'number') return undefined;
     const signed = this.verify(token, givenId === id && typeof givenRule === 'string' ? givenRule : rule);
     const times = { createdAtMs: created * 1000, usedAtMs: used * 1000 };
-    return signed && { rule, upstream, endpoint, ...times, isAging: signed.isAging || givenId !== id };
+    const shared = typeof key === 'number' && typeof path === 'string' && { shared: { key, path } };
+    return (
+      signed && { rule, upstream, endpoint, ...times, ...shared, isAging: signed.isAging || givenId !== id }
+    );
+  }
+
+  /** Opens a token for whichever rule it names. */
+  openAny(token: string): OpenedSession | undefined {
+    const [id, rule] = membersOf(token).slice(4);
+    return typeof id === 'string' && typeof rule === 'string' ? this.open(token, rule, id) : undefined;
   }
 }
 

@@ -27,6 +27,8 @@ import { listsHeader } from '../../pipeline/access/identity-headers.js';
 import { reauthorizing } from '../../pipeline/access/interactions/reauthorization.js';
 import { bypassMatchesOf, type CachedBackend } from '../../../shared/ir/cache-owner.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
+import { SharedCookieAffinity } from '../../pipeline/filters/shared-cookie-affinity.js';
+import { endpointByKey } from '../../backends/upstream/keyed-endpoint.js';
 
 /** The default time in ms that a backend has to start its response. */
 const DEFAULT_AWAIT_HEAD_MS = 60_000;
@@ -180,14 +182,21 @@ function affinityOf(
   if (!persistence) return undefined;
   const name = `${route.key}/${rule.name ?? String(rule.index)}`;
   const common = { entries, now: Date.now };
-  return persistence.type === 'table'
-    ? new TableAffinity({
-        ...common,
-        rule: identity ? `${route.key}/${identity.id}` : name,
-        persistence,
-        table,
-      })
-    : new SessionAffinity({ ...common, rule: persistence.scope ?? name, identity, persistence, tokens });
+  if (persistence.type === 'table')
+    return new TableAffinity({
+      ...common,
+      rule: identity ? `${route.key}/${identity.id}` : name,
+      persistence,
+      table,
+    });
+  const options = { ...common, rule: persistence.scope ?? name, identity, persistence, tokens };
+  const isShared =
+    persistence.type === 'cookie' &&
+    persistence.scope !== undefined &&
+    (persistence.isReadOnly ?? rule.matchesDecodedPath);
+  return isShared === true
+    ? new SharedCookieAffinity(options, endpointByKey(entries))
+    : new SessionAffinity(options);
 }
 
 /** GEP-1742: the route's own timeouts apply, whether they are longer or shorter. */

@@ -22,6 +22,13 @@ export function cookieOf(lines: readonly string[], name: string): string | undef
   return pair === undefined ? undefined : valueOf(pair);
 }
 
+/** The values of all cookies with this name. A browser sends one for each path and domain. */
+export function cookieValuesOf(lines: readonly string[], name: string): readonly string[] {
+  return cookiePairsOf(lines)
+    .filter((pair) => isNamed(pair, name))
+    .map(valueOf);
+}
+
 /** Like `cookieOf`, but returns all candidates if a backend may read another cookie as this one. */
 export function cookieKeyOf(lines: readonly string[], name: string): string | readonly string[] | undefined {
   const pairs = cookiePairsOf(lines).filter((pair) => lenientCookieNameOf(pair) === name);

@@ -1,0 +1,28 @@
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { hashText } from '../../../shared/util/hash.js';
+import type { Affinity, BackendEntry } from '../../pipeline/exchange/exchange.js';
+import { highest, highestByWeight } from './rendezvous.js';
+import { backendPortOf } from '../../../shared/ir/upstream.js';
+import { oncePer } from '../../../control-plane/snippets/server-source.js';
+
+const rankedOf = oncePer((endpoints: readonly UpstreamEndpoint[]) =>
+  endpoints
+    .filter(({ isLeaving }) => !isLeaving)
+    .map(({ address, port }) => ({ name: `${address}:${port}`, hash: hashText(`${address}:${port}`) })),
+);
+
+/** Maps a key to a backend by weight, and to one of its ready endpoints. Every rule, worker and replica gets the same result. */
+export function endpointByKey(
+  entries: readonly BackendEntry[],
+): (key: number) => ReturnType<Affinity['find']> {
+  const members = entries.map((entry) => ({
+    entry,
+    weight: entry.weight,
+    hash: hashText(backendPortOf(entry.upstream?.key ?? '')),
+  }));
+  return (key) => {
+    const backend = highestByWeight(members, key)?.entry;
+    const endpoint = highest(rankedOf(backend?.upstream?.endpoints ?? []), key)?.name;
+    return backend && endpoint !== undefined ? { backend, endpoint } : undefined;
+  };
+}

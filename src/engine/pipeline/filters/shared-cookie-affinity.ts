@@ -1,0 +1,98 @@
+import { randomInt } from 'node:crypto';
+
+import { backendNameOf, backendPortOf } from '../../../shared/ir/upstream.js';
+import { hashText } from '../../../shared/util/hash.js';
+import type { Affinity, BackendEntry, StepExchange } from '../exchange/exchange.js';
+import { cookieValuesOf } from '../exchange/message/cookies.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import { cookiePathOf, isOver, needsRenewal, sessionCookie } from './session-affinity.js';
+import type { AffinityOptions } from './session-affinity.js';
+import type { OpenedSession, Session } from './session-token.js';
+
+/** Each value may cost a signature check. */
+const MAX_VALUES = 4;
+
+type Choice = ReturnType<Affinity['find']>;
+
+interface Cookie {
+  /** Selects an endpoint of the Services that the cookie does not name. */
+  readonly key: number;
+  /** Undefined unless the value is a token of the gateway. */
+  readonly session: OpenedSession | undefined;
+  /** The backend of this rule that the token names. */
+  readonly backend: BackendEntry | undefined;
+}
+
+/**
+ * The affinity of ingress-nginx, where several Services and the application itself may use one cookie. A token keeps its
+ * endpoint on every rule with that Service. Any other value is hashed to an endpoint, and is never overwritten.
+ */
+export class SharedCookieAffinity implements Affinity {
+  readonly #options: AffinityOptions;
+  readonly #chooseByKey: (key: number) => Choice;
+
+  constructor(options: AffinityOptions, chooseByKey: (key: number) => Choice) {
+    this.#options = options;
+    this.#chooseByKey = chooseByKey;
+  }
+
+  find(exchange: StepExchange): Choice {
+    const cookies = this.#cookiesOf(exchange);
+    const cookie = cookies.find(({ backend }) => backend) ?? cookies[0];
+    if (!cookie) return undefined;
+    const { key, session, backend } = cookie;
+    return session && backend ? { backend, endpoint: session.endpoint } : this.#chooseByKey(key);
+  }
+
+  remember(exchange: StepExchange, { fields }: ResponseHead): void {
+    const { persistence, rule, identity, tokens, now } = this.#options;
+    const { endpoint, backend } = exchange;
+    if (!endpoint || !backend?.upstream || persistence.isReadOnly === true) return;
+    const nowMs = now();
+    const session = this.#sessionToSet(exchange, {
+      rule,
+      ...(identity && { id: identity.id }),
+      upstream: backendNameOf(backend.upstream.key),
+      endpoint: `${endpoint.address}:${endpoint.port}`,
+      createdAtMs: nowMs,
+      usedAtMs: nowMs,
+    });
+    if (!session) return;
+    // The cookies of the application come last, so that one with the same name replaces the token.
+    const cookies = [
+      sessionCookie(persistence, exchange, tokens.seal(session), session),
+      ...fields.getAll('set-cookie'),
+    ];
+    fields.remove('set-cookie');
+    for (const cookie of cookies) fields.add('set-cookie', cookie);
+  }
+
+  /** A new token keeps the key, so that the client stays on its endpoints of the other Services. */
+  #sessionToSet(exchange: StepExchange, served: Session): Session | undefined {
+    const { persistence } = this.#options;
+    const cookies = this.#cookiesOf(exchange);
+    const path = cookiePathOf(persistence, exchange);
+    const own = cookies.find(({ backend }) => backend);
+    if (!own?.session) {
+      const isFree = cookies.every(({ session }) => session?.shared && session.shared.path !== path);
+      return isFree ? { ...served, shared: { key: cookies[0]?.key ?? randomInt(2 ** 31), path } } : undefined;
+    }
+    const { endpoint, createdAtMs, shared = { key: own.key, path } } = own.session;
+    const isCurrent =
+      endpoint === served.endpoint && !needsRenewal(persistence, own.session, served.usedAtMs);
+    return isCurrent ? undefined : { ...served, createdAtMs, shared };
+  }
+
+  #cookiesOf({ request }: StepExchange): readonly Cookie[] {
+    const { persistence, rule, identity, entries, tokens, now } = this.#options;
+    const values = cookieValuesOf(request.fields.getAll('cookie'), persistence.name).slice(0, MAX_VALUES);
+    return values.flatMap((value) => {
+      const own = tokens.open(value, rule, identity?.id);
+      if (value === '' || (own && isOver(persistence, own, now()))) return [];
+      const session = own ?? tokens.openAny(value);
+      const port = session && backendPortOf(session.upstream);
+      const backend = entries.find(({ upstream }) => upstream && backendPortOf(upstream.key) === port);
+      return { key: session?.shared?.key ?? hashText(value), session, backend };
+    });
+  }
+}
