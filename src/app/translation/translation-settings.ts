@@ -121,9 +121,12 @@ export function ingressSettings({
 }: Options): TranslationSettings['ingress'] {
   const isBinding = !classDefaults.optionalTelemetry;
   const { controllerName, ingressClass, ingress } = kubernetes;
+  const settingsOf = settingsByPort(listeners);
+  const http = settingsOf(ingress.httpPort);
   return {
     ...ingress,
-    isBehindProxy: settingsByPort(listeners)(ingress.httpPort).trustedProxies.length > 0,
+    isBehindProxy: http.trustedProxies.length > 0 || http.proxyProtocol,
+    hasProxyProtocol: http.proxyProtocol && settingsOf(ingress.httpsPort).proxyProtocol,
     logsEveryRequest: isBinding && accessLog.enabled,
     tracesEveryRequest: isBinding && classDefaults.tracingName !== undefined,
     controllers: new Set([controllerName, ...ingress.controllers]),

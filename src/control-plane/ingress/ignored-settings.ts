@@ -5,6 +5,7 @@ import { unreadSettings } from './annotations/read-features.js';
 import { nginxDefaults } from './nginx-defaults.js';
 import type { IngressSettings } from './settings.js';
 import type { ConfigMaps } from './tracked-objects.js';
+import { readFlag } from './annotations/annotation-reader.js';
 
 /** Keys that are read outside of the annotation readers. */
 const READ_ELSEWHERE: ReadonlySet<string> = new Set([
@@ -53,6 +54,11 @@ export function ignoredSettingEvents(
   })
     .filter(
       (name) => !READ_ELSEWHERE.has(name) && SATISFIED.get(name)?.test(configMap.data?.[name] ?? '') !== true,
+    )
+    .filter(
+      (name) =>
+        name !== 'use-proxy-protocol' ||
+        readFlag(configMap.data?.[name] ?? '') !== (settings.hasProxyProtocol ?? false),
     )
     .map((name) => {
       const option = REPLACEMENTS.find(([keys]) => keys.test(name))?.[1];

@@ -20,8 +20,10 @@ export interface IngressSettings {
   readonly defaultCertificate?: string;
   /** The self-signed Secret that classes of ingress-nginx use when there is no default certificate. */
   readonly fallbackCertificate?: string;
-  /** The HTTP port has trusted proxies, which may have terminated TLS. */
+  /** The HTTP port has trusted proxies or the PROXY protocol, so TLS may have been terminated before it. */
   readonly isBehindProxy?: boolean;
+  /** Both ports expect a PROXY header. */
+  readonly hasProxyProtocol?: boolean;
   /** The body limit of Ingresses without `proxy-body-size`, in classes of ingress-nginx. */
   readonly nginxBodyBytes?: number;
   /** The lowest `max_request_body_size_bytes` of the two ports, which no annotation can raise. */

@@ -6,6 +6,8 @@
  * which is how the engine and the status writer find the changes. The result equals that of a fresh
  * translator.
  */
+import { isDeepStrictEqual } from 'node:util';
+
 import { descriptionOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { ListenerSettings } from '../../shared/ir/listener.js';
@@ -16,7 +18,6 @@ import { listDifference } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { GATEWAY_NAMESPACE } from '../apis/ingress/implied-names.js';
 import type { Kind } from '../apis/kinds.js';
 import type { PublishedPorts } from '../graph/addresses/address-outcome.js';
 import type { PublishedAddresses } from '../graph/addresses/gateway-address.js';
@@ -51,11 +52,13 @@ import type { ReplicaIdentity } from './locality.js';
 import { NoEndpointsEvents } from './no-endpoints-events.js';
 import { withRestoredHosts } from './restored-hosts.js';
 import { RouteWriter } from './routes.js';
-import { type Socket, SocketCollector } from './sockets.js';
+import { SocketCollector } from './sockets.js';
 import type { FilterCompilations } from '../../shared/ir/filter-program.js';
 import type { Translation } from './translation.js';
 import type { UpstreamRequest } from './upstream-request.js';
 import { UpstreamWriter } from './upstream-writer.js';
+import { nginxClientSettings, SocketSettings } from './socket-settings.js';
+import type { NginxClientSettings } from './socket-settings.js';
 
 export interface TranslationSettings extends GraphSettings {
   /** Tuning of the sockets of a port; the same object for the same port. */
@@ -119,7 +122,7 @@ const NO_ROUTES: RoutesByHostname = new Map();
 /** What one graph came to. */
 interface Written {
   readonly graph: Graph;
-  readonly addressHeader: string | undefined;
+  readonly nginxClients: NginxClientSettings;
   readonly installedKinds: ReadonlySet<Kind>;
   readonly planned: PlannedStatuses;
   readonly configuration: Omit<ProxyConfiguration, 'upstreams'>;
@@ -170,12 +173,12 @@ class TranslatorState {
   translate(input: TranslationInput): Translation {
     const graph = this.#graph.build(input);
     const last = this.#last;
-    const addressHeader = nginxAddressHeader(input.cluster, this.#settings.ingress);
+    const nginxClients = nginxClientSettings(input.cluster, this.#settings.ingress);
     const isSame =
       last?.graph === graph &&
-      last.addressHeader === addressHeader &&
+      isDeepStrictEqual(last.nginxClients, nginxClients) &&
       last.installedKinds === input.installedKinds;
-    const written = isSame ? last : this.#write(graph, input, addressHeader);
+    const written = isSame ? last : this.#write(graph, input, nginxClients);
     this.#last = written;
     const { configuration, planned, requests, infrastructure, obsoleteServices } = written;
     const { listeners, virtualHosts, routes, certificates, policies } = configuration;
@@ -211,7 +214,7 @@ class TranslatorState {
   #write(
     graph: Graph,
     { installedKinds, cluster, publishedPorts }: TranslationInput,
-    addressHeader: string | undefined,
+    nginxClients: NginxClientSettings,
   ): Written {
     const features = this.#features.of(graph);
     const { attached, events: lostHosts } = this.#httpsOnly.protect(graph, this.#attached.collect(graph));
@@ -222,7 +225,7 @@ class TranslatorState {
       routesOf: ({ key, isClosed }) => (isClosed ? undefined : attached.get(key)) ?? NO_ROUTES,
       isTargeted: (listener) => hasOwnPolicies(listener, graph.policies.tricksterTraffic.byTarget),
       featuresOf: (gateway) => features.get(gateway) ?? { routingMode: 'endpoint' },
-      settingsOf: (socket) => this.#socketSettings.of(socket, addressHeader),
+      settingsOf: (socket) => this.#socketSettings.of(socket, nginxClients),
       defaultServer: defaultServer?.server,
       ...(this.#settings.fallbackCertificate && { defaultServerPort: this.#settings.ingress.httpsPort }),
       backends: graph.policies.backends.rules,
@@ -250,7 +253,7 @@ class TranslatorState {
     this.#events.set('default certificate', this.#defaultServers.events(cluster.Secret, graph.classes));
     return {
       graph,
-      addressHeader,
+      nginxClients,
       installedKinds,
       planned: { ...planned, statuses: this.#orderConditions.addTo(planned.statuses, routes.warned) },
       configuration: {
@@ -320,36 +323,5 @@ class OutsideUpstreams {
       });
     this.#stable.endGeneration();
     return upstreams;
-  }
-}
-
-/** `forwarded-for-header` in the ConfigMap of ingress-nginx, in lower case. */
-function nginxAddressHeader(
-  { ConfigMap }: ClusterSnapshot,
-  { nginxConfigMap = '' }: IngressSettings,
-): string | undefined {
-  const name = ConfigMap.get(nginxConfigMap)?.data?.['forwarded-for-header']?.trim().toLowerCase();
-  return name === '' ? undefined : name;
-}
-
-/** The settings of each socket. Equal settings are the same object, so that unchanged listeners are reused. */
-class SocketSettings {
-  readonly #ofPort: (port: number) => ListenerSettings;
-  readonly #withHeader = new WeakMap<ListenerSettings, ListenerSettings>();
-
-  constructor(ofPort: (port: number) => ListenerSettings) {
-    this.#ofPort = ofPort;
-  }
-
-  /** `ingressHeader` applies to sockets that serve Ingresses, unless the configuration file names a header. */
-  of({ publicPort, members }: Socket, ingressHeader: string | undefined): ListenerSettings {
-    const settings = this.#ofPort(publicPort);
-    if (ingressHeader === undefined || settings.clientAddressHeader !== undefined) return settings;
-    if (!members.some(({ gateway }) => gateway.startsWith(`${GATEWAY_NAMESPACE}/`))) return settings;
-    const known = this.#withHeader.get(settings);
-    if (known?.clientAddressHeader === ingressHeader) return known;
-    const updated = { ...settings, clientAddressHeader: ingressHeader };
-    this.#withHeader.set(settings, updated);
-    return updated;
   }
 }

@@ -4,6 +4,7 @@ import type { ListenerSettings } from '../../shared/ir/listener.js';
 import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
+  oneOf,
   readAddressRange,
   readDuration,
   readFlag,
@@ -65,6 +66,13 @@ const listenerSection = section(
       default: false,
       meaning: 'Expects a PROXY protocol header (v1 or v2) on every connection.',
     }),
+    proxy_protocol_headers: Type.Optional(
+      value(oneOf(['none', 'source', 'peer']), {
+        meaning:
+          'With `proxy_protocol`, [whose forwarding headers are trusted](../concepts/client-identity.md#behind-a-tcp-load-balancer). Use `none` behind a TCP load balancer.',
+        otherwise: '`peer`, with a warning',
+      }),
+    ),
     trusted_proxies: list(value(readAddressRange, { meaning: '' }), {
       default: [],
       meaning: 'IP addresses and CIDRs whose `Forwarded` and `X-Forwarded-*` headers are trusted.',
@@ -93,6 +101,8 @@ const listenerSection = section(
     }),
     maxConcurrentStreams: given.max_concurrent_streams,
     proxyProtocol: given.proxy_protocol,
+    ...(given.proxy_protocol &&
+      given.proxy_protocol_headers !== undefined && { proxyProtocolHeaders: given.proxy_protocol_headers }),
     trustedProxies:
       given.trusted_hops > 0 && given.trusted_proxies.length === 0
         ? ['0.0.0.0/0', '::/0']
@@ -111,3 +121,15 @@ export const listenersSection = named(listenerSection, {
   isLive: true,
   default: { default: {} },
 });
+
+/** Describes the listeners on which a client behind a TCP load balancer can forge its forwarding headers. */
+export function listenerWarnings(
+  listeners: Readonly<Record<string, ListenerSettings>>,
+): readonly Readonly<Record<'cause' | 'fix', string>>[] {
+  return Object.entries(listeners)
+    .filter(([, one]) => one.proxyProtocol && one.trustedProxies.length > 0 && !one.proxyProtocolHeaders)
+    .map(([name]) => ({
+      cause: `listeners.${name} has proxy_protocol and trusted_proxies, so a client behind a TCP load balancer can forge X-Forwarded-Host, -Proto and -For`,
+      fix: 'Set proxy_protocol_headers to none for a TCP load balancer, to source if a CDN precedes it, or to peer for a proxy that writes those headers.',
+    }));
+}

@@ -119,22 +119,28 @@ export class ConnectionAcceptor {
       this.#greet(connection, runtime, connection, NOTHING);
       return;
     }
+    const refused = (problem: string, cause?: CauseId): void => {
+      if (cause)
+        reportCause(
+          cause,
+          { listener, remoteAddress: connection.remoteAddress },
+          cause === 'proxy-header-invalid' ? problem : '',
+        );
+      this.#services.counts.closed(runtime.listener.key);
+      this.#services.counts.refused(runtime.listener.key);
+    };
     ProxyHeaderReader.read(connection, {
       wheel: this.#services.wheel,
       timeoutMs: runtime.listener.settings.readHeaderTimeoutMs,
       done: (header, rest) => {
+        if (header.source && !mayNameSource(runtime, connection)) {
+          refused('its sender is not in trusted_proxies', 'proxy-header-invalid');
+          connection.destroy();
+          return;
+        }
         this.#greet(connection, runtime, header.source ? peerFrom(header, connection) : connection, rest);
       },
-      refused: (problem, cause) => {
-        if (cause)
-          reportCause(
-            cause,
-            { listener, remoteAddress: connection.remoteAddress },
-            cause === 'proxy-header-invalid' ? problem : '',
-          );
-        this.#services.counts.closed(runtime.listener.key);
-        this.#services.counts.refused(runtime.listener.key);
-      },
+      refused,
     });
   }
 
@@ -191,8 +197,24 @@ function endsOf({ listener }: ListenerRuntime, peer: Peer): Arrival['ends'] {
   };
 }
 
+/** Without `proxy_protocol_headers`, `trusted_proxies` need not list the load balancer. */
+function mayNameSource({ listener: { settings }, trusted }: ListenerRuntime, sender: Peer): boolean {
+  return (
+    !settings.proxyProtocolHeaders ||
+    settings.trustedProxies.length === 0 ||
+    trusted.has(sender.remoteAddress)
+  );
+}
+
+/** The sender of the bytes must be trusted, whatever address it names. A TCP load balancer passes on the headers of its source. */
+function trustsHeaders({ listener, trusted }: ListenerRuntime, sender: Peer, source: Peer): boolean {
+  const { proxyProtocolHeaders = 'peer' } = listener.settings;
+  if (proxyProtocolHeaders === 'none' || !trusted.has(sender.remoteAddress)) return false;
+  return proxyProtocolHeaders === 'peer' || (source !== sender && trusted.has(source.remoteAddress));
+}
+
 function contextOf(
-  { listener, trusted }: ListenerRuntime,
+  runtime: ListenerRuntime,
   connection: Connection,
   peer: Peer,
   {
@@ -201,18 +223,19 @@ function contextOf(
     offersHttp3,
   }: { readonly server?: Server | undefined } & Pick<DownstreamContext, 'handshake' | 'offersHttp3'>,
 ): ConnectionContext {
+  const { listener } = runtime;
   return new ConnectionContext({
     listener: listener.key,
     settings: listener.settings,
     secure: server !== undefined,
+    isTlsOffloaded: !server && peer !== connection && peer.localPort === 443,
     handshake,
     sniServer: server?.hostname,
     remoteAddress: peer.remoteAddress,
     remotePort: peer.remotePort,
     localAddress: peer.localAddress,
     publicPort: listener.publicPort ?? peer.localPort,
-    // Trust depends on the peer that sent the bytes, not on an address named in them.
-    trusted: trusted.has(connection.remoteAddress),
+    trusted: trustsHeaders(runtime, connection, peer),
     forwarded: 'x',
     connection,
     offersHttp3,

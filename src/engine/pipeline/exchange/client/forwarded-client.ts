@@ -118,7 +118,7 @@ function describeOrigin(
   elements: readonly ForwardedElement[],
 ): string {
   const isDirect = scheme === peer.scheme && authority === peer.authority && port === peer.port;
-  const resolved = isDirect ? '' : `${scheme}://${authority.toLowerCase()} ${port}`;
+  const resolved = isDirect ? peer.forwardedOrigin : `${scheme}://${authority.toLowerCase()} ${port}`;
   if (elements.length === 0) return resolved;
   const claims = elements.map((element) => [
     element.get('proto') ?? scheme,

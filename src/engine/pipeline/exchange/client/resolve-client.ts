@@ -9,12 +9,14 @@ import type { Fields } from '../message/fields.js';
 
 /** The only place that determines the client. Call it before any step changes the request. */
 export function resolveClient(context: DownstreamContext, request: RequestHead): Client {
+  const { authority } = request;
+  const isOffloaded = context.isTlsOffloaded === true;
   const peer: Client = {
     address: context.remoteAddress,
-    scheme: context.secure ? 'https' : 'http',
-    authority: request.authority,
-    port: context.publicPort,
-    forwardedOrigin: '',
+    scheme: context.secure || isOffloaded ? 'https' : 'http',
+    authority,
+    port: isOffloaded ? 443 : context.publicPort,
+    forwardedOrigin: isOffloaded ? `https://${authority.toLowerCase()} 443` : '',
   };
   return context.trusted ? forwardedClient(peer, request.fields, trustOf(context.settings)) : peer;
 }
@@ -22,9 +24,11 @@ export function resolveClient(context: DownstreamContext, request: RequestHead):
 /** Makes the request agree with its client. The codecs have removed the forwarding headers of untrusted peers. */
 export function alignWithClient(request: RequestHead, client: Client, context: DownstreamContext): void {
   const { clientAddressHeader } = context.settings;
-  if (context.trusted) {
+  if (context.trusted || context.isTlsOffloaded === true) {
     request.scheme = client.scheme;
     alignForwardedFields(client, request.fields);
+  }
+  if (context.trusted) {
     // A load balancer that only adds a PROXY header passes on the headers of the client that it names.
     if (context.settings.proxyProtocol && !trustOf(context.settings).proxies.has(context.remoteAddress))
       removeMatching(request.fields, isProxyClaim);

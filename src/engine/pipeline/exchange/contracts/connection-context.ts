@@ -16,6 +16,7 @@ export interface ConnectionContextInit {
   readonly listener: string;
   readonly settings: ListenerSettings;
   readonly secure: boolean;
+  readonly isTlsOffloaded?: boolean;
   readonly handshake?: Handshake | undefined;
   readonly sniServer: string | undefined;
   readonly remoteAddress: string;
@@ -34,6 +35,7 @@ export class ConnectionContext implements DownstreamContext {
   readonly listener: string;
   readonly settings: ListenerSettings;
   readonly secure: boolean;
+  readonly isTlsOffloaded: boolean;
   readonly handshake: Handshake | undefined;
   sniServer: string | undefined;
   readonly remoteAddress: string;
@@ -53,6 +55,7 @@ export class ConnectionContext implements DownstreamContext {
     this.listener = init.listener;
     this.settings = init.settings;
     this.secure = init.secure;
+    this.isTlsOffloaded = init.isTlsOffloaded ?? false;
     this.handshake = init.handshake;
     this.sniServer = init.sniServer;
     this.remoteAddress = withoutMapping(init.remoteAddress);
@@ -75,7 +78,7 @@ export class ConnectionContext implements DownstreamContext {
   }
 
   addForwarded(fields: Fields, authority: string): void {
-    if (this.trusted) mergeForwarded(fields, this.#forwarded(authority));
+    if (this.trusted || this.isTlsOffloaded) mergeForwarded(fields, this.#forwarded(authority));
     // Prepared only for a repeated authority, because preparing costs more. A first use is usually the only one, or
     // comes from a client that addresses many hosts.
     else if (authority === this.#lastAuthority) fields.addBlock(this.#preparedFor(authority));
@@ -92,7 +95,7 @@ export class ConnectionContext implements DownstreamContext {
   }
 
   #forwarded(authority: string): string[] {
-    const proto = this.secure ? 'https' : 'http';
+    const proto = this.secure || this.isTlsOffloaded ? 'https' : 'http';
     const flat: string[] = [];
     if (this.#form === 'x' || this.#form === 'both') {
       flat.push('x-forwarded-for', this.remoteAddress, 'x-forwarded-proto', proto);

@@ -14,6 +14,8 @@ export interface DownstreamContext {
   readonly settings: ListenerSettings;
   /** TLS terminated here, so the scheme is `https`. */
   readonly secure: boolean;
+  /** A load balancer has terminated TLS, as the port in its PROXY header shows. */
+  readonly isTlsOffloaded?: boolean;
   readonly handshake?: Handshake | undefined;
   /**
    * Hostname of the `Server` that SNI selects (`''` is the one for any name); undefined without TLS. Only
