@@ -9,14 +9,15 @@ import type { IngressFeatures } from './annotations/ingress-features.js';
 import { NGINX_BACKEND_DEFAULTS } from './annotations/nginx/proxying.js';
 import type { IngressSettings } from './settings.js';
 import { sendsOnlyClient } from './nginx-defaults.js';
+import type { WithAnyAppProtocol } from '../apis/ingress/implied-names.js';
 
 export const POLICY_API_VERSION = 'trickstercache.org/v1alpha1';
 
 /** The traffic policy that the annotations of an Ingress stand for. */
 export function impliedTrafficPolicy(
   ingress: Ingress,
-  { traffic = {}, requestRewriter = [] }: IngressFeatures,
-): TricksterTrafficPolicy | undefined {
+  { traffic = {}, requestRewriter = [], nginxMode }: IngressFeatures,
+): (TricksterTrafficPolicy & WithAnyAppProtocol) | undefined {
   if (Object.keys(traffic).length + requestRewriter.length === 0) return undefined;
   const spec = {
     targetRefs: [targetOf(ingress)],
@@ -28,6 +29,7 @@ export function impliedTrafficPolicy(
     kind: 'TricksterTrafficPolicy',
     metadata: metadataOf(ingress),
     spec,
+    ...(nginxMode && { allowsAnyAppProtocol: true }),
   };
 }
 

@@ -22,7 +22,7 @@ import { rewriteOf, redirectedPathOf, toPathMatch } from './path-match.js';
 import type { PathContext } from './path-match.js';
 import { withoutQuery } from './annotations/nginx/redirects.js';
 import { isRedirecting, redirectedRules, redirectsOverTls } from './https-redirects.js';
-import type { WithAffinityCookie } from '../apis/ingress/implied-names.js';
+import type { WithAffinityCookie, WithAnyAppProtocol } from '../apis/ingress/implied-names.js';
 
 export interface RouteParts {
   readonly ingress: Ingress;
@@ -165,8 +165,9 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
 function toRoute(
   { ingress: { metadata }, index, host, supportsNginx, features }: RouteParts,
   { parentRefs, rules, suffix = '' }: Served,
-): HttpRoute & WithWildcardKinds & WithRequestBuffering {
+): HttpRoute & WithWildcardKinds & WithRequestBuffering & WithAnyAppProtocol {
   return {
+    ...(supportsNginx && { allowsAnyAppProtocol: true }),
     ...(features.buffersRequests === true && { buffersRequests: true }),
     ...(supportsNginx && host.host.startsWith('*.') && { wildcardKinds: wildcardKindsOf([host]) }),
     apiVersion: `${GATEWAY_GROUP}/v1`,

@@ -314,7 +314,15 @@ function comesBack({ filters }: Pick<HttpRule, 'filters'>): boolean {
 
 function withPathDecoding(rule: HttpRule, policies: readonly TricksterTrafficNode[]): HttpRule {
   const decodes = policies.flatMap(({ settings }) => settings.nginx?.matchDecodedPath ?? []).at(-1);
-  return decodes === true ? { ...rule, matchesDecodedPath: true } : rule;
+  if (decodes !== true) return rule;
+  const filters = rule.filters.some(isPathRedirect)
+    ? rule.filters.map((one) => (isPathRedirect(one) ? { ...one, keepsAuthority: true } : one))
+    : rule.filters;
+  return { ...rule, filters, matchesDecodedPath: true };
+}
+
+function isPathRedirect(filter: HttpFilter): boolean {
+  return filter.type === 'redirect' && (filter.scheme ?? filter.hostname ?? filter.port) === undefined;
 }
 
 type Group = 'compression' | 'redirects' | 'telemetry';

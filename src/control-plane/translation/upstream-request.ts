@@ -151,7 +151,8 @@ export class UpstreamNames {
 }
 
 /** The key without the suffixes that distinguish the users of a backend. */
-function baseKeyOf({ namespace, service, port, backend }: BackendTarget): string {
+function baseKeyOf({ namespace, service, port, backend, ignoresAppProtocol }: BackendTarget): string {
+  if (ignoresAppProtocol) return `Service/${namespace}/${service}/${port}/any-protocol`;
   return backend ? `XBackend/${namespace}/${backend.name}` : `Service/${namespace}/${service}/${port}`;
 }
 

@@ -73,6 +73,8 @@ export interface RequestRedirect {
   /** `Location` contains only the path. */
   readonly isRelative?: boolean;
   readonly dropsTrailingSlash?: boolean;
+  /** `Location` has the port of the client's URL, which a node port or load balancer may map to that of the listener. */
+  readonly keepsAuthority?: boolean;
 }
 
 export interface UrlRewrite {

@@ -59,6 +59,12 @@ export interface WithRequestBuffering {
   readonly buffersRequests?: boolean;
 }
 
+/** Only the routes and policies of ingress-nginx classes have this field, and pass it on to their backend references. */
+export interface WithAnyAppProtocol {
+  /** A port whose `appProtocol` is unknown, or requires TLS without a policy, gets plain HTTP. */
+  readonly allowsAnyAppProtocol?: boolean | undefined;
+}
+
 /** Only the rules of implied routes have this field. */
 export interface WithAffinityCookie {
   /** The cookie that another Ingress sets for the same Service. */

@@ -5,7 +5,11 @@ import type {
   HttpRouteRule,
   HttpRouteTimeouts,
 } from '../../apis/gateway/http-route.js';
-import type { WithRequestBuffering, WithAffinityCookie } from '../../apis/ingress/implied-names.js';
+import type {
+  WithRequestBuffering,
+  WithAffinityCookie,
+  WithAnyAppProtocol,
+} from '../../apis/ingress/implied-names.js';
 import { trafficSettingsOf } from '../policies/backend-traffic-policy.js';
 import type { Scope } from '../context.js';
 import type { RuleNode, RulesVerdict } from './http-rule.js';
@@ -40,11 +44,16 @@ export function resolveHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: S
 function resolveRule(
   rule: HttpRouteRule & WithAffinityCookie,
   index: number,
-  route: HttpRoute & WithRequestBuffering,
+  route: HttpRoute & WithRequestBuffering & WithAnyAppProtocol,
   scope: Scope,
 ): HttpRuleNode {
   const field = `spec.rules[${index}]`;
-  const owner = { kind: 'HTTPRoute', namespace: route.metadata.namespace, field } as const;
+  const owner = {
+    kind: 'HTTPRoute',
+    namespace: route.metadata.namespace,
+    field,
+    allowsAnyAppProtocol: route.allowsAnyAppProtocol,
+  } as const;
   const backends = resolveBackends(rule.backendRefs ?? [], owner, scope);
   const traffic = trafficSettingsOf(backends, scope);
   const sessionPersistence = rule.sessionPersistence ?? traffic.sessionPersistence;

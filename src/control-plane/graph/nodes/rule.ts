@@ -13,9 +13,10 @@ import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 import { routeConditions } from '../conditions/route.js';
 import { FILTERS_DISABLED } from '../conditions/trickster-filter.js';
 import { extensionKindOf, findFilter, isTricksterFilterRef } from '../references/filter-ref.js';
+import type { WithAnyAppProtocol } from '../../apis/ingress/implied-names.js';
 
 /** The route that a rule belongs to, and the rule's position. */
-interface RuleOwner {
+interface RuleOwner extends WithAnyAppProtocol {
   readonly kind: RouteKind;
   readonly namespace: string;
   /** `spec.rules[2]`. */

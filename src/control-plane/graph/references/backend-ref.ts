@@ -19,9 +19,10 @@ import { backendTlsOf } from '../policies/resolve-backend-tls.js';
 import { watchExternalName } from './external-name.js';
 import { isPermitted } from './reference-grant.js';
 import type { BackendTarget, ResolvedBackend } from './resolved-backend.js';
+import type { WithAnyAppProtocol } from '../../apis/ingress/implied-names.js';
 
 /** The object and field that refer to a backend. */
-interface BackendReferrer {
+interface BackendReferrer extends WithAnyAppProtocol {
   /** What is sent is what such a route sends. */
   readonly kind: RouteKind;
   readonly namespace: string;
@@ -82,7 +83,7 @@ function resolveExternalName(
 function checkPort(
   { metadata: { namespace, name }, spec }: Service,
   port: ServicePort,
-  { kind, field }: { readonly kind: RouteKind; readonly field: string },
+  { kind, field, allowsAnyAppProtocol }: BackendReferrer,
   { lookup }: Scope,
 ): ResolvedBackend {
   const target: BackendTarget = {
@@ -98,6 +99,8 @@ function checkPort(
   const policy = backendTlsOf(lookup.find('backendTls', `${namespace}/${name}`), port.name);
   const fault = findTransportFault(port, kind === 'TLSRoute' ? 'bytes' : 'http', policy);
   if (fault === undefined) return { target };
+  if (allowsAnyAppProtocol && (!policy || policy.tls))
+    return { target: { ...target, ignoresAppProtocol: true } };
   const problem = atField(field, prefixed(`Service ${namespace}/${name} port ${port.port}`, fault));
   return { target: { ...target, fault }, problem: routeConditions.unsupportedProtocol(problem) };
 }
@@ -174,7 +177,7 @@ function protocolOf({ appProtocol = '' }: ServicePort): AppProtocol | undefined 
   return PROTOCOLS.get(appProtocol.toLowerCase());
 }
 
-function httpProtocolOf(port: ServicePort): AppProtocol['protocol'] {
+export function httpProtocolOf(port: ServicePort): AppProtocol['protocol'] {
   return protocolOf(port)?.protocol ?? 'http';
 }
 

@@ -22,6 +22,8 @@ export interface BackendTarget {
   readonly protocol: 'http' | 'h2c';
   /** Why nothing may be sent to it, except bytes whose TLS does not end at the gateway. */
   readonly fault?: Message;
+  /** Its `appProtocol` is a fault for other routes, so it needs an upstream of its own. */
+  readonly ignoresAppProtocol?: boolean;
   /** Present for an XBackend. `service` is then the generated Service that lists its pods. */
   readonly backend?: XBackendSettings;
 }

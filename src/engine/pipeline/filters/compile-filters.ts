@@ -196,6 +196,7 @@ export class Redirect implements RequestStep {
   #origin({ request, client, originalAuthority }: StepExchange): string {
     const filter = this.#filter;
     const scheme = filter.scheme ?? request.scheme;
+    if (filter.keepsAuthority && !client.isPortForwarded) return `${scheme}://${client.authority}`;
     const isRewritten = request.authority !== originalAuthority;
     const host = filter.hostname ?? hostnameOf(isRewritten ? request.authority : client.authority);
     // Given port; else the well-known port of a given scheme; else the port that the client used.

@@ -74,6 +74,7 @@ export class RuleCompiler {
       awaitHeadMs: awaitHeadMsOf(timeouts, policy),
       sendTimeoutMs: timeouts.sendMs,
       buffersRequests: rule.buffersRequests,
+      followsNginx: rule.matchesDecodedPath,
       route: route.key,
       namespace: route.namespace,
       index: rule.index,

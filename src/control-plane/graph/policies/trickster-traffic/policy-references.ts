@@ -43,7 +43,15 @@ export class PolicyReferences implements References {
   readonly #scope: Scope;
   readonly #watchedSecrets: readonly string[];
 
-  constructor(namespace: string, watchedSecrets: readonly string[], scope: Scope) {
+  readonly #allowsAnyAppProtocol: boolean;
+
+  constructor(
+    namespace: string,
+    watchedSecrets: readonly string[],
+    scope: Scope,
+    allowsAnyAppProtocol = false,
+  ) {
+    this.#allowsAnyAppProtocol = allowsAnyAppProtocol;
     this.namespace = namespace;
     this.#scope = scope;
     this.#watchedSecrets = watchedSecrets;
@@ -106,6 +114,7 @@ export class PolicyReferences implements References {
       namespace,
       field,
       granted,
+      allowsAnyAppProtocol: this.#allowsAnyAppProtocol,
     } as const;
     const resolved = resolveBackend(ref, from, this.#scope);
     if ('target' in resolved && !resolved.problem) return resolved.target;

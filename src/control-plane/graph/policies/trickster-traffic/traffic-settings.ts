@@ -33,7 +33,12 @@ interface TrafficReading {
 
 export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope): TrafficReading {
   const { spec } = policy;
-  const references = new PolicyReferences(policy.metadata.namespace, secretsOfPolicy(spec), scope);
+  const references = new PolicyReferences(
+    policy.metadata.namespace,
+    secretsOfPolicy(spec),
+    scope,
+    'allowsAnyAppProtocol' in policy,
+  );
   try {
     const resolved = controlFieldsOf(spec).map(
       ([control, value]) => [control.field, control.resolve?.(value, references) ?? value] as const,

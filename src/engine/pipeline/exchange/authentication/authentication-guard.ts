@@ -1,6 +1,6 @@
 import { messageOf } from '../../../../shared/util/errors.js';
 import { joinCallers } from '../client/caller.js';
-import type { AuthExchange, StepExchange } from '../exchange.js';
+import type { AuthExchange, StepExchange, PipelineExchange } from '../exchange.js';
 import { FieldList, type Fields } from '../message/fields.js';
 import { isGrpc } from '../responses/grpc-response.js';
 import { type ResponseHead, PlainResponseHead } from '../message/heads.js';
@@ -97,13 +97,23 @@ function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
 
 function refuse(exchange: AuthExchange, denial: Denial): void {
   const { cause, status, detail, fix, challenges, response: reply, suitsGrpc = false } = denial;
+  if (reply && hasCustomError(exchange, status))
+    addSessionCookies(exchange, reply.fields, reply.fields.getAll('set-cookie'));
   // A gRPC client can neither sign in nor read a non-gRPC response.
-  if (reply && (suitsGrpc || !isGrpc(exchange.request))) {
+  else if (reply && (suitsGrpc || !isGrpc(exchange.request))) {
     deny(exchange, denial, reply.fields, reply.body);
     return;
   }
   const fields = challenges.flatMap((challenge) => ['www-authenticate', challenge]);
   exchange.refuse(cause, detail, { status: status < 400 ? 401 : status, fields, fix });
+}
+
+/** In ingress-nginx, `custom-http-errors` also replaces the denial of an authentication service. */
+function hasCustomError(
+  { rule, errorPages }: AuthExchange & Partial<Pick<PipelineExchange, 'errorPages'>>,
+  status: number,
+): boolean {
+  return status >= 400 && rule?.followsNginx === true && errorPages?.hasService(status) === true;
 }
 
 const denied = new WeakSet<StepExchange>();

@@ -13,6 +13,8 @@ export interface RuleInfo {
   readonly isUnlogged?: boolean | undefined;
   /** See `HttpRule.buffersRequests`. */
   readonly buffersRequests?: boolean | undefined;
+  /** The rule belongs to an ingress-nginx class. See `HttpRule.matchesDecodedPath`. */
+  readonly followsNginx?: boolean | undefined;
   /** See `HttpTimeouts.sendMs`. */
   readonly sendTimeoutMs?: number | undefined;
 }

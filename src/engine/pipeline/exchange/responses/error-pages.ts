@@ -3,6 +3,7 @@ import { FieldBlock, FieldList } from '../message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
 import type { ErrorPage } from '../../../../shared/ir/error-page.js';
+import type { CauseId } from '../../../../shared/causes/causes.js';
 
 /** The cause of an error. */
 export interface PageCause {
@@ -65,6 +66,19 @@ export class ErrorPages {
     return { head, body: text.body, service };
   }
 
+  /** Whether a service provides the page, as with `custom-http-errors`. */
+  hasService(status: number): boolean {
+    return this.#find({ status, isUnavailable: false })?.service !== undefined;
+  }
+
+  /** `custom-http-errors` lists the statuses of nginx, so a failure without a page of its own gets the page for that status. */
+  asInNginx(cause: PageCause, failure: CauseId): PageCause {
+    const status = cause.isUnavailable ? 503 : NGINX_STATUSES[failure];
+    return status !== undefined && !this.#find(cause) && this.hasService(status)
+      ? { ...cause, status }
+      : cause;
+  }
+
   /** Replaces the body of a backend's error, and keeps its other headers. */
   replace({ status, fields, protocol }: ResponseHead): ErrorResponse | undefined {
     if (status < 400) return undefined;
@@ -88,6 +102,19 @@ export class ErrorPages {
     return own ?? (this.#above && this.#above.#find(cause));
   }
 }
+
+/** The failures for which nginx has another status. */
+const NGINX_STATUSES: Readonly<Partial<Record<CauseId, number>>> = {
+  'authentication-unavailable': 500,
+  'backend-certificate': 502,
+  'backend-closed': 502,
+  'backend-connect-failed': 502,
+  'backend-connect-timeout': 504,
+  'backend-dns': 502,
+  'backend-refused': 502,
+  'backend-tls': 502,
+  'backend-unroutable': 502,
+};
 
 /** The headers that describe the replaced content. */
 const OF_THE_CONTENT = [
