@@ -40,6 +40,7 @@ import {
 } from './migrate-gateways-command.js';
 import { describeFindings, describeReadiness, summarize } from './migrate-report.js';
 import { readinessTable } from './readiness-table.js';
+import { strictDifferences } from './strict-differences.js';
 
 export interface MigrateOptions extends GatewayFlags {
   readonly config?: string;
@@ -123,7 +124,11 @@ async function fromIngresses(
   const read = [...problems, ...hintsFor(sources, input)].map((problem) => `${problem}\n`).join('');
   if (options.report === true) {
     const { events } = translateSnapshot(servingControllers(loaded, [...ingress.controllers]), cluster);
-    return { text: readinessTable(converted, events, ingress), report: read, exitCode };
+    return {
+      text: readinessTable(converted, events, ingress, strictDifferences(cluster, ingress)),
+      report: read,
+      exitCode,
+    };
   }
   const migration = withFaults(converted, input, loaded);
   if (options.check === true)

@@ -6,6 +6,7 @@ import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { count } from './left-alone.js';
 import { type ObjectProblem, plannedProblems } from '../../control-plane/planning/planned-problems.js';
+import type { StrictDifference } from './strict-differences.js';
 
 type Verdict = 'needs action' | 'differs' | 'unchanged';
 
@@ -23,6 +24,7 @@ export function readinessTable(
   migration: Migration,
   events: readonly PlannedEvent[],
   settings: IngressSettings,
+  ofStrict: readonly StrictDifference[],
 ): string {
   if (migration.served.length + migration.others.length === 0) return 'no Ingress found\n';
   // A missing object fails in the same way under ingress-nginx, and Secrets are not read at all.
@@ -31,8 +33,10 @@ export function readinessTable(
     events.filter(({ reason }) => reason !== 'TLSSecret'),
   ).filter(({ reference }) => reference?.state !== 'absent');
   const faults = groupBy(all, ({ object }) => `${object.kind} ${object.namespace}/${object.name}`);
+  const byIngress = groupBy(ofStrict, ({ ingress }) => ingress);
   const rows = migration.served
     .map((one) => toRow(one, faults.get(`Ingress ${keyOf(one.ingress)}`) ?? [], settings))
+    .map((row) => withStrictDifferences(row, byIngress.get(row.name) ?? [], settings))
     .sort((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict));
   const counts = ORDER.toReversed().map(
     (verdict) => `${String(rows.filter((row) => row.verdict === verdict).length)} ${verdict}`,
@@ -73,6 +77,20 @@ function toRow(
       ? 'differs'
       : 'unchanged';
   return { name: keyOf(ingress), verdict, details: [...new Set([...differences, ...ofConversion])] };
+}
+
+/** With `nginx_strict`, these requests are served as in ingress-nginx, so only a warning changes the verdict. */
+function withStrictDifferences(
+  row: Row,
+  differences: readonly StrictDifference[],
+  { nginxStrict }: IngressSettings,
+): Row {
+  const differs = differences.some(({ severity }) => nginxStrict !== true || severity === 'warning');
+  return {
+    ...row,
+    verdict: differs && row.verdict === 'unchanged' ? 'differs' : row.verdict,
+    details: [...row.details, ...differences.map(({ message }) => message)],
+  };
 }
 
 /** Differences that are kept on purpose and concern only some Ingresses. */

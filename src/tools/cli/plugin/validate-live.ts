@@ -6,7 +6,7 @@ import { describeObjectKey } from '../../../shared/formats/object-keys.js';
 import { firewallProblems } from '../../../app/translation/firewall-rules.js';
 import { createLibraries } from '../../../app/translation/libraries.js';
 import { publishedService } from '../../../app/translation/published-service.js';
-import { translationSettings } from '../../../app/translation/translation-settings.js';
+import { translationSettings, ingressSettings } from '../../../app/translation/translation-settings.js';
 import {
   type ClusterSnapshot,
   clusterOf,
@@ -45,6 +45,8 @@ import { type ServedPart, servedParts } from './served-parts.js';
 import { plannedProblems } from '../../../control-plane/planning/planned-problems.js';
 import { secretScope } from '../../../control-plane/secrets/secret-scope.js';
 import { lostSecrets } from './lost-secrets.js';
+import { strictDifferences } from '../strict-differences.js';
+import { listenerWarnings } from '../../../options/sections/listeners.js';
 
 type Flags = ValidateOptions & PodFlags;
 
@@ -104,6 +106,12 @@ export async function compareWithLive(
   warnings.push(...implicitOrders(next));
   const memory = checkPodMemory(next.configuration, options, resources);
   if (memory) (memory.severity === 'note' ? notes : warnings).push(memory.message);
+  for (const { ingress, message, severity } of strictDifferences(
+    watchedPart(live.cluster, options.kubernetes),
+    ingressSettings(options),
+  ))
+    (severity === 'note' ? notes : warnings).push(`Ingress ${ingress}: ${message}`);
+  warnings.push(...listenerWarnings(options.listeners).map(({ cause, fix }) => `${cause}. ${fix}`));
   const isFine = losses.length === 0 && (flags.strict !== true || warnings.length === 0);
   return {
     text: print(

@@ -1,0 +1,179 @@
+/**
+ * Lists the requests whose backend or access controls depend on `nginx_strict`. Releases before 0.9 selected paths and
+ * protocols in both modes as the default does now, so the list also says what an upgrade changes with `nginx_strict`.
+ */
+import { isDeepStrictEqual } from 'node:util';
+
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import type { IngressBackend } from '../../control-plane/apis/ingress/index.js';
+import { servicePortOf } from '../../control-plane/ingress/backend-reference.js';
+import { type HostPath, hostPaths } from '../../control-plane/ingress/migrate/host-paths.js';
+import type { IngressSettings } from '../../control-plane/ingress/settings.js';
+import { comparePatterns, locationOf, mayOverlap } from '../../shared/formats/http/location-pattern.js';
+import { isBelowPath } from '../../shared/formats/http/paths.js';
+import { routeSamples } from '../diff/compare-paths.js';
+import { selectedTargets } from '../../control-plane/graph/policies/selected-targets.js';
+import { httpProtocolOf } from '../../control-plane/graph/references/backend-ref.js';
+
+export interface StrictDifference {
+  /** `namespace/name`. */
+  readonly ingress: string;
+  readonly field: string;
+  readonly message: string;
+  /** A `warning` if the access controls differ, or if an upgrade takes HTTP/2 from a backend. */
+  readonly severity: 'warning' | 'note';
+}
+
+interface Change {
+  readonly requests: string;
+  readonly before: HostPath | undefined;
+  readonly after: HostPath | undefined;
+}
+
+export function strictDifferences(
+  cluster: ClusterSnapshot,
+  settings: IngressSettings,
+): readonly StrictDifference[] {
+  const strict = hostPaths(cluster, { ...settings, nginxStrict: true });
+  const contrast = (requests: string, before: string, after: string): string =>
+    settings.nginxStrict === true
+      ? `${requests} gets ${after}, as in ingress-nginx; before version 0.9 it got ${before}`
+      : `${requests} gets ${before}; in ingress-nginx and with nginx_strict it gets ${after}`;
+  return [...hostPaths(cluster, { ...settings, nginxStrict: false })].flatMap(([key, paths]) => [
+    ...changesOf(paths, strict.get(key) ?? [], cluster).flatMap((change) => {
+      const { requests, before, after } = change;
+      const isAccess = changesAccess(change, cluster);
+      const message =
+        contrast(requests, describe(before), describe(after)) +
+        (isAccess ? '. Their access controls differ' : '');
+      const named = before?.member.key === after?.member.key ? [before] : [before, after];
+      return named.flatMap((one) => (one ? differenceAt(one, message, isAccess) : []));
+    }),
+    ...paths
+      .filter((one) => hasHttp2Port(one, cluster))
+      .map((one) => {
+        const url = urlOf(one, routeSamples([one], []).find(({ before }) => before)?.path ?? one.path.path);
+        const message = contrast(
+          url,
+          `${targetOf(one)} over HTTP/2, by its appProtocol`,
+          `${targetOf(one)} over HTTP/1.1`,
+        );
+        return differenceAt(
+          one,
+          `${message}. Set backend-protocol: GRPC if the Service needs HTTP/2`,
+          settings.nginxStrict === true,
+        );
+      }),
+  ]);
+}
+
+function differenceAt({ member, path }: HostPath, message: string, isWarning: boolean): StrictDifference {
+  return { ingress: member.key, field: path.field, message, severity: isWarning ? 'warning' : 'note' };
+}
+
+/** One example for each pair of paths. */
+function changesOf(
+  usual: readonly HostPath[],
+  strict: readonly HostPath[],
+  cluster: ClusterSnapshot,
+): readonly Change[] {
+  const summary = (paths: readonly HostPath[]) => paths.map((one) => [one.match, targetOf(one)]);
+  const [first] = usual;
+  if (!first || isDeepStrictEqual(summary(usual), summary(strict))) return [];
+  const sampled = routeSamples(usual, strict)
+    .map(({ path, ...routed }) => ({ requests: urlOf(first, path), ...routed }))
+    .filter((change) => targetOf(change.before) !== targetOf(change.after) || changesAccess(change, cluster));
+  const all = [...sampled, ...reorderedPatterns(usual, strict).filter((one) => changesAccess(one, cluster))];
+  return [...Map.groupBy(all, ({ before, after }) => `${idOf(before)} ${idOf(after)}`).values()].flatMap(
+    (alike) => alike.slice(0, 1),
+  );
+}
+
+/** Samples can miss the overlap of two regular expressions, and a lost login must not depend on them. */
+function reorderedPatterns(usual: readonly HostPath[], strict: readonly HostPath[]): readonly Change[] {
+  const byId = new Map(strict.map((one) => [idOf(one), one]));
+  const patterns = usual.flatMap((one) => {
+    const now = byId.get(idOf(one))?.match;
+    const former = one.match.type === 'RegularExpression' ? one.match.value : '';
+    return now?.type === 'RegularExpression' ? { one, former, pattern: now.value } : [];
+  });
+  if (!patterns.some(({ pattern }) => locationOf(pattern) !== undefined)) return [];
+  return patterns.flatMap((a) =>
+    patterns
+      .filter((b) => comparePatterns(a.former, b.former) < 0 && comparePatterns(a.pattern, b.pattern) >= 0)
+      .filter((b) =>
+        mayOverlap(locationOf(a.pattern) ?? a.one.path.path, locationOf(b.pattern) ?? b.one.path.path),
+      )
+      .map((b) => ({
+        requests: `any URL of ${urlOf(a.one, '')} that matches both paths`,
+        before: a.one,
+        after: b.one,
+      })),
+  );
+}
+
+/** A 404 and a redirect reach no backend, so they open nothing. */
+function changesAccess({ before, after }: Change, cluster: ClusterSnapshot): boolean {
+  if (!before || !after || after.isRedirect === true) return false;
+  if (isExempt(before) !== isExempt(after)) return true;
+  return (
+    before.member.key !== after.member.key &&
+    !isDeepStrictEqual(guardsOf(before, cluster), guardsOf(after, cluster))
+  );
+}
+
+function isExempt({ member, path }: HostPath): boolean {
+  return (
+    member.features.traffic?.authentication?.exceptPaths?.some((one) => isBelowPath(path.path, one)) ?? false
+  );
+}
+
+const GUARD = /auth|source-range|satisfy|snippet|modsecurity|owasp|limit-|required-policies/;
+
+function guardsOf({ member: { ingress, features } }: HostPath, cluster: ClusterSnapshot): unknown {
+  const { namespace, name, annotations = {} } = ingress.metadata;
+  const policies = [...cluster.TricksterTrafficPolicy.values()].filter(
+    (policy) =>
+      policy.metadata.namespace === namespace &&
+      [...(policy.spec.targetRefs ?? []), ...selectedTargets(policy, cluster)].some(
+        (target) => target.kind === 'Ingress' && target.name === name,
+      ),
+  );
+  const guards = Object.fromEntries(Object.entries(annotations).filter(([key]) => GUARD.test(key)));
+  return [namespace, guards, features.foreignGuards, policies];
+}
+
+function hasHttp2Port(
+  { member: { ingress, features }, path }: HostPath,
+  { Service }: ClusterSnapshot,
+): boolean {
+  const { service } = path.backend;
+  if (!service || features.traffic?.backends?.protocol !== undefined) return false;
+  const port = servicePortOf(service.port, Service.get(`${ingress.metadata.namespace}/${service.name}`));
+  return port !== undefined && httpProtocolOf(port) === 'h2c';
+}
+
+function urlOf({ host, member }: HostPath, path: string): string {
+  return `${member.ingress.spec.tls ? 'https' : 'http'}://${host.replace('*', 'any') || 'example.com'}${path}`;
+}
+
+function idOf(one: HostPath | undefined): string {
+  return one ? `${one.member.key} ${one.path.field} ${one.isRedirect === true}` : '';
+}
+
+function describe(one: HostPath | undefined): string {
+  return one ? `${targetOf(one)} (path ${one.path.path || '/'} of ${one.member.key})` : targetOf(one);
+}
+
+function targetOf(one: HostPath | undefined): string {
+  if (!one) return '404';
+  if (one.isRedirect === true) return 'a redirect';
+  const { backend, canary } = one.path;
+  return `Service ${nameOf(backend)}${canary ? ` or its canary ${nameOf(canary.backend)}` : ''}`;
+}
+
+function nameOf({ service, resource }: IngressBackend): string {
+  return service
+    ? `${service.name}:${service.port.number ?? service.port.name ?? ''}`
+    : (resource?.name ?? '');
+}
