@@ -148,6 +148,7 @@ configuration:
                 type: full
                 value: /api/start?
               status: 302
+              keepsAuthority: true
           backends: []
           timeouts:
             sendMs: 60000

@@ -135,7 +135,7 @@ export class IngressFixture {
     };
   }
 
-  get ports(): GatewayPorts {
+  get ports(): FixtureGateway['ports'] {
     if (!this.#gateway) throw new Error('the lab is not started');
     return this.#gateway.ports;
   }

@@ -98,11 +98,7 @@ export class ClientResponse implements Carrier {
     exchange.credentials?.seal();
     if (exchange.rule && error === 'proxy_configuration_error')
       exchange.services.observer.onMisconfigured?.(exchange.rule, failure);
-    const pageCause = {
-      status,
-      isUnavailable: this.isUnavailable,
-      isBlocked: exchange.checks?.refusal !== undefined,
-    };
+    const pageCause = this.#pageCauseOf(failure);
     const isCall = isGrpc(exchange.request);
     const page: ErrorResponse = isCall
       ? { head: grpcResponse(failure), body: EMPTY }
@@ -118,6 +114,12 @@ export class ClientResponse implements Carrier {
     };
     if (page.service) this.#awaitPage(page, pageCause, send);
     else send(page);
+  }
+
+  #pageCauseOf({ cause, status }: Failure): PageCause {
+    const { checks, rule, errorPages } = this.#exchange;
+    const own = { status, isUnavailable: this.isUnavailable, isBlocked: checks?.refusal !== undefined };
+    return errorPages && rule?.followsNginx ? errorPages.asInNginx(own, cause) : own;
   }
 
   /** A 413 names the setting to change, and a check writes its refusal for the client. Other details are only logged. */
@@ -230,8 +232,9 @@ export class ClientResponse implements Carrier {
   /** Sends a head that already has the gateway's own headers, with the rule's changes applied. */
   #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     const exchange = this.#exchange;
+    warnAboutAccelRedirect(exchange, head);
     const page = exchange.errorPages?.replace(head);
-    if (page && !isGrpc(exchange.request)) return this.#sendPage(page, head.status, chunk.last);
+    if (page && !isGrpc(exchange.request)) return this.#sendPage(page, head, chunk.last);
     const failure = applyResponseSteps(exchange, head);
     if (failure) return this.#refuseInstead(failure, chunk.last);
     if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
@@ -348,10 +351,14 @@ export class ClientResponse implements Carrier {
   }
 
   /** Sends a page instead of a response that has arrived. The body of that response is discarded. */
-  #sendPage(page: ErrorResponse, status: number, isOver: boolean): WriteOutcome {
+  #sendPage(page: ErrorResponse, { status, fields }: ResponseHead, isOver: boolean): WriteOutcome {
+    // Without the challenge, a client cannot log in (RFC 9110 section 15.5.2).
+    const challenges = status === 401 ? fields.getAll('www-authenticate') : [];
     if (isOver) this.source = undefined;
     this.responded = false;
     const send = ({ head, body }: ErrorResponse): void => {
+      if (!head.fields.has('www-authenticate'))
+        for (const challenge of challenges) head.fields.add('www-authenticate', challenge);
       applyResponseSteps(this.#exchange, head);
       this.#respondWith(head, body, 'complete', '');
     };
@@ -441,3 +448,11 @@ const NO_FIELDS: readonly string[] = [];
 export const UNTIL_DRAINED: ResponseSource = { resume: () => undefined, cancel: () => undefined };
 const NO_PACES: readonly ResponsePace[] = [];
 const EMPTY: Buffer = Buffer.alloc(0);
+
+function warnAboutAccelRedirect(exchange: ExchangeState, { fields }: ResponseHead): void {
+  if (exchange.rule?.followsNginx && fields.has('x-accel-redirect'))
+    exchange.warnAboutRule(
+      'the backend sent X-Accel-Redirect, which is not supported, so the client got that response instead of the file',
+      'Let the application send the file itself, or put an nginx between it and the gateway.',
+    );
+}

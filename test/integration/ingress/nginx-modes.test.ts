@@ -1,0 +1,145 @@
+import { expect } from 'chai';
+
+import { FixtureService, type Response } from '../../support/ingress/fixture-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { until } from '../../support/until.js';
+
+const echo: Response = (request, response) => void response.end(request.url);
+const transport: Response = (request, response) =>
+  void response.end(`${request.httpVersion} ${'encrypted' in request.socket ? 'TLS' : 'plain'}`);
+const replying =
+  (status: number, headers = {}): Response =>
+  (_request, response) =>
+    void response.writeHead(status, headers).end();
+const DENIED = 'allowlist-source-range: 192.0.2.0/24';
+
+for (const isStrict of [false, true])
+  describe(`Ingresses of ingress-nginx ${isStrict ? 'with' : 'without'} nginx_strict`, function () {
+    this.timeout(60_000);
+    const fixture = new IngressFixture();
+    const service = fixture.service('echo', echo);
+    const at = (name: string, path: string, annotations = '') =>
+      fixture.ingress(name, annotations, {
+        host: `${name.replace(/-\d$/, '')}.test`,
+        service,
+        paths: { [path]: 'ImplementationSpecific' },
+      });
+    const withPort = (name: string, port: object) =>
+      fixture.ingress(name, '', {
+        service: fixture.addService(
+          new FixtureService(name, [transport], { ports: [{ port: 80, ...port }] }),
+        ),
+      });
+    const site = at('site', '/', DENIED);
+    at('site-2', '/public');
+    const tie = at('tie', '/?(.*)', 'use-regex: true');
+    at('tie-2', '/admin', DENIED);
+    const docs = at('docs', '/docs/');
+    const lookahead = at('lookahead', '/(?!internal).*', 'use-regex: true');
+    const segment = at('segment', '/projects/[^/]+/issues', 'use-regex: true');
+    const group = at('group', '/api(/.*)', 'rewrite-target: $1');
+    const away = at('away', '/api(/.*)', 'rewrite-target: https://new.test$1');
+    const moved = at('moved', '/old/(.*)', '{use-regex: true, permanent-redirect: "https://new.test/$1"}');
+    const ruleOf = (host: string, path: string): string =>
+      `{host: ${host}, http: {paths: [{path: "${path}", pathType: ImplementationSpecific, backend: {service: {name: echo, port: {number: 80}}}}]}}`;
+    fixture.ingress('hosts', 'rewrite-target: /$1', {
+      service,
+      spec: `rules: [${ruleOf('one.test', '/(.*)')}, ${ruleOf('two.test', '/api/(.*)')}]`,
+    });
+    at('root', '/', 'app-root: /#/home');
+    const mistyped = at('mistyped', '/', '{enable-cors: true, cors-allow-origin: app.test}');
+    const opaque = at('opaque', '/', '{enable-cors: true, cors-allow-origin: "null", cors-max-age: 0}');
+    const ports = [
+      withPort('target', { port: 81, targetPort: 80 }),
+      withPort('unknown', { appProtocol: 'kubernetes.io/http' }),
+      withPort('https', { appProtocol: 'https' }),
+    ];
+    const h2c = withPort('h2c', { appProtocol: 'kubernetes.io/h2c' });
+    const secure = fixture.ingress('secure', 'backend-protocol: HTTPS');
+    fixture.ingress('canary', '{canary: true, canary-weight: 100}', {
+      host: 'secure.test',
+      service: fixture.service('canary', transport),
+    });
+    fixture.service(
+      'pages',
+      (request, response) => void response.writeHead(Number(request.headers['x-code'])).end('page'),
+    );
+    const pages = 'default-backend: pages, custom-http-errors: "401,403"';
+    const login = fixture.ingress('login', `{${pages}}`, {
+      service: fixture.service('login', replying(401, { 'www-authenticate': 'Basic realm="app"' })),
+    });
+    fixture.service('auth', replying(403));
+    const forbidden = at('forbidden', '/', `{${pages}, auth-url: "http://auth.shop.svc/"}`);
+    const download = fixture.ingress('download', '', {
+      service: fixture.service('download', replying(200, { 'x-accel-redirect': '/files/1' })),
+    });
+
+    before(() => fixture.start({ isMigrated: false, ...(isStrict && { ingress: { nginx_strict: true } }) }));
+    after(() => fixture.stop());
+
+    it(`select paths and protocols ${isStrict ? 'as the controller does' : 'as earlier releases do'}`, async () => {
+      const responses = await Promise.all([
+        site.sendRequest('/public/a'),
+        site.sendRequest('/publications'),
+        tie.sendRequest('/admin'),
+        docs.sendRequest('/docs'),
+        segment.sendRequest('/projects/a%2Fb/issues'),
+      ]);
+      expect(responses.map(({ status }) => status)).to.deep.equal(
+        isStrict ? [200, 403, 403, 301, 404] : [200, 200, 200, 200, 200],
+      );
+      expect((await h2c.sendRequest()).body).to.equal(isStrict ? '1.1 plain' : '2.0 plain');
+      expect((await group.sendRequest('/api/a%2Fb%40')).body).to.equal(isStrict ? '/a/b@' : '/a%2Fb%40');
+    });
+
+    it('let no second slash pass a lookahead', async () => {
+      expect((await lookahead.sendRequest('//other')).body).to.equal('//other');
+      for (const path of ['//internal', '/%2Finternal', '/a%2F..%2Finternal'])
+        expect((await lookahead.sendRequest(path)).status, path).to.equal(404);
+    });
+
+    it('fill targets with the groups of the matched path', async () => {
+      expect((await group.sendRequest('/api/x?q')).body).to.equal('/x?q');
+      expect((await away.sendRequest('/api/x')).headers.location).to.equal('https://new.test/x');
+      expect((await moved.sendRequest('/old/x')).headers.location).to.equal('https://new.test/x');
+      expect((await fixture.sendRequest({ host: 'one.test', path: '/api/x' })).body).to.equal('/api/x');
+      expect((await fixture.sendRequest({ host: 'two.test', path: '/api/x' })).body).to.equal('/x');
+    });
+
+    it("keep the client's port in the redirect to app-root", async () => {
+      const { headers } = await fixture.sendRequest({ host: 'root.test:30080', path: '/?q' });
+      expect(headers.location).to.equal('http://root.test:30080/#/home');
+    });
+
+    it('allow only valid origins', async () => {
+      const sending = { headers: { origin: 'null' } };
+      expect((await mistyped.sendRequest('/', sending)).headers).to.not.have.property(
+        'access-control-allow-origin',
+      );
+      expect(mistyped.problems().join()).to.contain('no origin is allowed');
+      expect((await opaque.sendRequest('/', sending)).headers).to.include({
+        'access-control-allow-origin': 'null',
+        'access-control-max-age': '0',
+      });
+    });
+
+    it('reach a target port, any appProtocol, and a canary with the protocol of the main Ingress', async () => {
+      for (const one of ports) expect((await one.sendRequest()).body, one.name).to.equal('1.1 plain');
+      expect((await secure.sendRequest()).body).to.equal('1.1 TLS');
+    });
+
+    it('show custom errors for denied requests, with their challenge', async () => {
+      const { body, headers } = await login.sendRequest();
+      expect([body, headers['www-authenticate']]).to.deep.equal(['page', 'Basic realm="app"']);
+      expect(await forbidden.sendRequest()).to.include({ status: 403, body: 'page' });
+    });
+
+    it('get a warning in status when a backend sends X-Accel-Redirect', async () => {
+      await download.sendRequest();
+      await until(async () =>
+        (
+          await (await fetch(`http://127.0.0.1:${fixture.ports.mgmt ?? 0}/trickster/problems`)).text()
+        ).includes('X-Accel-Redirect'),
+      );
+    });
+  });
