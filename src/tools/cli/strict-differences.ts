@@ -14,6 +14,9 @@ import { isBelowPath } from '../../shared/formats/http/paths.js';
 import { routeSamples } from '../diff/compare-paths.js';
 import { selectedTargets } from '../../control-plane/graph/policies/selected-targets.js';
 import { httpProtocolOf } from '../../control-plane/graph/references/backend-ref.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import type { FileProblem } from '../../control-plane/files/file-problem.js';
+import { locate } from '../../control-plane/files/tracked-object.js';
 
 export interface StrictDifference {
   /** `namespace/name`. */
@@ -176,4 +179,15 @@ function nameOf({ service, resource }: IngressBackend): string {
   return service
     ? `${service.name}:${service.port.number ?? service.port.name ?? ''}`
     : (resource?.name ?? '');
+}
+
+/** For `validate`: each difference at the path that decides it. */
+export function strictProblems(
+  { objects }: FilesState,
+  differences: readonly StrictDifference[],
+): readonly FileProblem[] {
+  return differences.flatMap(({ ingress, field, message, severity }) => {
+    const tracked = objects.get(`Ingress/${ingress}`);
+    return tracked ? [{ ...locate(tracked, field), severity, message: `${field}: ${message}` }] : [];
+  });
 }

@@ -36,6 +36,8 @@ import { unsafeCaching } from './unsafe-caching.js';
 import { reorderedRules } from './reordered-rules.js';
 import { plannedProblems } from '../../control-plane/planning/planned-problems.js';
 import { remedyText } from '../../shared/causes/object-problems.js';
+import { strictProblems, strictDifferences } from './strict-differences.js';
+import { listenerWarnings } from '../../options/sections/listeners.js';
 
 export interface ValidateOptions {
   readonly config?: string;
@@ -76,7 +78,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...authenticatorWarnings(loaded, options.config),
     ...externalAuthWarnings(state),
     ...inertPolicies(state),
-    ...ineffectiveControls(loaded, options.config),
+    ...optionWarnings(loaded, options.config),
     ...firewallProblems(state, configuration, loaded.engine.waf, options.config),
     ...likelyMistakes(state),
     ...acmeHints(state),
@@ -85,6 +87,10 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...reorderedRules(state, configuration),
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),
+    ...strictProblems(
+      state,
+      strictDifferences(cluster, ingressSettings(servingControllers(loaded, [NGINX_CONTROLLER]))),
+    ),
     ...statusProblems(plannedProblems(statuses, events), state),
   ]);
   const numberOf = (wanted: string): number => problems.filter(({ severity }) => severity === wanted).length;
@@ -141,8 +147,14 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
   );
 }
 
-function ineffectiveControls(options: Options, file = ''): readonly FileProblem[] {
-  return controlWarnings(options).map((message) => ({ severity: 'warning', file, path: '', message }));
+function optionWarnings(options: Options, file = ''): readonly FileProblem[] {
+  const ofListeners = listenerWarnings(options.listeners).map(({ cause, fix }) => `${cause}. ${fix}`);
+  return [...controlWarnings(options), ...ofListeners].map((message) => ({
+    severity: 'warning',
+    file,
+    path: '',
+    message,
+  }));
 }
 
 /** Authenticators of the configuration file that admit more clients than they appear to. */
