@@ -43,7 +43,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven python3-venv
       # Two tests need user namespaces, and a skip fails here.
       - run: sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: CACHE_TESTS=../cache-tests .ci/run
+      - run: RECORDINGS= CACHE_TESTS=../cache-tests .ci/run
         working-directory: gateway
       - if: failure()
         uses: actions/upload-artifact@v7

@@ -1,0 +1,206 @@
+/** The format of a recording of ingress-nginx, and the objects that its setups stand for. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { selfSigned, TestAuthority } from '../support/certificates.js';
+
+export type Texts = Readonly<Record<string, string>>;
+/** `status`, `services`, `header NAME` of the response, and `ROLE NAME` for what a backend or service received. */
+export type Result = Record<string, string | number | boolean | undefined>;
+
+export interface Reply {
+  readonly status?: number;
+  readonly headers?: Readonly<Record<string, string | string[]>>;
+  readonly delay?: number;
+  readonly size?: number;
+}
+
+export interface RecordedRequest {
+  readonly url: string;
+  readonly method?: string;
+  readonly headers?: Texts;
+  readonly size?: number;
+  readonly h2?: boolean;
+  readonly sni?: string;
+  readonly from?: string;
+  readonly proxy?: readonly [source: string, port: number];
+  readonly client?: 'good' | 'foreign';
+  readonly reply?: Reply;
+  readonly authReply?: Reply;
+  readonly pageStatus?: number;
+  /** The paths that a browser visits in turn. */
+  readonly visit?: readonly string[];
+  /** Sent so many times in each of `rounds`, which are `every` ms apart. */
+  readonly times?: number;
+  readonly rounds?: number;
+  readonly every?: number;
+  readonly uncounted?: boolean;
+  readonly result: Result;
+}
+
+interface RecordedIngress {
+  readonly annotations: Texts;
+  readonly hosts: readonly string[];
+  readonly paths: readonly (readonly [path: string, type: string, service: string, port?: number | string])[];
+  readonly tls?: readonly { readonly hosts?: readonly string[]; readonly secretName?: string }[];
+  readonly defaultBackend?: string;
+}
+
+interface RecordedSecret {
+  readonly data?: Texts;
+  readonly names?: readonly string[];
+  readonly ca?: string;
+  readonly client?: boolean;
+}
+
+export interface Setup {
+  /** Also its namespace. */
+  readonly id: string;
+  readonly profile: string;
+  readonly ingresses: readonly RecordedIngress[];
+  readonly services: readonly string[];
+  readonly appProtocol?: string;
+  readonly secrets?: Readonly<Record<string, RecordedSecret>>;
+  readonly configMaps?: Readonly<Record<string, Texts>>;
+  readonly requests: readonly RecordedRequest[];
+}
+
+export interface Recording {
+  /** The ConfigMap, and the listener settings that go with it. */
+  readonly profiles: Readonly<Record<string, { readonly settings: Texts; readonly listener?: object }>>;
+  readonly setups: readonly Setup[];
+}
+
+export const POD_PORT = 9001;
+/** Nothing listens here. */
+export const DEAD_POD = '127.0.2.1';
+const REPLICAS = {
+  a: 1,
+  b: 1,
+  c: 1,
+  errors: 1,
+  auth: 1,
+  secure: 1,
+  secure2: 1,
+  trio: 3,
+  trio2: 3,
+  half: 1,
+  dead: 0,
+};
+
+/** The addresses of each Service's pods. */
+export const PODS: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries(REPLICAS).map(([name, length], row) => [
+    name,
+    [
+      ...Array.from({ length }, (_, pod) => `127.0.1.${row * 3 + pod + 1}`),
+      ...(/^(half|dead)$/.test(name) ? [DEAD_POD] : []),
+    ],
+  ]),
+);
+
+export const AUTHORITY = new TestAuthority('ca');
+const OTHER_AUTHORITY = new TestAuthority('other-ca');
+
+export type Clients = Readonly<Record<'good' | 'foreign', { readonly cert: string; readonly key: string }>>;
+
+/** The recorded subject has several parts, which needs OpenSSL. */
+export function issueClients(directory: string): Clients {
+  writeFileSync(join(directory, 'ca.pem'), AUTHORITY.certificate + AUTHORITY.self.privateKey);
+  const command = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -keyout client.key -CA ca.pem -CAkey ca.pem
+    -subj /O=Shop/OU=Staff/CN=alice -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=clientAuth`;
+  const cert = execFileSync('openssl', command.split(/\s+/), {
+    cwd: directory,
+    encoding: 'utf8',
+    stdio: 'pipe',
+  });
+  const foreign = OTHER_AUTHORITY.client('foreign');
+  return {
+    good: { cert, key: readFileSync(join(directory, 'client.key'), 'utf8') },
+    foreign: { cert: foreign.certificate, key: foreign.privateKey },
+  };
+}
+
+export function objectsOf(setup: Setup, clients: Clients): readonly object[] {
+  const { id: namespace, appProtocol, secrets = {}, configMaps = {} } = setup;
+  const core = (kind: string, name: string) => ({ apiVersion: 'v1', kind, metadata: { namespace, name } });
+  return [
+    ...setup.services.flatMap((name) => [
+      {
+        ...core('Service', name),
+        spec: {
+          ports: [{ name: 'web', port: name === 'auth' ? POD_PORT : 80, targetPort: POD_PORT, appProtocol }],
+        },
+      },
+      {
+        apiVersion: 'discovery.k8s.io/v1',
+        kind: 'EndpointSlice',
+        metadata: { namespace, name, labels: { 'kubernetes.io/service-name': name } },
+        addressType: 'IPv4',
+        ports: [{ name: 'web', port: POD_PORT }],
+        endpoints: (PODS.get(name) ?? []).map((address) => ({ addresses: [address] })),
+      },
+    ]),
+    ...Object.entries(secrets).map(([name, secret]) => ({
+      ...core('Secret', name),
+      type: secret.names ? 'kubernetes.io/tls' : 'Opaque',
+      data: Object.fromEntries(
+        Object.entries(contentOf(name, secret, clients)).map(([key, text]) => [
+          key,
+          Buffer.from(text).toString('base64'),
+        ]),
+      ),
+    })),
+    ...Object.entries(configMaps).map(([name, data]) => ({ ...core('ConfigMap', name), data })),
+    ...setup.ingresses.map((ingress, index) => toIngress(ingress, namespace, index)),
+  ];
+}
+
+function contentOf(name: string, { data, names = [], ca, client }: RecordedSecret, { good }: Clients): Texts {
+  if (data) return data;
+  if (ca !== undefined)
+    return {
+      'ca.crt': (ca === 'ca' ? AUTHORITY : OTHER_AUTHORITY).certificate,
+      ...(client && { 'tls.crt': good.cert, 'tls.key': good.key }),
+    };
+  const { certificate, privateKey } = selfSigned(names, { commonName: `secret ${name}` });
+  return { 'tls.crt': certificate, 'tls.key': privateKey };
+}
+
+function toIngress(
+  { annotations, hosts, paths, tls, defaultBackend }: RecordedIngress,
+  namespace: string,
+  index: number,
+): object {
+  const backendOf = (name: string, port: number | string = 80) => ({
+    service: { name, port: { [typeof port === 'number' ? 'number' : 'name']: port } },
+  });
+  const http = {
+    paths: paths.map(([path, pathType, service, port]) => ({
+      ...(path !== '' && { path }),
+      pathType,
+      backend: backendOf(service, port),
+    })),
+  };
+  const rules = hosts.map((host) => ({ ...(host !== '' && { host }), ...(paths.length > 0 && { http }) }));
+  const named = Object.entries(annotations).map(
+    ([key, value]) => [key.replace(/^[^/]+$/, 'nginx.ingress.kubernetes.io/$&'), value] as const,
+  );
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: {
+      namespace,
+      name: `i${index}`,
+      creationTimestamp: `${2000 + index}-01-01T00:00:00Z`,
+      annotations: Object.fromEntries(named),
+    },
+    spec: {
+      ingressClassName: 'nginx',
+      tls,
+      ...(rules.length > 0 && { rules }),
+      ...(defaultBackend !== undefined && { defaultBackend: backendOf(defaultBackend) }),
+    },
+  };
+}
