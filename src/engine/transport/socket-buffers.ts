@@ -36,6 +36,16 @@ function endPeriod(): void {
   if (watched.size > 0) setTimeout(endPeriod, PERIOD_MS).unref();
 }
 
+/**
+ * Called before a socket connects. Shrinking a large default buffer after the handshake would drop a segment. The buffer
+ * stays unlocked, because a lock would also fix a small window scale.
+ */
+export function startSmallIfShort(fd: number): void {
+  if (!socketMemory.isFilling || socketMemory.hasRoom(0)) return;
+  setSocketOption(fd, 'SO_RCVBUF', BASE_BYTES / 2);
+  setSocketOption(fd, 'SO_BUF_LOCK', 0);
+}
+
 /** Created when a connection first moves much data, so small requests pay nothing. */
 export class SocketBuffers {
   /** Its descriptor is negative after the close. */

@@ -1,7 +1,7 @@
 /** Sockets with the same options as those of the other transports. Results are a descriptor or a negative errno. */
 import { constants } from 'node:os';
 import { BACKEND_KEEP_ALIVE, CLIENT_KEEP_ALIVE, type KeepAlive } from '../transport.js';
-import { BASE_BYTES } from '../socket-buffers.js';
+import { BASE_BYTES, startSmallIfShort } from '../socket-buffers.js';
 import type { Reactor } from './reactor.js';
 import { encodeAddress, familyOf, type SocketAddress } from './socket-addresses.js';
 import { AF_INET6, SOCK_STREAM, type SystemCalls } from './system-calls.js';
@@ -27,6 +27,7 @@ export function boundSocket(
 /** A TCP socket is still connecting when this returns. */
 export function connectedSocket(reactor: Reactor, type: number, peer: SocketAddress): number {
   return openSocket(reactor, type, peer, (fd, address) => {
+    if (type === SOCK_STREAM) startSmallIfShort(fd);
     const status = tune(reactor.system, fd, type, BACKEND_KEEP_ALIVE) || reactor.system.connect(fd, address);
     return status === -constants.errno.EINPROGRESS ? 0 : status;
   });
