@@ -8,6 +8,8 @@ const PAGE_CELLS = PAGE_ENTRIES * ENTRY_CELLS;
 const POOL_BYTES = 128 * 1024 * 1024;
 /** The share of the pages that is kept for limits that have none yet. */
 const RESERVED = 1 / 8;
+/** Below this share of the pages, a limit still grows after a flood has stopped the large limits of its namespace. */
+const SMALL = 1 / 64;
 const FREE = 0;
 
 /** The system commits the memory as it is used. */
@@ -28,11 +30,11 @@ export class CountPool {
     this.#owners = new Int32Array(memory, pages * PAGE_CELLS * Int32Array.BYTES_PER_ELEMENT, pages);
   }
 
-  /** Returns the first cell of a page, or -1. It is the lowest free page, so that committed memory is reused first. */
-  allocate(owner: number, isFirst: boolean): number {
+  /** Returns the first cell of a page for a limit with `held` pages, or -1. Committed memory is reused first. */
+  allocate(owner: number, held: number): number {
     const owners = this.#owners;
     for (let page = owners.indexOf(FREE); page >= 0; page = owners.indexOf(FREE, page)) {
-      if (page >= owners.length / 2 && !this.#mayGrow(owner, isFirst)) break;
+      if (page >= owners.length / 2 && !this.#mayGrow(owner, held)) break;
       if (Atomics.compareExchange(owners, page, FREE, owner) === FREE) return page * PAGE_CELLS;
     }
     return -1;
@@ -42,7 +44,7 @@ export class CountPool {
     Atomics.store(this.#owners, firstCell / PAGE_CELLS, FREE);
   }
 
-  #mayGrow(owner: number, isFirst: boolean): boolean {
+  #mayGrow(owner: number, held: number): boolean {
     const reserved = this.#owners.length * RESERVED;
     let free = 0;
     let own = 0;
@@ -50,6 +52,7 @@ export class CountPool {
       if (each === FREE) free++;
       else if (each === owner) own++;
     }
-    return isFirst ? Math.min(own, reserved / 2) < free : own < free - reserved;
+    if (held === 0) return Math.min(own, reserved / 2) < free;
+    return own < (free - reserved) * (held < this.#owners.length * SMALL ? 2 : 1);
   }
 }

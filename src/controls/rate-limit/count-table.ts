@@ -266,7 +266,7 @@ export class CountTable {
     const { nowMs } = this.counter;
     const isPaused = Math.abs(nowMs - this.#refusedAtMs) < GROWTH_PAUSE_MS;
     if (size === MAX_KEYS || header[IS_CLOSED] === 1 || isPaused) return false;
-    const page = this.#pool.allocate(header[OWNER] ?? 1, size === 0);
+    const page = this.#pool.allocate(header[OWNER] ?? 1, size >> PAGE_BITS);
     if (page < 0) this.#refusedAtMs = nowMs;
     else header[PAGES + size / PAGE_ENTRIES] = page;
     return page >= 0;

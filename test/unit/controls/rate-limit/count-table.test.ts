@@ -51,8 +51,13 @@ describe('the counters of rate limits', function () {
     const shop = visit(limiterIn('shop'), 500);
     for (let limit = 0; limit < 5; limit++) visit(limiterIn('flooded'), 20_000);
     expect(remembered(shop, 500)).to.equal(500);
-    expect(remembered(visit(limiterIn('late'), 2_000), 2_000)).to.equal(2_000);
+    expect(remembered(visit(limiterIn('late'), 1_900), 1_900)).to.equal(1_900);
     expect(limiterIn('flooded').admitted(20)).to.equal(10);
+  });
+
+  it('leave room for the small limits of a flooded namespace', () => {
+    for (let limit = 0; limit < 2; limit++) visit(limiterIn('flooded'), 20_000);
+    expect(remembered(visit(limiterIn('flooded'), 200), 200)).to.equal(200);
   });
 
   it('give the memory of expired keys to other limits', () => {
