@@ -131,6 +131,15 @@ export class Counter {
     return Math.max(forToken, expiresMs - this.offsetMs);
   }
 
+  /** The time until the oldest counted requests expire. */
+  resetMs(at: number): number {
+    const hasPrevious = this.#certain(at) > this.total(at);
+    return (
+      (hasPrevious ? this.#float(at, PREVIOUS_FIRST) : this.#float(at, FIRST) + this.#windowMs) -
+      this.offsetMs
+    );
+  }
+
   take(at: number): void {
     if (this.total(at) === 0) this.#setFloat(at, FIRST, this.offsetMs);
     this.add(at, OWN, 1);

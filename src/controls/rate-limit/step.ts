@@ -66,7 +66,7 @@ export class RateGuard implements CompiledControl {
     if (this.#excepted && this.#excepted.find(exchange.client.address) > 0) return CONTINUE;
     const { requests, connections, countsBackend } = this.#limit;
     const key = this.#keyOf(exchange, request);
-    if (countsBackend === true) {
+    if (countsBackend === true && requests > 0) {
       this.#defer(exchange, key);
       return CONTINUE;
     }
@@ -124,7 +124,7 @@ export class RateGuard implements CompiledControl {
       counter.take(at);
       table.touch();
     }
-    const resetMs = left > 0 ? this.#limit.windowMs - counter.offsetMs : counter.waitMs(at);
+    const resetMs = left > 0 ? counter.resetMs(at) : counter.waitMs(at);
     table.unlock();
     if (left < 0) return this.#refusal(resetMs);
     if (this.#limit.headers) this.#record(exchange, left, secondsOf(resetMs));

@@ -31,6 +31,11 @@ describe('RateGuard', () => {
     expect(passes()).to.equal(true);
   });
 
+  it('sets no backend quota without a limit', () => {
+    expect(guarded({ requests: 1, countsBackend: true }).sendRequest().quota).not.to.equal(undefined);
+    expect(guarded({ requests: 0, countsBackend: true }).sendRequest().quota).to.equal(undefined);
+  });
+
   it('has no two full windows side by side', () => {
     const { passes } = guarded({ requests: 10, windowMs: 60_000 });
     now += 59_000;
@@ -92,6 +97,7 @@ describe('RateGuard', () => {
 
   it('tells what is left', () => {
     const { guard, sendRequest } = guarded({ requests: 5, windowMs: 10_000, name: 'a"b' });
+    now += 9_000;
     sendRequest();
     now += 2_500;
     const exchange = sendRequest();
