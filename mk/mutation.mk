@@ -7,5 +7,5 @@ hack/mutation/node_modules/.package-lock.json: hack/mutation/package.json hack/m
 ##@ Stress tests and models
 
 .PHONY: mutation
-mutation: install hack/mutation/node_modules/.package-lock.json ## mutate the code for access, sharing and purging; FILES=… INCREMENTAL=1 JOBS=n
+mutation: install hack/mutation/node_modules/.package-lock.json ## mutate the code for access, sharing and purging; GUARDS=percent FILES=… INCREMENTAL=1 JOBS=n
 	@$(NODE) hack/mutation/run.mjs

@@ -157,6 +157,7 @@ describe('Http3Connection', () => {
     ['a control stream without SETTINGS', [varints(0, GOAWAY, 1, 0)], ERROR.missingSettings],
     ['a second SETTINGS', [control(frame(SETTINGS, NOTHING))], ERROR.frameUnexpected],
     ['DATA on the control stream', [control(dataFrame('x'))], ERROR.frameUnexpected],
+    ['an empty GOAWAY', [control(frame(GOAWAY, NOTHING))], ERROR.frame],
     ['a setting of HTTP/2', [varints(0, SETTINGS, 2, 2, 0)], ERROR.settings],
     ['a setting without a value', [varints(0, SETTINGS, 1, 6)], ERROR.frame],
     ['a huge control frame', [varints(0, SETTINGS, 2 ** 40)], ERROR.excessiveLoad],
