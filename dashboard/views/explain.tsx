@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 
 import type { ExplainedResponse, Explanation } from '../../src/tools/management/api/routes.js';
 import { Empty, Failure } from '../components/parts.js';
+import { ProblemList } from '../components/problem-list.js';
 import { RuleFlow } from '../components/rule-flow.js';
 import { submitToQuery } from '../data/location.js';
 import { useJson } from '../data/use-polling.js';
@@ -75,7 +76,7 @@ function Result({ parameters }: { parameters: string }): VNode {
 }
 
 function Answer({
-  answer: { summary, routeId, entrances, rule, backends = [] },
+  answer: { summary, routeId, entrances, rule, problems, backends = [] },
 }: {
   answer: ExplainedResponse;
 }): VNode {
@@ -88,6 +89,7 @@ function Answer({
       <p class={`notice ${rule && !rule.refusal ? 'ok' : 'warning'}`}>
         {summary} {routeId && <a href={`#/routes/${routeId}`}>Open the route</a>}
       </p>
+      {problems && <ProblemList problems={problems} total={problems.length} />}
       {rule && <RuleFlow listeners={entrances} rules={[rule]} />}
       {[...new Set(notes)].map((note) => (
         <p key={note} class="notice">

@@ -34,7 +34,7 @@ import { EndpointLog } from '../tools/diagnostics/report-endpoints.js';
 import { controlProblems, ReloadReport } from '../tools/diagnostics/reload-report.js';
 import type { RunOptions } from '../options/run-options.js';
 import { sessionKeyOf } from '../control-plane/secrets/session-key.js';
-import type { Environment } from './environment/environment.js';
+import { apiProblem, type Environment } from './environment/environment.js';
 import { CachePurges } from '../control-plane/purges/cache-purges.js';
 import { DiskCatchUp } from '../control-plane/purges/disk-catch-up.js';
 import { SeenPurges } from '../control-plane/purges/seen-purges.js';
@@ -73,10 +73,7 @@ async function connect(
 ): Promise<Environment> {
   const clock = container.get(TOKENS.Clock);
   const logger = container.get(TOKENS.Logger);
-  if (input.type === 'files') {
-    const { debounceMs } = options.kubernetes;
-    return connectFiles({ ...input, debounceMs, clock, logger });
-  }
+  if (input.type === 'files') return connectFiles({ ...input, options, clock, logger });
   const { connectCluster } = await loadClientOf(() => import('./environment/connect-cluster.js'));
   return connectCluster({
     input,
@@ -124,7 +121,7 @@ export class GatewayProcess {
   readonly #endpoints: Pick<ManagementServer, 'close'>[] = [];
   #origin: DemoOrigin | undefined;
   #outcome: PassOutcome | undefined;
-  #problems: readonly string[] = [];
+  #problems: readonly Problem[] = [];
   #gaps: readonly SourceGap[] = [];
 
   /**
@@ -315,7 +312,10 @@ export class GatewayProcess {
         ...this.#memoryCheck.problems,
         ...(this.#acme?.problems ?? []),
       ],
-      sourceProblems: () => [...this.#problems, ...describeGaps(this.#gaps.filter(isReported))],
+      sourceProblems: () => [
+        ...this.#problems,
+        ...describeGaps(this.#gaps.filter(isReported)).map(apiProblem),
+      ],
       purger: this.#diskCatchUp,
       tokens: this.#environment.tokens,
       replicas: this.#environment.replicas,
@@ -377,11 +377,11 @@ export class GatewayProcess {
     });
   }
 
-  #reportProblems(problems: readonly string[]): void {
-    const known = new Set(this.#problems);
-    for (const problem of problems) if (!known.has(problem)) this.#logger.warn({ problem }, 'invalid input');
-    for (const problem of known)
-      if (!problems.includes(problem)) this.#logger.info({ problem }, 'invalid input fixed');
+  #reportProblems(problems: readonly Problem[]): void {
+    const known = new Set(this.#problems.map(({ cause }) => cause));
+    const now = new Set(problems.map(({ cause }) => cause));
+    for (const problem of now) if (!known.has(problem)) this.#logger.warn({ problem }, 'invalid input');
+    for (const problem of known) if (!now.has(problem)) this.#logger.info({ problem }, 'invalid input fixed');
     this.#problems = problems;
   }
 

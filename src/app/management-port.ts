@@ -44,7 +44,7 @@ export interface ProcessState extends Pick<ManagementView, 'readiness' | 'status
   readonly outcome: () => PassOutcome | undefined;
   readonly configurationProblems: () => readonly Problem[];
   /** Of the files, or of the connection to the API server. */
-  readonly sourceProblems: () => readonly string[];
+  readonly sourceProblems: () => readonly Problem[];
   readonly purger: CachePurger;
   readonly tokens: TokenReviewer | undefined;
   readonly replicas: Environment['replicas'];
@@ -199,12 +199,6 @@ function createDiagnostics(container: Container, state: ProcessState, firewall: 
     container.get(TOKENS.Logger),
     () => state.outcome()?.configuration,
   );
-  const source = state.isStandalone
-    ? { subject: 'Object files', fix: 'Correct the file. The gateway reloads it when it changes.' }
-    : {
-        subject: 'Kubernetes API',
-        fix: 'Check the connection to the API server, and the gateway’s RBAC rules.',
-      };
   return new Diagnostics({
     isStandalone: state.isStandalone,
     served: state.outcome,
@@ -212,7 +206,7 @@ function createDiagnostics(container: Container, state: ProcessState, firewall: 
       ...state.configurationProblems(),
       ...firewall.problems(),
       ...rules.problems(),
-      ...state.sourceProblems().map((cause): Problem => ({ severity: 'error', cause, ...source })),
+      ...state.sourceProblems(),
     ],
     failures: () => failures.current(),
     impaired: () => engine.endpoints.impaired,

@@ -1,7 +1,7 @@
 import { renameSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 
 import { expect } from 'chai';
-import type { Observer, Subscription } from 'rxjs';
+import { distinctUntilChanged, map, type Observer, type Subscription } from 'rxjs';
 
 import { KINDS } from '../../src/control-plane/apis/kinds.js';
 import { FileSource } from '../../src/control-plane/files/file-source.js';
@@ -92,7 +92,14 @@ describe('FileSource', () => {
     directory.write('a.yaml', route('a'));
     const source = start();
     const counts: number[] = [];
-    subscription.add(source.problems$.subscribe(collect((problems) => counts.push(problems.length))));
+    subscription.add(
+      source.state$
+        .pipe(
+          map(({ problems }) => problems),
+          distinctUntilChanged(),
+        )
+        .subscribe(collect((problems) => counts.push(problems.length))),
+    );
     directory.write('a.yaml', 'kind: [');
     await until(() => counts.at(-1) === 1);
     expect(names()).to.deep.equal(['default/a']);

@@ -24,7 +24,7 @@ import type { Metrics } from '../../shared/telemetry/metrics.js';
 import { reportGatewayApi } from '../../tools/diagnostics/report-gateway-api.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import { ClusterWriters } from './cluster-writers.js';
-import type { Environment, ObjectSources } from './environment.js';
+import { apiProblem, type Environment, type ObjectSources } from './environment.js';
 import { RolloutCheck } from './rollout-check.js';
 import { PurgeTimes } from '../../control-plane/purges/purge-times.js';
 import { listReplicas } from '../../control-plane/purges/replica-names.js';
@@ -145,6 +145,7 @@ function clusterSources(
         ...outdated,
         ...faults.map(({ kind, key, problem }) => `${kind} ${key}: ${problem}`),
       ]),
+      map((causes) => causes.map(apiProblem)),
     ),
     hostRecordIn: (cluster) => hostRecordIn(cluster, hostRecord),
     requestConfigMaps: sources.configMaps.request,

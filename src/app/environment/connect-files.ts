@@ -1,8 +1,8 @@
-import { EMPTY, combineLatest, firstValueFrom, map, of, distinctUntilChanged } from 'rxjs';
+import { EMPTY, firstValueFrom, map, of, distinctUntilChanged } from 'rxjs';
 
 import { existsIn, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
-import { formatProblem } from '../../control-plane/files/file-problem.js';
+import { type FileProblem, formatProblem } from '../../control-plane/files/file-problem.js';
 import { FileSource } from '../../control-plane/files/file-source.js';
 import { NO_FILES } from '../../control-plane/files/fold-files.js';
 import { lostRestrictions } from '../../control-plane/files/lost-restrictions.js';
@@ -15,12 +15,17 @@ import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import type { Environment } from './environment.js';
+import type { Options } from '../../options/options.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import type { Problem } from '../../tools/management/api/overview.js';
+import { DEFAULT_NAMESPACE, objectKey } from '../../control-plane/files/object-key.js';
+import { gatewayClassProblems, ingressClassProblems } from '../translation/class-problems.js';
+import { ingressSettings } from '../translation/translation-settings.js';
 
 export interface FilesOptions {
   readonly directory: string;
   readonly allowInvalidFiles?: boolean;
-  /** Changes that arrive within this many ms become one pass. */
-  readonly debounceMs: number;
+  readonly options: Options;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -29,11 +34,11 @@ export interface FilesOptions {
 export function connectFiles({
   directory,
   allowInvalidFiles,
-  debounceMs,
+  options,
   clock,
   logger,
 }: FilesOptions): Environment {
-  const source = new FileSource(directory, { timing: timingOf(debounceMs) });
+  const source = new FileSource(directory, { timing: timingOf(options.kubernetes.debounceMs) });
   const events = new EventLog(clock, logger);
   return {
     sources: {
@@ -45,9 +50,7 @@ export function connectFiles({
         distinctUntilChanged(),
       ),
       gaps$: of([]),
-      problems$: combineLatest([source.problems$, source.state$.pipe(map(watchMissingParents()))]).pipe(
-        map((problems) => problems.flat().map(formatProblem)),
-      ),
+      problems$: source.state$.pipe(map(watchFileProblems(options))),
       requestSecrets: () => Promise.resolve(EMPTY_CLUSTER.Secret), // every Secret is in the snapshot already
     },
     writers: {
@@ -63,6 +66,41 @@ export function connectFiles({
     findMissing: () => [], // nobody else's status is known
     ...(allowInvalidFiles !== true && { checkInput: () => checkFiles(source) }),
     close: () => Promise.resolve(),
+  };
+}
+
+/** The problems that no pass finds, because their objects are invalid or not served. */
+export function watchFileProblems(options: Options): (state: FilesState) => readonly Problem[] {
+  const [missingParents, ingress] = [watchMissingParents(), ingressSettings(options)];
+  return (state) => {
+    const { GatewayClass, Ingress } = state.cluster;
+    const classes = gatewayClassProblems(state, options.kubernetes.controllerName);
+    const servesNothing = classes.length === GatewayClass.size && Ingress.size === 0;
+    return [
+      ...[...state.problems, ...missingParents(state)].map((one) => toProblem(one)),
+      ...classes.map((one) => toProblem(one, servesNothing || one.severity !== 'note')),
+      ...ingressClassProblems(state, ingress).map((one) => toProblem(one, false)),
+    ];
+  };
+}
+
+function toProblem(problem: FileProblem, isError = problem.severity !== 'note'): Problem {
+  const {
+    id,
+    effect,
+    object,
+    path,
+    field = path,
+    fix = 'Correct the file. The gateway reloads it when it changes.',
+  } = problem;
+  const known = KINDS.find(({ kind }) => kind === object?.kind);
+  const namespace = known?.namespaced ? (object?.namespace ?? DEFAULT_NAMESPACE) : undefined;
+  return {
+    severity: isError ? 'error' : 'warning',
+    subject: known && object?.name ? objectKey(known.kind, namespace, object.name) : 'Object files',
+    cause: formatProblem(problem),
+    fix,
+    ...(id && effect && { id, field, effect }),
   };
 }
 

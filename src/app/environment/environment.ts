@@ -12,6 +12,8 @@ import type { TokenReviewer } from '../../tools/management/action-gate.js';
 import type { PurgeReports } from '../../control-plane/purges/purge-report.js';
 import type { PurgeTimes } from '../../control-plane/purges/purge-times.js';
 import type { Replica } from '../../control-plane/purges/replica-names.js';
+import type { Problem } from '../../tools/management/api/overview.js';
+import { PROBLEMS } from '../../shared/causes/object-problems.js';
 
 /**
  * The parts that differ between a cluster and a directory of files. Everything between the sources and the
@@ -51,7 +53,7 @@ export interface ObjectSources {
   /** State: the sources that are not current. */
   readonly gaps$: Observable<readonly SourceGap[]>;
   /** State: the problems of the input that no status reports, one sentence each. */
-  readonly problems$: Observable<readonly string[]>;
+  readonly problems$: Observable<readonly Problem[]>;
   /** The record of hostnames in a snapshot. Absent without a cluster. */
   readonly hostRecordIn?: (cluster: ClusterSnapshot) => string;
   /** Sets the ConfigMaps whose data the snapshots must have. Absent if they have all. */
@@ -72,4 +74,8 @@ export interface OutcomeWriters {
   publish(outcome: PassOutcome): void;
   start(): void;
   stop(): Promise<void>;
+}
+
+export function apiProblem(cause: string): Problem {
+  return { severity: 'error', subject: 'Kubernetes API', cause, fix: PROBLEMS.Stale.fix };
 }

@@ -24,6 +24,8 @@ export interface KubernetesObject {
   readonly unsupportedFields?: readonly string[];
   /** Of a traffic policy: paths of fields that its author set and an older CRD dropped. */
   readonly prunedFields?: readonly string[];
+  /** Of a traffic policy from a file: its first invalid field. Only its targets have been read, and they fail closed. */
+  readonly invalidField?: string;
 }
 
 export interface Condition extends WithMessage<ProblemRecord> {

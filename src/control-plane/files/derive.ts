@@ -1,24 +1,21 @@
 import { type AnyObject, isOfKind } from '../apis/objects.js';
 import { parseObject } from '../apis/validate.js';
-import { type FileProblem, problemNameOf } from './file-problem.js';
 import { objectKey } from './object-key.js';
 import type { ReadObject } from './read-document.js';
-import { isAnnotated, serviceEndpoints, type ServiceEndpoints } from './service-endpoints.js';
-import { follow, lineOf, type TrackedObject } from './tracked-object.js';
+import { isAnnotated, serviceSlices } from './service-endpoints.js';
+import { follow, type TrackedObject } from './tracked-object.js';
 
 /** What an API server and its controllers would have added to the objects of the files. */
 export interface Derived {
   readonly objects: ReadonlyMap<string, TrackedObject>;
-  readonly problems: readonly FileProblem[];
   /** The result for each annotated Service, cached so that it need not be derived again. */
-  readonly endpoints: ReadonlyMap<AnyObject, ServiceEndpoints>;
+  readonly endpoints: ReadonlyMap<AnyObject, readonly ReadObject[]>;
   /** The namespaces by name, cached for the same reason. */
   readonly namespaces: ReadonlyMap<string, ReadObject>;
 }
 
 export const NOTHING_DERIVED: Derived = {
   objects: new Map(),
-  problems: [],
   endpoints: new Map(),
   namespaces: new Map(),
 };
@@ -30,8 +27,7 @@ export function derive(
   undatedAt: string,
 ): Derived {
   const derived = new Map<string, TrackedObject>();
-  const problems: FileProblem[] = [];
-  const endpoints = new Map<AnyObject, ServiceEndpoints>();
+  const endpoints = new Map<AnyObject, readonly ReadObject[]>();
   const add = (read: ReadObject): void => {
     if (!objects.has(read.key))
       derived.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
@@ -40,16 +36,11 @@ export function derive(
     const made = before.endpoints.get(tracked.object) ?? endpointsOf(tracked);
     if (!made) continue;
     endpoints.set(tracked.object, made);
-    for (const slice of made.slices) add(slice);
-    for (const { path, message } of made.problems) {
-      const object = problemNameOf(tracked.object);
-      const { file } = tracked.found;
-      problems.push({ severity: 'error', file, line: lineOf(tracked.found, path), object, path, message });
-    }
+    for (const slice of made) add(slice);
   }
   const namespaces = implicitNamespaces(objects.values(), before.namespaces);
   for (const read of namespaces.values()) add(read);
-  return { objects: derived, problems, endpoints, namespaces };
+  return { objects: derived, endpoints, namespaces };
 }
 
 /** An object before and after a change. Either side is undefined if the object does not exist there. */
@@ -76,13 +67,12 @@ export function updateDerived(
   const endpoints = new Map(before.endpoints);
   const outdated = services.flatMap(({ before: was }) => was?.object ?? []);
   for (const service of outdated) {
-    for (const { key } of endpoints.get(service)?.slices ?? []) updated.delete(key);
+    for (const { key } of endpoints.get(service) ?? []) updated.delete(key);
     endpoints.delete(service);
   }
   const made = services.flatMap(({ after }) => madeFor(after));
-  if (made.some(([, { problems }]) => problems.length > 0)) return undefined;
-  for (const [service, { slices }] of made) {
-    endpoints.set(service, { slices, problems: [] });
+  for (const [service, slices] of made) {
+    endpoints.set(service, slices);
     const derived = slices.filter(({ key }) => !objects.has(key));
     for (const read of derived)
       updated.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
@@ -90,13 +80,13 @@ export function updateDerived(
   return { ...before, objects: updated, endpoints };
 }
 
-function madeFor(tracked: TrackedObject | undefined): (readonly [AnyObject, ServiceEndpoints])[] {
+function madeFor(tracked: TrackedObject | undefined): (readonly [AnyObject, readonly ReadObject[]])[] {
   const made = tracked && endpointsOf(tracked);
   return made ? [[tracked.object, made]] : [];
 }
 
-function endpointsOf({ object }: TrackedObject): ServiceEndpoints | undefined {
-  return isOfKind('Service', object) && isAnnotated(object) ? serviceEndpoints(object) : undefined;
+function endpointsOf({ object }: TrackedObject): readonly ReadObject[] | undefined {
+  return isOfKind('Service', object) && isAnnotated(object) ? serviceSlices(object) : undefined;
 }
 
 function isService(tracked: TrackedObject | undefined): tracked is TrackedObject {

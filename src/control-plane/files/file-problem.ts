@@ -3,7 +3,7 @@ import type { KubernetesObject } from '../apis/meta.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 
 /** What is wrong with a file or with an object in it. */
-export interface FileProblem extends Partial<Pick<ProblemRecord, 'id' | 'effect' | 'fix'>> {
+export interface FileProblem extends Partial<Pick<ProblemRecord, 'id' | 'field' | 'effect' | 'fix'>> {
   /** A `warning` may be valid in a cluster, or once a value is filled in. A `note` is information about valid input. */
   readonly severity: 'error' | 'warning' | 'note';
   readonly file: string;

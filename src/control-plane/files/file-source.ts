@@ -4,7 +4,6 @@ import type { ObjectMaps } from '../apis/cluster-snapshot.js';
 import { KINDS, type Kind } from '../apis/kinds.js';
 import type { ObjectsByKind } from '../apis/objects.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
-import type { FileProblem } from './file-problem.js';
 import { foldFiles, NO_FILES } from './fold-files.js';
 import type { FilesState } from './files-state.js';
 import { NEWEST } from './tracked-object.js';
@@ -24,17 +23,11 @@ export interface FileSourceOptions {
 /** The objects in a directory or one file, watched while there is a subscriber. */
 export class FileSource {
   readonly state$: Observable<FilesState>;
-  /** The current problems of all files. Empty if there are none. */
-  readonly problems$: Observable<readonly FileProblem[]>;
 
   constructor(root: string, { timing = DEFAULT_TIMING }: FileSourceOptions = {}) {
     this.state$ = watchFiles(root, timing).pipe(
       scan((state, files) => foldFiles(state, files, NEWEST), NO_FILES),
       shareReplay({ bufferSize: 1, refCount: true }),
-    );
-    this.problems$ = this.state$.pipe(
-      map(({ problems }) => problems),
-      distinctUntilChanged(),
     );
   }
 

@@ -71,7 +71,6 @@ export function foldAllFiles(
   );
   for (const found of standIns) standIn(found, before, objects, undatedAt);
   const derived = derive(before.derived, objects, undatedAt);
-  problems.push(...derived.problems);
   return {
     files,
     disputed: new Set([...faulty, ...repeated]),

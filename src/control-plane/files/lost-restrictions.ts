@@ -23,8 +23,8 @@ function isLostTarget({ object }: FileProblem, { cluster, objects }: FilesState)
 
 function isTarget(object: Identity, cluster: ClusterSnapshot): boolean {
   return [...cluster.TricksterTrafficPolicy.values()].some(
-    ({ metadata: { namespace }, spec, spec: { targetRefs = [], targetSelectors = [] } }) =>
-      hasAccessControl(spec) &&
+    ({ metadata: { namespace }, spec, spec: { targetRefs = [], targetSelectors = [] }, ...rest }) =>
+      (hasAccessControl(spec) || 'invalidField' in rest) &&
       (targetRefs.some(({ kind, name }) => mayBe(object, { kind, name, namespace })) ||
         targetSelectors.some(({ kind }) => mayBe(object, { kind, namespace }))),
   );

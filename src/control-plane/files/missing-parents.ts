@@ -2,10 +2,11 @@ import { parentRefsOf, usesDefaultGateways } from '../apis/gateway/default-gatew
 import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
-import { problemNameOf, type FileProblem } from './file-problem.js';
+import type { FileProblem } from './file-problem.js';
 import type { FilesState } from './files-state.js';
-import { lineOf, type TrackedObject } from './tracked-object.js';
+import { locate, type TrackedObject } from './tracked-object.js';
 import { describeMissing, isDescribed } from './near-miss.js';
+import { remedyOf } from '../../shared/causes/object-problems.js';
 
 /**
  * Finds broken parent references to Gateways, ListenerSets and GatewayClasses. A parent that many objects name is
@@ -16,7 +17,7 @@ export function missingParents(state: FilesState): readonly FileProblem[] {
   const missing = new Map<string, { readonly parent: Parent; readonly namedBy: TrackedObject[] }>();
   for (const tracked of state.objects.values()) {
     const parents = parentsOf(tracked, state);
-    if (parents?.length === 0) problems.push(problemOfOrphan(tracked));
+    if (parents?.length === 0) problems.push(problemOfUnattached(tracked));
     for (const parent of parents ?? []) {
       const id = `${parent.kind}/${parent.key}`;
       const known = missing.get(id);
@@ -66,7 +67,7 @@ const NO_DEFAULT_GATEWAY = {
   message: 'spec.useDefaultGateways: no Gateway in these files has defaultScope: All',
 } as const;
 
-function problemOfOrphan(tracked: TrackedObject): FileProblem {
+function problemOfUnattached(tracked: TrackedObject): FileProblem {
   const route = routeOf(tracked);
   return route && usesDefaultGateways(route.spec)
     ? problemOf(tracked, 'spec.useDefaultGateways', NO_DEFAULT_GATEWAY)
@@ -80,8 +81,12 @@ function problemOfMissing(
 ): readonly FileProblem[] {
   if (!first) return [];
   const { severity, message } = describeMissing(kind, key, state);
+  // A tenant's files often have a ListenerSet without its Gateway.
+  const isUsual = [first, ...others].every(({ object }) => object.kind === 'ListenerSet');
   const more = others.length === 0 ? '' : ` (referenced by ${String(others.length)} more)`;
-  return [problemOf(first, path, { severity, message: `${path}: ${message}${more}` })];
+  return [
+    problemOf(first, path, { severity: isUsual ? 'note' : severity, message: `${path}: ${message}${more}` }),
+  ];
 }
 
 interface Parent {
@@ -95,6 +100,10 @@ function parentsOf(tracked: TrackedObject, { cluster }: FilesState): readonly Pa
   const { object, namespace: own } = tracked;
   if (isOfKind('Gateway', object))
     return [{ kind: 'GatewayClass', key: object.spec.gatewayClassName, path: 'spec.gatewayClassName' }];
+  if (isOfKind('ListenerSet', object)) {
+    const { namespace = own, name } = object.spec.parentRef;
+    return [{ kind: 'Gateway', key: `${namespace}/${name}`, path: 'spec.parentRef' }];
+  }
   const route = routeOf(tracked);
   if (!route) return undefined;
   return parentRefsOf(route, cluster.Gateway.values()).map(({ kind, namespace = own, name }, index) => ({
@@ -115,9 +124,9 @@ function routeOf({ object }: TrackedObject): ObjectsByKind[Extract<Kind, `${stri
 }
 
 function problemOf(
-  { found, object }: TrackedObject,
+  tracked: TrackedObject,
   path: string,
   problem: Pick<FileProblem, 'severity' | 'message'>,
 ): FileProblem {
-  return { ...problem, path: '', file: found.file, line: lineOf(found, path), object: problemNameOf(object) };
+  return { ...problem, ...locate(tracked, path), ...remedyOf('ParentNotFound') };
 }

@@ -6,7 +6,7 @@ import type { KubernetesObject } from '../apis/meta.js';
 import type { AnyObject } from '../apis/objects.js';
 import { parseObject } from '../apis/validate.js';
 import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js';
-import type { FileProblem } from './file-problem.js';
+import { type FileProblem, problemNameOf } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
 import { type ParsedDocument, parseDocuments } from './parse-document.js';
@@ -18,6 +18,8 @@ import {
   textMayRestrict,
 } from './restrictions.js';
 import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
+import { remedyOf } from '../../shared/causes/object-problems.js';
+import { endpointProblems } from './service-endpoints.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
 export interface DocumentReading {
@@ -175,7 +177,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   const report = ({ path, message }: FieldProblem): void => {
     const problem = isTemplate(message)
       ? { path, message: TEMPLATE_VALUE, template: 'value' as const }
-      : { path, message };
+      : { path, message, ...remedyOf('ManifestRejected') };
     const severity = isTemplate(message) ? 'warning' : 'error';
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
@@ -209,14 +211,30 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   if ('problems' in parsed) {
     for (const problem of parsed.problems) report(problem);
     addFaulty(names, description, builder);
-    const object = closingPolicy(whole);
+    const object = closingPolicy(whole, parsed.problems[0]?.path);
     if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
     if (!object || hasUnclearTarget(raw, parsed.problems)) markLost();
     return;
   }
+  accept(raw, { key: keyOf(parsed.object), object: parsed.object, lineOf }, builder);
+}
+
+/** A Service with an invalid endpoint keeps its last valid version. If it has none, its other endpoints are served. */
+function accept(raw: RawObject, read: ReadObject, builder: ReadingBuilder): void {
+  const { key, object, lineOf } = read;
+  const at = (problem: FieldProblem) => ({ line: lineOf(problem.path), object: namesOf(raw), ...problem });
   for (const problem of emptyRestrictions(raw))
-    builder.problems.push({ severity: 'warning', line: lineOf(problem.path), object: names, ...problem });
-  builder.objects.push({ key: keyOf(parsed.object), object: parsed.object, lineOf });
+    builder.problems.push({ severity: 'warning', ...at(problem), ...remedyOf('NoEffect') });
+  const invalid = object.kind === 'Service' ? endpointProblems(object) : [];
+  for (const problem of invalid)
+    builder.problems.push({
+      severity: 'error',
+      ...at(problem),
+      object: problemNameOf(object),
+      ...remedyOf('ManifestRejected'),
+    });
+  if (invalid.length > 0) builder.faulty.add(key);
+  builder.objects.push(invalid.length > 0 ? { ...read, standsIn: true } : read);
 }
 
 function keyOf(object: AnyObject): string {
@@ -296,7 +314,7 @@ const CAUSES: readonly (readonly [line: RegExp, message: string])[] = [
  * Replaces an invalid policy that would restrict access, so that its targets fail closed until it is fixed.
  * Undefined for other objects, and if the targets cannot be determined.
  */
-function closingPolicy(raw: RawObject): AnyObject | undefined {
+function closingPolicy(raw: RawObject, invalidField = ''): AnyObject | undefined {
   const { kind, apiVersion, metadata, spec } = raw;
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
   if (!objectRestricts(raw)) return undefined;
@@ -316,11 +334,10 @@ function closingPolicy(raw: RawObject): AnyObject | undefined {
   const closing = {
     ...(targetRefs.length > 0 && { targetRefs }),
     ...(targetSelectors.length > 0 && { targetSelectors }),
-    ipACL: { default: 'deny', status: 500 },
   };
   // Not strict: the graph closes a target that is still invalid.
   const parsed = parseObject(kind, { apiVersion, kind, metadata: { name, namespace }, spec: closing });
-  return 'problems' in parsed ? undefined : parsed.object;
+  return 'problems' in parsed ? undefined : Object.assign({ invalidField }, parsed.object);
 }
 
 /** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */

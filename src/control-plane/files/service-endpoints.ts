@@ -11,11 +11,6 @@ import type { ReadObject } from './read-document.js';
 /** `host:port`, several separated by commas; `name=host:port` is for the Service's port of that name only. */
 export const ENDPOINT_ANNOTATION = 'trickstercache.org/endpoint';
 
-export interface ServiceEndpoints {
-  readonly slices: readonly ReadObject[];
-  readonly problems: readonly FieldProblem[];
-}
-
 interface AnnotatedEndpoint {
   /** The name of a port of the Service. If absent, the endpoint applies to all ports. */
   readonly portName?: string;
@@ -32,19 +27,21 @@ export function isAnnotated({ metadata }: Service): boolean {
  * The slices of a Service whose endpoints are listed in its annotation. With files, no other controller
  * creates them.
  */
-export function serviceEndpoints(service: Service): ServiceEndpoints {
-  const text = service.metadata.annotations?.[ENDPOINT_ANNOTATION];
-  if (text === undefined) return { slices: [], problems: [] };
-  const items = text.split(/[,\s]+/).filter((item) => item !== '');
-  const endpoints = items.map((item) => parseEndpoint(item, service));
-  const faulty = items.filter((_, index) => endpoints[index] === undefined);
-  return {
-    slices: toSlices(
-      service,
-      endpoints.filter((endpoint) => endpoint !== undefined),
-    ),
-    problems: (items.length === 0 ? [text] : faulty).map((item) => problemOf(item, service)),
-  };
+export function serviceSlices(service: Service): readonly ReadObject[] {
+  return toSlices(
+    service,
+    itemsOf(service).flatMap((item) => parseEndpoint(item, service) ?? []),
+  );
+}
+
+export function endpointProblems(service: Service): readonly FieldProblem[] {
+  return itemsOf(service).flatMap((item) => (parseEndpoint(item, service) ? [] : problemOf(item, service)));
+}
+
+/** An annotation without entries counts as one invalid entry. */
+function itemsOf({ metadata }: Service): readonly string[] {
+  const text = metadata.annotations?.[ENDPOINT_ANNOTATION];
+  return text === undefined ? [] : (text.match(/[^,\s]+/g) ?? [text]);
 }
 
 /** The engine resolves a hostname when it connects, and follows its DNS changes. */

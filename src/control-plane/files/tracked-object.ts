@@ -101,5 +101,5 @@ export function locate(
   { found, object }: TrackedObject,
   field: string,
 ): Omit<FileProblem, 'severity' | 'message'> {
-  return { file: found.file, line: lineOf(found, field), object: problemNameOf(object), path: '' };
+  return { file: found.file, line: lineOf(found, field), object: problemNameOf(object), field, path: '' };
 }

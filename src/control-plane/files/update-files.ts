@@ -34,8 +34,6 @@ export function updateFiles(
   );
   const derived =
     updateDerived(before.derived, objects, changes, undatedAt) ?? derive(before.derived, objects, undatedAt);
-  // Problems of Services carry line numbers.
-  if (derived.problems.length > 0 || before.derived.problems.length > 0) return undefined;
   const touched = [...changes.map(({ key }) => key), ...changedKeys(before.derived.objects, derived.objects)];
   const after = { ...before, files, objects, derived };
   return { ...after, cluster: updateCluster(before, after, touched) };

@@ -37,17 +37,14 @@ export interface Closure {
   readonly reason: string;
 }
 
-/** An ACL that denies everyone stands in for an annotation that cannot be applied, or for a policy file that cannot be read. */
-export function closureOf({ key, status, default: usual, allow, closedBy }: IpAcl): Closure | undefined {
-  if (closedBy !== undefined)
-    return {
-      cause: 'ingress-closed',
-      status,
-      reason: `the Ingress fails closed, because ${closedBy} cannot be applied`,
-    };
-  if (status !== 500 || usual !== 'deny' || allow.length > 0) return undefined;
-  const reason = `the policy ${key.slice(key.indexOf('/') + 1)} denies every request, as an invalid policy file does`;
-  return { cause: 'invalid-configuration', status, reason };
+/** An ACL that denies everyone stands in for an annotation that cannot be applied. */
+export function closureOf({ status, closedBy }: IpAcl): Closure | undefined {
+  if (closedBy === undefined) return undefined;
+  return {
+    cause: 'ingress-closed',
+    status,
+    reason: `the Ingress fails closed, because ${closedBy} cannot be applied`,
+  };
 }
 
 const ALLOW = 1;

@@ -29,6 +29,7 @@ export function remedyText({
 
 const closed = (fix: string): Remedy => ({ effect: 'closed', fix });
 const degraded = (fix: string): Remedy => ({ effect: 'degraded', fix });
+const rejected = (fix: string): Remedy => ({ effect: 'rejected', fix });
 const ignored = (fix: string): Remedy => ({ effect: 'ignored', fix });
 
 const NO_ADDRESS: Remedy = {
@@ -166,6 +167,9 @@ export const PROBLEMS = {
   UserIgnored: ignored('Correct or remove that entry of the Secret, because its user cannot log in.'),
   MirrorUnusable: ignored('Correct or remove the annotation.'),
   AnnotationNotCopied: ignored('Follow the message, or remove the annotation.'),
+  ClassNotServed: closed('Correct the class or its controller, unless another controller should serve it.'),
+  ParentNotFound: closed('Create the parent, or correct the reference to it.'),
+  ManifestRejected: rejected('Correct the manifest.'),
   InvalidManifest: closed('Correct the manifest of the policy.'),
   RouteDeleted: closed(API_SERVER),
   UnsupportedExtension: closed('Replace the filter with a TricksterFilter or a policy, or remove it.'),
@@ -179,3 +183,7 @@ export const PROBLEMS = {
 };
 
 export type ProblemId = keyof typeof PROBLEMS;
+
+export function remedyOf(id: ProblemId): Remedy & { readonly id: ProblemId } {
+  return { id, ...PROBLEMS[id] };
+}

@@ -2,7 +2,7 @@
  * A problem of an object is one record. The check that detects it states what it knows, and the condition or Event that
  * reports it supplies the rest from its reason. Every message is printed from such records, and none is parsed.
  */
-import { type ProblemId, PROBLEMS, type Remedy } from './object-problems.js';
+import { type ProblemId, type Remedy, remedyOf } from './object-problems.js';
 
 export interface ProblemRecord extends Remedy {
   readonly id: ProblemId;
@@ -51,13 +51,13 @@ export function toMessage<P extends Detected>(problems: readonly P[]): Required<
 
 /** Sets what the caller knows about each problem. An `id` brings its effect and fix. */
 export function detailed(message: Message, details: Partial<ProblemRecord> = {}): WithMessage {
-  const remedy = details.id && PROBLEMS[details.id];
+  const remedy = details.id && remedyOf(details.id);
   return toMessage(problemsIn(message).map((problem) => ({ ...problem, ...remedy, ...details })));
 }
 
 /** Completes the records for a condition or an Event with this reason. */
 export function reportedAs(id: ProblemId, message: Message): Required<WithMessage<ProblemRecord>> {
-  return toMessage(problemsIn(message).map((problem) => ({ id, ...PROBLEMS[problem.id ?? id], ...problem })));
+  return toMessage(problemsIn(message).map((problem) => ({ ...remedyOf(problem.id ?? id), ...problem })));
 }
 
 /** A condition or an Event with changed problems; the same object if none has changed. */

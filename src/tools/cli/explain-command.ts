@@ -4,6 +4,7 @@ import { labelOf, percentText } from '../management/api/format.js';
 import type { BackendView, ExplainedResponse, Explanation, PolicyView } from '../management/api/routes.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
+import { remedyText } from '../../shared/causes/object-problems.js';
 
 export interface ExplainOptions extends ManagementAccess {
   readonly header?: readonly string[];
@@ -35,9 +36,14 @@ function summarize({ problem, answers }: Explanation): string {
   return documents.map((document) => stringify(document, { lineWidth: 0 })).join('---\n');
 }
 
-function responseSummary({ summary, entrances, rule, backends = [] }: ExplainedResponse): object {
+function responseSummary({ summary, entrances, rule, problems, backends = [] }: ExplainedResponse): object {
   return {
     result: summary,
+    problems: problems?.map((one) => ({
+      object: labelOf(one.subject),
+      cause: one.cause,
+      fix: remedyText(one),
+    })),
     listeners: unlessEmpty(entrances.map(({ name, address }) => `${name} (${address})`)),
     ...(rule && {
       matches: rule.matches,

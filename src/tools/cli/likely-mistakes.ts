@@ -7,16 +7,17 @@ import { VERSION_ANNOTATION } from '../../control-plane/apis/core/service.js';
 import { type AnyObject, isOfKind } from '../../control-plane/apis/objects.js';
 import { fieldPath, type FieldProblem } from '../../control-plane/apis/validation/field-problem.js';
 import { decodeText } from '../../control-plane/files/decode-text.js';
-import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
+import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { parseDocuments } from '../../control-plane/files/parse-document.js';
 import { NO_OBJECT } from '../../control-plane/files/identify.js';
 import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
-import { lineOf } from '../../control-plane/files/tracked-object.js';
+import { locate } from '../../control-plane/files/tracked-object.js';
 import { OptionsSchema } from '../../options/schema.js';
 import { FILTER_HOOKS } from '../../shared/ir/filter-program.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { nearest } from '../../shared/util/text/nearest.js';
+import { type Remedy, remedyOf } from '../../shared/causes/object-problems.js';
 
 const PREFIX = 'trickstercache.org/';
 /** The annotations of ours on kinds other than Ingress, whose own annotations the translation checks. */
@@ -32,20 +33,10 @@ const ANNOTATIONS = [
 const COMMENT = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?(?:\*\/|$(?![^])))/gm;
 
 export function likelyMistakes({ objects, files, cluster }: FilesState): readonly FileProblem[] {
-  const ofObjects = [...objects.values()].flatMap(({ object, found }) =>
-    [
-      ...literalWildcards(object),
-      ...partialWildcards(object),
-      ...misspelledAnnotations(object),
-      ...unexportedHooks(object, cluster),
-    ].map(({ path, message }): FileProblem => ({
-      severity: 'warning',
-      file: found.file,
-      line: lineOf(found, path),
-      object: problemNameOf(object),
-      path,
-      message,
-    })),
+  const ofObjects = [...objects.values()].flatMap((tracked) =>
+    [literalWildcards, partialWildcards, misspelledAnnotations, unexportedHooks]
+      .flatMap((find) => [...find(tracked.object, cluster)])
+      .map((problem): FileProblem => ({ severity: 'warning', ...locate(tracked, problem.path), ...problem })),
   );
   const configurations = [...files].filter(
     ([file, reading]) =>
@@ -83,7 +74,7 @@ function* partialWildcards(object: AnyObject): Generator<FieldProblem> {
       };
 }
 
-function* misspelledAnnotations({ kind, metadata }: AnyObject): Generator<FieldProblem> {
+function* misspelledAnnotations({ kind, metadata }: AnyObject): Generator<FieldProblem & Remedy> {
   if (kind === 'Ingress') return;
   for (const key of Object.keys(metadata.annotations ?? {})) {
     const name = key.slice(PREFIX.length);
@@ -93,6 +84,8 @@ function* misspelledAnnotations({ kind, metadata }: AnyObject): Generator<FieldP
       yield {
         path: fieldPath('metadata.annotations', key),
         message: `is not a known annotation, did you mean "${PREFIX}${meant}"?`,
+        ...remedyOf('InvalidAnnotation'),
+        effect: PREFIX + meant === ENDPOINT_ANNOTATION ? 'closed' : 'ignored',
       };
   }
 }

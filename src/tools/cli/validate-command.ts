@@ -26,7 +26,7 @@ import { withDefaultAge } from '../diff/apply-objects.js';
 import { acmeHints } from './acme-hints.js';
 import { EXIT } from './exit-codes.js';
 import { firewallProblems } from '../../app/translation/firewall-rules.js';
-import { ingressClassProblems } from './ingress-problems.js';
+import { gatewayClassProblems, ingressClassProblems } from '../../app/translation/class-problems.js';
 import { count, leftAlone } from './left-alone.js';
 import { likelyMistakes } from './likely-mistakes.js';
 import { addMissingParents } from './missing-resources.js';
@@ -86,6 +86,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...stepOrderWarnings(state, configuration),
     ...reorderedRules(state, configuration),
     ...missingParents(state),
+    ...gatewayClassProblems(state, controllerName),
     ...ingressClassProblems(state, ingressSettings(loaded)),
     ...strictProblems(
       state,

@@ -17,6 +17,7 @@ import { objectProblems, type PlannedObjects } from './object-problems.js';
 import { PolicyIndex } from './policy-index.js';
 import { backendSummaries, gatewaySummaries } from './related-objects.js';
 import { RouteIndex } from './route-index.js';
+import { remedyOf } from '../../shared/causes/object-problems.js';
 
 /** The result of the last pass of the control plane. */
 interface Served extends PlannedObjects {
@@ -93,9 +94,24 @@ export class Diagnostics {
     const served = this.#sources.served();
     if (!served) return undefined;
     const [index, states] = [this.#index(served), this.#endpointStates()];
-    return explainRequest(served.configuration, request, this.#sources.storing(), (route, rule, host) =>
-      index.rule(route, rule, states, host),
+    const explained = explainRequest(
+      served.configuration,
+      request,
+      this.#sources.storing(),
+      (route, rule, host) => index.rule(route, rule, states, host),
     );
+    if (!explained.answers) return explained;
+    const all = this.problems();
+    const answers = explained.answers.map((answer) => {
+      const policies = [answer.rule, ...(answer.rule?.backends ?? [])].flatMap(
+        (part) => part?.policies ?? [],
+      );
+      const problems = all.filter(
+        ({ id, subject }) => id && (subject === answer.routeId || policies.some((one) => one.id === subject)),
+      );
+      return problems.length > 0 ? { ...answer, problems } : answer;
+    });
+    return { ...explained, answers };
   }
 
   #backendProblems(served: Served): readonly Problem[] {
@@ -160,7 +176,7 @@ export class Diagnostics {
 
 /** Problems that no object's status shows: failing backends and cache tiers, and certificates that expire. */
 const UNREACHABLE =
-  'Check that the backend is running and listens on this port, and that no firewall or NetworkPolicy blocks it.';
+  'Check that the backend is running and listens on this port, and that no firewall or network rule blocks it.';
 const NOT_HTTP = 'Check the Service’s appProtocol, and whether the port expects TLS.';
 const CRASHES = 'Check the backend’s logs for crashes and restarts.';
 
@@ -185,7 +201,15 @@ function backendProblems(
     const fix = isStandalone
       ? 'Give the Service the annotation trickstercache.org/endpoint with the backend’s HOST:PORT, and check its spelling.'
       : 'Check that pods match the Service’s selector and pass their readiness probes.';
-    return [{ severity: 'error', subject, cause: 'The backend has no ready endpoints.', fix }];
+    return [
+      {
+        severity: 'error',
+        subject,
+        cause: 'The backend has no ready endpoints.',
+        ...remedyOf('NoEndpoints'),
+        fix,
+      },
+    ];
   }
   const bad = endpoints.filter(({ problem }) => problem !== undefined);
   const [last] = bad.toSorted((a, b) => (b.failure?.atMs ?? 0) - (a.failure?.atMs ?? 0));

@@ -163,7 +163,7 @@ describe('mistakes in files', () => {
     ]) {
       directory.write('a.yaml', text);
       const [standIn] = readFiles([directory.path]).cluster.TricksterTrafficPolicy.values();
-      expect(standIn?.spec.ipACL, text).to.include({ default: 'deny', status: 500 });
+      expect(standIn, text).to.have.property('invalidField');
     }
   });
 

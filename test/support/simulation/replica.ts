@@ -81,7 +81,9 @@ export class Replica {
     const error = (problem: unknown): void => {
       logger.fatal({ err: problem }, 'a stream failed');
     };
-    this.#subscriptions.add(sources.problems$.subscribe({ next: (all) => (this.problems = all), error }));
+    this.#subscriptions.add(
+      sources.problems$.subscribe({ next: (all) => (this.problems = all.map(({ cause }) => cause)), error }),
+    );
     this.#subscriptions.add(sources.gaps$.subscribe({ next: (gaps) => (this.#gaps = gaps), error }));
     this.#subscriptions.add(
       writers.leadership$.subscribe({ next: ({ leading }) => (this.isLeading = leading), error }),

@@ -24,15 +24,22 @@ export function checkTricksterTrafficPolicy(
   libraries: Libraries,
 ): TricksterTrafficCheck {
   const targets = policyTargetsOf(policy, TRAFFIC_POLICY_TARGETS);
-  const pruned = describePruned(policy);
+  const unread = describeInvalid(policy) ?? describePruned(policy);
   return {
     targets,
-    fault: pruned ?? findFault(policy, targets) ?? findBadPattern(policy, libraries),
+    fault: unread ?? findFault(policy, targets) ?? findBadPattern(policy, libraries),
     restricts:
-      pruned !== undefined ||
+      unread !== undefined ||
       unknownFields(policy).length > 0 ||
       ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(policy.spec, field)),
   };
+}
+
+function describeInvalid({ invalidField }: KubernetesObject): Message | undefined {
+  if (invalidField === undefined) return undefined;
+  return detailed(aboutField(invalidField || 'spec', 'is invalid, so the policy fails closed'), {
+    id: 'InvalidManifest',
+  });
 }
 
 /** Names the pruned fields of access controls, and those of a newer version, which may be access controls. */

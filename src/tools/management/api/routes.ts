@@ -1,3 +1,5 @@
+import type { Problem } from './overview.js';
+
 /** The JSON of `/trickster/routes`. It names the headers and query parameters of matches, but never their values. */
 
 /** One route object or Ingress, across all Gateways that serve it. */
@@ -118,6 +120,8 @@ export interface ExplainedResponse {
   readonly entrances: readonly ListenerView[];
   readonly routeId?: string;
   readonly rule?: RuleView;
+  /** Of the route and its policies. */
+  readonly problems?: readonly Problem[];
   /** In the order of `rule.backends`. */
   readonly backends?: readonly {
     readonly cached: boolean;

@@ -111,7 +111,8 @@ spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networ
 `;
     const specOf = (state: FilesState) => state.cluster.TricksterTrafficPolicy.get('default/office')?.spec;
     const faulty = fold(first, { 'p.yaml': policy('10.0.0.0/8') });
-    expect(specOf(faulty)?.ipACL).to.deep.equal({ default: 'deny', status: 500 });
+    expect(specOf(faulty)).to.have.keys('targetRefs');
+    expect([...faulty.cluster.TricksterTrafficPolicy.values()][0]).to.have.property('invalidField');
     const stillFaulty = fold(faulty, { 'p.yaml': policy('[10.0.0.0/99]', 'b') });
     expect(specOf(stillFaulty)?.targetRefs?.[0]?.name).to.equal('b');
     const good = fold(stillFaulty, { 'p.yaml': policy('[10.0.0.0/8]') });

@@ -107,8 +107,12 @@ function closuresOf({ resolved, requirements }: RequiringRoute, policies: Polici
       );
       if (policy && !policy.refused) return [];
       const refused = policy?.refused ?? policies.tricksterTraffic.policies.get(id)?.node.refused;
+      const isUnread = refused?.problems?.[0]?.id === 'InvalidManifest';
       const problem = refused
-        ? `TricksterTrafficPolicy ${id} is not accepted; see its status`
+        ? detailed(
+            `TricksterTrafficPolicy ${id} is not accepted; see its status`,
+            isUnread ? { id: 'InvalidManifest' } : {},
+          )
         : describeUnattached(id, policies);
       return [{ listener, index, reason: atField(field, problem) }];
     }),

@@ -7,6 +7,32 @@ import { claimIngress } from '../../control-plane/ingress/claim-ingress.js';
 import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
+import { remedyOf } from '../../shared/causes/object-problems.js';
+import { nearest } from '../../shared/util/text/nearest.js';
+
+/** Classes whose Gateways are not served. Only a name that is nearly ours counts as a mistake. */
+export function gatewayClassProblems({ cluster, objects }: FilesState, ours: string): readonly FileProblem[] {
+  return [...cluster.GatewayClass].flatMap(
+    ([
+      name,
+      {
+        spec: { controllerName },
+      },
+    ]) => {
+      const tracked = objects.get(`GatewayClass/${name}`);
+      if (!tracked || controllerName === ours) return [];
+      // A second installation usually adds a suffix.
+      const isMisspelled =
+        !controllerName.startsWith(`${ours}-`) && nearest(controllerName, [ours]) !== undefined;
+      return {
+        ...locate(tracked, 'spec.controllerName'),
+        ...remedyOf('ClassNotServed'),
+        severity: isMisspelled ? 'warning' : 'note',
+        message: `spec.controllerName is ${controllerName}, but this gateway serves only ${ours}`,
+      };
+    },
+  );
+}
 
 /** Ingresses that no served class claims, one problem for each class. */
 export function ingressClassProblems(state: FilesState, settings: IngressSettings): readonly FileProblem[] {
@@ -21,6 +47,7 @@ export function ingressClassProblems(state: FilesState, settings: IngressSetting
       {
         ...locate(tracked, 'spec.ingressClassName'),
         ...problem,
+        ...remedyOf('ClassNotServed'),
         message: `spec.ingressClassName: ${problem.message}${more}`,
       },
     ];
