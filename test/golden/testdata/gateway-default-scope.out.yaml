@@ -271,15 +271,6 @@ statuses:
           group: gateway.networking.k8s.io
           kind: Gateway
           namespace: infra
-          name: own-namespace
-        controllerName: trickstercache.org/gateway-controller
-        conditions:
-          - "Accepted False NotAllowedByListeners: parentRefs: listeners http do not allow HTTPRoutes from namespace shop; change their allowedRoutes.namespaces"
-          - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
-      - parentRef:
-          group: gateway.networking.k8s.io
-          kind: Gateway
-          namespace: infra
           name: public
         controllerName: trickstercache.org/gateway-controller
         conditions:
@@ -287,4 +278,3 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/defaulted Rejected: parentRefs: listeners http do not allow HTTPRoutes from namespace shop; change their allowedRoutes.namespaces"

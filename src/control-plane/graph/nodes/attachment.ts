@@ -36,6 +36,8 @@ interface AttachingRoute {
   readonly kind: RouteKind;
   readonly namespace: string;
   readonly parentRefs: readonly ParentRef[];
+  /** The entries of `parentRefs` from this index on are default Gateways. */
+  readonly firstDefault: number;
   /** As written; undefined for kinds without hostnames. */
   readonly hostnames?: readonly string[] | undefined;
 }
@@ -46,18 +48,21 @@ interface AttachingRoute {
  */
 export function attachRoute(route: AttachingRoute, scope: Scope): readonly ParentNode[] {
   const parents: ParentNode[] = [];
-  for (const parentRef of route.parentRefs) {
+  const refusingDefaults: ParentNode[] = [];
+  for (const [index, parentRef] of route.parentRefs.entries()) {
     const parent = findParent(parentRef, route, scope);
     if (!parent) continue;
     const ref = fillIn(parentRef, route.namespace);
     const found = parent.refused ?? attach(parentRef, route, parent.listeners, scope);
-    if ('type' in found) parents.push({ ref, attached: [], refused: found });
+    if ('type' in found)
+      (index < route.firstDefault ? parents : refusingDefaults).push({ ref, attached: [], refused: found });
     else {
       const gateway = scope.lookup.find('gateways', found[0]?.listener.gateway ?? '');
       parents.push({ ref, attached: found, ...(gateway?.parameters.filters && { allowsFilters: true }) });
     }
   }
-  return toExactLength(parents);
+  // A default Gateway may be for other teams, so its refusal matters only if no parent accepts the route.
+  return toExactLength(parents.some(({ refused }) => !refused) ? parents : [...parents, ...refusingDefaults]);
 }
 
 /** The parentRef as its status entry repeats it: the helper of the conformance suite compares every field. */

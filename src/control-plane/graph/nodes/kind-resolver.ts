@@ -161,6 +161,7 @@ function toAttaching(kind: RouteKind, route: AnyRoute, lookup: GraphLookup) {
     kind,
     namespace: metadata.namespace,
     parentRefs: parentRefsOf(route, defaults ?? []),
+    firstDefault: spec.parentRefs?.length ?? 0,
     hostnames: 'hostnames' in spec ? spec.hostnames : undefined,
   };
 }
