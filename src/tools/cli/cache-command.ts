@@ -21,7 +21,8 @@ export interface CacheOptions extends ManagementAccess {
 /** `trickster-gateway cache`: what a running gateway has cached, or why a URL is a hit or a miss. */
 export async function cacheCommand(url: string | undefined, options: CacheOptions): Promise<string> {
   const { host, most, output } = options;
-  if (url !== undefined && !URL.canParse(url))
+  // `localhost:8080/a` is a URL too, with the scheme `localhost` and no host.
+  if (url !== undefined && !URL.parse(url)?.host)
     throw new OperatorError(
       'ERR_USAGE',
       `${url} is not an absolute URL such as https://shop.example.com/cart`,
@@ -29,7 +30,11 @@ export async function cacheCommand(url: string | undefined, options: CacheOption
   const query = new URLSearchParams(
     url === undefined ? { most, ...(host !== undefined && { host }) } : { url },
   ).toString();
-  const report = await queryManagement<CacheReport | AddressReport>(options, `/trickster/cache?${query}`);
+  const report = await queryManagement<CacheReport | AddressReport>(
+    options,
+    `/trickster/cache?${query}`,
+    (json) => 'total' in json || 'stored' in json,
+  );
   if (output === 'json') return `${JSON.stringify(report, undefined, 2)}\n`;
   if ('total' in report) return describeSurvey(report, Date.now());
   return describeAddress(report, await queryManagement(options, `/trickster/explain?${query}`), Date.now());

@@ -15,7 +15,7 @@ export interface ExplainOptions extends ManagementAccess {
 /** `trickster-gateway explain`: what a running gateway would do with a request. */
 export async function explainCommand(words: readonly string[], options: ExplainOptions): Promise<string> {
   const [method = '', url = ''] = words.length > 1 ? words : ['GET', words[0] ?? ''];
-  if (words.length > 2 || !URL.canParse(url))
+  if (words.length > 2 || !URL.parse(url)?.host)
     throw new OperatorError(
       'ERR_USAGE',
       'explain needs [METHOD] URL, such as GET https://shop.example.com/cart',
@@ -25,7 +25,11 @@ export async function explainCommand(words: readonly string[], options: ExplainO
     ['url', url],
     ...(options.header ?? []).map((header): [string, string] => ['header', header]),
   ]);
-  const explanation = await queryManagement<Explanation>(options, `/trickster/explain?${query.toString()}`);
+  const explanation = await queryManagement<Explanation>(
+    options,
+    `/trickster/explain?${query.toString()}`,
+    (json) => 'answers' in json || 'problem' in json,
+  );
   if (options.output === 'json') return `${JSON.stringify(explanation, undefined, 2)}\n`;
   return options.output === undefined ? summarize(explanation) : stringify(explanation);
 }

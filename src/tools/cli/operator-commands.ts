@@ -42,7 +42,8 @@ export function addQueryCommands<Flags>(program: Command, { options, connect }: 
       connect(flags, (access) => printStatus(kind, { ...flags, ...access })),
     );
   command('explain', 'show the listener, route, rule, policies and backends that a request would reach')
-    .argument('<words...>', '[METHOD] URL')
+    .usage('[options] [METHOD] URL')
+    .argument('<URL...>', 'the URL, optionally after a method')
     .option('-H, --header <name:value>', 'a request header; can be repeated', collect, [])
     .addOption(
       new Option('-o, --output <format>', 'print all fields as yaml or json').default('yaml', 'a summary'),

@@ -81,7 +81,7 @@ export function createProgram(exit: Exit): Command {
     .description('A Kubernetes Gateway API and Ingress controller with a built-in caching proxy')
     .version(versionText(), '--version', 'print the version')
     .exitOverride()
-    .showHelpAfterError();
+    .showHelpAfterError('Add --help for the usage.');
   addRun(program, exit);
   addProxy(program, exit);
   addOffline(program, exit);

@@ -13,15 +13,19 @@ export interface ManagementAccess {
 const TIMEOUT_MS = 30_000;
 
 /** The JSON of a management route. Rejects with ERR_ENVIRONMENT if the gateway does not respond with 2xx. */
-export async function queryManagement<T>(access: ManagementAccess, path: string): Promise<T> {
+export async function queryManagement<T>(
+  access: ManagementAccess,
+  path: string,
+  isExpected: (json: T) => boolean = () => true,
+): Promise<T> {
   const response = await requestManagement(access, path, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-  try {
-    // The gateway wrote the JSON from the same type.
-    return (await response.json()) as T;
-  } catch (cause) {
-    const message = `${access.mgmt} did not respond with JSON. Check that --mgmt is the gateway's management port.`;
-    throw new OperatorError('ERR_ENVIRONMENT', message, { cause });
-  }
+  // The gateway wrote the JSON from the same type.
+  const json = (await response.json().catch(() => undefined)) as T | undefined;
+  if (typeof json === 'object' && json !== null && isExpected(json)) return json;
+  throw new OperatorError(
+    'ERR_ENVIRONMENT',
+    `${access.mgmt} did not respond with JSON of a gateway. Check that --mgmt is the gateway's management port.`,
+  );
 }
 
 export class ManagementRefusal extends OperatorError {

@@ -11,6 +11,7 @@ import { type ManagementAccess, ManagementRefusal, queryManagement } from './que
 import { type ShownStatus, type StatusRow, statusRows } from './status-rows.js';
 import { remedyText } from '../../shared/causes/object-problems.js';
 import type { Condition } from '../../control-plane/apis/meta.js';
+import { isRecord } from '../../shared/util/is-record.js';
 
 /** As kubectl knows them. */
 const SHORT_NAMES: Readonly<Record<string, string>> = {
@@ -88,7 +89,11 @@ async function readStatuses(
   options: StatusOptions,
 ): Promise<readonly ShownStatus[]> {
   const kind = name === undefined ? undefined : kindNamed(name);
-  const all = await queryManagement<readonly ShownStatus[]>(options, '/trickster/status');
+  const all = await queryManagement<readonly ShownStatus[]>(
+    options,
+    '/trickster/status',
+    (json) => Array.isArray(json) && json.every((one) => isRecord(one) && isRecord(one['object'])),
+  );
   return all.filter(({ object }) => isSelected(objectId(object), kind, options));
 }
 
@@ -130,7 +135,11 @@ async function readEntries(
 /** Pods of an earlier release, which are there during an upgrade, have no overview and report conditions only. */
 async function readProblems(access: ManagementAccess): Promise<Pick<Overview, 'problems' | 'problemCount'>> {
   try {
-    return await queryManagement<Overview>(access, '/trickster/overview?since=Infinity');
+    return await queryManagement<Overview>(
+      access,
+      '/trickster/overview?since=Infinity',
+      (json) => 'problemCount' in json,
+    );
   } catch (error) {
     if (error instanceof ManagementRefusal && error.status === 404) return { problems: [], problemCount: 0 };
     throw error;

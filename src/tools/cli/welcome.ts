@@ -16,7 +16,9 @@ export function welcome(
   options: Options,
   ports: OperatorPorts,
 ): string {
-  const lines = ['', 'trickster-gateway is serving', ''];
+  const isOpen = configuration.listeners.some(({ key }) => result?.listeners.get(key)?.state !== 'failed');
+  const state = isOpen ? 'is serving' : 'has no open listener yet; the status command shows any problems';
+  const lines = ['', `trickster-gateway ${state}`, ''];
   const listeners = configuration.listeners.flatMap((listener) => {
     const outcome = result?.listeners.get(listener.key);
     const problem = outcome?.state === 'failed' ? `  NOT OPEN: ${outcome.message}` : '';

@@ -40,7 +40,7 @@ function oneAtATime(view: CacheView): (request: SurveyRequest) => Promise<CacheR
 }
 
 async function inspect(view: CacheView, url: string): Promise<Reply> {
-  return URL.canParse(url)
+  return URL.parse(url)?.host
     ? json(await view.inspect(url))
     : { status: 400, body: 'The parameter url must be an absolute URL.\n' };
 }

@@ -42,7 +42,7 @@ export function createPlugin(exit: (code: number) => void = () => undefined): Co
     .description('Inspect all replicas of trickster-gateway through the Kubernetes API server')
     .version(productVersion())
     .exitOverride()
-    .showHelpAfterError();
+    .showHelpAfterError('Add --help for the usage.');
   addQueryCommands<ClusterFlags>(program, {
     options: clusterOptions,
     connect: (flags, use) => withMergedPort(flags, 0, (mgmt) => use({ mgmt })),
