@@ -45,7 +45,6 @@ const COLUMNS: readonly Column<TailRow>[] = [
   },
   {
     title: 'Route',
-    style: 'text',
     cell: ({ route }) => (route ? <a href={`#/routes/${route}`}>{partsOf(route).name}</a> : '–'),
   },
   { title: 'Rule', style: 'text', cell: ({ rule }) => rule ?? '–' },

@@ -93,7 +93,7 @@ export async function openManagementPort(
         objects: () => diagnostics.objects(),
       }),
       '/trickster/cache': cacheHandlerOf(container),
-      '/trickster/tail': tailHandler(new TailHub(engine.bus), name),
+      '/trickster/tail': tailHandler(new TailHub(engine.bus), name, state.isStandalone),
       '/trickster/waf': firewall.handler,
       '/trickster/waf-observations': observations.handler,
       ...adviceHandlers(createAdvisor(container, name)),

@@ -28,6 +28,8 @@ export interface Cause {
   readonly text: string;
   /** What an operator can do, in full sentences. */
   readonly fix: string;
+  /** Replaces a fix that needs a cluster. */
+  readonly standaloneFix?: string;
   /** A defense against abuse, which no honest peer triggers. */
   readonly isAbuse?: true;
   /** Part of normal operation, such as an idle timeout. It is counted, but is logged only at the level `debug`. */

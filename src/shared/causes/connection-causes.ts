@@ -81,15 +81,16 @@ export const CONNECTION_CAUSES = {
   },
   'tcp-no-backend': {
     text: 'the TCP or TLS route has no valid backend with an endpoint',
-    fix: 'Check the conditions of the route, and that its Service has ready pods.',
+    fix: 'Check the conditions of the route, and that its Service has ready endpoints.',
   },
   'tcp-connect-failed': {
     text: 'no endpoint of the TCP or TLS route accepted the connection',
     fix: 'Check that the pods listen on the target port, and that no NetworkPolicy blocks the gateway.',
+    standaloneFix: 'Check that the backend is running, and listens at the address of its endpoint.',
   },
   'tcp-endpoint-removed': {
     text: 'the endpoint of the connection was removed 60 s ago',
-    fix: 'Let the client reconnect, or have the pod close its sessions when it terminates.',
+    fix: 'Let the client reconnect, or have the backend close its sessions when it terminates.',
   },
   'tcp-idle-timeout': {
     text: 'no byte was relayed within the stream idle timeout',
@@ -121,6 +122,6 @@ export const CONNECTION_CAUSES = {
   },
   'shutdown-timeout': {
     text: 'the connection was still in use when the time for draining ended',
-    fix: 'Raise `shutdown_drain_timeout` and the termination grace period of the pod, or let the client reconnect.',
+    fix: 'Raise `shutdown_drain_timeout` and the termination grace period, or let the client reconnect.',
   },
 } as const satisfies CauseTable;

@@ -157,12 +157,13 @@ export const REQUEST_CAUSES = {
     error: 'destination_unavailable',
     text: 'the backend has no ready endpoint',
     fix: "Check the backend's pods, their readiness probes and the Service's selector.",
+    standaloneFix: 'Give the Service the annotation `trickstercache.org/endpoint` with HOST:PORT.',
   },
   'endpoint-wait-failed': {
     status: 503,
     error: 'destination_unavailable',
     text: 'no endpoint became ready while the request could wait',
-    fix: "Check why the backend's pods do not start, or raise `queueTimeout` and `queueSize`.",
+    fix: 'Check why the backend does not start, or raise `queueTimeout` and `queueSize`.',
   },
   'backend-queue-full': {
     status: 503,
@@ -181,18 +182,20 @@ export const REQUEST_CAUSES = {
     error: 'connection_refused',
     text: "nothing listens on the endpoint's port",
     fix: "Check the Service's `targetPort`.",
+    standaloneFix: 'Check that the backend is running, and listens at the address of its endpoint.',
   },
   'backend-connect-timeout': {
     status: 503,
     error: 'connection_timeout',
     text: 'the endpoint did not accept the connection in time',
     fix: 'Check NetworkPolicies and firewalls.',
+    standaloneFix: 'Check the address of the endpoint, and firewalls.',
   },
   'backend-unroutable': {
     status: 503,
     error: 'destination_ip_unroutable',
     text: "the endpoint's address cannot be reached",
-    fix: "Check the address, and that the gateway's pod has a route for its IP family.",
+    fix: 'Check the address, and that the gateway has a route for its IP family.',
   },
   'backend-dns': {
     status: 503,
@@ -204,7 +207,7 @@ export const REQUEST_CAUSES = {
     status: 503,
     error: 'destination_unavailable',
     text: 'the connection to the endpoint failed',
-    fix: 'The log has the error. Check the pods and EndpointSlices of the backend.',
+    fix: 'The log has the error. Check the backend and its endpoints.',
   },
   'backend-certificate': {
     status: 503,
@@ -272,7 +275,7 @@ export const REQUEST_CAUSES = {
     status: 504,
     error: 'destination_unavailable',
     text: 'the cached response must be revalidated, but the backend has no ready endpoint',
-    fix: "Check the backend's pods. Without `must-revalidate`, the cache may serve the stale response.",
+    fix: 'Check the backend. Without `must-revalidate`, the cache may serve the stale response.',
   },
   'shared-fetch-failed': {
     status: 502,

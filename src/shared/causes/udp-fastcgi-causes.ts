@@ -32,6 +32,7 @@ export const UDP_FASTCGI_CAUSES = {
   'udp-endpoint-unreachable': {
     text: 'the UDP port of the endpoint is closed or unreachable',
     fix: "Check the Service's `targetPort`, and that the pod listens on it.",
+    standaloneFix: 'Check that the backend is running, and listens at the address of its endpoint.',
   },
   'udp-no-socket': {
     text: 'the gateway has no socket left for a UDP session',

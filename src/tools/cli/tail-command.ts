@@ -3,7 +3,7 @@ import { CAUSES, isCauseId } from '../../shared/causes/causes.js';
 import { TAIL_ENTRIES_PER_SECOND, type TailEntry } from '../../shared/ir/tail.js';
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { countText, latencyText } from '../management/api/format.js';
-import { tailLines } from '../management/api/tail.js';
+import { type TailLine, tailLines } from '../management/api/tail.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import { type ManagementAccess, ManagementRefusal, requestManagement } from './query-management.js';
 import { printable } from './terminal-text.js';
@@ -52,10 +52,15 @@ export async function tailCommand(options: TailOptions, { print, warn }: TailOut
   throw new OperatorError('ERR_ENVIRONMENT', 'The gateway ended the stream.');
 }
 
-function explainOnce({ cause = '' }: TailEntry, explained: Set<string>, warn: TailOutput['warn']): void {
+function explainOnce(
+  { cause = '', isStandalone }: Extract<TailLine, TailEntry>,
+  explained: Set<string>,
+  warn: TailOutput['warn'],
+): void {
   if (!isCauseId(cause) || explained.has(cause)) return;
   explained.add(cause);
-  warn(`Fix for ${cause}: ${CAUSES[cause].fix}`);
+  const { fix, standaloneFix = fix } = CAUSES[cause];
+  warn(`Fix for ${cause}: ${isStandalone ? standaloneFix : fix}`);
 }
 
 function describeEntry(entry: TailEntry & { readonly replica: string }): string {

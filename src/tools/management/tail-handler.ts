@@ -18,7 +18,7 @@ export interface TailSource {
 const HEARTBEAT_MS = 15_000;
 
 /** `GET /trickster/tail?host=…&route=…&status=…`: finished requests as newline-delimited JSON, until the caller disconnects. */
-export function tailHandler(source: TailSource, replica: string): Handler {
+export function tailHandler(source: TailSource, replica: string, isStandalone = false): Handler {
   return async ({ searchParams }, { denyRequestData }) => {
     const denial = await denyRequestData();
     if (denial) return { status: denial.status, body: `${denial.reason}\n` };
@@ -29,9 +29,10 @@ export function tailHandler(source: TailSource, replica: string): Handler {
         status: 429,
         body: 'Too many tail streams are open on this replica. Close one and try again.\n',
       };
+    const origin = { replica, ...(isStandalone && { isStandalone }) };
     return tailReply((write) =>
       source.open(filter, (entries, dropped) => {
-        write([...entries, ...(dropped > 0 ? [{ dropped }] : [])].map((line) => ({ ...line, replica })));
+        write([...entries, ...(dropped > 0 ? [{ dropped }] : [])].map((line) => ({ ...line, ...origin })));
       }),
     );
   };

@@ -2,7 +2,7 @@ import type { TailEntry } from '../../../shared/ir/tail.js';
 
 /** One line of `/trickster/tail`, which is newline-delimited JSON. Empty lines keep the connection alive. */
 export type TailLine =
-  | (TailEntry & { readonly replica: string })
+  | (TailEntry & { readonly replica: string; readonly isStandalone?: true })
   /** Matching requests that were left out because of the rate limit or a slow reader. */
   | { readonly dropped: number; readonly replica: string }
   /** From the kubectl plugin: the stream of one replica has ended. */

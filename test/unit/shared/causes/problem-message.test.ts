@@ -10,6 +10,7 @@ import {
   renameFields,
   reportedAs,
 } from '../../../../src/shared/causes/problem-message.js';
+import { CAUSES } from '../../../../src/shared/causes/causes.js';
 
 describe('the record of a problem', () => {
   const report = reportedAs(
@@ -44,7 +45,11 @@ describe('the record of a problem', () => {
   });
 
   it('has a fix that needs no cluster', () => {
-    const fixes = Object.values(PROBLEMS).map(({ fix, standaloneFix = fix }) => standaloneFix);
-    expect(fixes.filter((fix) => /\bpods?\b|kubectl|NodePort|gateway’s Service/.test(fix))).to.deep.equal([]);
+    const fixes = [...Object.values(PROBLEMS), ...Object.values(CAUSES)].map(
+      ({ fix, standaloneFix = fix }) => standaloneFix,
+    );
+    expect(
+      fixes.filter((fix) => /\bpods?\b|targetPort|NetworkPolic|kubectl|NodePort|gateway’s Service/.test(fix)),
+    ).to.deep.equal([]);
   });
 });
