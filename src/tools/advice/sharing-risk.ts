@@ -20,6 +20,7 @@ export function sharingRisk({ byUrl, atRandom }: RouteTraffic, scenario: Scenari
 
 const DENIED =
   'the backend denies some clients what it allows others, for a reason that is not in their headers';
+const UNCHECKED = 'so sharing cannot be checked';
 const DIFFERENT = 'responses for the same URL differ between clients';
 
 /** Stored series serve every query of a tenant, whatever the backend says about caching. */
@@ -55,7 +56,18 @@ function objectRisk(samples: readonly TrafficSample[], scenario: Scenario): stri
     stored.filter(({ digest }) => digest !== 0),
     (sample) => keyUnder(scenario, sample),
   );
-  return [...byKey.values()].some(differsBetweenClients) ? DIFFERENT : undefined;
+  const differing = [...byKey.values()].filter(differsBetweenClients);
+  if (differing.length === 0) return undefined;
+  if (differing.some(changesEveryTime)) return `responses change on every request, ${UNCHECKED}`;
+  return differing.some((group) => clientsOf(group) > 1)
+    ? DIFFERENT
+    : `responses change for one client, ${UNCHECKED}`;
+}
+
+/** As with a request ID in the page: no two responses are equal, not even for the same client. */
+function changesEveryTime(responses: readonly TrafficSample[]): boolean {
+  const versions = new Set(responses.map(({ digest }) => digest)).size;
+  return versions === responses.length && clientsOf(responses) < versions;
 }
 
 function isSharedByBackend({ isIdentified, refusal, lifetimeMs = 0 }: TrafficSample): boolean {

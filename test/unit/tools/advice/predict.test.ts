@@ -131,6 +131,13 @@ describe('cache advice', () => {
       expect(riskOf(digests), digests).to.contain('differ between clients');
   });
 
+  it('does not blame clients for responses that change for a single client', () => {
+    const riskFor = (...digests: number[]) =>
+      sharingRisk(trafficOf(digests.map((digest, atMs) => ({ ...SAMPLE, atMs, digest }))), {});
+    expect(riskFor(1, 2, 3)).to.contain('change on every request, so sharing cannot be checked');
+    expect(riskFor(1, 1, 2)).to.contain('change for one client');
+  });
+
   it('never shares what the gateway has authenticated', () => {
     expect(sharingRisk(trafficOf([{ ...SAMPLE, isIdentified: true }]), { bypassesCookies: true })).to.contain(
       'authenticated',
