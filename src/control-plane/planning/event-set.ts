@@ -73,6 +73,12 @@ function compareEvents(a: PlannedEvent, b: PlannedEvent): number {
     compareObjects(a.object, b.object) ||
     compareText(a.reason, b.reason) ||
     compareText(a.message, b.message) ||
-    compareText(a.object.uid, b.object.uid)
+    compareText(a.object.uid, b.object.uid) ||
+    compareText(remediesOf(a), remediesOf(b))
   );
+}
+
+/** An effect can change while the message stays the same. */
+function remediesOf({ problems = [] }: PlannedEvent): string {
+  return problems.map(({ id, effect }) => id + effect).join();
 }

@@ -1,4 +1,4 @@
-import { joinMessages, type Message, problemsIn } from '../../shared/causes/problem-message.js';
+import { detailed, joinMessages, type Message, problemsIn } from '../../shared/causes/problem-message.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
@@ -243,22 +243,31 @@ function tricksterTrafficAncestors(
     conflict === undefined
       ? node.warnings
       : [...node.warnings, tricksterTrafficConditions.loginConflict(conflict)];
+  const effect = placements.some((one) => isClosing(one, reach)) ? 'closed' : 'ignored';
+  const refused = node.refused && withEffect(node.refused, effect);
+  const resolvedRefs = refused ? withEffect(node.resolvedRefs, effect) : node.resolvedRefs;
   return entryForEach(node.targets, controllerName, (target, index) => {
-    const verdict = verdictOf(node, target, missing[index]);
+    const closed = placements.find(
+      (one) => [target.key, wholeKeyOf(target)].includes(one.key) && isClosing(one, reach),
+    );
+    const absence = missing[index] && detailed(missing[index], { effect: closed ? 'closed' : 'ignored' });
+    const verdict = verdictOf(refused, target, absence);
     const cap = node.bodyCaps.find(({ key }) => reach.find('reached', key));
     const warnings = cap ? [...general, cap.warning] : general;
     const effective = reach.find('reached', disabledFiltersKey(node.id))
       ? tricksterTrafficConditions.filtersDisabled()
-      : effectiveOf(placements, target, verdict, reach);
-    const effect = effective.reason === 'NotAccepted' ? 'ignored' : 'closed';
-    const resolvedRefs = node.refused ? withEffect(node.resolvedRefs, effect) : node.resolvedRefs;
-    return [withEffect(verdict, effect), effective, resolvedRefs, ...warnings];
+      : effectiveOf(closed, target, verdict, reach);
+    return [verdict, effective, resolvedRefs, ...warnings];
   });
+}
+
+function isClosing({ key, node }: Placement<TricksterTrafficNode>, reach: Lookup<ReachRows>): boolean {
+  return node.closes && (reach.find('reached', key) ?? reach.find('backends', key)) === true;
 }
 
 /** A policy in the wrong namespace lacks its Secrets and its target, so the target is named too. */
 function verdictOf(
-  { refused }: TricksterTrafficNode,
+  refused: Condition | undefined,
   target: PolicyTarget,
   absence: Message | undefined,
 ): Condition {
@@ -272,18 +281,12 @@ function verdictOf(
 
 /** Distinguishes a policy that has no effect from a working one, and from one that denies every request. */
 function effectiveOf(
-  placements: readonly Placement<TricksterTrafficNode>[],
+  closed: Placement<TricksterTrafficNode> | undefined,
   target: PolicyTarget,
   verdict: Condition,
   reach: Lookup<ReachRows>,
 ): Condition {
   const isReached = reach.find('reached', target.key) ?? reach.find('backends', target.key);
-  const closed = placements.find(
-    ({ key, node }) =>
-      node.closes &&
-      [target.key, wholeKeyOf(target)].includes(key) &&
-      (reach.find('reached', key) ?? reach.find('backends', key)),
-  );
   if (closed) {
     const what = closed.key === target.key ? describeTarget(target) : `${target.kind} ${target.id}`;
     return tricksterTrafficConditions.closed(what);

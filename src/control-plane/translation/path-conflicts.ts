@@ -86,11 +86,10 @@ function hasSeveralRules({ rules }: RouteNode): boolean {
 function conflict({ route, rule }: Holder, holder: Holder, hostname: string): PlannedEvent {
   const { kind, id, namespace, name } = holder.route;
   const ingress = ingressOfRoute(name)?.name;
-  const relatedField = `spec.rules[${holder.rule}]`;
-  const whose =
-    holder.route === route
-      ? `of ${relatedField}`
-      : `of the older ${ingress === undefined ? `${kind} ${id}` : `Ingress ${namespace}/${ingress}`} on host ${hostname}`;
+  const relatedField = holder.route === route ? `spec.rules[${holder.rule}]` : '';
+  const whose = relatedField
+    ? `of ${relatedField}`
+    : `of the older ${ingress === undefined ? `${kind} ${id}` : `Ingress ${namespace}/${ingress}`} on host ${hostname}`;
   const cause = detailed(`duplicates one ${whose}, which takes precedence`, { relatedField });
   const message = prefixed('A match in', aboutField(`spec.rules[${rule}]`, cause), ' ');
   return warning(route.ref, 'PathConflict', message);
