@@ -8,7 +8,7 @@ import { classNameOf } from '../../control-plane/apis/ingress/ingress.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
-import { nearest } from '../../shared/util/text/nearest.js';
+import { editDistance } from '../../shared/util/text/nearest.js';
 
 /** Classes whose Gateways are not served. Only a name that is nearly ours counts as a mistake. */
 export function gatewayClassProblems({ cluster, objects }: FilesState, ours: string): readonly FileProblem[] {
@@ -22,8 +22,7 @@ export function gatewayClassProblems({ cluster, objects }: FilesState, ours: str
       const tracked = objects.get(`GatewayClass/${name}`);
       if (!tracked || controllerName === ours) return [];
       // A second installation usually adds a suffix.
-      const isMisspelled =
-        !controllerName.startsWith(`${ours}-`) && nearest(controllerName, [ours]) !== undefined;
+      const isMisspelled = !controllerName.startsWith(`${ours}-`) && editDistance(controllerName, ours) <= 3;
       return {
         ...locate(tracked, 'spec.controllerName'),
         ...remedyOf('ClassNotServed'),
