@@ -325,6 +325,25 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
+    'a single replica can be evicted',
+    () => {
+      const budget = (...values: string[]): string =>
+        JSON.stringify(ofKind('PodDisruptionBudget', ...values)?.spec);
+      assert.match(budget('replicas=1'), /"maxUnavailable":1/);
+      assert.match(budget('autoscaling.enabled=true', 'autoscaling.minReplicas=1'), /"maxUnavailable":1/);
+      assert.match(budget('replicas=1', 'podDisruptionBudget.minAvailable=100%'), /"minAvailable":"100%"/);
+    },
+  ],
+  [
+    'a large number in the parameters of the dedicated class keeps its digits',
+    () => {
+      const values = render('--set-json=gatewayClass.parameters.max_query_points=1000000').flatMap(
+        ({ data }) => data?.['max_query_points'] ?? [],
+      );
+      assert.deepEqual(values, ['1000000', '1000000']);
+    },
+  ],
+  [
     'the NetworkPolicy is that of the kustomize component',
     () => {
       const [component] = manifests(

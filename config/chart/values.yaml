@@ -113,6 +113,7 @@ extraEnvFrom: []
 extraVolumes: []
 extraVolumeMounts: []
 
+# With a single replica, 1 lets that pod be evicted, so that nodes can be drained. 100% forbids it.
 podDisruptionBudget:
   minAvailable: 1
 podAnnotations: {}

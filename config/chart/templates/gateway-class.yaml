@@ -41,6 +41,6 @@ metadata:
 data:
   addressing: service
   {{- range $key, $value := omit .Values.gatewayClass.parameters "addressing" }}
-  {{ $key }}: {{ $value | toString | quote }}
+  {{ $key }}: {{ include "trickster-gateway.text" $value | quote }}
   {{- end }}
 {{- end }}

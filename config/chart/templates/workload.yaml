@@ -150,6 +150,11 @@ kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
 spec:
+  {{- $fewest := ternary .Values.replicas ((.Values.autoscaling | default dict).minReplicas | default 2) (empty (include "trickster-gateway.autoscales" .)) }}
+  {{- if and (eq (int $fewest) 1) (eq (toString .Values.podDisruptionBudget.minAvailable) "1") }}
+  maxUnavailable: 1
+  {{- else }}
   minAvailable: {{ .Values.podDisruptionBudget.minAvailable }}
+  {{- end }}
   selector:
     matchLabels: {{- include "trickster-gateway.selector" . | nindent 6 }}
