@@ -77,14 +77,16 @@ export function watchFileProblems(options: Options): (state: FilesState) => read
     const classes = gatewayClassProblems(state, options.kubernetes.controllerName);
     const servesNothing = classes.length === GatewayClass.size && Ingress.size === 0;
     return [
-      ...[...state.problems, ...missingParents(state)].map((one) => toProblem(one)),
+      ...[...state.problems, ...missingParents(state)].map((one) =>
+        toProblem(one, one.severity !== 'note' && one.id !== 'InvalidAnnotation'),
+      ),
       ...classes.map((one) => toProblem(one, servesNothing || one.severity !== 'note')),
       ...ingressClassProblems(state, ingress).map((one) => toProblem(one, false)),
     ];
   };
 }
 
-function toProblem(problem: FileProblem, isError = problem.severity !== 'note'): Problem {
+function toProblem(problem: FileProblem, isError: boolean): Problem {
   const {
     id,
     effect,

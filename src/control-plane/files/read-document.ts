@@ -20,6 +20,7 @@ import {
 import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import { endpointProblems } from './service-endpoints.js';
+import { misspelledAnnotations } from './misspelled-annotations.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
 export interface DocumentReading {
@@ -222,17 +223,16 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
 /** A Service with an invalid endpoint keeps its last valid version. If it has none, its other endpoints are served. */
 function accept(raw: RawObject, read: ReadObject, builder: ReadingBuilder): void {
   const { key, object, lineOf } = read;
-  const at = (problem: FieldProblem) => ({ line: lineOf(problem.path), object: namesOf(raw), ...problem });
-  for (const problem of emptyRestrictions(raw))
-    builder.problems.push({ severity: 'warning', ...at(problem), ...remedyOf('NoEffect') });
+  const at = (problem: FieldProblem) => ({
+    line: lineOf(problem.path),
+    object: problemNameOf(object),
+    ...problem,
+  });
+  for (const problem of [...emptyRestrictions(raw), ...misspelledAnnotations(object)])
+    builder.problems.push({ severity: 'warning', ...remedyOf('NoEffect'), ...at(problem) });
   const invalid = object.kind === 'Service' ? endpointProblems(object) : [];
   for (const problem of invalid)
-    builder.problems.push({
-      severity: 'error',
-      ...at(problem),
-      object: problemNameOf(object),
-      ...remedyOf('ManifestRejected'),
-    });
+    builder.problems.push({ severity: 'error', ...at(problem), ...remedyOf('ManifestRejected') });
   if (invalid.length > 0) builder.faulty.add(key);
   builder.objects.push(invalid.length > 0 ? { ...read, standsIn: true } : read);
 }

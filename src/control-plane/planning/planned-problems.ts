@@ -1,9 +1,11 @@
 /** The problems of a pass, each once. `status`, `validate`, `explain` and the dashboard all show this list. */
-import type { ProblemRecord } from '../../shared/causes/problem-message.js';
+import { absentObject, atField, detailed, type ProblemRecord } from '../../shared/causes/problem-message.js';
 import type { Condition } from '../apis/meta.js';
-import type { ObjectRef } from '../apis/object-ref.js';
-import type { PlannedEvent } from './events.js';
+import { type ObjectRef, objectRefOf } from '../apis/object-ref.js';
+import { type PlannedEvent, warning } from './events.js';
 import type { DesiredStatus, StatusPlan } from './status-plan.js';
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { KINDS } from '../apis/kinds.js';
 
 export interface ObjectProblem extends ProblemRecord {
   readonly object: ObjectRef;
@@ -55,4 +57,29 @@ function partsOf(
   if (status.shape === 'route') return status.parents;
   if (status.shape === 'policy') return status.ancestors;
   return [status, ...('listeners' in status ? status.listeners : [])];
+}
+
+/** These policies have a status only at the Gateways that use their targets, so no condition reports an absent target. */
+export function absentTargets(cluster: ClusterSnapshot): readonly PlannedEvent[] {
+  if (cluster.gaps?.length) return [];
+  const policies = [
+    ...cluster.BackendTLSPolicy.values(),
+    ...cluster.XBackendTrafficPolicy.values(),
+    ...cluster.XTelemetryPolicy.values(),
+  ];
+  return policies.flatMap((policy) =>
+    policy.spec.targetRefs.flatMap(({ kind, name }) => {
+      const [field, key] = ['spec.targetRefs', `${policy.metadata.namespace}/${name}`];
+      const known = KINDS.find((one) => one.kind === kind);
+      if (known && cluster[known.kind].has(key)) return [];
+      const cause = known
+        ? absentObject(kind, key, field)
+        : atField(field, `${kind} is not a supported kind`);
+      return warning(
+        objectRefOf(policy.kind, policy),
+        'TargetNotFound',
+        detailed(cause, { effect: 'ignored' }),
+      );
+    }),
+  );
 }

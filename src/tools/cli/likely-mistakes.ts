@@ -3,38 +3,24 @@ import { readFileSync } from 'node:fs';
 
 import { TypeGuard } from '@sinclair/typebox';
 
-import { VERSION_ANNOTATION } from '../../control-plane/apis/core/service.js';
 import { type AnyObject, isOfKind } from '../../control-plane/apis/objects.js';
-import { fieldPath, type FieldProblem } from '../../control-plane/apis/validation/field-problem.js';
+import type { FieldProblem } from '../../control-plane/apis/validation/field-problem.js';
 import { decodeText } from '../../control-plane/files/decode-text.js';
 import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { parseDocuments } from '../../control-plane/files/parse-document.js';
 import { NO_OBJECT } from '../../control-plane/files/identify.js';
-import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
 import { locate } from '../../control-plane/files/tracked-object.js';
 import { OptionsSchema } from '../../options/schema.js';
 import { FILTER_HOOKS } from '../../shared/ir/filter-program.js';
 import { isRecord } from '../../shared/util/is-record.js';
-import { nearest } from '../../shared/util/text/nearest.js';
-import { type Remedy, remedyOf } from '../../shared/causes/object-problems.js';
-
-const PREFIX = 'trickstercache.org/';
-/** The annotations of ours on kinds other than Ingress, whose own annotations the translation checks. */
-const ANNOTATIONS = [
-  ENDPOINT_ANNOTATION.slice(PREFIX.length),
-  VERSION_ANNOTATION.slice(PREFIX.length),
-  'ignore-policies',
-  'acme-solver-namespaces',
-  'address-of',
-];
 
 /** Only after a space or at the start of a line, because URLs and path patterns have the same characters. */
 const COMMENT = /(?<=^|\s)(?:\/\/.*|\/\*[^]*?(?:\*\/|$(?![^])))/gm;
 
 export function likelyMistakes({ objects, files, cluster }: FilesState): readonly FileProblem[] {
   const ofObjects = [...objects.values()].flatMap((tracked) =>
-    [literalWildcards, partialWildcards, misspelledAnnotations, unexportedHooks]
+    [literalWildcards, partialWildcards, unexportedHooks]
       .flatMap((find) => [...find(tracked.object, cluster)])
       .map((problem): FileProblem => ({ severity: 'warning', ...locate(tracked, problem.path), ...problem })),
   );
@@ -72,22 +58,6 @@ function* partialWildcards(object: AnyObject): Generator<FieldProblem> {
         message:
           'contains *, which is a wildcard only as a whole segment. A path already covers everything below it',
       };
-}
-
-function* misspelledAnnotations({ kind, metadata }: AnyObject): Generator<FieldProblem & Remedy> {
-  if (kind === 'Ingress') return;
-  for (const key of Object.keys(metadata.annotations ?? {})) {
-    const name = key.slice(PREFIX.length);
-    const meant =
-      key.startsWith(PREFIX) && !ANNOTATIONS.includes(name) ? nearest(name, ANNOTATIONS) : undefined;
-    if (meant !== undefined)
-      yield {
-        path: fieldPath('metadata.annotations', key),
-        message: `is not a known annotation, did you mean "${PREFIX}${meant}"?`,
-        ...remedyOf('InvalidAnnotation'),
-        effect: PREFIX + meant === ENDPOINT_ANNOTATION ? 'closed' : 'ignored',
-      };
-  }
 }
 
 /** A function with the name of a hook that is mentioned only once is neither exported later nor called. */

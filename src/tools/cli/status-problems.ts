@@ -33,16 +33,18 @@ function describe(problem: ObjectProblem, state: FilesState): Pick<FileProblem, 
   const { listener, location, cause, reference, condition } = problem;
   const part = listener ? `listener ${listener}: ` : '';
   const severity = severityOf(problem);
-  if (severity === 'note') return { severity, message: part + location + cause };
   if (reference?.state === 'absent') {
     const { kind, key } = reference;
     // The other object is invalid, which is reported at its own line.
     if (isDescribed(kind, key, state))
       return { severity: 'note', message: `${part}${location}${kind} ${key} cannot be used` };
     const missing = describeMissing(kind, key, state);
-    return { ...missing, message: part + location + missing.message };
+    return {
+      severity: severity === 'note' ? severity : missing.severity,
+      message: part + location + missing.message,
+    };
   }
-  if (reference?.state === 'forbidden' && !hasGrantsFor(reference.key, state))
+  if (severity !== 'note' && reference?.state === 'forbidden' && !hasGrantsFor(reference.key, state))
     return {
       severity: 'warning',
       message: `${part}${location}${cause}; these files have none, so the cluster needs one`,

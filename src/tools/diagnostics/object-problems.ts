@@ -3,7 +3,11 @@ import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.
 import { KINDS } from '../../control-plane/apis/kinds.js';
 import { isBad, isNote } from '../../control-plane/planning/condition-state.js';
 import { type PlannedEvent, warning } from '../../control-plane/planning/events.js';
-import { type ObjectProblem, plannedProblems } from '../../control-plane/planning/planned-problems.js';
+import {
+  absentTargets,
+  type ObjectProblem,
+  plannedProblems,
+} from '../../control-plane/planning/planned-problems.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { detailed } from '../../shared/causes/problem-message.js';
 import { nearestKey } from '../../shared/util/text/nearest-key.js';
@@ -29,7 +33,8 @@ export function objectProblems(
       ? [warning(object, 'AddressNotAssigned', NO_ADDRESS)]
       : [],
   );
-  return plannedProblems(statuses, [...events, ...withoutAddress]).map((problem, index) => {
+  const warnings = [...events, ...withoutAddress, ...absentTargets(cluster)];
+  return plannedProblems(statuses, warnings).map((problem, index) => {
     const { id, object, field, effect, fix, standaloneFix = fix, listener, condition } = problem;
     const part = listener ? `Listener ${listener}: ` : '';
     return {
@@ -59,7 +64,8 @@ function isError({ object, effect, condition, event }: ObjectProblem): boolean {
 }
 
 function suggestion({ reference }: ObjectProblem, cluster: ClusterSnapshot): string {
-  if (reference?.state !== 'absent') return '';
+  // The cause has the suggestion for a Gateway or its class.
+  if (reference?.state !== 'absent' || reference.kind.startsWith('Gateway')) return '';
   const kind = KINDS.find((one) => one.kind === reference.kind)?.kind;
   const meant = kind && nearestKey(reference.key, cluster[kind].keys())?.key;
   return meant === undefined || meant === reference.key ? '' : ` Did you mean ${meant}?`;

@@ -13,8 +13,8 @@ import { stringify } from 'yaml';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { commandsOf, missingLines, runCommands } from '../../support/docs/console-session.js';
 import { ExampleGateway } from '../../support/docs/example-gateway.js';
-import { AUTHORITY, ExampleState, manifestOf } from '../../support/docs/example-state.js';
-import { codeBlocks, MANUAL, proseOf, type CodeBlock } from '../../support/docs/pages.js';
+import { AUTHORITY, type ExampleState, follow, manifestOf } from '../../support/docs/example-state.js';
+import { codeBlocks, MANUAL, type CodeBlock } from '../../support/docs/pages.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { skipWithout } from '../../support/prerequisites.js';
 
@@ -23,17 +23,6 @@ const HAS_CURL = spawnSync('bash', ['-c', 'curl --version']).status === 0;
 const isYaml = ({ language }: CodeBlock): boolean => language === 'yaml';
 const isSession = ({ language, text }: CodeBlock): boolean =>
   language === 'console' && /\$GATEWAY|trickster-gateway validate examples/.test(text);
-
-/** Yields each block of a page together with the state that a reader has reached there. */
-function* follow(page: string, directory: TemporaryDirectory): Generator<readonly [CodeBlock, ExampleState]> {
-  const state = new ExampleState(directory);
-  state.addPrerequisites(proseOf(page));
-  for (const block of codeBlocks(page)) {
-    if (isYaml(block)) state.addYaml(block);
-    else state.addShell(block);
-    yield [block, state];
-  }
-}
 
 describe('the examples of the manual', function () {
   this.timeout(120_000);

@@ -4,7 +4,7 @@ import { parse, parseAllDocuments, stringify, type Document } from 'yaml';
 
 import { TestAuthority } from '../certificates.js';
 import type { TemporaryDirectory } from '../temporary-directory.js';
-import type { CodeBlock } from './pages.js';
+import { type CodeBlock, codeBlocks, proseOf } from './pages.js';
 
 /** The first line of a YAML example that holds neither Kubernetes objects nor gateway configuration. */
 const FOREIGN_YAML = /^# (kustomize patch|kustomization\.yaml|Helm values|Prometheus)/;
@@ -97,4 +97,18 @@ export function merged(base: unknown, changes: unknown): unknown {
 
 function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Yields each block of a page together with the state that a reader has reached there. */
+export function* follow(
+  page: string,
+  directory: TemporaryDirectory,
+): Generator<readonly [CodeBlock, ExampleState]> {
+  const state = new ExampleState(directory);
+  state.addPrerequisites(proseOf(page));
+  for (const block of codeBlocks(page)) {
+    if (block.language === 'yaml') state.addYaml(block);
+    else state.addShell(block);
+    yield [block, state];
+  }
 }
