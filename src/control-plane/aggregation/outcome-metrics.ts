@@ -2,7 +2,6 @@ import { X509Certificate } from 'node:crypto';
 
 import type { Registry } from 'prom-client';
 
-import type { Condition } from '../apis/meta.js';
 import { isReported, type SourceGap } from '../apis/source-gaps.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 import { isBad } from '../planning/condition-state.js';
@@ -13,6 +12,7 @@ import type { PassOutcome } from './control-pass.js';
 import { addCount } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
+import { partsOf } from '../planning/planned-problems.js';
 
 /** Publishes the outcome of the last pass as metrics. It is read at scrape time. */
 export function registerOutcome(
@@ -57,24 +57,11 @@ function watchStates(): (statuses: List<PlannedStatus>) => readonly Series[] {
 
 /** The states of the object and its listeners. */
 function statesOf({ object, status }: PlannedStatus): readonly string[] {
-  const nameOf = (kind: string, conditions: readonly Condition[]): string =>
-    `${kind} ${conditions.some(isBad) ? 'bad' : 'ok'}`;
-  const listeners = 'listeners' in status ? status.listeners : [];
-  return [
-    nameOf(object.kind, conditionsOf(status)),
-    ...listeners.map(({ conditions }) => nameOf('Listener', conditions)),
-  ];
-}
-
-function conditionsOf(status: PlannedStatus['status']): readonly Condition[] {
-  switch (status.shape) {
-    case 'route':
-      return status.parents.flatMap(({ conditions }) => conditions);
-    case 'policy':
-      return status.ancestors.flatMap(({ conditions }) => conditions);
-    default:
-      return status.conditions;
-  }
+  const parts = partsOf(status);
+  const stateOf = (some: typeof parts): string =>
+    some.some(({ conditions }) => conditions.some(isBad)) ? 'bad' : 'ok';
+  const { own = [], listeners = [] } = Object.groupBy(parts, ({ name }) => (name ? 'listeners' : 'own'));
+  return [`${object.kind} ${stateOf(own)}`, ...listeners.map((one) => `Listener ${stateOf([one])}`)];
 }
 
 /** Expiry times in seconds since 1970. Each certificate is parsed once. */

@@ -70,19 +70,15 @@ export function updateDerived(
     for (const { key } of endpoints.get(service) ?? []) updated.delete(key);
     endpoints.delete(service);
   }
-  const made = services.flatMap(({ after }) => madeFor(after));
-  for (const [service, slices] of made) {
-    endpoints.set(service, slices);
+  for (const { after } of services) {
+    const slices = after && endpointsOf(after);
+    if (!slices) continue;
+    endpoints.set(after.object, slices);
     const derived = slices.filter(({ key }) => !objects.has(key));
     for (const read of derived)
       updated.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
   }
   return { ...before, objects: updated, endpoints };
-}
-
-function madeFor(tracked: TrackedObject | undefined): (readonly [AnyObject, readonly ReadObject[]])[] {
-  const made = tracked && endpointsOf(tracked);
-  return made ? [[tracked.object, made]] : [];
 }
 
 function endpointsOf({ object }: TrackedObject): readonly ReadObject[] | undefined {

@@ -1,8 +1,8 @@
 import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import { type AnyObject, isOfKind } from '../apis/objects.js';
-import { type FileProblem, problemNameOf } from './file-problem.js';
+import type { FileProblem } from './file-problem.js';
 import type { FilesState } from './files-state.js';
-import { lineOf } from './tracked-object.js';
+import { locate } from './tracked-object.js';
 
 type FilterList = readonly [
   path: string,
@@ -15,8 +15,8 @@ const EFFECT =
 
 /** Finds ExternalAuth filters whose backend may still expect the headers that an empty list copied before v1.7.1. */
 export function externalAuthWarnings({ objects }: Pick<FilesState, 'objects'>): readonly FileProblem[] {
-  return [...objects.values()].flatMap(({ object, found }) =>
-    filterListsOf(object).flatMap(([list, filters = []]) =>
+  return [...objects.values()].flatMap((tracked) =>
+    filterListsOf(tracked.object).flatMap(([list, filters = []]) =>
       filters.flatMap(({ externalAuth }, index): FileProblem[] => {
         const names = externalAuth?.http?.allowedResponseHeaders;
         if (externalAuth?.protocol !== 'HTTP' || (names?.length ?? 0) > 0) return [];
@@ -25,9 +25,7 @@ export function externalAuthWarnings({ objects }: Pick<FilesState, 'objects'>): 
           {
             // An explicit empty list is how an author says that the backend needs no header.
             severity: names ? 'note' : 'warning',
-            file: found.file,
-            line: lineOf(found, http),
-            object: problemNameOf(object),
+            ...locate(tracked, http),
             path: `${http}.allowedResponseHeaders`,
             message: names ? `is empty, ${EFFECT}` : `is not set, ${EFFECT}, or write [] if there are none`,
           },

@@ -8,20 +8,6 @@ const NEGATIVE: ReadonlySet<string> = new Set([
   'InsecureFrontendValidationMode',
 ]);
 
-const WARNINGS: ReadonlySet<string> = new Set([
-  'UnrestrictedAudience',
-  'UnrestrictedClaim',
-  'UnrestrictedTenant',
-  'LoginConflict',
-  'BodyLimitCapped',
-  'ImplicitStepOrder',
-]);
-
-/** A warning is no fault: the object is served as written. */
-export function isWarning({ type }: Condition): boolean {
-  return WARNINGS.has(type);
-}
-
 /** The condition informs, and requires no action. */
 export function isNote({ type }: Condition): boolean {
   return ['SharedAddress', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode'].includes(type);

@@ -3,7 +3,7 @@ import { absentObject, atField, detailed, type ProblemRecord } from '../../share
 import type { Condition } from '../apis/meta.js';
 import { type ObjectRef, objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from './events.js';
-import type { DesiredStatus, StatusPlan } from './status-plan.js';
+import type { DesiredStatus, ListenerStatus, StatusPlan } from './status-plan.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { KINDS } from '../apis/kinds.js';
 
@@ -50,10 +50,12 @@ export function plannedProblems(
   return [...distinct.values()];
 }
 
-/** Only listeners have a name. */
-function partsOf(
-  status: DesiredStatus,
-): readonly { readonly name?: string; readonly conditions: readonly Condition[] }[] {
+interface StatusPart extends Pick<ListenerStatus, 'conditions'> {
+  /** Of a listener. */
+  readonly name?: string;
+}
+
+export function partsOf(status: DesiredStatus): readonly StatusPart[] {
   if (status.shape === 'route') return status.parents;
   if (status.shape === 'policy') return status.ancestors;
   return [status, ...('listeners' in status ? status.listeners : [])];

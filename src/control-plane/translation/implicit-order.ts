@@ -2,13 +2,7 @@
  * Finds the rules whose steps do not simply run once each (docs/reference/step-order.md), and says which edit makes their
  * order explicit. The warnings become a condition of the route.
  */
-import {
-  atField,
-  distinctMessages,
-  joinMessages,
-  type Message,
-  messageText,
-} from '../../shared/causes/problem-message.js';
+import { atField, joinMessages, type Message, messageText } from '../../shared/causes/problem-message.js';
 import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
@@ -151,7 +145,7 @@ export class OrderConditions {
       const planned = ref && plan.at(firstIndex(plan, ({ object }) => compareObjects(object, ref) < 0));
       if (!planned || sortKeyOf(planned.object) !== key) return [];
       const all = own.flatMap(({ orderWarnings }) => orderWarnings.map(describeWarning));
-      const warning = joinMessages(sortedBy(distinctMessages(all), messageText));
+      const warning = joinMessages(sortedBy(all, messageText));
       return [
         [key, this.#statuses.get(key, [planned, warning.message], () => warned(planned, warning))] as const,
       ];

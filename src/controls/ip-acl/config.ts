@@ -1,4 +1,3 @@
-import type { RefusalId } from '../../shared/causes/causes.js';
 import { LONGEST, NetworkTable, type Precedence } from '../../shared/formats/network/network-table.js';
 import type { KeyedControl } from '../../shared/ir/access-control.js';
 
@@ -32,7 +31,6 @@ export interface IpAcl extends KeyedControl {
 
 /** Why a rule fails closed. */
 export interface Closure {
-  readonly cause: RefusalId;
   readonly status: number;
   readonly reason: string;
 }
@@ -40,11 +38,7 @@ export interface Closure {
 /** An ACL that denies everyone stands in for an annotation that cannot be applied. */
 export function closureOf({ status, closedBy }: IpAcl): Closure | undefined {
   if (closedBy === undefined) return undefined;
-  return {
-    cause: 'ingress-closed',
-    status,
-    reason: `the Ingress fails closed, because ${closedBy} cannot be applied`,
-  };
+  return { status, reason: `the Ingress fails closed, because ${closedBy} cannot be applied` };
 }
 
 const ALLOW = 1;

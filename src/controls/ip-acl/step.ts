@@ -19,7 +19,7 @@ export class AddressGuard implements CompiledControl {
     this.#acl = acl;
     this.#allows = addressFilterOf(acl);
     const closure = closureOf(acl);
-    this.#cause = closure?.cause ?? 'ip-denied';
+    this.#cause = closure ? 'ingress-closed' : 'ip-denied';
     this.#detail = closure?.reason ?? `the client IP is denied by ${acl.key}`;
   }
 

@@ -131,12 +131,8 @@ export function absentGrant(namespace: string, kind: string, key: string): WithM
   });
 }
 
-/** `one; another` */
+/** `one; another`, with each text once. */
 export function joinMessages(messages: readonly Message[]): WithMessage {
-  return toMessage(messages.flatMap(problemsIn));
-}
-
-/** Each text once, in the order of first occurrence. */
-export function distinctMessages(messages: readonly Message[]): readonly Message[] {
-  return [...new Map(messages.map((message) => [messageText(message), message])).values()];
+  const distinct = new Map(messages.map((message) => [messageText(message), message]));
+  return toMessage([...distinct.values()].flatMap(problemsIn));
 }

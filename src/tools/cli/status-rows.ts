@@ -38,16 +38,10 @@ export interface StatusRow {
 export function statusRows({ object, status }: ShownStatus): readonly StatusRow[] {
   const name = labelOf(objectId(object));
   const { conditions, listeners = [], parents = [], ancestors = [], loadBalancer } = status;
-  const addresses = loadBalancer?.ingress?.flatMap(({ ip, hostname }) => ip ?? hostname ?? []) ?? [];
+  const addresses =
+    loadBalancer?.ingress?.flatMap(({ ip, hostname }) => ip ?? hostname ?? []).join(', ') ?? '';
   return [
-    ...(loadBalancer
-      ? [
-          {
-            title: addresses.length > 0 ? `${name} at ${addresses.join(', ')}` : name,
-            conditions: [],
-          },
-        ]
-      : []),
+    ...(loadBalancer ? [{ title: name + (addresses && ` at ${addresses}`), conditions: [] }] : []),
     // The top-level conditions of a policy repeat those of its ancestors.
     ...(conditions && ancestors.length === 0 ? [{ title: name, conditions }] : []),
     ...[...listeners, ...parents, ...ancestors].map((part) => ({

@@ -1,8 +1,8 @@
 /** Warns where the order of steps gives an authorization service, a backend or a mirror other data than users expect. */
 import { withoutSection } from '../../shared/formats/object-keys.js';
-import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
+import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
-import { lineOf } from '../../control-plane/files/tracked-object.js';
+import { locate } from '../../control-plane/files/tracked-object.js';
 import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import {
@@ -57,15 +57,7 @@ export function stepOrderWarnings(
   return orderWarningsOf(configuration).flatMap(({ id, field: path, message, severity }) => {
     const tracked = objects.get(id);
     if (!tracked) return [];
-    const { found, object } = tracked;
-    return {
-      severity,
-      file: found.file,
-      line: lineOf(found, path),
-      object: problemNameOf(object),
-      path,
-      message,
-    };
+    return { severity, ...locate(tracked, path), path, message };
   });
 }
 

@@ -1,9 +1,9 @@
 /** The warnings of `validate` about risky cache settings, each at the policy that has the setting. */
 import { ingressOfRoute } from '../../control-plane/apis/ingress/implied-names.js';
 import { isOfKind } from '../../control-plane/apis/objects.js';
-import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
+import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
-import { lineOf, type TrackedObject } from '../../control-plane/files/tracked-object.js';
+import { locate, type TrackedObject } from '../../control-plane/files/tracked-object.js';
 import { checkTricksterCachePolicy } from '../../control-plane/graph/checks/trickster-cache-policy.js';
 import type { CacheSettings } from '../../control-plane/graph/policies/cache-settings.js';
 import { type PolicyTarget, targetKeysOf } from '../../control-plane/graph/policies/policy-target.js';
@@ -33,11 +33,9 @@ export function unsafeCaching(state: FilesState, configuration: ProxyConfigurati
       .flatMap(checkAlone),
   ];
   const distinct = new Map(findings.map((one) => [`${one.tracked.key} ${one.path} ${one.message}`, one]));
-  return [...distinct.values()].map(({ tracked: { found, object }, path, message }) => ({
+  return [...distinct.values()].map(({ tracked, path, message }) => ({
     severity: 'warning',
-    file: found.file,
-    line: lineOf(found, path),
-    object: problemNameOf(object),
+    ...locate(tracked, path),
     path,
     message,
   }));

@@ -1,7 +1,8 @@
 import type { Condition } from '../../control-plane/apis/meta.js';
-import { isBad } from '../../control-plane/planning/condition-state.js';
-import type { DesiredStatus, PlannedStatus, StatusPlan } from '../../control-plane/planning/status-plan.js';
+import { isBad, isNote } from '../../control-plane/planning/condition-state.js';
+import type { PlannedStatus, StatusPlan } from '../../control-plane/planning/status-plan.js';
 import type { FindingSet } from './finding-set.js';
+import { partsOf } from '../../control-plane/planning/planned-problems.js';
 
 /** Limits the objects that the note on unresolved references names. */
 const MAX_NAMED = 3;
@@ -57,46 +58,22 @@ function keyOf({ subject, part, condition }: BadCondition): string {
 export function badConditions(plan: StatusPlan): readonly BadCondition[] {
   return [...plan].flatMap(({ object: { kind, namespace, name }, status }) => {
     const subject = `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`;
-    return partsOf(status).flatMap(([part, conditions]) =>
-      conditions.filter(isReportable).map((condition) => ({ subject, part, condition })),
-    );
+    const parents = status.shape === 'route' && status.parents.length > 1 ? status.parents : [];
+    return partsOf(status).flatMap(({ name: listener, conditions }, index) => {
+      const parent = parents[index]?.parentRef.name;
+      const part = (listener ? `listener ${listener}: ` : '') + (parent ? `parent ${parent}: ` : '');
+      return conditions.filter(isReportable).map((condition) => ({ subject, part, condition }));
+    });
   });
 }
-
-/** Conditions that only inform. */
-const NOTES: ReadonlySet<string> = new Set(['OverlappingTLSConfig', 'InsecureFrontendValidationMode']);
 
 /** Only a cluster assigns addresses, so no manifest is at fault for a missing one. */
 function isReportable(condition: Condition): boolean {
   return (
     isBad(condition) &&
-    !NOTES.has(condition.type) &&
+    !isNote(condition) &&
     condition.type !== 'AddressesAssigned' &&
     condition.reason !== 'AddressNotAssigned' &&
     condition.reason !== 'Pending'
   );
-}
-
-function partsOf(
-  status: DesiredStatus,
-): readonly (readonly [part: string, conditions: readonly Condition[]])[] {
-  switch (status.shape) {
-    case 'filter':
-    case 'gatewayclass':
-    case 'ingress':
-      return [['', status.conditions]];
-    case 'gateway':
-    case 'listenerset':
-      return [
-        ['', status.conditions],
-        ...status.listeners.map(({ name, conditions }) => [`listener ${name}: `, conditions] as const),
-      ];
-    case 'route':
-      return status.parents.map(({ parentRef, conditions }) => [
-        status.parents.length > 1 ? `parent ${parentRef.name}: ` : '',
-        conditions,
-      ]);
-    case 'policy':
-      return status.ancestors.map(({ conditions }) => ['', conditions]);
-  }
 }

@@ -1,6 +1,6 @@
 import { type Message, reportedAs } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter } from './condition.js';
 
 /** One constructor per outcome of a BackendTLSPolicy at a Gateway that uses its target. */
 export const backendTlsConditions = {
@@ -10,14 +10,12 @@ export const backendTlsConditions = {
     ...condition('Accepted', 'True', 'Accepted', problem),
     ...reportedAs('Conflicted', problem),
   }),
-  conflicted: (problem: Message): Condition => reporting('Accepted', 'False', 'Conflicted', problem),
-  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
-  noValidCaCertificate: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'NoValidCACertificate', problem),
+  conflicted: reporter('Accepted', 'False', 'Conflicted'),
+  invalid: reporter('Accepted', 'False', 'Invalid'),
+  noValidCaCertificate: reporter('Accepted', 'False', 'NoValidCACertificate'),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the policy are resolved'),
-  invalidCaCertificateRef: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'InvalidCACertificateRef', problem),
-  invalidKind: (problem: Message): Condition => reporting('ResolvedRefs', 'False', 'InvalidKind', problem),
+  invalidCaCertificateRef: reporter('ResolvedRefs', 'False', 'InvalidCACertificateRef'),
+  invalidKind: reporter('ResolvedRefs', 'False', 'InvalidKind'),
 } as const;

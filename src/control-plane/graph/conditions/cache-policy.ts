@@ -1,6 +1,6 @@
-import { detailed, type Message } from '../../../shared/causes/problem-message.js';
+import { detailed } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter, reporting } from './condition.js';
 
 /** One constructor per outcome of a TricksterCachePolicy at one of its targets. */
 export const cachePolicyConditions = {
@@ -12,13 +12,12 @@ export const cachePolicyConditions = {
       'Conflicted',
       `The older TricksterCachePolicy ${winner} already targets ${target}; merge the two policies`,
     ),
-  targetNotFound: (problem: Message): Condition => reporting('Accepted', 'False', 'TargetNotFound', problem),
-  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
+  targetNotFound: reporter('Accepted', 'False', 'TargetNotFound'),
+  invalid: reporter('Accepted', 'False', 'Invalid'),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the policy are resolved'),
-  cacheNotFound: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'CacheNotFound', problem),
+  cacheNotFound: reporter('ResolvedRefs', 'False', 'CacheNotFound'),
 
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   notAccepted: (): Condition =>

@@ -33,6 +33,11 @@ export function reporting(
   return { ...condition(type, status, reason, message), problems: reportedAs(reason, message).problems };
 }
 
+/** The constructor of a condition whose whole message comes from a check. */
+export function reporter(type: string, status: Condition['status'], reason: ProblemId) {
+  return (problem: Message): Condition => reporting(type, status, reason, problem);
+}
+
 /** The reason of the first condition, and the problems of all. */
 export function joinConditions(conditions: readonly Condition[]): Condition | undefined {
   const [first] = conditions;

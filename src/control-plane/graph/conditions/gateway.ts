@@ -6,7 +6,7 @@ import {
   prefixed,
 } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter, reporting } from './condition.js';
 
 /** One constructor per outcome of a Gateway. */
 export const gatewayConditions = {
@@ -25,8 +25,7 @@ export const gatewayConditions = {
       'ListenersNotValid',
       'The Gateway has no valid listener; see the listener conditions',
     ),
-  invalidParameters: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'InvalidParameters', problem),
+  invalidParameters: reporter('Accepted', 'False', 'InvalidParameters'),
   unsupportedAddress: (type: string): Condition =>
     reporting(
       'Accepted',
@@ -38,10 +37,8 @@ export const gatewayConditions = {
     ),
 
   programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The Gateway is programmed'),
-  addressNotUsable: (problem: Message): Condition =>
-    reporting('Programmed', 'False', 'AddressNotUsable', problem),
-  addressNotAssigned: (problem: Message): Condition =>
-    reporting('Programmed', 'False', 'AddressNotAssigned', problem),
+  addressNotUsable: reporter('Programmed', 'False', 'AddressNotUsable'),
+  addressNotAssigned: reporter('Programmed', 'False', 'AddressNotAssigned'),
   noListenerServed: (problems: readonly Message[]): Condition =>
     condition(
       'Programmed',
@@ -54,10 +51,8 @@ export const gatewayConditions = {
 
   addressesAssigned: (): Condition =>
     condition('AddressesAssigned', 'True', 'AddressesAssigned', 'The Gateway has its addresses'),
-  addressesPartiallyAssigned: (problem: Message): Condition =>
-    reporting('AddressesAssigned', 'False', 'PartiallyAssigned', problem),
-  addressesNotAssigned: (problem: Message): Condition =>
-    reporting('AddressesAssigned', 'False', 'NotAssigned', problem),
+  addressesPartiallyAssigned: reporter('AddressesAssigned', 'False', 'PartiallyAssigned'),
+  addressesNotAssigned: reporter('AddressesAssigned', 'False', 'NotAssigned'),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the Gateway are resolved'),
@@ -68,10 +63,8 @@ export const gatewayConditions = {
       'ListenersNotResolved',
       `Listeners ${listeners.join(', ')} have unresolved references; see the listener conditions`,
     ),
-  invalidClientCertificateRef: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'InvalidClientCertificateRef', problem),
-  clientCertificateNotPermitted: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'RefNotPermitted', problem),
+  invalidClientCertificateRef: reporter('ResolvedRefs', 'False', 'InvalidClientCertificateRef'),
+  clientCertificateNotPermitted: reporter('ResolvedRefs', 'False', 'RefNotPermitted'),
 
   sharedAddress: (ports: readonly string[], others: string): Condition =>
     reporting(

@@ -1,6 +1,6 @@
 import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter, reporting } from './condition.js';
 
 /** One constructor per outcome of a listener, of a Gateway or of a ListenerSet. */
 export const listenerConditions = {
@@ -12,8 +12,7 @@ export const listenerConditions = {
       'UnsupportedProtocol',
       `Protocol ${protocol} is not supported${/^(?:https?|tls|tcp|udp)$/i.test(protocol) ? `, did you mean ${protocol.toUpperCase()}?` : ''}`,
     ),
-  unsupportedValue: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'UnsupportedValue', problem),
+  unsupportedValue: reporter('Accepted', 'False', 'UnsupportedValue'),
   portUnavailable: (port: number): Condition =>
     reporting(
       'Accepted',
@@ -32,32 +31,22 @@ export const listenerConditions = {
     ),
   noValidCaCertificate: (problem: Message): Condition =>
     condition('Accepted', 'False', 'NoValidCACertificate', problem),
-  notAcceptedHostname: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'HostnameConflict', problem),
-  notAcceptedProtocol: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'ProtocolConflict', problem),
+  notAcceptedHostname: reporter('Accepted', 'False', 'HostnameConflict'),
+  notAcceptedProtocol: reporter('Accepted', 'False', 'ProtocolConflict'),
 
   noConflicts: (): Condition =>
     condition('Conflicted', 'False', 'NoConflicts', 'The listener has no conflicts'),
-  hostnameConflict: (problem: Message): Condition =>
-    reporting('Conflicted', 'True', 'HostnameConflict', problem),
-  protocolConflict: (problem: Message): Condition =>
-    reporting('Conflicted', 'True', 'ProtocolConflict', problem),
+  hostnameConflict: reporter('Conflicted', 'True', 'HostnameConflict'),
+  protocolConflict: reporter('Conflicted', 'True', 'ProtocolConflict'),
 
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the listener are resolved'),
-  invalidRouteKinds: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'InvalidRouteKinds', problem),
-  invalidCertificateRef: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'InvalidCertificateRef', problem),
-  refNotPermitted: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'RefNotPermitted', problem),
-  invalidFilterRef: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'InvalidListenerFilterRef', problem),
-  invalidCaCertificateRef: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'InvalidCACertificateRef', problem),
-  invalidCaCertificateKind: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'InvalidCACertificateKind', problem),
+  invalidRouteKinds: reporter('ResolvedRefs', 'False', 'InvalidRouteKinds'),
+  invalidCertificateRef: reporter('ResolvedRefs', 'False', 'InvalidCertificateRef'),
+  refNotPermitted: reporter('ResolvedRefs', 'False', 'RefNotPermitted'),
+  invalidFilterRef: reporter('ResolvedRefs', 'False', 'InvalidListenerFilterRef'),
+  invalidCaCertificateRef: reporter('ResolvedRefs', 'False', 'InvalidCACertificateRef'),
+  invalidCaCertificateKind: reporter('ResolvedRefs', 'False', 'InvalidCACertificateKind'),
 
   programmed: (): Condition => condition('Programmed', 'True', 'Programmed', 'The listener is programmed'),
   /** The Secret has become invalid, and its previous certificate is still served. */
@@ -71,10 +60,8 @@ export const listenerConditions = {
   /**
    * The conformance suite expects the conflict reason in all three conditions (ListenerSetHostnameConflict).
    */
-  notProgrammedHostname: (problem: Message): Condition =>
-    reporting('Programmed', 'False', 'HostnameConflict', problem),
-  notProgrammedProtocol: (problem: Message): Condition =>
-    reporting('Programmed', 'False', 'ProtocolConflict', problem),
+  notProgrammedHostname: reporter('Programmed', 'False', 'HostnameConflict'),
+  notProgrammedProtocol: reporter('Programmed', 'False', 'ProtocolConflict'),
   notProgrammed: (): Condition =>
     condition(
       'Programmed',

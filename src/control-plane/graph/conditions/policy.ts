@@ -1,6 +1,6 @@
-import { absentObject, type Message } from '../../../shared/causes/problem-message.js';
+import { absentObject } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter, reporting } from './condition.js';
 
 /** One constructor per outcome of an XBackendTrafficPolicy at one of its ancestors. */
 export const trafficPolicyConditions = {
@@ -14,5 +14,5 @@ export const trafficPolicyConditions = {
     ),
   targetNotFound: (service: string): Condition =>
     reporting('Accepted', 'False', 'TargetNotFound', absentObject('Service', service, 'spec.targetRefs')),
-  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
+  invalid: reporter('Accepted', 'False', 'Invalid'),
 } as const;

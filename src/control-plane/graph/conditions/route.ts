@@ -1,14 +1,12 @@
 import { detailed, type Message, prefixed } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter, reporting } from './condition.js';
 
 /** One constructor per outcome of a route at one of its parents. */
 export const routeConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The route is accepted'),
-  noMatchingParent: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'NoMatchingParent', problem),
-  notAllowedByListeners: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'NotAllowedByListeners', problem),
+  noMatchingParent: reporter('Accepted', 'False', 'NoMatchingParent'),
+  notAllowedByListeners: reporter('Accepted', 'False', 'NotAllowedByListeners'),
   noMatchingListenerHostname: (hostnames: readonly string[]): Condition =>
     reporting(
       'Accepted',
@@ -18,42 +16,31 @@ export const routeConditions = {
         field: 'spec.hostnames',
       }),
     ),
-  unsupportedValue: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'UnsupportedValue', problem),
-  incompatibleFilters: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'IncompatibleFilters', problem),
+  unsupportedValue: reporter('Accepted', 'False', 'UnsupportedValue'),
+  incompatibleFilters: reporter('Accepted', 'False', 'IncompatibleFilters'),
   /** The host belongs to another namespace on the shared address. */
-  hostnameConflict: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'HostnameConflict', problem),
+  hostnameConflict: reporter('Accepted', 'False', 'HostnameConflict'),
   /** HTTPRoute and GRPCRoute with a common hostname on one listener: the older one is accepted. */
-  routeConflict: (problem: Message): Condition => reporting('Accepted', 'False', 'RouteConflict', problem),
+  routeConflict: reporter('Accepted', 'False', 'RouteConflict'),
 
   /** Another implementation's policy restricts access, so the route fails closed. */
-  policyNotApplied: (problem: Message): Condition =>
-    reporting('Accepted', 'False', 'PolicyNotApplied', problem),
+  policyNotApplied: reporter('Accepted', 'False', 'PolicyNotApplied'),
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the route are resolved'),
-  invalidKind: (problem: Message): Condition => reporting('ResolvedRefs', 'False', 'InvalidKind', problem),
-  backendNotFound: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'BackendNotFound', problem),
+  invalidKind: reporter('ResolvedRefs', 'False', 'InvalidKind'),
+  backendNotFound: reporter('ResolvedRefs', 'False', 'BackendNotFound'),
   /** The TricksterFilter of an ExtensionRef is missing or not accepted. */
-  filterNotFound: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'FilterNotFound', problem),
+  filterNotFound: reporter('ResolvedRefs', 'False', 'FilterNotFound'),
   /** The TricksterTrafficPolicy of an ExtensionRef is missing, is not accepted, or does not apply to the rule. */
-  requiredPolicyMissing: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'RequiredPolicyMissing', problem),
+  requiredPolicyMissing: reporter('ResolvedRefs', 'False', 'RequiredPolicyMissing'),
   /** A rate limit counts by a header that only the ExternalAuth of a backendRef sets. */
-  identityNotAvailable: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'IdentityNotAvailable', problem),
-  refNotPermitted: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'RefNotPermitted', problem),
+  identityNotAvailable: reporter('ResolvedRefs', 'False', 'IdentityNotAvailable'),
+  refNotPermitted: reporter('ResolvedRefs', 'False', 'RefNotPermitted'),
   /** The backend uses an unsupported protocol, or TLS to it cannot be set up. */
-  unsupportedProtocol: (problem: Message): Condition =>
-    reporting('ResolvedRefs', 'False', 'UnsupportedProtocol', problem),
+  unsupportedProtocol: reporter('ResolvedRefs', 'False', 'UnsupportedProtocol'),
 
   /** A warning: a step of a rule runs twice, because no policy has chosen its phase. */
-  implicitStepOrder: (problem: Message): Condition =>
-    reporting('ImplicitStepOrder', 'True', 'PhaseNotSet', problem),
+  implicitStepOrder: reporter('ImplicitStepOrder', 'True', 'PhaseNotSet'),
 
   /** The message must start with `Dropped Rule` (RouteConditionPartiallyInvalid). */
   partiallyInvalid: (

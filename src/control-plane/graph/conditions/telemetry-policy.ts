@@ -1,11 +1,10 @@
-import type { Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter, reporting } from './condition.js';
 
 /** One constructor per outcome of an XTelemetryPolicy at a Gateway. An unresolved provider has the reasons of a route's backend. */
 export const telemetryPolicyConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The policy is accepted'),
-  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
+  invalid: reporter('Accepted', 'False', 'Invalid'),
   conflicted: (winner: string): Condition =>
     reporting(
       'Accepted',

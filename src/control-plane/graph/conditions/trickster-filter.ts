@@ -1,7 +1,6 @@
-import type { Message } from '../../../shared/causes/problem-message.js';
 import type { FilterFailure } from '../../../shared/ir/filter-program.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter, reporting } from './condition.js';
 
 export const FILTERS_DISABLED =
   'filters are disabled; the operator enables them with the class parameter filters';
@@ -10,8 +9,8 @@ export const FILTERS_DISABLED =
 export const filterConditions = {
   accepted: (hooks: readonly string[]): Condition =>
     condition('Accepted', 'True', 'Accepted', `The filter exports ${hooks.join(', ')}`),
-  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
-  refNotFound: (problem: Message): Condition => reporting('Accepted', 'False', 'RefNotFound', problem),
+  invalid: reporter('Accepted', 'False', 'Invalid'),
+  refNotFound: reporter('Accepted', 'False', 'RefNotFound'),
   disabled: (): Condition =>
     reporting('Accepted', 'False', 'FiltersDisabled', 'No class has the parameter filters: true'),
   healthy: (): Condition => condition('Healthy', 'True', 'Healthy', 'No call has failed recently'),

@@ -6,13 +6,13 @@ import {
   messageText,
 } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
-import { condition, reporting } from './condition.js';
+import { condition, reporter, reporting } from './condition.js';
 
 /** One constructor per outcome of a TricksterTrafficPolicy at one of its targets. */
 export const tricksterTrafficConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The policy is accepted'),
-  targetNotFound: (problem: Message): Condition => reporting('Accepted', 'False', 'TargetNotFound', problem),
-  invalid: (problem: Message): Condition => reporting('Accepted', 'False', 'Invalid', problem),
+  targetNotFound: reporter('Accepted', 'False', 'TargetNotFound'),
+  invalid: reporter('Accepted', 'False', 'Invalid'),
 
   /** Events report what is skipped. The text is repeated here, because Events expire. */
   resolvedRefs: (skipped?: Message): Condition =>
@@ -22,7 +22,7 @@ export const tricksterTrafficConditions = {
       'ResolvedRefs',
       `All references of the policy are resolved${skipped ? `, but ${messageText(skipped)}` : ''}`,
     ),
-  refNotFound: (problem: Message): Condition => reporting('ResolvedRefs', 'False', 'RefNotFound', problem),
+  refNotFound: reporter('ResolvedRefs', 'False', 'RefNotFound'),
 
   /** A warning: issuers sign the tokens of all their applications with the same keys. */
   unrestrictedAudience: (field: string): Condition =>
@@ -67,8 +67,7 @@ export const tricksterTrafficConditions = {
         'checks neither the issuer nor the claim tid, so it accepts the tokens of every Entra ID tenant',
       ),
     ),
-  loginConflict: (problem: Message): Condition =>
-    reporting('LoginConflict', 'True', 'ConflictingPolicy', problem),
+  loginConflict: reporter('LoginConflict', 'True', 'ConflictingPolicy'),
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   filtersDisabled: (): Condition =>
     reporting(

@@ -1,6 +1,5 @@
 import {
   detailed,
-  distinctMessages,
   joinMessages,
   type Message,
   messageText,
@@ -128,7 +127,7 @@ export function describeRefusals(refusals: readonly HostRefusal[]): Message {
   const all = refusals.map(({ hostname, message, reason, problem: id = reason }) =>
     detailed(`Hostname ${printHostname(hostname)} ${message}`, { id, field: 'spec.hostnames' }),
   );
-  return joinMessages(sortedBy(distinctMessages(all), messageText));
+  return joinMessages(sortedBy(all, messageText));
 }
 
 function evaluate(rules: RulesVerdict): Condition {

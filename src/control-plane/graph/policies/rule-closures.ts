@@ -1,9 +1,4 @@
-import {
-  distinctMessages,
-  joinMessages,
-  type Message,
-  messageText,
-} from '../../../shared/causes/problem-message.js';
+import { joinMessages, type Message, messageText } from '../../../shared/causes/problem-message.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
@@ -112,7 +107,7 @@ export function withConditions(
     const conditions = parent.conditions.map((condition) => {
       if (condition.type !== 'ResolvedRefs') return condition;
       const others = condition.status === 'False' ? [condition] : [];
-      return toCondition(joinMessages(distinctMessages([...own.map(({ reason }) => reason), ...others])));
+      return toCondition(joinMessages([...own.map(({ reason }) => reason), ...others]));
     });
     return { ...parent, conditions };
   });

@@ -24,7 +24,6 @@ import { hostRecordIn, hostRecordLocation } from '../../../control-plane/status/
 import { managersOfAnnotation } from '../../../control-plane/status/service-requests.js';
 import { objectKey } from '../../../control-plane/status/status-key.js';
 import { translate } from '../../../control-plane/translation/translate.js';
-import { isWarning } from '../../../control-plane/planning/condition-state.js';
 import type { Translation } from '../../../control-plane/translation/translation.js';
 import { readControls } from '../../../options/access-controls/configured-controls.js';
 import type { Options } from '../../../options/options.js';
@@ -123,13 +122,10 @@ export async function compareWithLive(
   };
 }
 
-function implicitOrders({ statuses }: Translation): ReadonlySet<string> {
-  return new Set(
-    statuses.flatMap(({ object: { kind, namespace, name }, status }) =>
-      (status.shape === 'route' ? status.parents : [])
-        .flatMap(({ conditions }) => conditions.filter(isWarning))
-        .map(({ message }) => `${kind} ${namespace}/${name}: ${message}`),
-    ),
+function implicitOrders({ statuses }: Translation): readonly string[] {
+  const problems = plannedProblems(statuses, []).filter(({ id }) => id === 'PhaseNotSet');
+  return problems.map(
+    ({ object, location, cause }) => `${object.kind} ${objectKey(object)}: ${location}${cause}`,
   );
 }
 

@@ -28,9 +28,9 @@ function constructed(file: string): string[] {
   const source = readFileSync(file, 'utf8')
     .replaceAll(/\(\s*HTTP3_CONDITION,/g, `('${HTTP3_CONDITION}',`)
     .replaceAll('(SOURCES_CONDITION,', `('${SOURCES_CONDITION}',`);
-  const fixed = [...source.matchAll(/(?:condition|reporting)\(\s*'([\w./]+)',\s*'(\w+)',\s*'(\w+)'/g)].map(
-    ([, type, status, reason]) => `${type ?? ''}=${status ?? ''} ${reason ?? ''}`,
-  );
+  const fixed = [
+    ...source.matchAll(/(?:condition|reporting|reporter)\(\s*'([\w./]+)',\s*'(\w+)',\s*'(\w+)'/g),
+  ].map(([, type, status, reason]) => `${type ?? ''}=${status ?? ''} ${reason ?? ''}`);
   const given = [
     ...source.matchAll(
       /reason: ([^,]+),[^)]*\)[^=]*=>\s*(?:condition|reporting)\(\s*'([\w./]+)',\s*'(\w+)',\s*reason/g,
