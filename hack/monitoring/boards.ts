@@ -44,6 +44,12 @@ const TRAFFIC: Board = {
       p95: quantile(0.95, 'frontend_requests_duration_seconds'),
       p99: quantile(0.99, 'frontend_requests_duration_seconds'),
     }),
+    panel(
+      'Failures by cause',
+      'ops',
+      'Requests that the gateway refused, and streams and connections that it ended.',
+      { '{{cause}}': top(rate('failures_total', 'cause')) },
+    ),
     panel('Busiest routes', 'reqps', 'The ten routes with the most requests.', {
       '{{route}}': top(rate('route_requests_total', 'route')),
     }),
