@@ -67,7 +67,7 @@ export async function proxyCommand(flags: ProxyFlags): Promise<number> {
   const source = createProxyDirectory();
   let stopWatching: (() => void) | undefined;
   try {
-    await refuseSharedPorts(source, settings, flags);
+    await refuseSharedPorts(source, settings, flags, options);
     writeFileSync(join(source, 'proxy.yaml'), manifests);
     if (flags.tlsCert !== undefined && flags.tlsKey !== undefined)
       stopWatching = watchCertificate(flags.tlsCert, flags.tlsKey, source);

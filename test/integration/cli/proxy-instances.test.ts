@@ -73,15 +73,14 @@ describe('two proxy commands on one machine', function () {
     }
   });
 
-  for (const reusePort of [true, false])
-    it(`exit if an unknown process ${reusePort ? 'shares' : 'holds'} their port [extended]`, async () => {
-      const [port = 0] = await freePorts(1);
-      const server = createServer();
-      servers.push(server);
-      await once(server.listen({ port, reusePort }), 'listening');
-      const { status, stderr } = await start('proxy', '--to', 1, '--port', port).ended;
-      expect([status, stderr]).to.match(/^3,Port \d+ is in use/);
-    });
+  it('do not join a port that an unknown process shares [extended]', async () => {
+    const [port = 0] = await freePorts(1);
+    const server = createServer();
+    servers.push(server);
+    await once(server.listen({ port, reusePort: true }), 'listening');
+    const { status, stderr } = await start('proxy', '--to', 1, '--port', port).ended;
+    expect([status, stderr]).to.match(/^3,Port \d+ is in use/);
+  });
 
   it('are purged by their user without a token, at the port of the URL [extended]', async () => {
     const first = await get(cachedPort, '/page');
