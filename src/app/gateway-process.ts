@@ -45,6 +45,7 @@ import { overlayFilterFailures } from '../control-plane/status/overlay-filter-fa
 import { AutomaticCertificates } from './automatic-certificates.js';
 import { GeoDatabases } from './geo-databases.js';
 import { warmUpWorkers } from './warm-up/warm-up-workers.js';
+import type { Problem } from '../tools/management/api/overview.js';
 
 /** After a start, every cached rule reports its first stored response. Publishing all statuses for each is quadratic. */
 const STORING_DELAY_MS = 250;

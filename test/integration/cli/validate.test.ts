@@ -120,6 +120,7 @@ describe('trickster-gateway validate', () => {
     expect(report.text).to.equal(
       [
         'standard input:7: warning: HTTPRoute team/web: spec.parentRefs[0]: Gateway infra/gw is not in these files (referenced by 1 more)',
+        '  Fix: Create the parent, or correct the reference to it. Until then, the affected requests fail.',
         'standard input:9: warning: HTTPRoute team/web: spec.rules[0].backendRefs[0]: Service team/web is not in these files',
         '  Fix: Create the Service, or correct the name or the namespace. Until then, the affected requests fail.',
         'standard input:18: HTTPRoute team/bad: ResolvedRefs would be False (InvalidKind): spec.rules[0].backendRefs[0]: Widget of group "" is not a supported backend; use a core Service or an XBackend',

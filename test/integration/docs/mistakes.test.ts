@@ -69,10 +69,12 @@ function findFault({ names }: Mistake, before: Outcome, after: Outcome): string 
   );
   const effect = effectOf(status);
   const refusesMore = after.refusals > before.refusals;
+  // A policy without effect can make another object fail, which then has its own report.
+  const worst = effectOf(after.validate.filter((one) => !before.validate.includes(one)));
   const faults = {
     'status states no effect': effect === undefined,
     'the effects differ': effect !== effectOf(validate),
-    'requests fail': refusesMore && effect !== 'closed' && effect !== 'rejected',
+    'requests fail': refusesMore && worst !== 'closed' && worst !== 'rejected',
     'no request fails':
       effect === 'closed' && !refusesMore && isDeepStrictEqual(before.reachable, after.reachable),
     'the fix needs a cluster': /\bpods?\b|kubectl|NodePort/.test(status.join()),
@@ -112,7 +114,6 @@ describe('one mistake in a manifest of the manual', function () {
           const fault = findFault(mistake, before, after);
           return [fault && `${example.location}: ${title}: ${fault}`];
         });
-      console.log('COUNT', mistakes.length, results.length, process.cpuUsage());
       expect(results.length, 'mistakes that change what is served').to.be.above(300 / step);
       const faults = results.filter((one) => one !== undefined);
       expect(faults.length, faults.join('\n')).to.equal(0);
