@@ -43,6 +43,13 @@ describe('several ways in of which one is enough', () => {
     });
   });
 
+  it('try no further method after the client has left', async () => {
+    const exchange = new FakeExchange();
+    const verdict = new Combined('any', [always(BASIC, true), always(ANONYMOUS)]).authenticate(exchange);
+    exchange.closed = true;
+    expect(await verdict).to.include({ allowed: false });
+  });
+
   it('do not deny for good while one of them is unavailable', () => {
     expect(new Combined('any', [always(FORBIDDEN), always(DOWN)]).authenticate(new FakeExchange())).to.equal(
       DOWN,

@@ -51,6 +51,12 @@ describe('basic authentication', () => {
     );
   }
 
+  it('denies everybody without users, and another scheme', async () => {
+    expect(await sendRequest(authenticator({ users: new Map() }), 'ann:')).to.include({ status: 401 });
+    const bearer = new FakeExchange({ headers: { authorization: 'Bearer a' } });
+    expect(await authenticator().authenticate(bearer)).to.include({ status: 401 });
+  });
+
   it('lets a user with the right password in and tells the backend who it is', async () => {
     const verdict = await sendRequest(authenticator({ userHeader: 'X-User' }), 'jürgen:geheim');
     expect(verdict).to.deep.include({

@@ -63,6 +63,10 @@ describe('the chain of a client', () => {
       expect(problemOf(chain)).to.match(/unable to verify/);
   });
 
+  it('has no link that is not yet valid', () => {
+    expect(problemOf([alice], { laterMs: -Date.now() })).to.equal('certificate is not yet valid');
+  });
+
   it('has no link that has expired', () => {
     const old = new TestAuthority('old', expired(), root);
     expect(problemOf([old.client('dave'), old.self])).to.equal('certificate has expired');

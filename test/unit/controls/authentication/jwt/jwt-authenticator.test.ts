@@ -87,6 +87,7 @@ describe('bearer tokens', () => {
     [{ nonce: '1' }, true],
     [{ at_hash: '1' }, true],
     [{ nonce: '1', typ: 'Bearer' }, false],
+    [{ nonce: '1', token_use: 'access' }, false],
     [{ nonce: '1', scp: 'orders' }, false],
   ] as const)
     it(`with ${JSON.stringify(claims)} count as ${isIdToken ? 'ID' : 'access'} tokens`, async () => {

@@ -43,6 +43,7 @@ describe('the life of an OpenID Connect session', () => {
     userInfo: Record<string, unknown> | ProviderFailure;
     refreshToken: string | undefined;
     calls: string[];
+    failure?: ProviderFailure;
   };
 
   beforeEach(() => {
@@ -83,7 +84,10 @@ describe('the life of an OpenID Connect session', () => {
       now: () => nowMs,
     };
     const fake = {
-      refresh: () => (provider.calls.push('refresh'), Promise.resolve(tokens())),
+      refresh: () => {
+        provider.calls.push('refresh');
+        return provider.failure ? Promise.reject(provider.failure) : Promise.resolve(tokens());
+      },
       userInfo: () => {
         const { userInfo, calls } = provider;
         calls.push('userinfo');
@@ -166,6 +170,48 @@ describe('the life of an OpenID Connect session', () => {
       await visit(shared, request('a.shop.test')),
       await visit(shared, request('myshop.test')),
     ]).to.deep.equal(['ann', 'no session']);
+  });
+
+  it('needs no refresh until its token expires, and ends with its lifetime', async () => {
+    const sessions = await signIn(replica());
+    expect([await visit(sessions), provider.calls]).to.deep.equal(['ann', []]);
+    nowMs += 3_600_001;
+    for (const one of [sessions, replica()]) expect(one.find(request())).to.equal(undefined);
+  });
+
+  it('is not found in a damaged cookie, which a logout still removes', async () => {
+    const sessions = await signIn(replica());
+    expect(await visit(sessions)).to.equal('ann');
+    for (const [name, value] of jar) jar.set(name, `${value.slice(0, 8)}AAAA${value.slice(8)}`);
+    expect(await visit(sessions)).to.equal('no session');
+    keep(sessions.end(request(), undefined));
+    expect(request().own.current.has('0')).to.equal(false);
+  });
+
+  for (const [status, result] of [
+    [503, 'ann'],
+    [403, 'no session'],
+  ] as const)
+    it(`${status === 503 ? 'continues' : 'ends'} if its refresh fails with ${status}`, async () => {
+      const sessions = await signIn(replica());
+      provider.failure = new ProviderFailure(status, 'refused');
+      nowMs += TOKEN_MS;
+      expect([await visit(sessions), provider.calls]).to.deep.equal([result, ['refresh']]);
+    });
+
+  it('ends by a logout that arrives during its refresh', async () => {
+    const sessions = await signIn(replica());
+    nowMs += TOKEN_MS;
+    const visiting = visit(sessions);
+    sessions.endAll({ sid: 'one', sub: undefined, jti: '1' });
+    expect(await visiting).to.equal('no session');
+  });
+
+  it('is not refreshed by a replica whose offer has not settled', async () => {
+    const other = replica();
+    await signIn(replica());
+    nowMs += TOKEN_MS;
+    expect([await visit(other), await visit(other), provider.calls]).to.deep.equal(['ann', 'ann', []]);
   });
 
   it('is not accepted without the __Host- prefix, which another host could have planted', async () => {

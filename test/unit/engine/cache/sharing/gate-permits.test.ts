@@ -414,6 +414,13 @@ describe('the permission to query', () => {
     });
   }
 
+  it('is refused on a connection that has logged in at the backend', () => {
+    const exchange = new FakeExchange();
+    expect(permit(exchange)).to.be.an('object');
+    exchange.request.fields.setRemovedValues('authorization', ['connection-login 1 192.0.2.1']);
+    expect(permit(exchange)).to.equal('authorization');
+  });
+
   const snippets: readonly Partial<CacheDirectives>[] = [
     { bypass: 'proxy-cache-bypass' },
     { isRefresh: true },
