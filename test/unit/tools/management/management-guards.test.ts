@@ -1,4 +1,5 @@
 import { type IncomingMessage, request, type RequestOptions } from 'node:http';
+import { PassThrough } from 'node:stream';
 
 import { expect } from 'chai';
 
@@ -6,9 +7,10 @@ import { createLogger } from '../../../../src/shared/telemetry/logger.js';
 import type { ActionGate } from '../../../../src/tools/management/action-gate.js';
 import { adviceHandlers } from '../../../../src/tools/management/advice-handlers.js';
 import { cacheHandler } from '../../../../src/tools/management/cache-handler.js';
+import { dashboardHandlers } from '../../../../src/tools/management/dashboard-handlers.js';
 import { ManagementServer } from '../../../../src/tools/management/management-server.js';
 import { purgeAction } from '../../../../src/tools/management/purge-action.js';
-import { tailHandler } from '../../../../src/tools/management/tail-handler.js';
+import { tailHandler, tailReply } from '../../../../src/tools/management/tail-handler.js';
 
 /** Every source is busy or fails, so a request that passes all guards gets 409, 429 or 500. */
 const fail = (): never => {
@@ -21,6 +23,7 @@ const OPTIONS = {
   handlers: {
     '/tail': tailHandler({ isFull: true, routePrefixes, open: fail }, 'replica'),
     '/cache': cacheHandler({ report: fail, inspect: fail }),
+    ...dashboardHandlers({} as never),
     ...adviceHandlers({ state: { observingUntilMs: 1 }, routePrefixes, observe: fail }),
   },
   actions: { '/purge': purgeAction({ purge: fail }, createLogger('silent')) },
@@ -81,6 +84,7 @@ describe('the guards of the management port', () => {
 
   it('refuse invalid parameters', async () => {
     for (const [route, queries] of Object.entries({
+      '/trickster/overview': ['since=a'],
       '/tail': ['host=[', 'route=a', 'status=6xx'],
       '/cache': ['url=a', 'most=1.5', 'most=0', 'most=1001'],
       '/trickster/advise': ['for=1ms', 'for=25h', 'route=a'],
@@ -106,5 +110,39 @@ describe('the guards of the management port', () => {
     expect(
       await statusOf(gated, { ...purge, headers: { 'transfer-encoding': 'chunked' } }, 'a'.repeat(bytes)),
     ).to.equal(413);
+  });
+});
+
+describe('the work that the management port accepts', () => {
+  const caller = { denyRequestData: () => Promise.resolve(undefined) };
+  const urlOf = (query = ''): URL => new URL(`http://localhost/?${query}`);
+
+  it('is one cache report at a time', async () => {
+    const handler = cacheHandler({ report: () => new Promise(() => undefined), inspect: fail });
+    void handler(urlOf('most=1'), caller);
+    expect(await handler(urlOf('most=2'), caller)).to.include({ status: 503 });
+  });
+
+  it('is one observation at a time, also if two callers arrive together', async () => {
+    const state: { observingUntilMs?: number } = {};
+    const reply = await adviceHandlers({ state, routePrefixes, observe: fail })['/trickster/advise']?.(
+      urlOf(),
+      caller,
+    );
+    state.observingUntilMs = 1;
+    const output = new PassThrough();
+    reply?.stream?.(output);
+    expect([reply?.status, output.destroyed]).to.deep.equal([200, true]);
+  });
+
+  it('includes no queue for a slow reader of the tail', () => {
+    const output = new PassThrough({ highWaterMark: 100 });
+    tailReply((write) => {
+      for (let line = 0; line < 1_000; line++) write([{ dropped: 1, replica: 'a' }]);
+      return () => undefined;
+    }).stream?.(output);
+    const { writableLength } = output;
+    output.destroy();
+    expect(writableLength).to.be.within(1, 200);
   });
 });
