@@ -32,8 +32,8 @@ describe('RateGuard', () => {
   });
 
   it('sets no backend quota without a limit', () => {
-    expect(guarded({ requests: 1, countsBackend: true }).sendRequest().quota).not.to.equal(undefined);
-    expect(guarded({ requests: 0, countsBackend: true }).sendRequest().quota).to.equal(undefined);
+    expect(guarded({ requests: 1, countsBackend: true }).sendRequest()).to.have.property('quota');
+    expect(guarded({ requests: 0, countsBackend: true }).sendRequest()).not.to.have.property('quota');
   });
 
   it('has no two full windows side by side', () => {
