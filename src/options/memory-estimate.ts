@@ -11,7 +11,7 @@ const MIB = 1024 * KIB;
 
 /** Resident KiB, once for the process and once more in each worker. */
 export const MEMORY_COSTS = {
-  base: { process: 125 * KIB, worker: 35 * KIB },
+  base: { process: 140 * KIB, worker: 35 * KIB },
   traffic: { process: 0, worker: 60 * KIB },
   rules: { process: 7, worker: 3 },
   backends: { process: 4, worker: 2 },

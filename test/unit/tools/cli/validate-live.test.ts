@@ -127,7 +127,7 @@ describe('validate --cluster', () => {
 
   for (const [memory, workers, args, expected] of [
     ['2Gi', 0, [], /^\d+ served object/],
-    ['512Mi', 8, [], /^warning: With 8 workers, .* limit is 512 MiB. Set engine.workers to 4, or raise/],
+    ['512Mi', 8, [], /^warning: With 8 workers, .* limit is 512 MiB. Set engine.workers to 3, or raise/],
     ['512Mi', 0, ['--workers=6'], /^warning: With 6 workers/],
     ['128Mi', 0, [], /^warning: With 1 worker, .* Raise the memory limit to 256Mi/],
   ] as const)
