@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
-
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { isImplied } from '../apis/ingress/implied-names.js';
@@ -49,7 +47,7 @@ export class HostRecordPlanner {
     const { record, served } = graph.hosts;
     const addresses = poolAddresses(graph, cluster);
     const base = this.#settled.findLast(({ text }) => text === record.text);
-    const next = base && isDeepStrictEqual(addresses, record.poolAddresses) && append(base, graph.hosts);
+    const next = base && hasAddresses(record, addresses) && append(base, graph.hosts);
     if (next) {
       this.#settled = [base, next];
       return next.text;
@@ -62,6 +60,13 @@ export class HostRecordPlanner {
       : [];
     return text;
   }
+}
+
+function hasAddresses({ poolAddresses: stored }: HostRecord, planned: HostRecord['poolAddresses']): boolean {
+  return (
+    stored.size === planned.size &&
+    [...planned].every(([gateway, all]) => stored.get(gateway)?.join() === all.join())
+  );
 }
 
 function hasOnly(record: HostRecord, served: readonly HostUse[]): boolean {
