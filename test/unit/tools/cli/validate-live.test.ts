@@ -137,6 +137,7 @@ describe('validate --cluster', () => {
         [ROUTE],
         [ROUTE],
         `engine: { workers: ${workers} }`,
+        {},
         container,
       );
       expect(text).to.match(expected);
