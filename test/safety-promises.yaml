@@ -150,11 +150,12 @@ guides/tracing.md:
   spans that never reached it: []
 guides/troubleshooting.md:
   Rules and Ingresses that fail closed: []
+  which is never updated: []
+reference/causes.md:
   invalid reference or policy, and fails closed:
     - responds with 500 and never falls through
   so the Ingress fails closed:
     - is an error for status and for validate exactly if its requests fail
-  which is never updated: []
 guides/waf.md:
   Values of requests are never shown:
     - the field and an exclusion, but no value

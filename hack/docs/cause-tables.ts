@@ -17,7 +17,7 @@ export function causeTables(table: Table): string {
           cell(sentence(text)),
           cell(fix),
         ]);
-      return `### ${area}\n\n${table(['Status', 'Cause', 'What happened', 'Fix'], rows)}`;
+      return `## ${area}\n\n${table(['Status', 'Cause', 'What happened', 'Fix'], rows)}`;
     })
     .join('\n\n');
 }

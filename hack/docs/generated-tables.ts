@@ -46,7 +46,6 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
       ),
     'class parameters': () => linkedFromDocs(classParameters()),
   },
-  'docs/reference/class-parameters.md': { 'class parameters': classParameters },
   'docs/reference/access-log.md': {
     'access log tokens': () =>
       table(
@@ -68,7 +67,7 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
   'docs/reference/traffic-policy.md': {
     'policy fields': () => fields(TricksterTrafficPolicySchema.properties.spec.properties),
   },
-  'docs/reference/time-series-providers.md': {
+  'docs/reference/known-headers.md': {
     'analytics cookies': () =>
       table(
         ['Script', 'Cookies'],
@@ -83,7 +82,7 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
         ]),
       ),
   },
-  'docs/guides/troubleshooting.md': { causes: () => causeTables(table) },
+  'docs/reference/causes.md': { causes: () => causeTables(table) },
   'docs/reference/proxy-status.md': { 'error types': () => proxyErrorTable(table) },
   'ARCHITECTURE.md': {
     layers: () => boundaries(BOUNDARIES.layers),

@@ -41,7 +41,7 @@ export const REQUEST_CAUSES = {
     status: 500,
     error: 'proxy_configuration_error',
     text: 'the rule has no backend',
-    fix: 'Add a backendRef with a weight above 0, or block the path with the answer of a policy.',
+    fix: 'Add a backendRef with a weight above 0, or set `answer` in a traffic policy to respond directly.',
   },
   'ingress-closed': {
     status: 503,

@@ -36,7 +36,7 @@ function listen(): { readonly purges: Purge[]; readonly events: BackingEvents } 
   return { purges, events: { purged: (purge) => purges.push(purge), isInMemory: () => false } };
 }
 
-describe('stored data (whoever changes it raises the version, and names the commit in stored-data.md)', () => {
+describe('stored data (whoever changes it raises the version, and lists it in stored-data.md)', () => {
   describe('files of version 1', () => {
     const folder = new TemporaryDirectory();
     const sample = gunzipSync(readFileSync(new URL('../../support/engine/stored-v1.db.gz', import.meta.url)));

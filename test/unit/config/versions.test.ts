@@ -33,8 +33,7 @@ describe('versions', () => {
 
   it('each release in the changelog begins with a summary of at most five lines', () => {
     const releases = read('CHANGELOG.md').split(/^## /m).slice(1);
-    // 0.6.0 has no summary.
-    for (const release of releases.slice(0, -1)) {
+    for (const release of releases) {
       const [title, ...summary] = release.split('\n###')[0]!.split(/\n+/).filter(Boolean);
       expect(summary.length, title).to.be.within(1, 5);
     }

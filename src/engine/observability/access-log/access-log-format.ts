@@ -104,8 +104,7 @@ export const JSON_FIELDS = {
   attempts: 'The number of backend attempts',
   cache: 'The cache status, such as `hit`',
   termination: 'How the request ended; see [termination values](#termination-values)',
-  cause:
-    'The [cause](../guides/troubleshooting.md#causes) with which the gateway refused or ended the request',
+  cause: 'The [cause](causes.md) with which the gateway refused or ended the request',
   grpcStatus: 'The gRPC status as a number',
   detail: 'The error, if any',
   userAgent: 'The `User-Agent` request header',

@@ -186,8 +186,7 @@ export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = ne
       write: ({ termination }) => termination,
     },
     cause: {
-      meaning:
-        'The [cause](../guides/troubleshooting.md#causes) with which the gateway refused or ended the request',
+      meaning: 'The [cause](causes.md) with which the gateway refused or ended the request',
       write: ({ cause }) => cause ?? '-',
     },
     'grpc-status': { meaning: 'The gRPC status as a number', write: ({ grpc }) => String(grpc?.code ?? '-') },

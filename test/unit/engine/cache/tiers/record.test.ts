@@ -28,7 +28,7 @@ describe('stored records', () => {
     expect(decodeRecord('key', record)?.response.positions).to.deep.equal(positions);
   });
 
-  it('are written as the version specifies (else raise it, and name the commit in stored-data.md)', () => {
+  it('are written as the version specifies (else raise it, and list it in stored-data.md)', () => {
     const record = encodeRecord('key', { response: SAMPLE_RESPONSE, body: Buffer.from('body') });
     expect(record.toString('base64')).to.equal(WRITTEN_RECORDS[RECORD_VERSION]);
   });
