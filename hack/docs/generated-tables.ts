@@ -88,7 +88,11 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     layers: () => boundaries(BOUNDARIES.layers),
   },
   'docs/internals/data-plane.md': {
-    'engine folders': () => boundaries(BOUNDARIES.engine),
+    'engine folders': () =>
+      table(
+        ['Folder', 'Purpose'],
+        Object.entries(BOUNDARIES.engine).map(([folder, { does }]) => [`\`${folder}\``, does]),
+      ),
   },
   'docs/reference/conditions.md': {
     events: () => pairs(['Reason', 'Meaning'], EVENT_REASONS),
