@@ -96,7 +96,7 @@ export class Site {
       this.files.path,
     );
     this.#instances.push(instance);
-    await instance.logs(/trickster-gateway is serving/);
+    await instance.logs(/trickster-gateway (is serving|has no open listener)/);
     return instance;
   }
 

@@ -95,15 +95,18 @@ function toProblem(problem: FileProblem, isError: boolean): Problem {
     field = path,
     fix = 'Correct the file. The gateway reloads it when it changes.',
   } = problem;
-  const known = KINDS.find(({ kind }) => kind === object?.kind);
-  const namespace = known?.namespaced ? (object?.namespace ?? DEFAULT_NAMESPACE) : undefined;
   return {
     severity: isError ? 'error' : 'warning',
-    subject: known && object?.name ? objectKey(known.kind, namespace, object.name) : 'Object files',
+    subject: (object && subjectOf(object)) ?? 'Object files',
     cause: formatProblem(problem),
     fix,
     ...(id && effect && { id, field, effect }),
   };
+}
+
+function subjectOf({ kind, namespace = DEFAULT_NAMESPACE, name }: NonNullable<FileProblem['object']>) {
+  const known = KINDS.find((one) => one.kind === kind);
+  return known && name ? objectKey(known.kind, known.namespaced ? namespace : undefined, name) : undefined;
 }
 
 async function checkFiles(source: FileSource): Promise<void> {

@@ -212,7 +212,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   if ('problems' in parsed) {
     for (const problem of parsed.problems) report(problem);
     addFaulty(names, description, builder);
-    const object = closingPolicy(whole, parsed.problems[0]?.path);
+    const object = closingPolicy(whole, parsed.problems[0]?.path ?? '');
     if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
     if (!object || hasUnclearTarget(raw, parsed.problems)) markLost();
     return;
@@ -314,7 +314,7 @@ const CAUSES: readonly (readonly [line: RegExp, message: string])[] = [
  * Replaces an invalid policy that would restrict access, so that its targets fail closed until it is fixed.
  * Undefined for other objects, and if the targets cannot be determined.
  */
-function closingPolicy(raw: RawObject, invalidField = ''): AnyObject | undefined {
+function closingPolicy(raw: RawObject, invalidField: string): AnyObject | undefined {
   const { kind, apiVersion, metadata, spec } = raw;
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
   if (!objectRestricts(raw)) return undefined;

@@ -227,7 +227,10 @@ describe('GatewayProcess on files', function () {
     writeFileSync(join(directory, 'route.yaml'), route(originPort, 'fourth'));
     await untilMarker('fourth');
     const text = await statusCommand('Gateway', { mgmt: `http://127.0.0.1:${String(mgmtPort)}` });
-    expect(text).to.include('gw').and.not.include('foreign');
+    expect(text)
+      .to.include('gw')
+      .and.include('GatewayClass another is not in these files')
+      .and.not.include('foreign listener');
     rmSync(join(directory, 'other.yaml'));
   });
 

@@ -42,7 +42,7 @@ export function mistakesOfManual(directory: TemporaryDirectory): readonly Mistak
       const objects = state.objects.map((one) => one.toJS() as Manifest);
       const example = { location, objects, configuration: stringify(state.configuration) };
       for (const mistake of objects.flatMap((object) => mistakesOf(object, example)))
-        if (!mistakes.has(mistake.title)) mistakes.set(mistake.title, mistake);
+        mistakes.set(mistake.title, mistakes.get(mistake.title) ?? mistake);
     }
   return [...mistakes.values()];
 }
