@@ -5,6 +5,7 @@ import { processLimits } from '../shared/util/process/process-limits.js';
 import { defaultInspectors, defaultWorkers } from './default-sizes.js';
 import type { OptionsState } from './options-file.js';
 import type { Options } from './options.js';
+import { hasReusePort } from '../shared/util/process/reuse-port.js';
 
 /** Where objects come from. */
 export type Input =
@@ -22,11 +23,8 @@ export interface RunOptions {
   readonly movablePorts?: { readonly management: boolean; readonly metrics: boolean };
 }
 
-/** Where `SO_REUSEPORT` spreads connections over sockets. Node refuses `reusePort` elsewhere, as on macOS and Windows. */
-const REUSE_PORT_PLATFORMS: readonly NodeJS.Platform[] = ['linux', 'freebsd', 'sunos', 'aix'];
-
 export function workersOf({ engine }: Options, platform = process.platform): number {
-  if (!REUSE_PORT_PLATFORMS.includes(platform)) return 1;
+  if (!hasReusePort(platform)) return 1;
   return engine.workers === 0 ? defaultWorkers(processLimits()) : engine.workers;
 }
 

@@ -4,6 +4,8 @@ import { expect } from 'chai';
 import type { FaultReport, Transport } from '../../src/engine/transport/transport.js';
 import { once, until } from './until.js';
 import { TransportBench } from './transport-probe.js';
+import { hasReusePort } from '../../src/shared/util/process/reuse-port.js';
+import { skipWithout } from './prerequisites.js';
 
 const DEAF_LISTENER = `
   const { parentPort } = require('node:worker_threads');
@@ -101,7 +103,8 @@ export function transportAddressContract(name: string, create: (report: FaultRep
       expect(codes).to.deep.equal(['EADDRINUSE', 'EADDRNOTAVAIL']);
     });
 
-    it('shares a port on request, and frees it', async () => {
+    it('shares a port on request, and frees it', async function () {
+      if (!hasReusePort()) skipWithout(this, 'SO_REUSEPORT as on Linux');
       const first = await bench.listen(() => undefined, { reusePort: true });
       const second = await bench.listen(() => undefined, { reusePort: true, port: first.port });
       expect(second.port).to.equal(first.port);
@@ -111,7 +114,8 @@ export function transportAddressContract(name: string, create: (report: FaultRep
       expect(third.port).to.equal(first.port);
     });
 
-    it('does not join those that share a port unless requested', async () => {
+    it('does not join those that share a port unless requested', async function () {
+      if (!hasReusePort()) skipWithout(this, 'SO_REUSEPORT as on Linux');
       const { port } = await bench.listen(() => undefined, { reusePort: true });
       const [outcome] = await Promise.allSettled([bench.listen(() => undefined, { port })]);
       expect(outcome).to.have.nested.property('reason.code', 'EADDRINUSE');

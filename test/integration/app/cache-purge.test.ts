@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { ClusterGateway } from '../../support/app/cluster-gateway.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
+import { describeWithReusePort } from '../../support/transports.js';
 
 const purge = (name: string, spec: string): string => `
 apiVersion: trickstercache.org/v1alpha1
@@ -22,7 +23,7 @@ endpoints:
   - {addresses: [10.0.0.3], targetRef: {kind: Pod, name: replica-3}, conditions: {ready: false}}
 `;
 
-describe('a CachePurge', function () {
+describeWithReusePort('a CachePurge', function () {
   this.timeout(120_000);
   let gateway: ClusterGateway;
   afterEach(() => gateway.stop());

@@ -14,6 +14,7 @@ import { simpleConfiguration } from '../../support/engine/simple-configuration.j
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
+import { describeWithReusePort } from '../../support/transports.js';
 
 interface Response {
   readonly status: number;
@@ -37,7 +38,7 @@ const HEALTH: HealthCheck = {
   recoveryThreshold: 2,
 };
 
-describe('Endpoints that are watched', function () {
+describeWithReusePort('Endpoints that are watched', function () {
   this.timeout(20_000);
 
   let pool: WorkerPool;

@@ -21,6 +21,7 @@ import { simpleConfiguration } from './simple-configuration.js';
 import { ruleControls } from './rule-controls.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 import { once } from '../until.js';
+import { hasReusePort } from '../../../src/shared/util/process/reuse-port.js';
 
 export interface Response {
   readonly status: number;
@@ -68,11 +69,11 @@ export class CachingPool {
     this.#origin = createServer(options.origin).listen(0, '127.0.0.1', 4096);
     this.pool = new WorkerPool({
       composition: WORKER_COMPOSITION,
-      workers: options.workers,
+      workers: hasReusePort() ? options.workers : 1,
       dataPlane: {
         transport: options.transport ?? 'auto',
         logLevel: 'silent',
-        reusePort: true,
+        reusePort: hasReusePort(),
         caches: {
           default: {
             maxSizeBytes: options.maxSizeBytes ?? 16 * 1024 * 1024,

@@ -3,13 +3,14 @@ import type { HandleBindings, SocketName, TcpHandle } from './handle-bindings.js
 import { isUnspecified } from '../unspecified-address.js';
 import { ListenError, toSystemError } from '../transport-faults.js';
 import { CLIENT_KEEP_ALIVE, type Acceptor, type ListenOptions } from '../transport.js';
+import { hasReusePort } from '../../../shared/util/process/reuse-port.js';
 
 /**
  * The number of sockets that listen on one port. libuv accepts one connection per socket in each event-loop
  * iteration, so several sockets handle a burst in fewer iterations. The kernel spreads connections across
  * them.
  */
-const SOCKETS = 4;
+const SOCKETS = hasReusePort() ? 4 : 1;
 
 type Where = Pick<ListenOptions, 'address' | 'port'>;
 
@@ -46,7 +47,7 @@ export class HandleListener implements Acceptor {
       // Accepted sockets inherit TCP_NODELAY and keep-alive from the listening socket, which saves calls per
       // connection.
       status =
-        bind(handle, where, bindings.reusePortFlag) ||
+        bind(handle, where, SOCKETS > 1 ? bindings.reusePortFlag : 0) ||
         handle.setNoDelay(true) ||
         handle.setKeepAlive(true, idleSeconds, intervalSeconds, probes) ||
         handle.listen(options.backlog) ||
