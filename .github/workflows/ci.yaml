@@ -49,6 +49,8 @@ jobs:
         uses: actions/upload-artifact@v7
         with: { name: logs, path: gateway/build/ci }
   readme:
+    # A release does not wait for these platforms.
+    if: ${{ !inputs.parts }}
     strategy:
       fail-fast: false
       matrix:
