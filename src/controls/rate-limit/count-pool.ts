@@ -8,8 +8,8 @@ const PAGE_CELLS = PAGE_ENTRIES * ENTRY_CELLS;
 const POOL_BYTES = 128 * 1024 * 1024;
 /** The share of the pages that is kept for limits that have none yet. */
 const RESERVED = 1 / 8;
-/** Below this share of the pages, a limit still grows after a flood has stopped the large limits of its namespace. */
-const SMALL = 1 / 64;
+/** Below this size, a limit still grows after a flood has stopped the large limits of its namespace. */
+const SMALL_PAGES = 16;
 const FREE = 0;
 
 /** The system commits the memory as it is used. */
@@ -53,6 +53,6 @@ export class CountPool {
       else if (each === owner) own++;
     }
     if (held === 0) return Math.min(own, reserved / 2) < free;
-    return own < (free - reserved) * (held < this.#owners.length * SMALL ? 2 : 1);
+    return own < (free - reserved) * (held < SMALL_PAGES ? 2 : 1);
   }
 }

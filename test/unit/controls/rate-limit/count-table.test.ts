@@ -48,14 +48,16 @@ describe('the counters of rate limits', function () {
   });
 
   it('never lose a key to a flood in another namespace, which also leaves room for new ones', () => {
+    pool = createCountPool(2 * MIB);
     const shop = visit(limiterIn('shop'), 500);
     for (let limit = 0; limit < 5; limit++) visit(limiterIn('flooded'), 20_000);
     expect(remembered(shop, 500)).to.equal(500);
-    expect(remembered(visit(limiterIn('late'), 1_900), 1_900)).to.equal(1_900);
+    expect(remembered(visit(limiterIn('late'), 2_000), 2_000)).to.equal(2_000);
     expect(limiterIn('flooded').admitted(20)).to.equal(10);
   });
 
   it('leave room for the small limits of a flooded namespace', () => {
+    pool = createCountPool(2 * MIB);
     for (let limit = 0; limit < 2; limit++) visit(limiterIn('flooded'), 20_000);
     expect(remembered(visit(limiterIn('flooded'), 200), 200)).to.equal(200);
   });
