@@ -3,7 +3,7 @@ import { createHash, hash as digestOf } from 'node:crypto';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheDirectives } from '../../pipeline/exchange/contracts/cache-directives.js';
 import type { Exchange, StepExchange } from '../../pipeline/exchange/exchange.js';
-import { cookiePairsOf, lenientCookieNameOf } from '../../pipeline/exchange/message/cookies.js';
+import { cookiePairsOf, mayBeReadAs } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
 import { type TenantPolicy, Tenants } from '../sharing/tenants.js';
@@ -188,7 +188,7 @@ export class CacheKeys {
     }
     if (isAllCookies || this.#cookies.length > 0) {
       for (const pair of hiddenCookiesOf(fields, this.#isStrippedCookie))
-        if (isAllCookies || this.#cookies.includes(lenientCookieNameOf(pair))) hidden.push([pair]);
+        if (isAllCookies || this.#cookies.some((name) => mayBeReadAs(pair, name))) hidden.push([pair]);
     }
     return hidden.length === 0 ? '' : `r${digestOf('sha256', JSON.stringify(hidden), 'base64url')}`;
   }
@@ -250,7 +250,7 @@ function chosenQuery(path: string, choice: QueryChoice): string {
 
 /**
  * Encodes each cookie that is part of the key, with all its values as they were sent. A backend may or may not recognize a name between
- * unusual white space, so such a request shares its key with neither reading.
+ * unusual white space or inside another value, so such a request shares its key with neither reading.
  */
 function cookiePart(fields: Fields, names: readonly string[]): string {
   const pairs = cookiePairsOf(fields.getAll('cookie')).filter((pair) => pair.includes('='));
@@ -259,7 +259,7 @@ function cookiePart(fields: Fields, names: readonly string[]): string {
   const parts = names.map((name) =>
     keyPart(
       pairs
-        .filter((pair) => lenientCookieNameOf(pair) === name)
+        .filter((pair) => mayBeReadAs(pair, name))
         .map((pair) => encode(pair, name))
         .join(''),
     ),

@@ -1,12 +1,16 @@
 /** What steps have removed from a request. Bypass rules and keys hold for the request as received and as sent. */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
-import { cookieNameOf, cookiePairsOf, isLoginCookie } from '../../pipeline/exchange/message/cookies.js';
+import {
+  cookieNameOf,
+  cookiePairsOf,
+  innerNamesOf,
+  isLoginCookie,
+} from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import { isAnalyticsCookie } from '../sharing/known-cookies.js';
 
-/** Where lenient parsers, such as Python's and those of RFC 2109, begin another cookie without a semicolon. */
-const LENIENT_SEPARATOR = /[^!-~]|[,"]/;
+/** No policy can list this name, so a cookie that hides another is never harmless, whatever their names. */
+const AMBIGUOUS = ';';
 
 export function hasOrHad(request: Fields, name: string): boolean {
   return request.has(name) || request.removedValues(name).length > 0;
@@ -21,19 +25,13 @@ export function cookieNamesOf(request: Fields): readonly string[] {
   return [...namesIn(request.getAll('cookie')), ...removed.filter((name) => !isLoginCookie(name))];
 }
 
-/** Includes the cookies that a backend may find inside the value of an analytics cookie: `_ga=1, session=ann`. */
+/** Includes the cookies that a backend may find inside the value of another. */
 function namesIn(lines: readonly string[]): readonly string[] {
   const names: string[] = [];
   for (const pair of cookiePairsOf(lines)) {
-    const name = cookieNameOf(pair);
-    names.push(name);
-    const last = pair.lastIndexOf('=');
-    if (last <= name.length || !isAnalyticsCookie(name)) continue;
-    for (const inner of pair
-      .slice(0, last + 1)
-      .split(LENIENT_SEPARATOR)
-      .slice(1))
-      if (inner !== '') names.push(cookieNameOf(inner));
+    const inner = innerNamesOf(pair);
+    names.push(cookieNameOf(pair));
+    for (const name of inner) names.push(AMBIGUOUS, name);
   }
   return names;
 }

@@ -31,8 +31,32 @@ export function cookieValuesOf(lines: readonly string[], name: string): readonly
 
 /** Like `cookieOf`, but returns all candidates if a backend may read another cookie as this one. */
 export function cookieKeyOf(lines: readonly string[], name: string): string | readonly string[] | undefined {
-  const pairs = cookiePairsOf(lines).filter((pair) => lenientCookieNameOf(pair) === name);
+  const pairs = cookiePairsOf(lines).filter((pair) => mayBeReadAs(pair, name));
   return pairs.every((pair) => pair === `${name}=${valueOf(pair)}`) ? cookieOf(pairs, name) : pairs;
+}
+
+/** Where lenient parsers, such as Python's and those of RFC 2109, begin another cookie without a semicolon. */
+const LENIENT_SEPARATOR = /[^!-~]|,/;
+/** Leaves out what JSON and query strings have after a comma. */
+const INNER_NAME = /^[^"'&]+$/;
+
+/** The cookies that a backend may find inside the value of this one: `session` in `_ga=1, session=ann`. */
+export function innerNamesOf(pair: string): readonly string[] {
+  const first = pair.indexOf('=');
+  const last = pair.lastIndexOf('=');
+  if (first === last) return [];
+  // The end of a quoted value separates too.
+  const value = pair.slice(first + 1, last + 1).replace(/^"[^"]*"/, '$& ');
+  return value
+    .split(LENIENT_SEPARATOR)
+    .filter((part, index, all) => index > 0 && (part.includes('=') || !/^[^=]/.test(all[index + 1] ?? '')))
+    .map(cookieNameOf)
+    .filter((name) => INNER_NAME.test(name));
+}
+
+/** Whether some backend may take the cookie with this name from the pair. */
+export function mayBeReadAs(pair: string, name: string): boolean {
+  return pair.includes(name) && (lenientCookieNameOf(pair) === name || innerNamesOf(pair).includes(name));
 }
 
 /** Joins the headers into one, without the cookies of that name. Returns `''` if nothing is left. */

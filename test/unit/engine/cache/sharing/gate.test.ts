@@ -331,16 +331,25 @@ describe('an analytics cookie', () => {
     'ID=1:T=2',
     '1.utmcsr=a|utmctr=two words',
     'eyJpZCI6MX0==',
+    '"YQ=="',
+    '{"a":1,"id":"YQ=="}',
+    'groups=C1:1,C2:1,C3:0&hosts=',
   ];
   for (const policy of [
     { cookiesRequirePublic: true },
     { bypassCookies: ['*'], bypassExceptCookies: ['_ga'] },
     { bypassCookies: ['sid'] },
+    { keyCookies: ['sid'] },
+    { keyCookies: ['sid'], cookiesRequirePublic: true },
+    { bypassCookies: ['*'], bypassExceptCookies: ['consent'] },
   ])
     it(`is personal if its value could hide another cookie, under ${JSON.stringify(policy)}`, () => {
       const shared = [...hiding, ...usual].filter((value) => {
         const harness = new CacheHarness({ policy });
-        harness.sendRequest({ headers: { cookie: `_ga=${value}` } }, page('max-age=60'));
+        harness.sendRequest(
+          { headers: { cookie: `${policy.bypassExceptCookies?.[0] ?? '_ga'}=${value}` } },
+          page('max-age=60'),
+        );
         return harness.send().ended;
       });
       expect(shared).to.deep.equal(usual);
