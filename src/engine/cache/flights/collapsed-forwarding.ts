@@ -31,7 +31,7 @@ interface CollapsingServices {
 export interface SharedWork {
   /** Identifies the fetch in all workers and replicas. Another replica stores its result under this key. */
   readonly key: CacheKey;
-  /** Limits the wait for a response that may turn out to be personal, unless the policy sets a wait. */
+  /** Limits the wait for a response that may turn out to be personal. */
   readonly patienceMs?: number;
   /** Whether the store now holds what makes the fetch unnecessary. */
   isSatisfied(): boolean;
@@ -220,7 +220,7 @@ function waitOf(
     (exchange.route?.rule.requestMs ?? 0) || Infinity,
   );
   const loopWaitMs = hasPassedGateway(exchange.cdnLoop) ? LOOP_WAIT_MS : Infinity;
-  const collapseWaitMs = Math.min(plan.policy.collapseWaitMs ?? patienceMs, loopWaitMs);
+  const collapseWaitMs = Math.min(plan.policy.collapseWaitMs ?? Infinity, patienceMs, loopWaitMs);
   // 0 would mean no limit.
   if (collapseWaitMs < ownWaitMs) return { waitMs: Math.max(1, collapseWaitMs), isFailure: false };
   return { waitMs: ownWaitMs === Infinity ? 0 : ownWaitMs, isFailure: true };

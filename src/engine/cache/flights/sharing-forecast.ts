@@ -15,6 +15,9 @@ const PATIENCE_FACTOR = 4;
 const MIN_PATIENCE_MS = 1_000;
 /** How much of the patience that a slow response has earned remains after each faster one. */
 const PATIENCE_DECAY = 0.9;
+/** These are no long polls, and a slow backend needs their requests collapsed most. */
+const STATIC_FILE =
+  /\.(?:m?js|css|wasm|woff2?|ttf|png|jpe?g|gif|webp|avif|svg|ico|mp[34d]|m4[asv]|m3u8|ts|aac|webm|pdf|zip|t?gz)$/i;
 
 /** What the responses to requests with cookies under `RequirePublic` have shown about a group of URLs. */
 interface Group {
@@ -32,9 +35,12 @@ export class SharingForecast {
 
   /** How long another request's fetch is worth waiting for, in ms: from 0 to `Infinity`. */
   patienceOf({ requester, plan, exchange }: CacheRequest): number {
-    if (requester.consent === 'cookie')
-      return this.#groups.get(plan)?.get(groupOf(exchange))?.patienceMs ?? 0;
-    return !isAuthorized(requester) || this.#sharingPlans.has(plan) ? Infinity : 0;
+    if (requester.consent !== 'cookie')
+      return !isAuthorized(requester) || this.#sharingPlans.has(plan) ? Infinity : 0;
+    const name = groupOf(exchange);
+    const groups = this.#groups.get(plan);
+    const patienceMs = groups?.get(name)?.patienceMs;
+    return groups && patienceMs !== 0 && STATIC_FILE.test(name) ? Infinity : (patienceMs ?? 0);
   }
 
   recordShared({ requester, plan, exchange }: CacheRequest, requestedAtMs: number, nowMs: number): void {

@@ -379,6 +379,8 @@ describe('requests with cookies under RequirePublic', () => {
   const PERSONAL = { headers: { 'cache-control': 'private' } };
   const cases: readonly [string, Record<string, OriginResponse>, target: string, waits: boolean][] = [
     ['before any response', {}, '/live/2.ts', false],
+    ['for personal images', { '/a/1.png': PUBLIC, '/me/1.png': PERSONAL }, '/me/2.png', false],
+    ['for a file in a new directory', { '/v1/a.js': PUBLIC }, '/v2/a.js', true],
     ['for a long poll after a public script', { '/app.js': PUBLIC }, '/poll', false],
     ['after an error', { '/live/1.ts': PUBLIC, '/live/3.ts': { status: 404 } }, '/live/2.ts', true],
     ['for public files beside personal pages', { '/cart': PERSONAL, '/a/1.ts': PUBLIC }, '/a/b/2.ts?c', true],
@@ -392,15 +394,16 @@ describe('requests with cookies under RequirePublic', () => {
       for (const [path, response] of Object.entries(before))
         harness.sendRequest({ ...ANN, target: path }, response);
       for (const user of [ANN, BOB]) harness.send({ ...user, target });
+      if (waits) harness.pass(3_000);
       expect(harness.pending.length).to.equal(waits ? 1 : 2);
     });
 
   for (const [tookMs, policy, waitMs] of [
     [0, {}, 1_000],
     [2_000, {}, 8_000],
-    [0, { collapseWaitMs: 5_000 }, 5_000],
+    [0, { collapseWaitMs: 5_000 }, 1_000],
   ] as const)
-    it(`wait ${waitMs} ms where a similar URL was public after ${tookMs} ms`, () => {
+    it(`wait ${waitMs} ms under ${JSON.stringify(policy)} where a similar URL was public after ${tookMs} ms`, () => {
       const harness = new CacheHarness({ policy: { cookiesRequirePublic: true, ...policy } });
       harness.send({ ...ANN, target: '/api/products' });
       harness.pass(tookMs);
