@@ -8,7 +8,7 @@
 import { FairQueue, type Requester } from '../../../shared/util/async/fair-queue.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { InspectorProcess, LOAD_ATTEMPTS, RulesUnusable } from './inspector-process.js';
+import { InspectorProcess, LOAD_ATTEMPTS, RulesUnusable, Uninspectable } from './inspector-process.js';
 import {
   type InspectorFiles,
   type RuleSource,
@@ -111,6 +111,8 @@ export class Inspectors {
   readonly #options: InspectorOptions;
   readonly #lanes: Readonly<Record<Size | 'slow', Lane>>;
   readonly #slowNamespaces = new ExpiringMap<true>(MAX_REMEMBERED);
+  /** The namespaces in which a request has recently made its own inspection fail, by the same key. */
+  readonly #provoked = new ExpiringMap<true>(MAX_REMEMBERED);
   readonly #unusable = new ExpiringMap<RulesUnusable>(MAX_REMEMBERED);
   /** How many processes have ended while they loaded a source, since it was last used. */
   readonly #failedLoads = new ExpiringMap<number>(MAX_REMEMBERED);
@@ -177,8 +179,18 @@ export class Inspectors {
       started = await lane.queue.run(job.requester, async () =>
         this.#isSlow(job) ? undefined : this.#run(lane, job),
       );
-    started ??= await slow.queue.run(job.requester, () => this.#run(slow, job));
-    return started.result;
+    started ??= await slow.queue
+      .run(job.requester, () => this.#run(slow, job))
+      .catch((error: unknown) => {
+        // A few such requests fill this queue, and those behind them must not count as victims of an outage.
+        const isProvoked = this.#provoked.get(slownessKey(job), performance.now()) === true;
+        throw isProvoked && !(error instanceof RulesUnusable) ? new Uninspectable(messageOf(error)) : error;
+      });
+    return started.result.catch((error: unknown) => {
+      if (error instanceof Uninspectable)
+        this.#provoked.set(slownessKey(job), true, performance.now() + SLOW_FOR_MS);
+      throw error;
+    });
   }
 
   #isSlow(job: Job<unknown>): boolean {
