@@ -33,9 +33,14 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
     return new FixtureService(name, [respond], { ports: [port] });
   });
 
+  const halfDown = new FixtureService(
+    'half',
+    [503, 200].map((status) => (_request, response) => response.writeHead(status).end()),
+  );
+
   before(async () => {
     fixture.service('app', (_request, response) => response.end());
-    for (const service of services) {
+    for (const service of [...services, halfDown]) {
       const { name } = service;
       fixture.object(await service.start());
       fixture.route(name);
@@ -48,7 +53,7 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
 
   after(async () => {
     await fixture.stop();
-    for (const service of services) service.stop();
+    for (const service of [...services, halfDown]) service.stop();
   });
 
   it('admits nobody while some requests keep ending its shared HTTP/2 connection', async () => {
@@ -59,6 +64,11 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
         expect((await fixture.send({ host: 'http2.test', headers })).status).to.be.oneOf([401, 503]);
     };
     await Promise.all(Array.from({ length: 9 }, (_, index) => client(index)));
+  });
+
+  it('admits the requests of one failing endpoint', async () => {
+    for (let round = 0; round < 10; round++)
+      expect((await fixture.send({ host: 'half.test' })).status).to.equal(200);
   });
 
   // Node's clients refuse to send a control character.
@@ -72,7 +82,7 @@ describeOverProtocols('an authentication service that fails open', (protocol) =>
         for (const [title, headers] of Object.entries(UNUSUAL))
           for (const isHttp2 of [false, true])
             expect(await statusOf({ headers, isHttp2 }), title).to.equal(isDown ? 200 : 503);
-        expect(await statusOf(control)).to.be.oneOf([400, 401, 503]);
+        expect(await statusOf(control)).to.be.oneOf(isDown ? [200, 400] : [400, 401, 503]);
         expect(await statusOf({})).to.equal(isDown ? 200 : 401);
       }
     });
@@ -110,6 +120,10 @@ describeWithModSecurity('a firewall that fails open [extended]', () => {
 
   it('refuses a request that makes its own inspection fail, unless it only detects', async () => {
     expect((await fixture.send({ host: 'block.test', ...slow })).status).to.equal(503);
+    const queued = await Promise.all(
+      Array.from({ length: 7 }, () => fixture.send({ host: 'block.test', ...slow })),
+    );
+    expect(queued.map(({ status }) => status)).to.deep.equal(Array(7).fill(503));
     expect((await fixture.send({ host: 'detect.test', ...slow })).status).to.equal(200);
   });
 });

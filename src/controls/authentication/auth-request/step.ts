@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 
+import { addressOf } from '../../../engine/pipeline/exchange/attempts/endpoint-names.js';
 import type { ServiceResponse } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
 import type { SnippetExchange } from '../../../engine/pipeline/exchange/exchange.js';
@@ -34,6 +35,7 @@ import type { ServiceCredentials } from '../../../shared/ir/access-control.js';
 import {
   type AuthOutcome,
   callAuthService,
+  type Delivery,
   selectHeaders,
   serviceUserOf,
   stripperOf,
@@ -166,25 +168,35 @@ export class ServiceAuthenticator implements Authenticator {
   #callService(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
     const head = this.#queryAbout(exchange);
     run?.editRequest(head);
-    const call = this.#send(exchange, head);
-    if (!this.#options.failOpen) return call;
-    return call.then(async (outcome): Promise<Outcome> => {
-      const probe = (): Promise<AuthOutcome> =>
-        this.#send(
-          { rule: exchange.rule, cdnLoop: ownPassesOf(exchange.cdnLoop) },
-          this.#probeFor(exchange),
-          true,
-        );
-      if (!hasFailed(outcome) || (await this.#outage.confirms(head, outcome, probe))) return outcome;
-      const detail = `${detailOf(outcome)}; failOpen does not apply, because the request may be the cause`;
-      return { status: 503, detail, isProvoked: true };
+    return this.#options.failOpen ? this.#sendFailingOpen(exchange, head) : this.#send(exchange, head);
+  }
+
+  async #sendFailingOpen(exchange: SnippetExchange, head: RequestHead): Promise<Outcome> {
+    let preferred: string | undefined;
+    const outcome = await this.#send(exchange, head, {
+      onAttempt: (endpoint) => {
+        preferred = addressOf(endpoint);
+      },
     });
+    if (!hasFailed(outcome)) {
+      if (outcome.status < 300) this.#outage.recordAllowed(head);
+      return outcome;
+    }
+    const isOutage = await this.#outage.confirms(outcome, preferred, (allowed) => {
+      const probe = allowed ? PlainRequestHead.of(allowed) : this.#anonymousQuery(exchange);
+      probe.fields.remove('cdn-loop');
+      const sender = { rule: exchange.rule, cdnLoop: ownPassesOf(exchange.cdnLoop) };
+      return this.#send(sender, probe, { preferred, isExclusive: true });
+    });
+    if (isOutage) return outcome;
+    const detail = `${detailOf(outcome)}; failOpen does not apply, because the service responds to other requests`;
+    return { status: 503, detail, isProvoked: true };
   }
 
   #send(
     exchange: Pick<SnippetExchange, 'cdnLoop' | 'rule'>,
     head: RequestHead,
-    isExclusive = false,
+    delivery?: Delivery,
   ): Promise<AuthOutcome> {
     const { upstream, wheel, timeoutMs, failOpen: failsOpen } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
@@ -195,12 +207,12 @@ export class ServiceAuthenticator implements Authenticator {
       head,
       needsBody,
       failsOpen,
-      isExclusive,
+      delivery,
     });
   }
 
   /** The query about an anonymous `GET /`. */
-  #probeFor({ client, originalAuthority }: SnippetExchange): PlainRequestHead {
+  #anonymousQuery({ client, originalAuthority }: SnippetExchange): PlainRequestHead {
     const host = /^[a-z\d.-]{1,253}(?=:|$)/i.exec(originalAuthority)?.[0] ?? 'localhost';
     const { authority = host, method = 'GET', path, scheme } = this.#options;
     const fields = new FieldList(['x-forwarded-host', host, 'x-forwarded-proto', client.scheme]);

@@ -32,6 +32,10 @@ export interface ServiceCallOptions extends Pick<OutboundRequest, 'isExclusive'>
   readonly timeoutMs: number;
   /** The namespace that the connection and a buffered response are charged to. */
   readonly namespace?: string | undefined;
+  /** The `address:port` to try first, while that endpoint is healthy. */
+  readonly preferred?: string | undefined;
+  /** Called with the endpoint of each attempt. */
+  readonly onAttempt?: (endpoint: UpstreamEndpoint) => void;
   /** The call changes nothing, so it may be repeated whatever its method. */
   readonly isQuery?: boolean;
   /** An error response would admit the client, so it counts only if no other attempt is open. */
@@ -127,7 +131,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   begin(request: ServiceRequest): Unavailable | undefined {
     const { upstream } = request;
     this.#request = request;
-    const unavailable = this.#attempts.begin(upstream);
+    const unavailable = this.#attempts.begin(upstream, this.#options.preferred);
     if (unavailable) return unavailable;
     const { wheel, timeoutMs, isQuery } = this.#options;
     if (isRepeatable({ method: this.#method, isQuery }) && (upstream.endpointCount ?? 1) > 1)
@@ -144,6 +148,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     const { namespace, timeoutMs, isExclusive } = this.#options;
     const head = headFor(connector.endpoint);
     this.#method = head.method;
+    this.#options.onAttempt?.(connector.endpoint);
     this.#latest = new Attempt(this, connector, {
       head,
       chunk: body ? new BodyChunk().set(body, 0, body.length, true) : new BodyChunk().clear(true),

@@ -3,7 +3,7 @@ import type { ServiceCredentials } from '../../../../shared/ir/access-control.js
 import { anyNameTest } from '../../../../shared/util/text/name-test.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import { callService } from '../attempts/call-service.js';
-import type { ServiceFault, ServiceResponse } from '../attempts/service-call.js';
+import type { ServiceCallOptions, ServiceFault, ServiceResponse } from '../attempts/service-call.js';
 import type { Caller } from '../client/caller.js';
 import type { UpstreamTarget } from '../contracts/upstream.js';
 import type { StepExchange } from '../exchange.js';
@@ -21,6 +21,8 @@ const MAX_DENIAL_BYTES = 64 * 1024;
 
 export type AuthOutcome = ServiceResponse | ServiceFault;
 
+export type Delivery = Pick<ServiceCallOptions, 'isExclusive' | 'preferred' | 'onAttempt'>;
+
 interface AuthCall {
   readonly upstream: UpstreamTarget | undefined;
   readonly wheel: TimerWheel;
@@ -28,8 +30,7 @@ interface AuthCall {
   readonly head: RequestHead;
   readonly body?: Buffer | undefined;
   readonly failsOpen?: boolean;
-  /** See `OutboundRequest.isExclusive`. */
-  readonly isExclusive?: boolean;
+  readonly delivery?: Delivery | undefined;
   /** Whether this status denies the request. The client then gets the body, and the denial stands without it too. */
   readonly needsBody: (status: number) => boolean;
 }
@@ -39,23 +40,14 @@ export function callAuthService(
   { cdnLoop, rule }: Pick<StepExchange, 'cdnLoop' | 'rule'>,
   call: AuthCall,
 ): Promise<AuthOutcome> {
-  const {
-    upstream,
-    wheel,
-    timeoutMs = AUTH_TIMEOUT_MS,
-    head,
-    body,
-    needsBody,
-    failsOpen,
-    isExclusive,
-  } = call;
+  const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody, failsOpen, delivery } = call;
   writeCdnLoop(head.fields, cdnLoop);
   const options = { wheel, timeoutMs, namespace: rule?.namespace, maxBytes: MAX_DENIAL_BYTES, needsBody };
   // A check may carry the client's method, but only asks whether that request is allowed.
   return callService(
     upstream,
     head,
-    { ...options, isQuery: true, isBodyOptional: true, failsOpen, isExclusive },
+    { ...options, isQuery: true, isBodyOptional: true, failsOpen, ...delivery },
     body,
   );
 }

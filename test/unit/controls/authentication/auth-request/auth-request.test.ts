@@ -212,39 +212,44 @@ describe('an authentication service queried about each request', () => {
       }
     }
 
-    const large = { headers: { cookie: 'a'.repeat(5_000) } };
-    const many = {
-      headers: Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`h${index}`, ''])),
-    };
     // A second reply is that to the probe.
-    for (const [title, request, replies, isAdmitted] of [
-      ['a usual request', {}, [500], true],
-      ['a usual request', {}, ['connect', 'connect'], true],
-      ['a usual request', {}, ['connect', 401], false],
-      ['a usual request', {}, ['timeout'], true],
-      ['a usual request', {}, ['early', 'early'], true],
-      ['a usual request', {}, ['early', 401], false],
-      ['a usual request', {}, ['protocol', 200], false],
-      ['a usual request', {}, ['truncated', 302], false],
-      ['a usual request', {}, [501, 401], false],
-      ['a usual request', {}, [505, 401], false],
-      ['a large cookie', large, [502, 401], false],
-      ['a large cookie', large, [502, 502], true],
-      ['many headers', many, [500, 401], false],
-      ['a rare method', { method: 'BREW' }, [500, 401], false],
-      ['a byte outside ASCII', { headers: { a: '\xff' } }, [500, 401], false],
-      ['a byte outside ASCII', { headers: { a: '\xff' } }, ['connect', 'connect'], true],
-      ['a control character', { headers: { a: 'a\x01b' } }, ['early'], false],
-      ['DEL', { headers: { a: 'a\x7fb' } }, [503], false],
+    for (const [replies, isAdmitted] of [
+      [['timeout'], true],
+      [[500, 500], true],
+      [['connect', 'connect'], true],
+      [['early', 'early'], true],
+      [[500, 401], false],
+      [[503, 401], false],
+      [['connect', 401], false],
+      [['early', 401], false],
+      [['protocol', 200], false],
+      [['truncated', 302], false],
     ] as const)
-      it(`${isAdmitted ? 'admits' : 'refuses'} ${title} after ${replies.join(' and ')}`, async () => {
-        const exchange = new FakeExchange(request);
-        guardOf({ failOpen: true, method: undefined }).admit(exchange);
+      it(`${isAdmitted ? 'admits' : 'refuses'} a request after ${replies.join(' and ')}`, async () => {
+        const exchange = new FakeExchange();
+        guardOf({ failOpen: true }).admit(exchange);
         await play(replies);
         expect([exchange.proceeded, exchange.refusedWith?.status]).to.deep.equal(
           isAdmitted ? [1, undefined] : [0, 503],
         );
       });
+
+    it('probes with the last allowed credentials, until the service has responded to them', async () => {
+      const guard = guardOf({ failOpen: true });
+      const send = async (headers: Record<string, string>, ...replies: Reply[]) => {
+        const exchange = new FakeExchange({ headers });
+        guard.admit(exchange);
+        await play(replies);
+        expect(service.requests?.fields.getAll('cdn-loop')).to.have.length(1);
+        return [exchange.proceeded, service.requests?.fields.get('cookie')];
+      };
+      await send({ cookie: 'ann' }, 200);
+      await send({}, 200);
+      await send({ cookie: 'wrong' }, 401);
+      expect(await send({ cookie: 'bob' }, 500, 500)).to.deep.equal([1, 'ann']);
+      expect(await send({ cookie: '%' }, 500, 200)).to.deep.equal([0, 'ann']);
+      expect(await send({ cookie: '%' }, 500, 401)).to.deep.equal([0, undefined]);
+    });
 
     it("probes without the client's text, and does not pass its failure on to a request with the same key", async () => {
       const guard = guardOf({ failOpen: true, memory: { key: [], durations: new Map([[503, 1_000]]) } });
