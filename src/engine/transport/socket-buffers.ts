@@ -38,10 +38,11 @@ function endPeriod(): void {
 
 /**
  * Called before a socket connects. Shrinking a large default buffer after the handshake would drop a segment. The buffer
- * stays unlocked, because a lock would also fix a small window scale.
+ * stays unlocked, because a lock would also fix a small window scale. That needs Linux 5.14.
  */
 export function startSmallIfShort(fd: number): void {
   if (!socketMemory.isFilling || socketMemory.hasRoom(0)) return;
+  if (!setSocketOption(fd, 'SO_BUF_LOCK', 0)) return;
   setSocketOption(fd, 'SO_RCVBUF', BASE_BYTES / 2);
   setSocketOption(fd, 'SO_BUF_LOCK', 0);
 }
