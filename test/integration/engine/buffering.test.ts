@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect } from 'chai';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { watchCauses } from '../../../src/shared/causes/report-cause.js';
+import type { HttpRule } from '../../../src/shared/ir/http.js';
 import { memoryBudget, MemoryLease } from '../../../src/shared/util/memory-budget.js';
 import { digestOf, patterned } from '../../support/engine/http3-fixture.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
@@ -41,6 +42,7 @@ describe('buffering between slow clients and backends', function () {
     protocol: 'fastcgi' | 'http',
     maxRequestBodyBytes = -1,
     suffix = '',
+    filters: HttpRule['filters'] = [],
   ): Promise<void> {
     const origins = [{ address: '127.0.0.1', port: (backend.address() as AddressInfo).port }];
     const plain = simpleConfiguration({ port, origins });
@@ -55,6 +57,7 @@ describe('buffering between slow clients and backends', function () {
         ...route,
         rules: route.rules.map((rule) => ({
           ...rule,
+          filters,
           backends: rule.backends.map((one) => ({ ...one, upstream: `${one.upstream}${suffix}` })),
           buffersRequests: protocol === 'http',
           timeouts,
@@ -138,24 +141,28 @@ describe('buffering between slow clients and backends', function () {
       expect(String(await buffer(await response))).to.equal(`${body.length} ${digestOf(body)}`);
     });
 
-    it(`keeps buffering over ${protocol} when an edit changes the settings, and uses the newest endpoints`, async () => {
-      await serve(createServer(), protocol);
-      const { sent, response } = open({ 'content-length': body.length });
-      sent.write(body.subarray(0, MIB));
-      await until(() => memoryBudget.usedBytes('request-body') >= MIB);
-      await configure(protocol, -1, '~edited');
-      backend.close();
-      await serve(DIGESTERS[protocol](), protocol);
-      sent.end(body.subarray(MIB));
-      expect(String(await buffer(await response))).to.equal(`${body.length} ${digestOf(body)}`);
-    });
+    for (const [edit, suffix] of Object.entries({ 'its settings': '~edited', 'the Service': '-other' }))
+      for (const [how, headers] of Object.entries({ with: { 'content-length': body.length }, without: {} }))
+        it(`sends an upload ${how} a length to the current ${protocol} backend after an edit of ${edit}`, async () => {
+          await serve(createServer(), protocol);
+          await configure(protocol, -1, suffix);
+          const { sent, response } = open(headers);
+          sent.write(body.subarray(0, MIB));
+          await until(() => memoryBudget.usedBytes('request-body') >= MIB);
+          backend.close();
+          await serve(DIGESTERS[protocol](), protocol);
+          sent.end(body.subarray(MIB));
+          expect(String(await buffer(await response))).to.equal(`${body.length} ${digestOf(body)}`);
+        });
 
-    it(`connects over ${protocol} while the backend that an edit has removed still listens`, async () => {
+    it(`connects over ${protocol} to the removed backend at once if the rule has other filters now`, async () => {
       await serve(DIGESTERS[protocol](), protocol);
       const { sent, response } = open({ 'content-length': body.length });
       sent.write(body.subarray(0, MIB));
       await until(() => memoryBudget.usedBytes('request-body') >= MIB);
-      await configure(protocol, -1, '-other');
+      await configure(protocol, -1, '-other', [
+        { type: 'request-headers', set: [], add: [], remove: ['x-role'] },
+      ]);
       sent.write(body.subarray(MIB, 2 * MIB));
       await until(() => sockets.length === 1);
       sent.end(body.subarray(2 * MIB));

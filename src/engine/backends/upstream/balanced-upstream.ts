@@ -41,11 +41,6 @@ export interface UpstreamState {
   readonly fault: string | undefined;
 }
 
-interface Removal<C extends Connector> {
-  readonly at: number;
-  readonly successor: BalancedUpstream<C> | undefined;
-}
-
 type Rotations<C> = Pickers<C> & Readonly<Record<'near' | 'far', RoundRobin<C> | undefined>>;
 
 /**
@@ -54,6 +49,7 @@ type Rotations<C> = Pickers<C> & Readonly<Record<'near' | 'far', RoundRobin<C> |
  */
 export class BalancedUpstream<C extends Connector = EndpointConnector> implements EndpointSource<C> {
   readonly key: string;
+  isRemoved = false;
   endpointCount = 0;
   endpointWaitMs = 0;
   versions: readonly string[] | undefined = undefined;
@@ -69,7 +65,6 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
   #unlisted: readonly C[] = NONE;
   readonly #byAddress = new Map<string, C>();
   #unavailable: Unavailable | undefined;
-  #removal: Removal<C> | undefined = undefined;
 
   constructor(state: UpstreamState, create: ConnectorFactory<C>, states: EndpointStates) {
     const { upstream } = state;
@@ -112,14 +107,6 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return this.#state.upstream.sendTimeoutMs;
   }
 
-  get isRemoved(): boolean {
-    return this.#removal !== undefined;
-  }
-
-  get newest(): BalancedUpstream<C> {
-    return this.#removal?.successor?.newest ?? this;
-  }
-
   /** Applies a new state for the same key. */
   update(state: UpstreamState): void {
     const before = this.#state;
@@ -149,7 +136,6 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     slots?: SlotUsage,
   ): C | Unavailable {
     if (this.#unavailable) return this.#unavailable;
-    if (this.#removal && !this.#stillServes(subject, this.#removal.at)) return NO_ENDPOINT;
     if (this.#watched) return this.#watched.choose(preferred, tried, subject, slots) ?? NO_ENDPOINT;
     if (preferred !== undefined) {
       const connector = this.#byAddress.get(preferred);
@@ -158,31 +144,29 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return chooseEndpoint(this.#pickers, tried, subject, slots) ?? NO_ENDPOINT;
   }
 
-  /** Called when the upstream has been removed from the configuration. */
-  retire(successor?: BalancedUpstream<C>): void {
-    this.#retireAll();
-    this.#removal = { at: performance.now(), successor };
-    this.endpointWaitMs = 0;
-  }
-
   /**
-   * Requests that were routed to a removed upstream may still wait for their body, an authentication service or a retry, so
-   * its last endpoints stay usable for a while. A concurrency limit ends with the upstream, so its queue would flood them.
+   * Called when the upstream has been removed from the configuration. Requests that were routed to it may still wait for an
+   * authentication service or a retry, so its last endpoints stay usable for a while. A concurrency limit ends with the
+   * upstream, so its queue would flood them.
    */
-  #stillServes(subject: BalancingSubject | undefined, removedAt: number): boolean {
-    const collectedAt = subject && 'bodyCollectedAt' in subject ? subject.bodyCollectedAt : 0;
-    const sinceMs = performance.now() - removedAt;
-    if (collectedAt > removedAt) return sinceMs < UPLOAD_DRAIN_MS;
-    return sinceMs < DRAIN_MS && !this.hasQueue && this.#state.upstream.protocol !== 'stream';
+  retire(): void {
+    this.isRemoved = true;
+    this.#retireAll();
+    if (this.hasQueue || this.#state.upstream.protocol === 'stream') this.#refuse();
+    else setTimeout(this.#refuse.bind(this), DRAIN_MS).unref();
   }
 
   /** Ends every connection at once. */
   close(): void {
     const connectors = [...this.#byAddress.values()];
+    this.#refuse();
+    for (const connector of connectors) connector.close();
+  }
+
+  #refuse(): void {
     this.#unavailable = NO_ENDPOINT;
     this.endpointWaitMs = 0;
     this.#byAddress.clear();
-    for (const connector of connectors) connector.close();
   }
 
   #rebuild({ upstream, tls, fault }: UpstreamState, isChangeOfDns?: boolean): void {
@@ -290,8 +274,6 @@ function stillGood<C extends Connector>(
 
 /** Enough for three attempts to connect. The list is no longer updated, and other pods may get its addresses. */
 const DRAIN_MS = 15_000;
-/** The same for a request whose body the gateway was still collecting. */
-const UPLOAD_DRAIN_MS = 300_000;
 const NONE: readonly never[] = [];
 const NO_ENDPOINT: Unavailable = {
   cause: 'no-endpoint',

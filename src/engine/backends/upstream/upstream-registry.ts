@@ -1,5 +1,5 @@
 import type { Certificate, UpstreamTls } from '../../../shared/ir/tls.js';
-import { backendNameOf, type Upstream } from '../../../shared/ir/upstream.js';
+import type { Upstream } from '../../../shared/ir/upstream.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
 import { createIdentityCheck } from '../../transport/tls/identity.js';
@@ -38,8 +38,6 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
   readonly #create: ConnectorFactory<C>;
   readonly #states: EndpointStates;
   readonly #entries = new Map<string, RegisteredUpstream<C>>();
-  /** A new upstream comes twice: when its revision is prepared, and with the removals when that is committed. */
-  readonly #prepared = new Set<string>();
 
   constructor(
     contexts: SecureContexts,
@@ -60,29 +58,15 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
 
   /** Applies the changes, and leaves all other upstreams as they are. */
   update({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
-    const added: string[] = [];
     for (const upstream of upserts) {
       const certificate = certificates.get(upstream.tls?.clientCertificate ?? '');
       const known = this.#entries.get(upstream.key);
-      if (!known) this.#prepared.add(upstream.key);
-      else if (this.#prepared.delete(upstream.key) && !upstream.refusal) added.push(upstream.key);
       if (known?.upstream === upstream && known.certificate === certificate) continue;
       this.#entries.set(upstream.key, this.#renew(upstream, certificate, known));
     }
-    if (removals.length > 0) this.#remove(removals, Map.groupBy(added, backendNameOf));
-  }
-
-  #remove(removals: readonly string[], added: ReadonlyMap<string, readonly string[]>): void {
-    for (const [name, keys] of Map.groupBy(removals, backendNameOf)) {
-      // An edit of the settings replaces one key with another. Among several, the settings may be another route's.
-      const [next, ...others] = added.get(name) ?? [];
-      const successor =
-        next !== undefined && others.length === 0 && keys.length === 1 ? this.get(next) : undefined;
-      for (const key of keys) {
-        this.get(key)?.retire(successor);
-        this.#entries.delete(key);
-        this.#prepared.delete(key);
-      }
+    for (const key of removals) {
+      this.#entries.get(key)?.target.retire();
+      this.#entries.delete(key);
     }
   }
 

@@ -311,10 +311,6 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     return this.body.bytes;
   }
 
-  get bodyCollectedAt(): number {
-    return this.body.collectedAt;
-  }
-
   tapBody(tap: RequestBodyTap): void {
     this.body.tap(tap, new BodyChunk());
   }

@@ -79,6 +79,7 @@ export class RuleCompiler {
       namespace: route.namespace,
       index: rule.index,
       name: rule.name,
+      source: rule,
       isUnlogged: rule.isUnlogged,
       guards: guardsOf(rule, guards),
     };

@@ -27,8 +27,8 @@ export class InboundBody {
   /** The last byte and any trailers have arrived. */
   done = false;
   trailers: Fields | undefined = undefined;
-  /** When the request last stopped waiting for its body, or 0. */
-  collectedAt = 0;
+  /** The request has had to wait for its body. */
+  wasCollected = false;
   /** First part, valid within `begin` only. */
   #first: BodyChunk | undefined;
   /** The body from its first byte, or undefined once it is no longer complete. */
@@ -157,7 +157,7 @@ export class InboundBody {
     const isTooLarge = !fits || isOverBudget;
     if (!isTooLarge && !this.done) return;
     this.#collection = undefined;
-    this.collectedAt = performance.now();
+    this.wasCollected = this.bytes > 0;
     const received = this.#store?.join() ?? EMPTY;
     if (isTooLarge) collection.done(undefined, received);
     else collection.done(received);

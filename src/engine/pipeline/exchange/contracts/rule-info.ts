@@ -1,4 +1,5 @@
 import type { CachePolicy } from '../../../../shared/ir/cache-policy.js';
+import type { HttpRule } from '../../../../shared/ir/http.js';
 import type { RetryBudget } from '../attempts/retry-budget.js';
 import type { UpstreamTarget } from './upstream.js';
 
@@ -10,6 +11,8 @@ export interface RuleInfo {
   readonly namespace: string;
   readonly index: number;
   readonly name: string | undefined;
+  /** What it was compiled from. */
+  readonly source?: HttpRule;
   readonly isUnlogged?: boolean | undefined;
   /** See `HttpRule.buffersRequests`. */
   readonly buffersRequests?: boolean | undefined;

@@ -172,13 +172,7 @@ export interface UpstreamFailure {
  * address is known.
  */
 export type BalancingSubject =
-  | {
-      readonly client: Client;
-      readonly request: RequestHead;
-      /** See `InboundBody.collectedAt`. */
-      readonly bodyCollectedAt?: number;
-    }
-  | { readonly address: string };
+  { readonly client: Client; readonly request: RequestHead } | { readonly address: string };
 
 /** How the slots of a concurrency limit are spread over the endpoints. */
 export interface SlotUsage {
@@ -210,8 +204,6 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly key: string;
   /** Whether an edit has removed it from the configuration. */
   readonly isRemoved?: boolean;
-  /** The same backend in the newest revision, if edits have only changed its settings. Otherwise itself. */
-  readonly newest?: UpstreamTarget;
   /** The value from the backend's `BackendSettings`. */
   readonly sendTimeoutMs?: number | undefined;
   /** See `BackendSettings.callRetry`. */

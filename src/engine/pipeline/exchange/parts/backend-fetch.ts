@@ -33,6 +33,7 @@ import { Place } from '../queue/backend-queue.js';
 import { applyBackendHooks } from '../responses/response-steps.js';
 import type { ClientResponse } from './client-response.js';
 import type { ExchangeState } from './exchange-state.js';
+import { followBackendEdit } from './follow-backend-edit.js';
 import type { RuleEntry } from '../exchange.js';
 
 /** The longest time that a request keeps its slot after its client has left, and how often its endpoint is checked. */
@@ -115,16 +116,11 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     this.#state = 'unsent';
     if (this.#search) [exchange.backend, this.#search] = [this.#search.backend, undefined];
-    if (exchange.bodyCollectedAt > 0) this.#followEdits();
+    if (exchange.body.wasCollected) followBackendEdit(exchange);
     const target = exchange.backend?.upstream;
     if (target?.hasQueue === true) this.#joinQueue(target);
     const unavailable = this.#attempts.begin(exchange.backend?.upstream, exchange.preferred, this.#place);
     if (unavailable) this.onUnavailable(unavailable);
-  }
-
-  #followEdits(): void {
-    const newest = this.#exchange.backend?.upstream?.newest;
-    if (newest) this.#useUpstream(newest);
   }
 
   beginElsewhere(): boolean {

@@ -16,7 +16,6 @@ export interface ExchangeState
   /** The client's stream, or a substitute once the client has disconnected. */
   stream: DownstreamStream;
   readonly body: InboundBody;
-  readonly bodyCollectedAt: number;
   readonly clock: ExchangeClock;
   /** Set after a 101. */
   readonly tunnel: Tunnel | undefined;

@@ -3,6 +3,7 @@ import { mayBuffer } from '../body/buffering.js';
 import { PlainRequestHead } from '../message/heads.js';
 import { isGrpc } from '../responses/grpc-response.js';
 import type { ExchangeState } from './exchange-state.js';
+import { followBackendEdit } from './follow-backend-edit.js';
 import type { RequestStages } from './request-stages.js';
 
 interface BufferedExchange extends ExchangeState {
@@ -29,12 +30,12 @@ export function fetchAfterBody(exchange: BufferedExchange, stages: RequestStages
 }
 
 /**
- * The pods of a backend that has left the configuration may stop soon, so the request connects as a streamed one has. It
- * keeps waiting if the backend relies on that for the body's length, or for its concurrency limit.
+ * A request that is left with a removed backend connects while it still can, as a streamed one has. Without a length it
+ * keeps waiting, because the backend may be unable to read a chunked body.
  */
-function mayGoOn({ body, rule, backend, request }: ExchangeState): boolean {
-  const upstream = backend?.upstream?.newest;
-  if (upstream?.isRemoved === true && upstream.hasQueue !== true && request.contentLength >= 0) return false;
+function mayGoOn(exchange: ExchangeState): boolean {
+  const { body, rule, request } = exchange;
+  if (request.contentLength >= 0 && !followBackendEdit(exchange)) return false;
   return mayBuffer(body.bytes, rule?.namespace);
 }
 

@@ -153,7 +153,7 @@ describe('UpstreamRegistry', () => {
   });
 
   afterEach(() => {
-    mock.restoreAll();
+    mock.timers.reset();
   });
 
   it('keeps a session on its endpoint while a removed upstream drains', () => {
@@ -177,49 +177,15 @@ describe('UpstreamRegistry', () => {
     expect(isUnavailable(target.choose(undefined, undefined))).to.equal(true);
   });
 
-  it('serves a request whose body was collected after the removal for five minutes', () => {
-    let now = 10;
-    mock.method(performance, 'now', () => now);
-    apply(upstream([1]));
-    const target = registry.get('u')!;
-    registry.apply([], new Map());
-    const serves = (bodyCollectedAt: number): boolean =>
-      !isUnavailable(target.choose(undefined, undefined, { address: '', bodyCollectedAt }));
-    now += 299_000;
-    expect([serves(9), serves(now)]).to.eql([false, true]);
-    now += 1_000;
-    expect(serves(now)).to.equal(false);
-  });
-
-  for (const [before, after, newest] of [
-    [['u'], ['u~a'], 'u~a'],
-    [['u'], ['v'], 'u'],
-    [['u', 'u~other'], ['u~other'], 'u'],
-    [['u', 'u~other'], ['u~a'], 'u'],
-    [['u'], ['u~a', 'u~b'], 'u'],
-  ] as const)
-    it(`continues u with ${newest} when ${before.join()} becomes ${after.join()}`, () => {
-      const serve = (keys: readonly string[]): void => {
-        const all = keys.map((key) => upstream([1], { key }));
-        registry.update({ upserts: all.filter(({ key }) => !registry.get(key)), removals: [] }, new Map());
-        registry.apply(all, new Map());
-      };
-      serve(before);
-      const target = registry.get('u')!;
-      serve(after);
-      expect(target.newest.key).to.equal(newest);
-    });
-
   it('retires what is no longer configured, refuses its requests after 15 s, and closes', () => {
-    let now = 0;
-    mock.method(performance, 'now', () => now);
+    mock.timers.enable({ apis: ['setTimeout'] });
     apply(upstream([1]));
     const target = registry.get('u')!;
     registry.apply([], new Map());
     expect(registry.get('u')).to.equal(undefined);
-    now += 14_999;
+    mock.timers.tick(14_999);
     expect(target.choose(undefined, undefined)).to.equal(made[0]);
-    now += 1;
+    mock.timers.tick(1);
     expect(isUnavailable(target.choose(undefined, undefined))).to.equal(true);
     expect(made[0]!.state).to.equal('retired');
     apply(upstream([1]));
