@@ -13,14 +13,20 @@ export function hasFailed(outcome: AuthOutcome): boolean {
 /** Sends the query again, or else an anonymous one, on a connection of its own. */
 type Probe = (allowed: RequestHead | undefined) => Promise<AuthOutcome>;
 
+/** A client must not be able to have a working service check another user's credentials without end. */
+const MAX_REPEATS = 8;
+
 export class OutageCheck {
   /** The last query that the service allowed. A service that has lost its database still denies an anonymous one. */
   #allowed: RequestHead | undefined;
+  #repeats = 0;
   /** The probes in progress, by endpoint. */
   readonly #probes = new Map<string | undefined, Promise<boolean>>();
 
   recordAllowed(query: RequestHead): void {
-    if (!this.#allowed || hasCredentials(query) || !hasCredentials(this.#allowed)) this.#allowed = query;
+    if (this.#allowed && hasCredentials(this.#allowed) && !hasCredentials(query)) return;
+    this.#allowed = query;
+    this.#repeats = 0;
   }
 
   async confirms(failure: AuthOutcome, endpoint: string | undefined, probe: Probe): Promise<boolean> {
@@ -34,8 +40,7 @@ export class OutageCheck {
   async #run(probe: Probe): Promise<boolean> {
     const allowed = this.#allowed;
     const isOutage = hasFailed(await probe(allowed));
-    // A client must not be able to have a working service check another user's credentials again and again.
-    if (!isOutage && this.#allowed === allowed) this.#allowed = undefined;
+    if (!isOutage && this.#allowed === allowed && ++this.#repeats >= MAX_REPEATS) this.#allowed = undefined;
     return isOutage;
   }
 }

@@ -234,7 +234,7 @@ describe('an authentication service queried about each request', () => {
         );
       });
 
-    it('probes with the last allowed credentials, until the service has responded to them', async () => {
+    it('probes with the last allowed credentials, until the service has responded to them eight times', async () => {
       const guard = guardOf({ failOpen: true });
       const send = async (headers: Record<string, string>, ...replies: Reply[]) => {
         const exchange = new FakeExchange({ headers });
@@ -247,7 +247,8 @@ describe('an authentication service queried about each request', () => {
       await send({}, 200);
       await send({ cookie: 'wrong' }, 401);
       expect(await send({ cookie: 'bob' }, 500, 500)).to.deep.equal([1, 'ann']);
-      expect(await send({ cookie: '%' }, 500, 200)).to.deep.equal([0, 'ann']);
+      for (let count = 0; count < 8; count++)
+        expect(await send({ cookie: '%' }, 500, 200)).to.deep.equal([0, 'ann']);
       expect(await send({ cookie: '%' }, 500, 401)).to.deep.equal([0, undefined]);
     });
 
