@@ -12,25 +12,20 @@ import { editDistance } from '../../shared/util/text/nearest.js';
 
 /** Classes whose Gateways are not served. Only a name that is nearly ours counts as a mistake. */
 export function gatewayClassProblems({ cluster, objects }: FilesState, ours: string): readonly FileProblem[] {
-  return [...cluster.GatewayClass].flatMap(
-    ([
-      name,
-      {
-        spec: { controllerName },
-      },
-    ]) => {
-      const tracked = objects.get(`GatewayClass/${name}`);
-      if (!tracked || controllerName === ours) return [];
-      // A second installation usually adds a suffix.
-      const isMisspelled = !controllerName.startsWith(`${ours}-`) && editDistance(controllerName, ours) <= 3;
-      return {
-        ...locate(tracked, 'spec.controllerName'),
-        ...remedyOf('ClassNotServed'),
-        severity: isMisspelled ? 'warning' : 'note',
-        message: `spec.controllerName is ${controllerName}, but this gateway serves only ${ours}`,
-      };
-    },
-  );
+  const classes = [...cluster.GatewayClass.values()];
+  const hasOwn = classes.some(({ spec }) => spec.controllerName === ours);
+  return classes.flatMap(({ metadata: { name }, spec: { controllerName } }) => {
+    const tracked = objects.get(`GatewayClass/${name}`);
+    if (!tracked || controllerName === ours) return [];
+    // A second installation usually adds a suffix.
+    const isMisspelled = !controllerName.startsWith(`${ours}-`) && editDistance(controllerName, ours) <= 3;
+    return {
+      ...locate(tracked, 'spec.controllerName'),
+      ...remedyOf('ClassNotServed'),
+      severity: isMisspelled && !hasOwn ? 'warning' : 'note',
+      message: `spec.controllerName is ${controllerName}, but this gateway serves only ${ours}`,
+    };
+  });
 }
 
 /** Ingresses that no served class claims, one problem for each class. */

@@ -28,7 +28,7 @@ export function describeMissing(
   };
 }
 
-function nearMiss(kind: string, key: string, { objects }: FilesState): NearestKey | undefined {
+export function nearMiss(kind: string, key: string, { objects }: FilesState): NearestKey | undefined {
   const known = [...objects.values()].filter(({ object }) => object.kind === kind);
   return nearestKey(
     key,

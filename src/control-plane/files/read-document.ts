@@ -175,10 +175,10 @@ function itemsOf({ kind, apiVersion, items: given }: RawObject): readonly unknow
 function readObject(raw: RawObject, lineOf: (path: string) => number, builder: ReadingBuilder): void {
   const identity = identify(raw, objectRestricts);
   const names = namesOf(raw);
-  const report = ({ path, message }: FieldProblem): void => {
+  const report = ({ path, message }: FieldProblem, remedy: object = remedyOf('ManifestRejected')): void => {
     const problem = isTemplate(message)
       ? { path, message: TEMPLATE_VALUE, template: 'value' as const }
-      : { path, message, ...remedyOf('ManifestRejected') };
+      : { path, message, ...remedy };
     const severity = isTemplate(message) ? 'warning' : 'error';
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
@@ -210,9 +210,10 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   const whole = completed(raw, description);
   const parsed = parseObject(description.kind, whole, 'strict');
   if ('problems' in parsed) {
-    for (const problem of parsed.problems) report(problem);
     addFaulty(names, description, builder);
-    const object = closingPolicy(whole, parsed.problems[0]?.path ?? '');
+    const object = closingPolicy(whole, parsed.problems);
+    // The status of the policy states the effect, which depends on whether it has a last valid version.
+    for (const problem of parsed.problems) report(problem, object && {});
     if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
     if (!object || hasUnclearTarget(raw, parsed.problems)) markLost();
     return;
@@ -314,7 +315,7 @@ const CAUSES: readonly (readonly [line: RegExp, message: string])[] = [
  * Replaces an invalid policy that would restrict access, so that its targets fail closed until it is fixed.
  * Undefined for other objects, and if the targets cannot be determined.
  */
-function closingPolicy(raw: RawObject, invalidField: string): AnyObject | undefined {
+function closingPolicy(raw: RawObject, problems: readonly FieldProblem[]): AnyObject | undefined {
   const { kind, apiVersion, metadata, spec } = raw;
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
   if (!objectRestricts(raw)) return undefined;
@@ -337,8 +338,12 @@ function closingPolicy(raw: RawObject, invalidField: string): AnyObject | undefi
   };
   // Not strict: the graph closes a target that is still invalid.
   const parsed = parseObject(kind, { apiVersion, kind, metadata: { name, namespace }, spec: closing });
-  return 'problems' in parsed ? undefined : Object.assign({ invalidField }, parsed.object);
+  return 'problems' in parsed
+    ? undefined
+    : Object.assign({ invalidField: firstField(problems) }, parsed.object);
 }
+
+const firstField = ([first]: readonly FieldProblem[]): string => first?.path ?? '';
 
 /** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */
 function usableTargets(given: unknown): readonly object[] {

@@ -115,10 +115,7 @@ export const nginxSnippets = defineControl({
       const settings = readNginxSettings(spec, references);
       if ('message' in settings) throw new Unresolved(settings);
       for (const problem of settings.skipped)
-        references.reportSkipped(
-          problem.closes === undefined ? 'DirectiveIgnored' : 'LocationClosed',
-          aboutField('spec.nginx', describeSnippetProblem(problem)),
-        );
+        references.reportSkipped(idOf(problem), aboutField('spec.nginx', describeSnippetProblem(problem)));
       return { ...settings, backends: resolveBackends(settings.origins, references) };
     },
     build: ({ program, servers }, { id, keepsPath }): readonly AccessControl[] =>
@@ -130,6 +127,11 @@ export const nginxSnippets = defineControl({
         : [],
   }),
 });
+
+function idOf({ closes, directive: { name } }: NginxSettings['skipped'][number]) {
+  if (closes !== undefined) return 'LocationClosed';
+  return /^(gzip|brotli|charset|etag)|_timeout$/.test(name) ? 'TuningIgnored' : 'DirectiveIgnored';
+}
 
 function warningOf(spec: NginxSpec, policy: object): Message | undefined {
   if (Object.keys(spec).length === 0)

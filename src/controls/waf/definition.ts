@@ -21,6 +21,7 @@ import {
   MAX_BODY_BYTES,
   MAX_RULE_ID,
   MAX_RULES_LENGTH,
+  RESPONSE_RULES,
   restrictRules,
 } from '../../shared/formats/seclang/restrict-rules.js';
 import { SecretBytes } from '../../shared/util/secret-bytes.js';
@@ -234,7 +235,7 @@ function resolveWaf(
     if (problem !== undefined) throw new Unresolved(atField(field, origin + problem));
     if (read.ignored.length > 0)
       references.reportSkipped(
-        'DirectiveIgnored',
+        read.ignored.includes(RESPONSE_RULES) ? 'DirectiveIgnored' : 'TuningIgnored',
         atField(field, `${origin}not applied: ${read.ignored.join(', ')}`),
       );
     for (const id of read.ids) ids.add(id);

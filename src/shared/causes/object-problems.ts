@@ -161,9 +161,10 @@ const BY_REASON = {
 /** Reasons are public and fixed, so a problem that differs from the others of its reason has an id of its own. */
 export const PROBLEMS = {
   ...BY_REASON,
-  IngressClosed: closed('Correct or remove the annotation.'),
+  IngressClosed: closed('Follow the message. Removing the annotation would remove its restriction.'),
   LocationClosed: closed('Replace or remove the directive.'),
   DirectiveIgnored: ignored('Correct or remove the directive.'),
+  TuningIgnored: ignored('Remove the directive.'),
   UserIgnored: ignored('Correct or remove that entry of the Secret, because its user cannot log in.'),
   MirrorUnusable: ignored('Correct or remove the annotation.'),
   AnnotationNotCopied: ignored('Follow the message, or remove the annotation.'),

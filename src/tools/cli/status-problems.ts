@@ -1,13 +1,14 @@
 /** The problems of a pass as `validate` reports them: at their lines, and for input that may be partial. */
 import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
-import { describeMissing, isDescribed } from '../../control-plane/files/near-miss.js';
+import { describeMissing, isDescribed, nearMiss } from '../../control-plane/files/near-miss.js';
 import { objectKey } from '../../control-plane/files/object-key.js';
 import { isBad, isNote } from '../../control-plane/planning/condition-state.js';
 import type { ObjectProblem } from '../../control-plane/planning/planned-problems.js';
 import type { ProblemId } from '../../shared/causes/object-problems.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { locate } from '../../control-plane/files/tracked-object.js';
+import type { Reference } from '../../shared/causes/problem-message.js';
 
 /** A cluster assigns addresses, and a foreign policy is reported at its own line. */
 const OMITTED: ReadonlySet<ProblemId> = new Set([
@@ -17,6 +18,9 @@ const OMITTED: ReadonlySet<ProblemId> = new Set([
   'ForeignPolicyIgnored',
 ]);
 
+/** The first has been counted at its line already, and the others open no access. */
+const NOTES: ReadonlySet<ProblemId> = new Set(['InvalidManifest', 'TuningIgnored', 'UserIgnored']);
+
 export function statusProblems(
   problems: readonly ObjectProblem[],
   state: FilesState,
@@ -25,24 +29,20 @@ export function statusProblems(
     const { id, object, field, effect, fix } = problem;
     const tracked = state.objects.get(objectKey(object.kind, object.namespace || undefined, object.name));
     if (!tracked || OMITTED.has(id)) return [];
+    if (id === 'InvalidManifest' && state.problems.every(({ severity }) => severity !== 'error')) return [];
     return [{ ...locate(tracked, field), ...describe(problem, state), id, effect, fix }];
   });
 }
 
-function describe(problem: ObjectProblem, state: FilesState): Pick<FileProblem, 'severity' | 'message'> {
+type Verdict = Pick<FileProblem, 'severity' | 'message'>;
+
+function describe(problem: ObjectProblem, state: FilesState): Verdict {
   const { listener, location, cause, reference, condition } = problem;
   const part = listener ? `listener ${listener}: ` : '';
   const severity = severityOf(problem);
   if (reference?.state === 'absent') {
-    const { kind, key } = reference;
-    // The other object is invalid, which is reported at its own line.
-    if (isDescribed(kind, key, state))
-      return { severity: 'note', message: `${part}${location}${kind} ${key} cannot be used` };
-    const missing = describeMissing(kind, key, state);
-    return {
-      severity: severity === 'note' ? severity : missing.severity,
-      message: part + location + missing.message,
-    };
+    const absence = describeAbsence(problem, reference, state);
+    return { ...absence, message: part + location + absence.message };
   }
   if (severity !== 'note' && reference?.state === 'forbidden' && !hasGrantsFor(reference.key, state))
     return {
@@ -56,9 +56,17 @@ function describe(problem: ObjectProblem, state: FilesState): Pick<FileProblem, 
   return { severity, message: part + outcome + location + cause };
 }
 
+function describeAbsence(problem: ObjectProblem, { kind, key }: Reference, state: FilesState): Verdict {
+  // The other object is invalid, which is reported at its own line.
+  if (isDescribed(kind, key, state)) return { severity: 'note', message: `${kind} ${key} cannot be used` };
+  const missing = describeMissing(kind, key, state);
+  if (severityOf(problem) !== 'note') return missing;
+  const isMisspelled = problem.id === 'TargetNotFound' && nearMiss(kind, key, state)?.isNeighbour;
+  return { ...missing, severity: isMisspelled ? 'warning' : 'note' };
+}
+
 function severityOf({ id, object, effect, condition, event }: ObjectProblem): FileProblem['severity'] {
-  // The mistake in the manifest has been counted already.
-  if (id === 'InvalidManifest' || (condition && isNote(condition))) return 'note';
+  if (NOTES.has(id) || (condition && isNote(condition))) return 'note';
   if (condition) return isBad(condition) ? 'error' : 'warning';
   if (['Ingress', 'ConfigMap', 'TricksterTrafficPolicy'].includes(object.kind))
     return effect === 'closed' ? 'error' : 'warning';

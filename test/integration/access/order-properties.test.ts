@@ -347,7 +347,7 @@ describe('generated rules with three to five features', function () {
       const { problems } = (await (await fetch(`${management}/trickster/overview`)).json()) as {
         problems: Problem[];
       };
-      return problems.find(({ subject }) => subject === 'HTTPRoute/shop/r0');
+      return problems.find(({ subject, id }) => subject === 'HTTPRoute/shop/r0' && id !== 'PhaseNotSet');
     };
     const logged = (): string[] =>
       (gateway.stdout + gateway.stderr)

@@ -130,6 +130,37 @@ describe('the problem of an object', () => {
     expect(await statusOf('HTTPRoute other/lost')).to.match(/^BAD .*theirs\n.*NotAllowedByListeners/m);
   });
 
+  it('fails validate --strict if it may open access, but not if it is harmless', () => {
+    const site = objects
+      .split('---\n')
+      .filter((one) => !/TrafficPolicy|name: lost/.test(one))
+      .join('---\n');
+    const policy = (spec: string): string =>
+      object(
+        'TricksterTrafficPolicy',
+        'name: p',
+        `targetRefs: [{kind: HTTPRoute, name: plain}], ${spec}`,
+        'trickstercache.org/v1alpha1',
+      );
+    const tls = (name: string): string =>
+      object(
+        'BackendTLSPolicy',
+        'name: p',
+        `targetRefs: [{group: '', kind: Service, name: ${name}}], validation: {hostname: a.test, wellKnownCACertificates: System}`,
+      );
+    for (const [more, exitCode] of [
+      [policy('nginx: {locationSnippet: "deni all;"}'), 1],
+      [policy('nginx: {locationSnippet: "gzip on;"}'), 0],
+      [policy('waf: {coreRuleSet: false, rules: SecAuditEngine Off}'), 0],
+      [tls('wep'), 1],
+      [tls('payments'), 0],
+      [object('GatewayClass', 'name: second', 'controllerName: trickstercache.org/gateway-controller2'), 0],
+    ] as const) {
+      const report = validate(site + more);
+      expect(report.exitCode, more + report.text).to.equal(exitCode);
+    }
+  });
+
   it('suggests the Service of another namespace', async () => {
     expect(await statusOf('HTTPRoute other/lost')).to.contain('Did you mean default/web?');
   });

@@ -46,7 +46,7 @@ describe('validate on Ingresses', () => {
   it('reports a class that is missing or not served, and fails only with --strict', () => {
     const files = input(ingress('shop/a'), ingress('shop/b'), service('shop'));
     expect(validateCommand(['-'], files).text).to.match(
-      /IngressClass nginx is not in these files \(also for 1 more\)\n.*1 warning\n$/,
+      /IngressClass nginx is not in these files \(also for 1 more\)\n +Fix: .*\n.*1 warning\n$/,
     );
     expect([
       validateCommand(['-'], files).exitCode,

@@ -37,9 +37,7 @@ export function checkTricksterTrafficPolicy(
 
 function describeInvalid({ invalidField }: KubernetesObject): Message | undefined {
   if (invalidField === undefined) return undefined;
-  return detailed(aboutField(invalidField || 'spec', 'is invalid, so the policy fails closed'), {
-    id: 'InvalidManifest',
-  });
+  return detailed(aboutField(invalidField || 'spec', 'is invalid'), { id: 'InvalidManifest' });
 }
 
 /** Names the pruned fields of access controls, and those of a newer version, which may be access controls. */

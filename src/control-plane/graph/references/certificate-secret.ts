@@ -19,11 +19,11 @@ export function readCertificateSecret(
 ): CertificateNode {
   const id = `Secret/${key}`;
   const named = (rest: string): Message => invalidObject('Secret', key, rest);
-  const chain = decodeBase64(secret?.data?.['tls.crt']);
-  const privateKey = decodeBase64(secret?.data?.['tls.key']);
   if (libraries.isSecretRead?.(key) === false && !secret)
     return { key: id, problem: unavailableSecret(key, libraries) };
   if (secret === undefined) return broken(id, key, absentObject('Secret', key), libraries);
+  const chain = decodeBase64(secret.data?.['tls.crt']);
+  const privateKey = decodeBase64(secret.data?.['tls.key']);
   if (chain === undefined) return broken(id, key, named(' has no tls.crt'), libraries);
   if (privateKey === undefined) return broken(id, key, named(' has no tls.key'), libraries);
 

@@ -35,6 +35,7 @@ const SETTINGS = /^(?:include|secruleengine|secrequestbody(?:access|limit|limita
 const IGNORED =
   /^sec(?:(?:audit|debuglog|pcre|responsebody|tmp|upload)[a-z2]*|argumentseparator|argumentslimit|collectiontimeout|componentsignature|cookieformat|datadir|requestbodyinmemorylimit|requestbodyjsondepthlimit|serversignature|statusengine|unicodemapfile|webappid)$/;
 
+export const RESPONSE_RULES = 'rules for phases 3 to 5';
 const DISRUPTIVE = /^(?:allow|block|deny|drop|pass|redirect)\b/;
 const RESPONSE_PHASE = /(?:^|,) ?phase:'?(?:[345]|response|logging)/i;
 const ID_RANGE = /^\d{1,9}(?:-\d{1,9})?$/;
@@ -215,7 +216,7 @@ class RuleReader {
   /** A rule for responses never runs, so it may use variables that others may not. */
   #ignores(list: string): boolean {
     if (this.#chain ? this.#chain === 'kept' : !RESPONSE_PHASE.test(list)) return false;
-    this.#ignored.add('rules for phases 3 to 5');
+    this.#ignored.add(RESPONSE_RULES);
     this.#chain = list.split(',').some((action) => action.trim() === 'chain') ? 'ignored' : undefined;
     return true;
   }
