@@ -27,13 +27,15 @@ type Item = keyof typeof MEMORY_COSTS;
 
 export type ConfigurationSize = Readonly<Record<Exclude<Item, 'base' | 'traffic'>, number>> & {
   /** The memory of a cache becomes resident only as it fills. */
-  readonly usesCaches: boolean;
+  readonly usedCaches: readonly string[];
 };
 
 /** Measures successive configurations, each at the cost of its changes. */
 export class ConfigurationMeter {
   readonly #patterns = new Map<string, number>();
+  readonly #caches = new Map<string, number>();
   #routes = EMPTY_CONFIGURATION.routes;
+  #policies = EMPTY_CONFIGURATION.policies;
   #rules = 0;
 
   measure({
@@ -47,14 +49,22 @@ export class ConfigurationMeter {
     this.#routes = routes;
     for (const route of removed) this.#count(route, -1);
     for (const route of added) this.#count(route, 1);
+    this.#countCaches(policies);
     return {
       rules: this.#rules,
       backends: upstreams.length,
       controls: accessControls.length,
       certificates: certificates.length,
       patterns: this.#patterns.size,
-      usesCaches: policies.some(({ handler }) => handler === 'proxycache'),
+      usedCaches: [...this.#caches.keys()],
     };
+  }
+
+  #countCaches(policies: ProxyConfiguration['policies']): void {
+    const { removed, added } = listDifference(this.#policies, policies);
+    this.#policies = policies;
+    for (const one of added) if (one.handler === 'proxycache') addCount(this.#caches, one.cacheName, 1);
+    for (const one of removed) if (one.handler === 'proxycache') addCount(this.#caches, one.cacheName, -1);
   }
 
   #count({ rules }: HttpRoute, amount: 1 | -1): void {
@@ -84,8 +94,8 @@ export function estimateMemory({
   );
   const configuration = counted.reduce((sum, part) => sum + part);
   const [idle, reload] = [Math.ceil(costOf('base') + configuration), Math.ceil(configuration * RELOAD_SHARE)];
-  const cacheBytes = Object.values(caches).reduce((sum, { maxSizeBytes }) => sum + maxSizeBytes, 0);
-  const [traffic, cache] = [costOf('traffic'), size.usesCaches ? Math.ceil(cacheBytes / MIB) : 0];
+  const cacheBytes = size.usedCaches.reduce((sum, name) => sum + (caches[name]?.maxSizeBytes ?? 0), 0);
+  const [traffic, cache] = [costOf('traffic'), Math.ceil(cacheBytes / MIB)];
   return { idle, reload, traffic, cache, total: idle + reload + traffic + cache };
 }
 
@@ -139,6 +149,9 @@ export function workersToStart(
   limitBytes: number,
   { workers }: Pick<Options['engine'], 'workers'>,
 ): number {
-  const shortage = workers === 0 ? findMemoryShortage(demand, limitBytes) : undefined;
-  return shortage ? Math.max(1, shortage.fittingWorkers) : demand.workers;
+  if (workers !== 0) return demand.workers;
+  const fitting = (caches: MemoryDemand['caches']): number =>
+    findMemoryShortage({ ...demand, caches }, limitBytes)?.fittingWorkers ?? demand.workers;
+  // If full caches fit with no number of workers, giving up workers for them gains nothing. They may never fill.
+  return fitting(demand.caches) || fitting({}) || 1;
 }

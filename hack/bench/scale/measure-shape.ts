@@ -70,7 +70,7 @@ class ShapeRun {
     for (let round = 0; round < WORKERS; round++)
       await inParallel(tenants.length, (nth) => this.#untilServed(tenants[nth]));
     const [, counts = '', estimate = '?'] =
-      /("rules".*),"usesCaches".*"idle":(\d+)/.exec(gateway.output) ?? [];
+      /("rules".*),"usedCaches".*"idle":(\d+)/.exec(gateway.output) ?? [];
     console.log(
       `  all visited: ${this.#memory()}; estimate ${estimate} MiB for ${counts.replaceAll('"', '')}`,
     );

@@ -1,7 +1,9 @@
 import { expect } from 'chai';
 
 import { MemoryCheck } from '../../../src/app/memory-check.js';
+import type { Options } from '../../../src/options/options.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
+import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
 import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';
 import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 
@@ -9,7 +11,7 @@ const CERTIFICATE = { key: '', chain: '', privateKey: new SecretBytes('') };
 const LARGE = { ...EMPTY_CONFIGURATION, certificates: Array.from({ length: 5_000 }, () => CERTIFICATE) };
 
 /** `configured` 0 stands for a node with ten cores. */
-function start(configured: number, limitMib = 2048) {
+function start(configured: number, limitMib = 2048, caches: Options['caches'] = {}) {
   const warnings: unknown[] = [];
   const pool = {
     workers: configured || 10,
@@ -19,7 +21,7 @@ function start(configured: number, limitMib = 2048) {
     },
   };
   const check = new MemoryCheck({
-    options: parseOptions(`engine: { workers: ${configured} }`, 'test'),
+    options: { ...parseOptions(`engine: { workers: ${configured} }`, 'test'), caches },
     limitBytes: limitMib * 2 ** 20,
     pool: () => pool,
     logger: { debug: () => undefined, warn: (fields: unknown) => void warnings.push(fields) },
@@ -59,4 +61,20 @@ describe('the memory check', () => {
       .map(Number);
     expect([pool.workers, await fits(workers!), await fits(12, limit)]).to.deep.equal([12, true, true]);
   });
+
+  for (const [title, cacheName, workers, problems] of [
+    ['counts only the caches that routes use', 'small', 10, 0],
+    ['starts fewer workers if that makes room for a cache', 'large', 4, 0],
+    ['keeps the workers and warns if a cache fits with no number of them', 'huge', 10, 1],
+  ] as const)
+    it(title, async () => {
+      const sized = (mib: number) => ({ maxSizeBytes: mib * 2 ** 20, maxObjectSizeBytes: 0 });
+      const { check, pool } = start(0, 2048, { small: sized(512), large: sized(1500), huge: sized(2048) });
+      const policies = [
+        { handler: 'proxycache', cacheName },
+        { handler: 'proxy', cacheName: 'huge' },
+      ] as CachePolicy[];
+      await check.beforeApply({ ...EMPTY_CONFIGURATION, policies });
+      expect([pool.workers, check.problems.length]).to.deep.equal([workers, problems]);
+    });
 });

@@ -31,7 +31,7 @@ describe('the sizing rule of the manual', () => {
       .slice(2)
       .map((cells) => Number(cells[2]));
     const { total } = estimateMemory({
-      size: { rules, backends, controls, certificates, patterns, usesCaches: true },
+      size: { rules, backends, controls, certificates, patterns, usedCaches: ['default'] },
       caches: { default: { maxSizeBytes: 2 ** 29, maxObjectSizeBytes: 0 } },
       workers: 4,
     });
