@@ -40,7 +40,8 @@ interface ConfigMapSourceOptions {
 }
 
 /** A ConfigMap can have a megabyte, and a page is parsed as a whole. */
-export const CONFIG_MAP_PAGE_SIZE = 25;
+const MIN_PAGE_SIZE = 25;
+const PAGE_BYTES = 8 * 2 ** 20;
 /** Dropping less data than this is not worth another request later. */
 const SMALL_BYTES = 2048;
 const MAX_CONCURRENT_READS = 8;
@@ -140,6 +141,12 @@ export class ConfigMapSource {
     if ('problem' in decoded) throw new Error(decoded.problem);
     return decoded.object;
   }
+}
+
+/** Small ConfigMaps come in large pages, because new routes wait while a list lasts. */
+export function configMapPageSize(previous: readonly unknown[]): number {
+  const bytes = previous.reduce<number>((sum, raw) => sum + dataBytesOf(raw), 1);
+  return Math.max(MIN_PAGE_SIZE, Math.floor((previous.length * PAGE_BYTES) / bytes));
 }
 
 function stubIdOf(configMap: ConfigMap | undefined): string | undefined {

@@ -24,7 +24,7 @@ import { ACCESS_ROLES, type SourceGap } from '../../apis/source-gaps.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { BackoffLimits } from '../../../shared/util/async/backoff.js';
 import type { Discovery } from '../discovery/discovery.js';
-import { CONFIG_MAP_PAGE_SIZE, ConfigMapSource, ConfigMapStub } from './config-map-source.js';
+import { configMapPageSize, ConfigMapSource, ConfigMapStub } from './config-map-source.js';
 import { confirmDeletions, VANISHED } from './confirm-deletions.js';
 import { withUnknownValues, withoutCrdDefaults } from './crd-defaults.js';
 import { narrowToNamespaces } from './filter-objects.js';
@@ -175,7 +175,7 @@ export class KubeSources {
     const { client, random } = this.#options;
     if (kind !== 'ConfigMap') return { listWatch: new KubeListWatch(client, target, random) };
     return {
-      listWatch: new KubeListWatch(client, target, random, CONFIG_MAP_PAGE_SIZE),
+      listWatch: new KubeListWatch(client, target, random, configMapPageSize),
       trim: this.configMaps.trim,
     };
   }

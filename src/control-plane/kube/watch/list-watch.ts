@@ -25,6 +25,9 @@ export interface ListWatch {
 
 type ReduceItem = (raw: unknown) => unknown;
 
+/** How many items to request, given those of the previous page. At most `PAGE_SIZE` are. */
+type PageSize = (previous: readonly unknown[]) => number;
+
 export interface ListTarget extends Selection {
   readonly path: string;
 }
@@ -40,11 +43,16 @@ export class KubeListWatch implements ListWatch {
   readonly #client: KubeClient;
   readonly #target: ListTarget;
   readonly #random: () => number;
-  readonly #pageSize: number;
+  readonly #pageSize: PageSize;
   /** Whether the next watch continues an earlier watch, rather than a list. */
   #isResuming = false;
 
-  constructor(client: KubeClient, target: ListTarget, random = Math.random, pageSize = PAGE_SIZE) {
+  constructor(
+    client: KubeClient,
+    target: ListTarget,
+    random = Math.random,
+    pageSize: PageSize = () => PAGE_SIZE,
+  ) {
     this.#pageSize = pageSize;
     this.#client = client;
     this.#target = target;
@@ -54,7 +62,7 @@ export class KubeListWatch implements ListWatch {
   list(reduce: ReduceItem = (raw) => raw): Observable<RawList> {
     return new Observable((subscriber) => {
       const abort = new AbortController();
-      listAll(this.#client, this.#target, { signal: abort.signal, limit: this.#pageSize, reduce }).then(
+      listAll(this.#client, this.#target, { signal: abort.signal, pageSize: this.#pageSize, reduce }).then(
         (list) => {
           this.#isResuming = false;
           subscriber.next(list);
@@ -127,7 +135,7 @@ async function checkVersion(
 
 interface Paging {
   readonly signal: AbortSignal;
-  readonly limit: number | undefined;
+  readonly pageSize: PageSize | undefined;
   readonly reduce: ReduceItem;
 }
 
@@ -137,7 +145,7 @@ async function listAll(client: KubeClient, target: ListTarget, paging: Paging): 
   } catch (error) {
     // A continue token expires after a few minutes. If it expires midway, fall back to one unpaginated
     // request.
-    if (isStatus(error, 410)) return listPages(client, target, { ...paging, limit: undefined });
+    if (isStatus(error, 410)) return listPages(client, target, { ...paging, pageSize: undefined });
     throw error;
   }
 }
@@ -145,7 +153,7 @@ async function listAll(client: KubeClient, target: ListTarget, paging: Paging): 
 async function listPages(
   client: KubeClient,
   { path, ...selection }: ListTarget,
-  { signal, limit, reduce }: Paging,
+  { signal, pageSize, reduce }: Paging,
 ): Promise<RawList> {
   const items: unknown[] = [];
   let page: ListPage | undefined;
@@ -153,7 +161,7 @@ async function listPages(
     const continueToken = page?.continueToken;
     const query = {
       ...selection,
-      ...(limit === undefined ? {} : { limit }),
+      ...(pageSize && { limit: Math.min(PAGE_SIZE, pageSize(page?.items ?? [])) }),
       ...(continueToken === undefined ? {} : { continueToken }),
     };
     page = await client.list(path, query, signal);
