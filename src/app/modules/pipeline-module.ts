@@ -88,7 +88,7 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
               { clock, consumer },
               (traced) => new ControlPass({ ...traced, ...steps, logger, metrics, clock }),
             ),
-            { debounceMs: input.debounceMs },
+            { debounceMs: input.debounceMs, onStillSynced: syncRecorder(metrics, clock) },
           ),
         [{ serviceIdentifier: TOKENS.Reconciler, isMultiple: true }, TOKENS.Engine, TOOLS],
       )
@@ -104,6 +104,12 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
       )
       .inSingletonScope();
   });
+}
+
+function syncRecorder(metrics: Metrics, clock: Clock): () => void {
+  return () => {
+    metrics.set('lastSync', Math.floor(clock.now() / 1000));
+  };
 }
 
 function usageOf({ options$, sources: { requestConfigMaps } }: PipelineParts): UsageInputs | undefined {

@@ -12,7 +12,6 @@ import {
   EMPTY,
   filter,
   from,
-  identity,
   map,
   merge,
   type MonoTypeOperatorFunction,
@@ -28,11 +27,9 @@ import {
 } from 'rxjs';
 
 import { type BurstTimes, gatherBursts } from '../../shared/util/async/gather-bursts.js';
-import { changedKeys } from '../../shared/util/collections/differences.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import type { ForeignPolicy } from '../apis/foreign-policy.js';
 import { KINDS } from '../apis/kinds.js';
-import type { AnyObject } from '../apis/objects.js';
 import type { SourceGap } from '../apis/source-gaps.js';
 import { processLatest } from '../kube/queue/process-latest.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
@@ -40,6 +37,7 @@ import { sameValue } from '../kube/watch/same-value.js';
 import { ChangeGate } from './change-gate.js';
 import type { PassInput, PassOutcome } from './control-pass.js';
 import { ObjectUsage, type UsageInputs } from './object-usage.js';
+import { UsedChanges } from './used-changes.js';
 
 /** The delay before a port that was in use, or an address that was missing, is tried again. */
 const RETRY_MS = 5_000;
@@ -68,6 +66,8 @@ export interface AggregatorSettings {
    */
   readonly debounceMs: number;
   readonly scheduler?: SchedulerLike;
+  /** Called for a change that needs no pass, if the last pass has succeeded. */
+  readonly onStillSynced?: () => void;
 }
 
 export class Aggregator {
@@ -77,9 +77,15 @@ export class Aggregator {
   constructor(
     inputs: AggregatorInputs,
     pass: Pass,
-    { debounceMs, scheduler = asyncScheduler }: AggregatorSettings,
+    { debounceMs, scheduler = asyncScheduler, onStillSynced }: AggregatorSettings,
   ) {
-    const input$ = defer(() => passInputs(inputs, { quietMs: debounceMs, maxMs: debounceMs * 5 }, scheduler));
+    let isSynced = false;
+    const onSkip = (): void => {
+      if (isSynced) onStillSynced?.();
+    };
+    const input$ = defer(() =>
+      passInputs(inputs, { quietMs: debounceMs, maxMs: debounceMs * 5 }, scheduler, onSkip),
+    );
     const unserved$ = new Subject<PassInput | undefined>();
     const again$ = unserved$.pipe(
       switchMap((input) => (input === undefined ? EMPTY : timer(RETRY_MS, scheduler).pipe(map(() => input)))),
@@ -91,13 +97,15 @@ export class Aggregator {
       }),
     );
     this.outcomes$ = merge(newest$, again$).pipe(
-      processLatest((input) =>
-        from(pass.run(input)).pipe(
+      processLatest((input) => {
+        isSynced = false;
+        return from(pass.run(input)).pipe(
           tap((outcome) => {
+            isSynced = outcome?.result !== undefined;
             unserved$.next(outcome && isServed(outcome) ? undefined : input);
           }),
-        ),
-      ),
+        );
+      }),
       filter((outcome) => outcome !== undefined),
       share(),
     );
@@ -108,6 +116,7 @@ function passInputs(
   inputs: AggregatorInputs,
   times: BurstTimes,
   scheduler: SchedulerLike,
+  onSkip: () => void,
 ): Observable<PassInput> {
   const {
     sources,
@@ -145,32 +154,9 @@ function passInputs(
       (a, b) => a.observed === b.observed && sameCluster(a.input.cluster, b.input.cluster),
     ),
     map(({ input }) => input),
-    usage ? withoutUnusedChanges(usage) : identity,
+    (input$) => (usage ? new UsedChanges(usage, onSkip).of(input$, scheduler) : input$),
   );
 }
-
-/** The next pass takes those changes along. During a gap, outdated objects are served, whose references are not known. */
-function withoutUnusedChanges(usage: ObjectUsage): MonoTypeOperatorFunction<PassInput> {
-  const hasUsedChange = (before: Objects, after: Objects): boolean =>
-    [...changedKeys(before, after)].some((key) =>
-      [before.get(key), after.get(key)].some((object) => object && usage.isUsed(object)),
-    );
-  const matters = (before: PassInput, after: PassInput): boolean =>
-    before.settings !== after.settings ||
-    before.accessControls !== after.accessControls ||
-    before.installedKinds !== after.installedKinds ||
-    before.cluster.foreignPolicies !== after.cluster.foreignPolicies ||
-    (before.cluster.gaps ?? after.cluster.gaps) !== undefined ||
-    KINDS.some(({ kind }) => hasUsedChange(before.cluster[kind], after.cluster[kind]));
-  let last: PassInput | undefined;
-  return filter((input) => {
-    const before = last;
-    last = input;
-    return !before || matters(before, input);
-  });
-}
-
-type Objects = ReadonlyMap<string, AnyObject>;
 
 function sameCluster(a: ClusterSnapshot, b: ClusterSnapshot): boolean {
   return (

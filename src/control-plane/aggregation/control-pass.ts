@@ -7,7 +7,7 @@ import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { chunksOf } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
-import { updateMap } from '../../shared/util/collections/versioned-map.js';
+import { unobserved, updateMap } from '../../shared/util/collections/versioned-map.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
@@ -228,8 +228,9 @@ export function describeChanges(before: ClusterSnapshot, after: ClusterSnapshot)
   const changes: string[] = [];
   for (const { kind } of KINDS) {
     if (before[kind] === after[kind] || UNMENTIONED.has(kind)) continue;
-    for (const key of changedKeys<unknown>(before[kind], after[kind])) {
-      const how = before[kind].has(key) ? (after[kind].has(key) ? '' : ' removed') : ' added';
+    const [were, are] = [unobserved<unknown>(before[kind]), unobserved<unknown>(after[kind])];
+    for (const key of changedKeys(were, are)) {
+      const how = were.has(key) ? (are.has(key) ? '' : ' removed') : ' added';
       changes.push(`${kind} ${key}${how}`);
     }
   }

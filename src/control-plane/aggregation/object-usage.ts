@@ -1,6 +1,7 @@
 /**
  * ConfigMaps, Secrets, Services, their EndpointSlices and Namespaces have an effect only if the options or another object
  * mention their name. Most of those in a cluster are not ours, and must cost neither a pass nor much memory.
+ * `UsedChanges` adds the Services whose names are computed.
  */
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';

@@ -25,9 +25,18 @@ export function findLocality(
     pod &&
     [...slices]
       .flatMap(([service, ofService]) => (service.startsWith(`${pod.namespace}/`) ? ofService : []))
-      .flatMap(({ endpoints }) => endpoints)
-      .find(({ targetRef }) => targetRef?.name === pod.name);
+      .map((slice) => ownEndpointIn(slice, pod))
+      .find((endpoint) => endpoint !== undefined);
   return { zone: zone ?? own?.zone, node: own?.nodeName };
+}
+
+export function ownEndpointIn(
+  { metadata, endpoints }: EndpointSlice,
+  pod: ReplicaIdentity['pod'],
+): Endpoint | undefined {
+  return pod?.namespace === metadata.namespace
+    ? endpoints.find(({ targetRef }) => targetRef?.name === pod.name)
+    : undefined;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { textAt } from '../../../src/control-plane/kube/client/json.js';
 import { accessOf } from '../../support/simulation/model.js';
 import type { Replica } from '../../support/simulation/replica.js';
 import { scenario, type Stage } from '../../support/simulation/scenario.js';
@@ -45,11 +46,14 @@ describe('objects that nothing uses', () => {
           data: { 'tls.crt': btoa(`${port}`), 'tls.key': '' },
         });
         await writePage(stage, `${port}`);
+        // The pass that takes them along must not bring them into use.
+        await teams.moveEndpoint(SHOP);
+        await simulation.pass(2_000);
       }
-      expect(replica.passes).to.equal(passes);
+      expect(replica.passes).to.equal(passes + 2);
       await teams.apply('Service', SHOP, 'origin', { spec: { ports: [{ port: 80, name: 'renamed' }] } });
       await simulation.pass(2_000);
-      expect(replica.passes).to.be.above(passes);
+      expect(replica.passes).to.be.above(passes + 2);
     }),
   );
 
@@ -90,6 +94,69 @@ describe('objects that nothing uses', () => {
       simulation.endFaults();
       await simulation.pass(15_000);
       expect([pageOf(replica), accessOf(replica.served, added)]).to.deep.equal(['first page', 'open']);
+    }),
+  );
+
+  it(
+    'advance the time of the last sync',
+    scenario(false, async (stage) => {
+      const gauge = stage.replica.metrics.registry.getSingleMetric(
+        'trickster_kgw_last_successful_sync_time_seconds',
+      )!;
+      await stage.simulation.pass(5_000);
+      const [{ passes }, now] = [stage.replica, Math.floor(Date.now() / 1000)];
+      await writePage(stage, 'first page');
+      expect((await gauge.get()).values[0]?.value).to.be.at.least(now);
+      expect(stage.replica.passes).to.equal(passes);
+    }),
+  );
+
+  it(
+    'do not include generated Services and their endpoints',
+    scenario(false, async ({ api, simulation, replica, gateway, open }) => {
+      const { teams, release } = simulation;
+      await teams.apply('Gateway', SHOP, gateway.name, {
+        spec: {
+          gatewayClassName: release.name,
+          infrastructure: { labels: { team: 'shop' } },
+          listeners: [{ name: 'http', port: 80, protocol: 'HTTP', hostname: `*.${gateway.name}.test` }],
+        },
+      });
+      await teams.apply('XBackend', SHOP, open.name, {
+        spec: {
+          type: 'EndpointSelector',
+          endpointSelector: { matchLabels: { app: 'cart' } },
+          port: { number: 8080 },
+        },
+      });
+      const backendRefs = [{ group: 'gateway.networking.x-k8s.io', kind: 'XBackend', name: open.name }];
+      await teams.apply('HTTPRoute', SHOP, open.name, {
+        spec: { parentRefs: [{ name: gateway.name }], rules: [{ backendRefs }] },
+      });
+      const generated = async (): Promise<string[]> => {
+        await simulation.pass(3_000);
+        const { items } = await api.list(`/api/v1/namespaces/${SHOP}/services`, {});
+        return items
+          .map((one) => textAt(one, 'metadata', 'name')!)
+          .filter((name) => name !== 'origin')
+          .sort();
+      };
+      const names = await generated();
+      expect(names.join()).to.match(/^gateway-g\d+-\w+,xbackend-\w+$/);
+      for (const address of ['203.0.113.2', '203.0.113.3']) {
+        await teams.apply('EndpointSlice', SHOP, 'pods', {
+          metadata: { labels: { 'kubernetes.io/service-name': names[1] } },
+          addressType: 'IPv4',
+          ports: [{ name: 'backend', port: 8080, protocol: 'TCP' }],
+          endpoints: [{ addresses: [address], conditions: { ready: true } }],
+        });
+        await simulation.pass(2_000);
+        expect(JSON.stringify(replica.served.upstreams)).to.include(address);
+      }
+      for (const name of names) {
+        await teams.delete('Service', { namespace: SHOP, name });
+        expect(await generated()).to.deep.equal(names);
+      }
     }),
   );
 });

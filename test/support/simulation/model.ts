@@ -129,6 +129,7 @@ export class Model {
   }
 
   *#checkService(release: Release, { name, stored }: Write): Generator<string> {
+    if (this.#userOf(stored)?.release === release) return;
     const owner = textAt(stored, 'metadata', 'annotations', ADDRESS_OF);
     const gateway =
       this.#addresses.get(name)?.gateway ??
@@ -140,6 +141,15 @@ export class Model {
     if (!stored && !gateway.isDeleted) yield `the Service of Gateway ${gateway.name} was deleted`;
     const ports = listAt(stored, 'spec', 'ports').map((port) => valueAt(port, 'targetPort'));
     this.#addresses.set(name, { gateway, ports });
+  }
+
+  /** The Gateway of a generated Service that provides no address. An XBackend has the name of its route. */
+  #userOf(service: unknown): TeamGateway | undefined {
+    const [owner] = listAt(service, 'metadata', 'ownerReferences');
+    const name = textAt(owner, 'name') ?? '';
+    return textAt(owner, 'kind') === 'XBackend'
+      ? this.#route(name).gateway
+      : this.#teams.gateways.find((one) => !one.isDedicated && one.name === name);
   }
 
   /** How a configuration differs from what the teams want now. */

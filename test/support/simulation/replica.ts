@@ -33,6 +33,7 @@ const APPLY_MS = 3;
 export class Replica {
   readonly client: FaultyClient;
   readonly readiness: Readiness;
+  readonly metrics = new PrometheusMetrics();
   served = EMPTY_CONFIGURATION;
   isLeading = false;
   passes = 0;
@@ -45,7 +46,7 @@ export class Replica {
 
   constructor({ client, options, kubeconfig, logger, onServe }: ReplicaParts) {
     this.client = client;
-    const [metrics, spanConsumer] = [new PrometheusMetrics(), () => undefined];
+    const [metrics, spanConsumer] = [this.metrics, () => undefined];
     const input = { type: 'cluster', kubeconfig } as const;
     const environment = connectCluster(
       { input, options: options.kubernetes, version: 'test', clock, logger, metrics, spanConsumer },

@@ -2,6 +2,7 @@
 
 import { parseNamespacedName } from '../../../shared/formats/object-keys.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
+import { unobserved } from '../../../shared/util/collections/versioned-map.js';
 import type { Service } from '../../apis/core/index.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 import { trimEnd } from '../../../shared/util/text/cut-text.js';
@@ -49,6 +50,8 @@ export class AddressServiceIndex {
 
   /** Returns those in the namespace of the published Service, sorted. The array is the same object while none changes. */
   inNamespaceOf(published: Service | undefined, services: ReadonlyMap<string, Service>): readonly Service[] {
-    return (published && this.#byNamespace.of(services).get(published.metadata.namespace)) ?? NONE;
+    return (
+      (published && this.#byNamespace.of(unobserved(services)).get(published.metadata.namespace)) ?? NONE
+    );
   }
 }

@@ -4,6 +4,8 @@ const LARGE = 1_000;
 
 type Bucket<V> = ReadonlyMap<string, V>;
 
+type OnLookup = (key: string) => void;
+
 const NOTHING: Bucket<never> = new Map<string, never>();
 
 /** New values by key. Undefined removes the key. */
@@ -16,9 +18,11 @@ export type MapChanges<V> = Iterable<readonly [string, V | undefined]>;
  */
 export class VersionedMap<V> implements ReadonlyMap<string, V> {
   readonly #buckets: readonly Bucket<V>[];
+  readonly #onLookup: OnLookup | undefined;
   readonly size: number;
 
-  private constructor(buckets: readonly Bucket<V>[], size: number) {
+  private constructor(buckets: readonly Bucket<V>[], size: number, onLookup?: OnLookup) {
+    this.#onLookup = onLookup;
     this.#buckets = buckets;
     this.size = size;
   }
@@ -46,7 +50,11 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
       size += Number(value !== undefined) - Number(before !== undefined);
       if (size > buckets.length * BUCKET_SIZE) addBucket(buckets);
     }
-    return copied.size === 0 ? this : new VersionedMap(buckets, size);
+    return copied.size === 0 ? this : new VersionedMap(buckets, size, this.#onLookup);
+  }
+
+  observedBy(onLookup: OnLookup | undefined): VersionedMap<V> {
+    return onLookup === this.#onLookup ? this : new VersionedMap(this.#buckets, this.size, onLookup);
   }
 
   /** Keys whose value is not the same in the other version, or that are in one of them only. */
@@ -61,18 +69,25 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
     ) {
       const [was = NOTHING, is = NOTHING] = [were[position], are[position]];
       // A key that is missing from the bucket at the same index may have moved to a new bucket.
-      for (const [key, value] of is) if ((was.get(key) ?? this.get(key)) !== value) changed.add(key);
-      for (const key of was.keys()) if (!is.has(key) && !after.has(key)) changed.add(key);
+      for (const [key, value] of is)
+        if ((was.get(key) ?? this.#bucketOf(key).get(key)) !== value) changed.add(key);
+      for (const key of was.keys()) if (!is.has(key) && !after.#bucketOf(key).has(key)) changed.add(key);
     }
     return changed;
   }
 
   get(key: string): V | undefined {
-    return this.#buckets[positionOf(key, this.#buckets.length)]?.get(key);
+    this.#onLookup?.(key);
+    return this.#bucketOf(key).get(key);
   }
 
   has(key: string): boolean {
-    return this.#buckets[positionOf(key, this.#buckets.length)]?.has(key) === true;
+    this.#onLookup?.(key);
+    return this.#bucketOf(key).has(key);
+  }
+
+  #bucketOf(key: string): Bucket<V> {
+    return this.#buckets[positionOf(key, this.#buckets.length)] ?? NOTHING;
   }
 
   forEach(visit: (value: V, key: string, map: ReadonlyMap<string, V>) => void): void {
@@ -105,7 +120,21 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
  * Applies changes to a map. The first change converts a plain map into one whose versions share their unchanged parts.
  */
 export function updateMap<V>(map: ReadonlyMap<string, V>, changes: MapChanges<V>): ReadonlyMap<string, V> {
-  return (map instanceof VersionedMap ? (map as VersionedMap<V>) : VersionedMap.of(map)).with(changes);
+  return toVersioned(map).with(changes);
+}
+
+/** Returns an equal map that reports the key of each `get` and `has`, as its later versions do. */
+export function observeLookups<V>(map: ReadonlyMap<string, V>, onLookup: OnLookup): ReadonlyMap<string, V> {
+  return toVersioned(map).observedBy(onLookup);
+}
+
+/** For code that visits every changed key, which says nothing about the keys in use. */
+export function unobserved<V>(map: ReadonlyMap<string, V>): ReadonlyMap<string, V> {
+  return map instanceof VersionedMap ? (map as VersionedMap<V>).observedBy(undefined) : map;
+}
+
+function toVersioned<V>(map: ReadonlyMap<string, V>): VersionedMap<V> {
+  return map instanceof VersionedMap ? (map as VersionedMap<V>) : VersionedMap.of(map);
 }
 
 /** Converts a large map that will be amended. Otherwise its first change would take as long as building it. */
