@@ -66,11 +66,19 @@ function toRequestSettings(
 ): ir.BackendSettings {
   return {
     ...(protocol !== 'stream' && sendTimeout !== undefined && { sendTimeoutMs: msOf(sendTimeout, 0) }),
-    ...((protocol === 'http' || protocol === 'h2c') && keepAlive === false && { isSingleUse: true }),
+    ...(isSingleUse(keepAlive, protocol) && { isSingleUse: true }),
     ...(protocol === 'h2c' && http2Connections !== undefined && { http2Connections }),
     ...(protocol === 'fastcgi' && fastCGI && { fastCgi: fastCGI }),
     ...(protocol !== 'stream' && concurrency && toConcurrency(concurrency)),
   };
+}
+
+function isSingleUse(
+  keepAlive: BackendSettings['keepAlive'],
+  protocol: BackendProtocol['protocol'],
+): boolean {
+  if (keepAlive === 'http2-only') return protocol === 'http';
+  return keepAlive === false && (protocol === 'http' || protocol === 'h2c');
 }
 
 function toConcurrency({

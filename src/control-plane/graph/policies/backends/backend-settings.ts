@@ -18,7 +18,8 @@ export interface BackendSettings {
   readonly ejection?: NonNullable<BackendsSpec['ejection']>;
   readonly connectTimeoutMs?: number;
   readonly sendTimeout?: string;
-  readonly keepAlive?: boolean;
+  /** The annotations of an Ingress turn it off for HTTP/1.1 alone. */
+  readonly keepAlive?: boolean | 'http2-only';
   readonly http2Connections?: number;
   readonly retry?: NonNullable<BackendsSpec['retry']>;
   readonly concurrency?: NonNullable<BackendsSpec['concurrency']>;
@@ -88,12 +89,13 @@ function isToken(text: string): boolean {
 }
 
 /** Reads the `backends` group of a TricksterTrafficPolicy. Specifying a health check enables it. */
-export function settingsOfBackends(spec: BackendsSpec): BackendSettings {
+export function settingsOfBackends(spec: BackendsSpec, isFromAnnotations = false): BackendSettings {
   const { balancing, healthCheck, connectTimeout, slowStart, panicThreshold, ...same } = spec;
   const connectTimeoutMs = parseDuration(connectTimeout ?? '');
   const slowStartMs = parseDuration(slowStart ?? '');
   return {
     ...same,
+    ...(isFromAnnotations && spec.keepAlive === false && { keepAlive: 'http2-only' }),
     ...(balancing && settingsOfBalancing(balancing)),
     ...(healthCheck && { healthMode: 'probe', healthCheck }),
     ...(connectTimeoutMs !== undefined && { connectTimeoutMs }),
@@ -118,7 +120,14 @@ function settingsOfBalancing({
 export function mergeBackendSettings<T extends BackendSettings>(base: T, specific: Partial<T>): T {
   const ejection = specific.ejection && { ...base.ejection, ...specific.ejection };
   const concurrency = specific.concurrency && { ...base.concurrency, ...specific.concurrency };
-  return { ...base, ...specific, ...(ejection && { ejection }), ...(concurrency && { concurrency }) };
+  const staysOff = base.keepAlive === false && specific.keepAlive === 'http2-only';
+  return {
+    ...base,
+    ...specific,
+    ...(staysOff && { keepAlive: false }),
+    ...(ejection && { ejection }),
+    ...(concurrency && { concurrency }),
+  };
 }
 
 const CLASS_SETTINGS = [

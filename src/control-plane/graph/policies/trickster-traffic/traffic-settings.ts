@@ -1,6 +1,7 @@
 import { detailed, type Message } from '../../../../shared/causes/problem-message.js';
 import { type PolicyOf, type SettingsByField, Unresolved } from '../../../../controls/control-definition.js';
 import { controlFieldsOf, type KnownControl, secretsOfPolicy } from '../../../../controls/definitions.js';
+import { isImplied } from '../../../apis/ingress/implied-names.js';
 import {
   ROUTE_FIELDS,
   type TricksterTrafficPolicy,
@@ -46,7 +47,7 @@ export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope
     const written = Object.entries(spec).filter(([name]) => ROUTE_FIELDS.includes(name));
     const settings = {
       ...Object.fromEntries([...written, ...resolved]),
-      ...(spec.backends && { backends: settingsOfBackends(spec.backends) }),
+      ...(spec.backends && { backends: settingsOfBackends(spec.backends, isImplied(policy.metadata)) }),
     };
     return { settings, skipped: references.skipped, missing: references.missing };
   } catch (error) {
