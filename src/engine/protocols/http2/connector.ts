@@ -16,7 +16,11 @@ import type { ClientTlsOptions, Transport } from '../../transport/transport.js';
 import type { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
 import type { WatchLimits } from './connection-watch.js';
 import type { PeerSettings } from './settings.js';
-import { Http2UpstreamConnection, type UpstreamConnectionOwner } from './upstream-connection.js';
+import {
+  Http2UpstreamConnection,
+  type UpstreamConnectionOwner,
+  type Waiting,
+} from './upstream-connection.js';
 import type { Http2UpstreamStream } from './upstream-stream.js';
 
 export interface Http2ConnectorOptions {
@@ -40,6 +44,8 @@ export interface Http2ConnectorOptions {
 
 /** More connections isolate more clients, but cost both sides CPU time, because each write carries fewer frames. */
 const CONNECTIONS_BEFORE_SHARING = 8;
+/** How long all clients share after the backend has declined an optional connection. */
+const SHARING_MS = 300_000;
 /** The number of shared connections used while they have free streams. */
 const FEW_CONNECTIONS = 4;
 /** The number of streams on every connection before another of those few connections is opened. */
@@ -75,6 +81,12 @@ function isBetter(one: Http2UpstreamConnection, other: Http2UpstreamConnection, 
   return serves === canServe(other, hasBody) ? one.load < other.load : serves;
 }
 
+/** The backend may still be reading the end of a tunnel, which a reset could cut off. */
+function finishSingleUse(connection: Http2UpstreamConnection, stream: Http2UpstreamStream): void {
+  if (stream.isUpgrade) connection.finish();
+  else connection.finishPassively();
+}
+
 /** What a request needs of a connection. */
 interface Demand {
   readonly client: object | undefined;
@@ -104,6 +116,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   #maxHeadBytes = Infinity;
   readonly #all = new Set<Http2UpstreamConnection>();
   #retired = false;
+  #sharesUntil = -Infinity;
 
   constructor(options: Http2ConnectorOptions) {
     this.endpoint = options.endpoint;
@@ -120,7 +133,8 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     const demand = { client: request.sender?.context, hasBody, isFresh: request.reuse === FRESH };
     const connection = isExclusive ? this.#connect(request) : this.#choose(head, demand, request);
     const stream = connection.open(request, handler);
-    if (isExclusive || this.#options.isSingleUse) connection.finish();
+    if (this.#options.isSingleUse) finishSingleUse(connection, stream);
+    else if (isExclusive) connection.finish();
     return stream;
   }
 
@@ -137,23 +151,28 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   #choose(head: RequestHead, demand: Demand, limits?: ConnectLimits): Http2UpstreamConnection {
     // The limit is advisory (RFC 9113 §6.5.2), but Netty enforces it by closing, which must not end other requests.
     const isLarge = head.bytes > this.#maxHeadBytes;
-    const connection = this.#findOpen(demand, isLarge) ?? this.#connect(limits);
+    const connection = this.#select(demand, isLarge, limits);
     connection.isForLargeHeads = isLarge;
     return connection;
   }
 
-  /** Returns the client's own connection, or else the least loaded one. Undefined if a new one is better. */
-  #findOpen({ client, hasBody, isFresh }: Demand, isLarge: boolean): Http2UpstreamConnection | undefined {
+  /** Returns the client's own connection, a new one, or the least loaded one. */
+  #select(
+    { client, hasBody, isFresh }: Demand,
+    isLarge: boolean,
+    limits?: ConnectLimits,
+  ): Http2UpstreamConnection {
     let best: Http2UpstreamConnection | undefined;
     for (const connection of isFresh ? this.#usable.slice(this.#doubtful) : this.#usable) {
       if (connection.isForLargeHeads !== isLarge) continue;
       if (!isLarge && connection.servedClient === client && takesMore(connection, hasBody)) return connection;
       if (best === undefined || isBetter(connection, best, hasBody)) best = connection;
     }
-    return best && !this.#wantsAnother(best, hasBody) ? best : undefined;
+    if (!best || this.#needsAnother(best, hasBody)) return this.#connect(limits);
+    return isLarge || best.load === 0 || this.#mayShare() ? best : this.#connect(limits, true);
   }
 
-  #wantsAnother(best: Http2UpstreamConnection, hasBody: boolean): boolean {
+  #needsAnother(best: Http2UpstreamConnection, hasBody: boolean): boolean {
     const usable = this.#usable;
     if (usable.length >= this.#maxConnections) return false;
     if (best.isForLargeHeads) {
@@ -161,8 +180,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
       return count < this.#maxConnections * LARGE_HEADS_SHARE;
     }
     if (!canServe(best, hasBody)) return true;
-    if (best.load >= STREAMS_BEFORE_ANOTHER && usable.length < FEW_CONNECTIONS) return true;
-    return best.load > 0 && !this.#mayShare();
+    return best.load >= STREAMS_BEFORE_ANOTHER && usable.length < FEW_CONNECTIONS;
   }
 
   /** A connection that rests after many resets does not count, or one client could make all others share. */
@@ -170,18 +188,20 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     let count = 0;
     for (const connection of this.#usable)
       if (!connection.isForLargeHeads && (connection.load > 0 || connection.hasRoom)) count++;
-    return count >= this.#sharesFrom;
+    if (count >= this.#sharesFrom || this.#usable.length >= this.#maxConnections) return true;
+    return this.#options.wheel.now() < this.#sharesUntil;
   }
 
-  #connect(request: ConnectLimits | undefined): Http2UpstreamConnection {
+  #connect(request: ConnectLimits | undefined, isOptional = false): Http2UpstreamConnection {
     const { transport: network, tls, wheel, limits } = this.#options;
-    this.reachability?.beginConnecting();
+    if (!isOptional) this.reachability?.beginConnecting();
     // No callback runs within the call, and the connection becomes the handler at once.
     const transport = network.connect(connectOptionsOf(this.#options, request), NO_HANDLER);
     const connection = new Http2UpstreamConnection(transport, this, {
       secure: tls !== undefined,
       wheel,
       limits: limits ?? LIMITS,
+      isOptional,
     });
     this.#all.add(connection);
     this.#usable.push(connection);
@@ -199,12 +219,31 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL);
     this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE);
     this.reachability?.succeeded();
-    this.reachability?.endConnecting();
+    if (!connection.isOptional) this.reachability?.endConnecting();
     if (this.#retired) connection.finish();
   }
 
   onUnreachable(): void {
     this.reachability?.failed();
+    // The endpoint is down rather than at a limit.
+    this.#sharesUntil = -Infinity;
+  }
+
+  /** The backend may limit its connections. Other workers need one too, so the optional ones are given up. */
+  onDeclined(requests: readonly Waiting[]): void {
+    this.#sharesUntil = this.#options.wheel.now() + SHARING_MS;
+    const kept = this.#usable.find(({ isTentative, isForLargeHeads }) => !isTentative && !isForLargeHeads);
+    for (const connection of this.#usable)
+      if (connection.isOptional && connection !== kept) connection.finish();
+    for (const { stream, head } of requests) {
+      const { gone, client, hasBody } = stream;
+      if (!gone) this.#choose(head, { client, hasBody, isFresh: false }).adopt(stream, head);
+    }
+  }
+
+  /** The idle connections may have been lost too, and each would fail a request that cannot be repeated. */
+  onLost(): void {
+    for (const connection of this.#usable) if (connection.load === 0) connection.finish();
   }
 
   onUnusable(connection: Http2UpstreamConnection): void {
@@ -222,15 +261,16 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     if (wasConnected) this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
     else {
       this.#count(counter.UPSTREAM_CONNECT_FAILURES);
-      this.reachability?.endConnecting();
+      if (!connection.isOptional) this.reachability?.endConnecting();
     }
   }
 
   /** A server that stops or reloads sends GOAWAY on all its connections, so only a fresh one is of use. */
   restart(stream: Http2UpstreamStream, head: RequestHead): void {
     const connection = this.#choose(head, { client: stream.client, hasBody: stream.hasBody, isFresh: true });
+    stream.replayOn(connection);
     connection.adopt(stream, head);
-    if (this.#options.isSingleUse) connection.finish();
+    if (this.#options.isSingleUse) finishSingleUse(connection, stream);
   }
 
   onStreamOver(): void {

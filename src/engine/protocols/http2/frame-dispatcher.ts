@@ -191,7 +191,6 @@ export class FrameDispatcher<T> implements FrameSink {
     } else this.#listener.onPing(payload);
   }
 
-  /** The frame is validated and then ignored (RFC 9113 §5.3.2; RFC 7540 §5.3.1 for self-dependency). */
   #onGoAway(payload: Payload): void {
     const { buffer, start, end } = payload;
     const data = buffer.toString('latin1', start + 8, Math.min(end, start + 8 + MAX_DEBUG_BYTES));
@@ -200,6 +199,7 @@ export class FrameDispatcher<T> implements FrameSink {
     this.#listener.onIdleFrame();
   }
 
+  /** The frame is validated and then ignored (RFC 9113 §5.3.2; RFC 7540 §5.3.1 for self-dependency). */
   #onPriority(id: number, payload: Payload): void {
     const listener = this.#listener;
     if (payload.end - payload.start !== 5)

@@ -8,7 +8,7 @@ const WAIT_MS = 80;
 
 /** What the sizer needs of a stream. */
 interface SizedStream {
-  /** The receiver is certain to need more of the body than the stream has been given. */
+  /** More of the body is declared, or the gateway's own window has cut off the latest chunk. */
   readonly expectsMore: boolean;
   pumpQueued(frames: number): void;
 }

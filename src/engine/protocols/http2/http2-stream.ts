@@ -41,6 +41,8 @@ export interface StreamHost {
 export type Loss = 'ended' | 'fault' | 'unprocessed';
 
 const NONE: Buffer = Buffer.alloc(0);
+/** A window is extended when half of it is consumed, so fewer of its former ends than this lie ahead. */
+const WINDOW_ENDS = 4;
 
 /**
  * One stream (RFC 9113 §5): both flow-control windows, the data waiting to be sent, and the received data
@@ -87,6 +89,9 @@ export abstract class Http2Stream {
   #pinned: PooledBuffer | undefined = undefined;
   #pinnedLength = 0;
   #credit = 0;
+  /** The offsets in the input where the receive window ends, and where it ended before its latest updates. */
+  #windowEnd = DEFAULT_WINDOW;
+  #formerEnds: number[] | undefined;
   #inTrailers: FieldList | undefined;
   /** The end was delivered. */
   #ended = false;
@@ -358,6 +363,8 @@ export abstract class Http2Stream {
   #offer(chunk: BodyChunk): void {
     const { length, last, buffer } = chunk;
     if (last) this.#ended = true;
+    chunk.isRemainder =
+      this.#formerEnds?.includes(this.#windowEnd - this.receiveLimit + this.#credit) === true;
     const outcome = this.deliver(chunk);
     if (outcome === PENDING) {
       this.#paused = true;
@@ -382,6 +389,9 @@ export abstract class Http2Stream {
     const increment = this.#credit + growth;
     this.receiveLimit += growth;
     this.receiveWindow += increment;
+    this.#formerEnds ??= [];
+    if (this.#formerEnds.push(this.#windowEnd) > WINDOW_ENDS) this.#formerEnds.shift();
+    this.#windowEnd += increment;
     this.#credit = 0;
     this.host.writer.windowUpdate(this.id, increment);
   }

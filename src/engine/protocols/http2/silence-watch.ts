@@ -7,7 +7,7 @@ export interface SilentConnection {
   /** Sends a frame that a live backend acknowledges at once. */
   requestAcknowledgement(): void;
   /** Opens no more streams. */
-  finish(): void;
+  onSilent(): void;
   /** Tells the requests if the backend's host acknowledges nothing. */
   probePeer(): void;
   /** See `SocketProgress.stalledMs`. */
@@ -61,7 +61,7 @@ export class SilenceWatch extends Timer {
     this.#readsBefore = reads;
     this.#wheel.arm(this, PERIOD_MS);
     if (this.#silentPeriods === PROBE_AFTER) connection.requestAcknowledgement();
-    else if (this.#silentPeriods === RETIRE_AFTER) connection.finish();
+    else if (this.#silentPeriods === RETIRE_AFTER) connection.onSilent();
     else if (this.#silentPeriods === DESTROY_AFTER) this.#giveUp();
     if (this.#silentPeriods >= RETIRE_AFTER && this.#silentPeriods < DESTROY_AFTER) connection.probePeer();
   }

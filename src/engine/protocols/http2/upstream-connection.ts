@@ -33,9 +33,11 @@ import { Http2Connection } from './http2-connection.js';
 import type { Http2Stream } from './http2-stream.js';
 import { inboundGather } from './inbound-gather.js';
 import { CLIENT_PREFACE } from '../../base/http/preface.js';
+import { PassiveClose } from './passive-close.js';
 import { RecentResets } from './recent-resets.js';
 import { readResponse, type ResponseTemplate } from './response-head.js';
 import type { PeerSettings } from './settings.js';
+import { SettingsDeadline } from './settings-deadline.js';
 import { SilenceWatch } from './silence-watch.js';
 import { Http2UpstreamStream, type UpstreamStreamOwner } from './upstream-stream.js';
 import {
@@ -58,6 +60,10 @@ export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
   onConnected(connection: Http2UpstreamConnection): void;
   /** Called before the requests fail, if the endpoint has refused or ignored the connection, or its handshake has failed. */
   onUnreachable(): void;
+  /** The backend has not accepted an optional connection. Nothing of its requests was sent. */
+  onDeclined(requests: readonly Waiting[]): void;
+  /** An established connection has ended without notice or gone silent. Called before its requests fail. */
+  onLost(): void;
   /** Called when the backend announces its limits. */
   onSettings(settings: PeerSettings): void;
   /** Called once: no more streams may be opened. */
@@ -69,9 +75,11 @@ export interface UpstreamConnectionOptions {
   readonly secure: boolean;
   readonly wheel: TimerWheel;
   readonly limits: WatchLimits;
+  /** Opened only to keep clients apart. It sends no request before the backend's settings have arrived. */
+  readonly isOptional?: boolean;
 }
 
-interface Waiting {
+export interface Waiting {
   readonly stream: Http2UpstreamStream;
   readonly head: RequestHead;
 }
@@ -96,6 +104,7 @@ export class Http2UpstreamConnection
   implements BackendConnection
 {
   rosterIndex = -1;
+  readonly isOptional: boolean;
   readonly sizer: FrameSizer<Http2Stream>;
   /**
    * Set by the connector: it carries only requests above the backend's header limit. It closes with the last of them,
@@ -123,11 +132,21 @@ export class Http2UpstreamConnection
   readonly #watch: ConnectionWatch;
   readonly #silence: SilenceWatch;
   readonly #resets: RecentResets;
+  readonly #wheel: TimerWheel;
+  /** Set while the connection is optional, and the backend has not accepted it yet. */
+  #deadline: SettingsDeadline | undefined;
+  #passiveClose: PassiveClose | undefined;
 
   constructor(transport: Connection, owner: UpstreamConnectionOwner, options: UpstreamConnectionOptions) {
     super(transport, undefined);
     this.#owner = owner;
     this.#secure = options.secure;
+    this.#wheel = options.wheel;
+    this.isOptional = options.isOptional ?? false;
+    if (this.isOptional)
+      this.#deadline = new SettingsDeadline(options.wheel, () => {
+        transport.destroy();
+      });
     this.sizer = new FrameSizer(options.wheel, this.peer);
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
     this.#silence = new SilenceWatch(this, options.wheel);
@@ -143,6 +162,10 @@ export class Http2UpstreamConnection
   /** The number of requests on this connection, including queued ones. */
   get load(): number {
     return this.streams.size + this.#waiting.length + this.#awaitingSettings.length;
+  }
+
+  get isTentative(): boolean {
+    return this.#deadline !== undefined;
   }
 
   get namespace(): string | undefined {
@@ -176,7 +199,12 @@ export class Http2UpstreamConnection
    * connection, because one that has failed over in the meantime must not be sent here too.
    */
   get #acceptsHead(): boolean {
-    return this.#connected && this.streams.size < this.#maxStreams && !this.writer.isBacklogged;
+    return (
+      this.#connected &&
+      !this.isTentative &&
+      this.streams.size < this.#maxStreams &&
+      !this.writer.isBacklogged
+    );
   }
 
   override get activity(): number {
@@ -255,7 +283,7 @@ export class Http2UpstreamConnection
    */
   adopt(stream: Http2UpstreamStream, head: RequestHead): void {
     this.#recordSender(stream);
-    stream.replayOn(this);
+    stream.moveTo(this);
     if (this.#hasSettings) this.#queue({ stream, head });
     else this.#awaitingSettings.push({ stream, head });
     this.#startWaiting();
@@ -286,6 +314,27 @@ export class Http2UpstreamConnection
   finish(): void {
     this.#retire();
     this.#closeIfDone();
+  }
+
+  /** Like `finish`, for connections that are too many to hold a local port each after their end. */
+  finishPassively(): void {
+    this.#passiveClose = new PassiveClose(this.transport, this.writer, this.#wheel);
+    this.finish();
+  }
+
+  override destroy(): void {
+    this.#endDeadline();
+    super.destroy();
+  }
+
+  #endDeadline(): void {
+    this.#deadline?.stop();
+    this.#deadline = undefined;
+  }
+
+  onSilent(): void {
+    this.finish();
+    if (this.#hasSettings) this.#owner.onLost();
   }
 
   /**
@@ -342,7 +391,8 @@ export class Http2UpstreamConnection
     if (this.#usable || this.load > 0 || this.stopped) return;
     reportCause('backend-connection-unused');
     this.stopped = true;
-    this.endTransport();
+    if (this.#passiveClose) this.#passiveClose.start();
+    else this.endTransport();
   }
 
   override onConnect(): void {
@@ -402,7 +452,8 @@ export class Http2UpstreamConnection
       }
       return;
     }
-    if (!stream.onHead(template, fields) || (ends && !stream.endRemote())) {
+    stream.onHead(template, fields);
+    if (ends && !stream.endRemote()) {
       this.failStream(stream.id, PROTOCOL_ERROR, 'body shorter than its content-length');
       return;
     }
@@ -464,6 +515,7 @@ export class Http2UpstreamConnection
 
   protected override onSettings(): void {
     this.#hasSettings = true;
+    this.#endDeadline();
     this.#owner.onSettings(this.peer);
     for (const waiting of this.#awaitingSettings.splice(0)) this.#queue(waiting);
     this.#startWaiting();
@@ -476,7 +528,11 @@ export class Http2UpstreamConnection
 
   /** If the connection was never established, nothing was sent. */
   protected override onEnded(detail: string, cause: CauseId | undefined): void {
+    const isLost = this.#usable && this.#hasSettings && this.streams.size > 0;
     this.#retire();
+    if (isLost) this.#owner.onLost();
+    if (this.isTentative && cause !== 'open-files-share') this.#owner.onDeclined(this.#takeWaiting());
+    this.#endDeadline();
     if (!this.#connected) {
       this.#loseWaiting(this.#unconnected ?? { kind: 'connect', detail });
       return;
@@ -490,7 +546,7 @@ export class Http2UpstreamConnection
 
   override onClose(error: TransportError | undefined): void {
     if (!this.#connected && error) this.#unconnected ??= toFailure(error);
-    if (isUnreachable(this.#unconnected?.kind)) this.#owner.onUnreachable();
+    if (!this.isOptional && isUnreachable(this.#unconnected?.kind)) this.#owner.onUnreachable();
     super.onClose(error);
   }
 
@@ -502,6 +558,7 @@ export class Http2UpstreamConnection
     backendConnections.delete(this);
     this.#watch.stop();
     this.#silence.stop();
+    this.#passiveClose?.stop();
     this.#owner.onClosed(this, this.#connected);
   }
 }

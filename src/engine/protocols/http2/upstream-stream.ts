@@ -67,6 +67,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #restarts = 0;
   /** The bytes of a declared `Content-Length` that the stream has not been given yet. */
   #missingBytes: number;
+  /** See `BodyChunk.isRemainder`. */
+  #endsWithRemainder = false;
   readonly #isHead: boolean;
   #upgrade: string;
   readonly #webSocketKey: string;
@@ -115,7 +117,12 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   /** In a gRPC call, or once the response has begun, the client may wait for a reply to what it has sent. */
   override get expectsMore(): boolean {
-    return this.#missingBytes > 0 && !this.#hasHead && !this.#over && !isGrpc(this.#head.value);
+    return (
+      (this.#missingBytes > 0 || this.#endsWithRemainder) &&
+      !this.#hasHead &&
+      !this.#over &&
+      !isGrpc(this.#head.value)
+    );
   }
 
   get isUpgrade(): boolean {
@@ -157,6 +164,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   /** Keeps a copy of the sent data for replay, as long as it is small. */
   #record(chunk: BodyChunk): void {
     this.#sentLast = chunk.last;
+    this.#endsWithRemainder = chunk.isRemainder && !chunk.last;
     this.#missingBytes = chunk.last ? 0 : this.#missingBytes - chunk.length;
     if (!this.#isReplayable || chunk.length === 0) return;
     const bytes = (this.#sent?.bytes ?? 0) + chunk.length;
@@ -168,6 +176,11 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #endReplay(): void {
     this.#isReplayable = false;
     this.#sent?.release();
+  }
+
+  /** For a stream that has not started, and so still has all its output. */
+  moveTo(host: StreamHost): void {
+    this.host = host;
   }
 
   /** Sends everything again, on another connection; {@link start} follows. */
@@ -212,22 +225,25 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#handler.onUpstreamInformational(head);
   }
 
-  /** Handles the final head. @returns false if its content-length is impossible. */
-  onHead(template: ResponseTemplate, fields: FieldList): boolean {
-    const { status, contentLength } = template;
+  /** Handles the final head. */
+  onHead(template: ResponseTemplate, fields: FieldList): void {
+    const { status } = template;
+    // RFC 9110 §8.6: a 204 has no length.
+    const hasWrongLength = status === 204 && template.contentLength > 0;
+    if (hasWrongLength) fields.remove('content-length');
+    const contentLength = hasWrongLength ? -1 : template.contentLength;
     this.#hasHead = true;
     this.#endReplay();
     if (this.#upgrade !== '' && status === 200) {
       this.#isTunnel = true;
       if (this.#webSocketKey !== '') fields.set('sec-websocket-accept', acceptKey(this.#webSocketKey));
       this.#response = new PlainResponseHead(101, fields, -1, '2.0');
-      return true;
+      return;
     }
     this.#response = new PlainResponseHead(status, fields, contentLength, '2.0');
     // RFC 9110 §6.4.1: content-length may describe a body that is not sent.
     this.#isBodyless = this.#isHead || status === 304 || status === 204;
     this.expectedLength = this.#isBodyless ? -1 : contentLength;
-    return status !== 204 || contentLength <= 0;
   }
 
   protected override deliver(chunk: BodyChunk): WriteOutcome {
@@ -338,7 +354,9 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   sendTrailers(fields: Fields): void {
     this.#sentTrailers = fields;
+    this.#endsWithRemainder = false;
     this.sendEnd(fields);
+    this.pumpQueued(Infinity);
   }
 
   resume(): void {

@@ -22,6 +22,8 @@ export class BodyChunk {
   roomAfter = 0;
   /** No further bytes and no trailer section follow. */
   last = false;
+  /** The bytes begin where one of the gateway's flow-control windows ended, so their sender may not have chosen the split. */
+  isRemainder = false;
   /**
    * The pooled buffer that holds the bytes of a last chunk. A consumer that returns `PENDING` for the chunk
    * may take the buffer over from its owner, and release it once the bytes are sent.
@@ -40,6 +42,7 @@ export class BodyChunk {
     this.roomBefore = 0;
     this.roomAfter = 0;
     this.last = last;
+    this.isRemainder = false;
     this.pooled = undefined;
     return this;
   }

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 import { CLIENT_PREFACE } from '../../../../../src/engine/base/http/preface.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
+import type { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import type { RequestHeadInit } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import {
@@ -22,6 +23,14 @@ const STATUS_200 = Buffer.of(0x88);
 const STREAMED = { method: 'POST', contentLength: -1 };
 
 class Peer extends FakeConnection {
+  override destroy(): void {
+    if (!this.calls.includes('destroy'))
+      queueMicrotask(() => {
+        this.handler.onClose(undefined);
+      });
+    super.destroy();
+  }
+
   reply(...frames: Buffer[]): void {
     this.receive(Buffer.concat(frames).toString('latin1'));
   }
@@ -223,12 +232,91 @@ describe('Connections to an HTTP/2 backend', () => {
       expect(pool.requestCounts).to.eql(counts);
     });
 
+  it("gather what the gateway's own window has cut off a body of unknown length, and no other chunk", async () => {
+    const [source, pool] = [poolOf(), withWindow(1_000_000)];
+    const [download, upload] = [await source.open(), await pool.open(STREAMED)];
+    pool.first.grant(0, 1_000_000);
+    source.first.respond(1, 0);
+    // Streams of both directions receive alike, so a response stands in for the client's upload.
+    download.onUpstreamData = (chunk: BodyChunk) => upload.stream.sendData(chunk);
+    for (const length of [16_384, 16_384, 16_384, 16_383, 1, 1000, 5])
+      source.first.reply(frameOf(frame.DATA, 0, 1, Buffer.alloc(length)));
+    await pool.pass(0);
+    expect(pool.first.dataLengths.slice(-2)).to.eql([1001, 5]);
+  });
+
   it('pass to another client when they are idle', async () => {
     const pool = poolOf();
     await pool.open({}, 0);
     pool.first.respond(1);
     for (const client of [1, 0]) await pool.open({}, client);
     expect(pool.requestCounts).to.eql([2, 1]);
+  });
+
+  for (const how of ['closed', 'silent'])
+    it(`are not reused from idle once another is ${how} without notice`, async () => {
+      const pool = poolOf();
+      for (const client of [0, 1, 2]) await pool.open({}, client);
+      for (const peer of pool.peers.slice(0, 2)) peer.respond(1);
+      await pool.open(STREAMED);
+      pool.peers[2]!.respond(1, 0);
+      if (how === 'closed') pool.first.destroy();
+      for (let count = 0; count < 50; count++) await pool.pass(100);
+      await pool.open(STREAMED);
+      expect(pool.requestCounts).to.eql([2, 1, 1, 1]);
+      expect(pool.peers.slice(1, 3).map(({ calls }) => calls.includes('end'))).to.eql([true, false]);
+    });
+
+  for (const how of ['closes', 'ignores'])
+    it(`are shared for five minutes if the backend ${how} a further one`, async () => {
+      const pool = poolOf();
+      for (const client of [0, 1]) await pool.open({}, client);
+      pool.greeting = undefined;
+      const call = await pool.open(STREAMED, 2);
+      call.send('order', true);
+      if (how === 'closes') pool.peers[2]!.destroy();
+      await pool.pass(how === 'closes' ? 0 : 820);
+      await pool.open({}, 3);
+      expect([pool.requestCounts, pool.first.dataLengths]).to.eql([[3, 1, 0], [5]]);
+      pool.first.respond(3);
+      pool.peers[1]!.respond(1);
+      expect(call.status).to.equal(200);
+      expect(pool.peers[1]!.calls).to.include('end');
+      pool.greeting = settingsOf();
+      await pool.pass(300_000);
+      await pool.open({}, 4);
+      expect(pool.requestCounts).to.eql([3, 1, 0, 1]);
+    });
+
+  it('are not replaced when the connector closes', async () => {
+    const pool = poolOf();
+    pool.greeting = undefined;
+    for (const client of [0, 1]) await pool.open({}, client);
+    pool.connector.close();
+    await pool.pass(1000);
+    expect([pool.peers.length, pool.connector.active]).to.eql([2, 0]);
+  });
+
+  it('never send the first FIN without keep-alive, which would hold a local port', async () => {
+    const pool = poolOf({ isSingleUse: true });
+    for (const client of [0, 1, 2]) await pool.open({}, client);
+    for (const peer of pool.peers) peer.respond(1);
+    expect(pool.peers.map((peer) => peer.framesOf(frame.GOAWAY).length)).to.eql([1, 1, 1]);
+    pool.first.handler.onEnd();
+    pool.peers[2]!.kernel = { stalledMs: 0, quietMs: 0 };
+    for (const ms of [0, 100]) await pool.pass(ms);
+    expect(pool.peers.map(({ calls }) => calls.slice(1))).to.eql([['destroy'], ['reset'], []]);
+  });
+
+  it('deliver a 204 without its body and length', async () => {
+    const pool = poolOf();
+    const call = await pool.open();
+    const statusAndLength = Buffer.of(0x89, 0x0f, 0x0d, 1, 0x32);
+    pool.first.reply(
+      frameOf(frame.HEADERS, frame.FLAG_END_HEADERS, 1, statusAndLength),
+      frameOf(frame.DATA, frame.FLAG_END_STREAM, 1, Buffer.from('{}')),
+    );
+    expect(call).to.include({ status: 204, body: '', ended: true, failure: undefined });
   });
 
   it('lose no request if all get GOAWAY, one after another', async () => {
