@@ -144,6 +144,10 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
 
   // ---- what the connection calls
 
+  override get expectsMore(): boolean {
+    return false;
+  }
+
   protected override deliver(chunk: BodyChunk): WriteOutcome {
     return this.#exchange?.onRequestData(chunk) ?? FAILED;
   }

@@ -140,9 +140,7 @@ export abstract class Http2Stream {
   }
 
   /** See {@link FrameSizer}. */
-  get expectsMore(): boolean {
-    return false;
-  }
+  abstract get expectsMore(): boolean;
 
   protected send(chunk: BodyChunk): WriteOutcome {
     if (this.gone || this.localClosed) return FAILED;
