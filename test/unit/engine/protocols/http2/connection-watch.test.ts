@@ -300,6 +300,12 @@ describe('the timers of an HTTP/2 backend', () => {
   /** `:status: 200` for stream 1. */
   const OK = frameOf(frame.HEADERS, frame.FLAG_END_HEADERS | frame.FLAG_END_STREAM, 1, Buffer.of(0x88));
 
+  const calls: UpstreamRecorder[] = [];
+
+  afterEach(() => {
+    for (const { stream } of calls.splice(0)) stream.abort();
+  });
+
   function connect(body?: Buffer) {
     const { wheel, pass } = manualWheel();
     const sockets: FakeConnection[] = [];
@@ -311,6 +317,7 @@ describe('the timers of an HTTP/2 backend', () => {
       counters: new Float64Array(16),
     });
     const call = new UpstreamRecorder(connector, { method: 'POST' }, body);
+    calls.push(call);
     const socket = sockets[0]!;
     socket.handler.onConnect();
     return { pass, socket, sockets, connector, call };
