@@ -21,6 +21,7 @@ import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import { endpointProblems } from './service-endpoints.js';
 import { misspelledAnnotations } from './misspelled-annotations.js';
+import type { ReadObject } from './read-object.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
 export interface DocumentReading {
@@ -32,16 +33,6 @@ export interface DocumentReading {
   /** The ignored objects. */
   readonly foreign: readonly ForeignObject[];
   readonly problems: readonly Omit<FileProblem, 'file'>[];
-}
-
-export interface ReadObject {
-  /** `kind/namespace/name`, or `kind/name` for cluster-scoped kinds. */
-  readonly key: string;
-  readonly object: AnyObject;
-  /** The document is invalid. This substitute applies if the object has no earlier valid version. */
-  readonly standsIn?: true;
-  /** Line within the document of a field of the object, or of the object for `''`. */
-  readonly lineOf: (path: string) => number;
 }
 
 /** An object of a kind that is not read, or a document that is no Kubernetes object. */
@@ -175,7 +166,9 @@ function itemsOf({ kind, apiVersion, items: given }: RawObject): readonly unknow
 function readObject(raw: RawObject, lineOf: (path: string) => number, builder: ReadingBuilder): void {
   const identity = identify(raw, objectRestricts);
   const names = namesOf(raw);
-  const report = ({ path, message }: FieldProblem, remedy: object = remedyOf('ManifestRejected')): void => {
+  const report = ({ path, message }: FieldProblem, standIn?: AnyObject): void => {
+    // The status of a policy's substitute states the effect, unless the mistake has changed its identity.
+    const remedy = standIn && !path.startsWith('metadata') ? {} : remedyOf('ManifestRejected');
     const problem = isTemplate(message)
       ? { path, message: TEMPLATE_VALUE, template: 'value' as const }
       : { path, message, ...remedy };
@@ -212,8 +205,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   if ('problems' in parsed) {
     addFaulty(names, description, builder);
     const object = closingPolicy(whole, parsed.problems);
-    // The status of the policy states the effect, which depends on whether it has a last valid version.
-    for (const problem of parsed.problems) report(problem, object && {});
+    for (const problem of parsed.problems) report(problem, object);
     if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
     if (!object || hasUnclearTarget(raw, parsed.problems)) markLost();
     return;

@@ -6,7 +6,7 @@ import { fieldPath, type FieldProblem } from '../apis/validation/field-problem.j
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { parseIp } from '../../shared/formats/network/ip-range.js';
 import { objectKey } from './object-key.js';
-import type { ReadObject } from './read-document.js';
+import type { ReadObject } from './read-object.js';
 
 /** `host:port`, several separated by commas; `name=host:port` is for the Service's port of that name only. */
 export const ENDPOINT_ANNOTATION = 'trickstercache.org/endpoint';

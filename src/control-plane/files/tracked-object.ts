@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 
 import { keyOf, type KubernetesObject, type ObjectMeta } from '../apis/meta.js';
 import { isOfKind, type AnyObject } from '../apis/objects.js';
-import type { ReadObject } from './read-document.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
+import type { ReadObject } from './read-object.js';
 
 /**
  * The creation time of served objects that state none. It is the same for all, so that conflicts are decided by name
