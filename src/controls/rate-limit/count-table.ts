@@ -189,7 +189,8 @@ export class CountTable {
     let kept = 0;
     for (let index = 0; index < this.size; index++) {
       const at = this.entry(index);
-      if (counter.weight(at) > 0) this.#cells.copyWithin(this.entry(kept++), at, at + ENTRY_CELLS);
+      if (counter.weight(at) > 0)
+        this.#cells.set(this.#cells.subarray(at, at + ENTRY_CELLS), this.entry(kept++));
     }
     this.#truncate(kept);
     this.unlock();

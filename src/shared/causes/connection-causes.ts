@@ -118,7 +118,7 @@ export const CONNECTION_CAUSES = {
     status: 503,
     error: 'connection_limit_reached',
     text: 'the buffers of running transfers have brought the container close to its memory limit',
-    fix: 'Raise the memory limit, add replicas, or make the cache smaller. Each slow download takes about 1 MiB.',
+    fix: 'Raise the memory limit, add replicas, or make the cache smaller.',
   },
   'shutdown-timeout': {
     text: 'the connection was still in use when the time for draining ended',

@@ -1,9 +1,4 @@
-import {
-  absentObject,
-  detailed,
-  invalidObject,
-  type Message,
-} from '../../../shared/causes/problem-message.js';
+import { detailed, invalidObject, type Message } from '../../../shared/causes/problem-message.js';
 import type { Secret } from '../../apis/core/secret.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import type { Libraries } from '../libraries.js';
@@ -18,10 +13,13 @@ export function readCertificateSecret(
   libraries: Libraries,
 ): CertificateNode {
   const id = `Secret/${key}`;
+  if (secret === undefined) {
+    const problem = unavailableSecret(key, libraries);
+    return libraries.isSecretRead?.(key) === false
+      ? { key: id, problem }
+      : broken(id, key, problem, libraries);
+  }
   const named = (rest: string): Message => invalidObject('Secret', key, rest);
-  if (libraries.isSecretRead?.(key) === false && !secret)
-    return { key: id, problem: unavailableSecret(key, libraries) };
-  if (secret === undefined) return broken(id, key, absentObject('Secret', key), libraries);
   const chain = decodeBase64(secret.data?.['tls.crt']);
   const privateKey = decodeBase64(secret.data?.['tls.key']);
   if (chain === undefined) return broken(id, key, named(' has no tls.crt'), libraries);

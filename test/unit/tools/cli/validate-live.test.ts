@@ -73,8 +73,7 @@ function validate(
   served: readonly JsonObject[] | undefined,
   live: readonly JsonObject[],
   config = NGINX,
-  flags = {},
-  container: object = {},
+  { container = {}, ...flags }: { container?: object; config?: string } = {},
 ): Promise<Report> {
   const objects = [...BASE, ...live, configMap('settings', { 'trickster-gateway.yaml': config })];
   const json = ([verb, resource = '']: readonly string[]): Promise<unknown> => {
@@ -133,13 +132,9 @@ describe('validate --cluster', () => {
   ] as const)
     it(`compares ${args[0] ?? `engine.workers ${workers}`} with a pod's limit of ${memory}`, async () => {
       const container = { args, resources: { limits: { memory } } };
-      const { text, exitCode } = await validate(
-        [ROUTE],
-        [ROUTE],
-        `engine: { workers: ${workers} }`,
-        {},
+      const { text, exitCode } = await validate([ROUTE], [ROUTE], `engine: { workers: ${workers} }`, {
         container,
-      );
+      });
       expect(text).to.match(expected);
       expect(exitCode).to.equal(0);
     });

@@ -5,10 +5,7 @@ import {
   decodeCheckResponse,
   encodeCheckRequest,
 } from '../../../../../../src/engine/pipeline/filters/external-auth/check-messages.js';
-import {
-  ProtoWriter,
-  readMessage,
-} from '../../../../../../src/shared/formats/protobuf.js';
+import { ProtoWriter, readMessage } from '../../../../../../src/shared/formats/protobuf.js';
 import {
   decodeCheck,
   encodeVerdict,
