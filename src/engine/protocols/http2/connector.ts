@@ -169,7 +169,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
       if (best === undefined || isBetter(connection, best, hasBody)) best = connection;
     }
     if (!best || this.#needsAnother(best, hasBody)) return this.#connect(limits);
-    return isLarge || best.load === 0 || this.#mayShare() ? best : this.#connect(limits, true);
+    return this.#mayShare(best) ? best : this.#connect(limits, true);
   }
 
   #needsAnother(best: Http2UpstreamConnection, hasBody: boolean): boolean {
@@ -184,7 +184,8 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   /** A connection that rests after many resets does not count, or one client could make all others share. */
-  #mayShare(): boolean {
+  #mayShare(best: Http2UpstreamConnection): boolean {
+    if (best.isForLargeHeads || best.load === 0) return true;
     let count = 0;
     for (const connection of this.#usable)
       if (!connection.isForLargeHeads && (connection.load > 0 || connection.hasRoom)) count++;

@@ -526,13 +526,17 @@ export class Http2UpstreamConnection
     this.#closeIfDone();
   }
 
-  /** If the connection was never established, nothing was sent. */
-  protected override onEnded(detail: string, cause: CauseId | undefined): void {
+  #leavePool(cause: CauseId | undefined): void {
     const isLost = this.#usable && this.#hasSettings && this.streams.size > 0;
     this.#retire();
     if (isLost) this.#owner.onLost();
     if (this.isTentative && cause !== 'open-files-share') this.#owner.onDeclined(this.#takeWaiting());
     this.#endDeadline();
+  }
+
+  /** If the connection was never established, nothing was sent. */
+  protected override onEnded(detail: string, cause: CauseId | undefined): void {
+    this.#leavePool(cause);
     if (!this.#connected) {
       this.#loseWaiting(this.#unconnected ?? { kind: 'connect', detail });
       return;
