@@ -31,6 +31,7 @@ export function compilePattern(source: string): Pattern {
 export class PathPattern implements PathCaptures {
   readonly source: string;
   #compiled: WholeTextRegex | undefined;
+  #excludes: Pattern['test'] | undefined;
 
   constructor(source: string) {
     this.source = source;
@@ -46,6 +47,23 @@ export class PathPattern implements PathCaptures {
       (() => '')
     );
   }
+
+  /** Whether only a negative lookaround or a negated class prevents a match, as in `/(?!internal).*` for `/internal`. */
+  excludes(path: string): boolean {
+    return (this.#excludes ??= compileExclusions(this.source))(path);
+  }
+}
+
+/** `[^/]` describes a segment and excludes no name, so it stays. */
+function compileExclusions(source: string): Pattern['test'] {
+  const widened = source.replace(/\\.|\[(?:\\.|[^\\\]])*\]|\(\?<?!/g, (token) => {
+    if (token.startsWith('(')) return '(?:|';
+    if (!token.startsWith('[^')) return token;
+    return token.includes('/') ? '[^/]' : '.';
+  });
+  if (widened === source) return () => false;
+  const [written, wide] = [compilePattern(source), compilePattern(widened)];
+  return (path) => !written.test(path) && wide.test(path);
 }
 
 /** Tests many patterns in one pass over the text. */

@@ -142,7 +142,10 @@ export class VirtualHosts<R> {
       : found;
   }
 
-  /** The path as nginx reads it decides between the rules that ask for that. A path written with `%` or `//` keeps its requests. */
+  /**
+   * The path as nginx reads it decides between the rules that ask for that. If it matches nothing, the match of the raw
+   * path stays, except with `nginx_strict`. A pattern never keeps a path that it excludes.
+   */
   #matchDecoded(
     row: number,
     request: RequestHead,
@@ -150,10 +153,12 @@ export class VirtualHosts<R> {
   ): Candidate<R> | undefined {
     const path = request.path.slice(0, request.queryStart);
     const normalized = nginxPathOf(path);
-    if (normalized === path || (found && !followsDecodedPath(found, path))) return found;
+    if (normalized === path || (found && !matchesDecodedPath(found))) return found;
+    const kept = found && !isExcluded(found, path, normalized) ? found : undefined;
+    if (kept && keepsRawPath(kept, path)) return kept;
     const decoded = this.#matchAt(row, withPath(request, normalized));
-    if (decoded) return matchesDecodedPath(decoded) ? decoded : found;
-    return found && isExcluded(found, path) ? undefined : found;
+    if (decoded) return matchesDecodedPath(decoded) ? decoded : kept;
+    return kept?.pattern && isOrderedLocation(kept.pattern.source) ? undefined : kept;
   }
 
   #matchEscaped(row: number, request: RequestHead): Candidate<R> | undefined {
@@ -168,7 +173,13 @@ export class VirtualHosts<R> {
   matchReadings(request: RequestHead): readonly Candidate<R>[] {
     const row = this.#layout.rows.find(request.hostname) ?? -1;
     const readings = readingsOf(request.path.slice(0, request.queryStart));
-    const matches = readings.flatMap((path) => this.#matchAt(row, withPath(request, path)) ?? []);
+    const matches = readings.flatMap((path) => {
+      const found = this.#matchAt(row, withPath(request, path));
+      // A redirect has no authentication, so `/admin` needs that of the `/admin/` to which it leads.
+      const target =
+        found && addsSlash(found) ? this.#matchAt(row, withPath(request, `${path}/`)) : undefined;
+      return [found, target].filter((one) => one !== undefined);
+    });
     // A backend that does not decode takes the path as it is, although it was routed by its decoded form.
     const escaped = this.#mayDecode ? this.#matchEscaped(row, request) : undefined;
     return escaped ? [...matches, escaped] : matches;
@@ -184,20 +195,25 @@ export class VirtualHosts<R> {
   }
 }
 
-function followsDecodedPath(found: Candidate<unknown>, path: string): boolean {
-  const { value } = found.source.match.path;
-  return matchesDecodedPath(found) && !value.includes('%') && !(value.includes('//') && path.includes('//'));
+function addsSlash(found: Candidate<unknown>): boolean {
+  const { rule, match } = found.source;
+  return (
+    matchesDecodedPath(found) &&
+    rule.filters.some((one) => one.type === 'redirect' && one.path?.value === `${match.path.value}/`)
+  );
 }
 
-/**
- * Whether a pattern that matches only the raw path loses the request, as `/(?!internal).*` does for `//internal`. Without
- * `nginx_strict`, `/projects/[^/]+/issues` keeps `/projects/a%2Fb/issues`, because it excludes nothing by name.
- */
-function isExcluded({ pattern }: Candidate<unknown>, path: string): boolean {
+/** A path that is written with `%` or `//` keeps its requests. Without `nginx_strict`, so does a pattern that matches `//`. */
+function keepsRawPath({ source, pattern }: Candidate<unknown>, path: string): boolean {
+  const { value } = source.match.path;
+  if (value.includes('%') || (value.includes('//') && path.includes('//'))) return true;
+  return pattern !== undefined && !isOrderedLocation(value) && !path.includes('%');
+}
+
+/** An escaped slash within a segment must not hide an exclusion, so the path is also tested with those left in place. */
+function isExcluded({ pattern }: Candidate<unknown>, path: string, normalized: string): boolean {
   if (!pattern) return false;
-  return (
-    isOrderedLocation(pattern.source) || /\(\?<?[!=]/.test(pattern.source) || /(?:\/|%2f){2}/i.test(path)
-  );
+  return pattern.excludes(normalized) || pattern.excludes(path.replace(/\/(?:\/|%2f)+/gi, '/'));
 }
 
 function withPath(request: RequestHead, path: string): RequestHead {
