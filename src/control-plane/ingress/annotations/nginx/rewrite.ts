@@ -106,9 +106,15 @@ export function readRewrite(
   };
 }
 
+/** In `https://new.test$1`, the group begins the path. A rewriter adds the slash if the group has none. */
+const GROUP_AFTER_HOST = /^https?:\/\/[^/?$]*\w\$\d/;
+
 /** Whether only groups vary, and none of them can be part of a host. */
 function isPlainTarget(target: string, prefix = ''): boolean {
-  return !OTHER_VARIABLE.test(`${target} ${prefix}`) && !/^https?:\/\/[^/?]*\$/.test(target);
+  return (
+    !OTHER_VARIABLE.test(`${target} ${prefix}`) &&
+    (GROUP_AFTER_HOST.test(target) || !/^https?:\/\/[^/?]*\$/.test(target))
+  );
 }
 
 /** In nginx the annotation follows the snippet, so a `break` there skips it. A further `if` would undo the settings of one there. */
@@ -160,7 +166,7 @@ function asRewriter(target: string, prefix: string | undefined): IngressFeatures
     requestRewriter: [
       // The prefix is built from the path that the client sent, so it comes first.
       ...(prefix === undefined ? [] : [['header', 'expand', 'X-Forwarded-Prefix', prefix]]),
-      ['path', 'expand', path],
+      ['path', 'expand', location && GROUP_AFTER_HOST.test(target) ? path.slice(1) : path],
     ],
     ...(location && {
       filters: [{ type: 'RequestRedirect', requestRedirect: { ...origin, statusCode: 302 } }],
