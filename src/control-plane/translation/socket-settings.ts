@@ -11,19 +11,21 @@ import type { Socket } from './sockets.js';
 export interface NginxClientSettings {
   /** `forwarded-for-header` in lower case, or `''`. */
   readonly addressHeader: string;
-  /** `use-proxy-protocol` without `use-forwarded-headers`: only the PROXY header counts. */
+  /** `nginx_strict` and `use-proxy-protocol`, without `use-forwarded-headers`: only the PROXY header counts. */
   readonly ignoresHeaders: boolean;
 }
 
 export function nginxClientSettings(
   { ConfigMap }: ClusterSnapshot,
-  { nginxConfigMap = '' }: IngressSettings,
+  { nginxConfigMap = '', nginxStrict }: IngressSettings,
 ): NginxClientSettings {
   const read = (key: string): string => ConfigMap.get(nginxConfigMap)?.data?.[key]?.trim() ?? '';
   return {
     addressHeader: read('forwarded-for-header').toLowerCase(),
     ignoresHeaders:
-      readFlag(read('use-proxy-protocol')) === true && readFlag(read('use-forwarded-headers')) !== true,
+      nginxStrict === true &&
+      readFlag(read('use-proxy-protocol')) === true &&
+      readFlag(read('use-forwarded-headers')) !== true,
   };
 }
 

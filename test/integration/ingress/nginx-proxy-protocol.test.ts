@@ -8,7 +8,7 @@ import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 const [CLIENT, CDN] = ['203.0.113.9', '198.51.100.7'];
 const CLAIMS = 'X-Forwarded-For: 192.0.2.1\r\nX-Forwarded-Host: claimed.test\r\nX-Forwarded-Proto: https\r\n';
 
-function behind(listener: object, data = '{}') {
+function behind(listener: object, data = '{}', isStrict = false) {
   const fixture = new IngressFixture();
   const service = fixture.service('origin', ({ headers }, response) => {
     response.end(['proto', 'host', 'for'].map((name) => String(headers[`x-forwarded-${name}`])).join(' '));
@@ -17,7 +17,13 @@ function behind(listener: object, data = '{}') {
   fixture.ingress('forced', 'force-ssl-redirect: true', { service });
   fixture.add(`{apiVersion: v1, kind: ConfigMap, metadata: {name: nginx, namespace: shop}, data: ${data}}`);
   const listeners = { default: { proxy_protocol: true, trusted_proxies: ['127.0.0.1', CDN], ...listener } };
-  before(() => fixture.start({ isMigrated: false, listeners, ingress: { nginx_configmap: 'shop/nginx' } }));
+  before(() =>
+    fixture.start({
+      isMigrated: false,
+      listeners,
+      ingress: { nginx_configmap: 'shop/nginx', nginx_strict: isStrict },
+    }),
+  );
   after(() => fixture.stop());
   /** Resolves with the body of a 200, with another status, or with `''` if the connection is closed. */
   return async (source: string, host = 'open.test', port = 80): Promise<string> => {
@@ -56,6 +62,15 @@ describe('clients behind the PROXY protocol', function () {
     });
   });
 
+  describe('without proxy_protocol_headers [extended]', () => {
+    const send = behind({ trusted_proxies: [] });
+
+    it('can send plain HTTP to port 443', async () => {
+      expect(await send(CLIENT, 'open.test:443', 443)).to.equal(`http open.test:443 ${CLIENT}`);
+      expect(await send(CLIENT, 'forced.test', 443)).to.equal(`https forced.test ${CLIENT}`);
+    });
+  });
+
   describe('that bypass the load balancer [extended]', () => {
     const send = behind({ proxy_protocol_headers: 'none', trusted_proxies: [CDN] });
 
@@ -65,12 +80,14 @@ describe('clients behind the PROXY protocol', function () {
   });
 
   describe('with use-proxy-protocol [extended]', () => {
-    const alone = behind({}, '{use-proxy-protocol: "true"}');
-    const both = behind({}, '{use-proxy-protocol: "true", use-forwarded-headers: "true"}');
+    const alone = behind({}, '{use-proxy-protocol: "true"}', true);
+    const usual = behind({}, '{use-proxy-protocol: "true"}');
+    const both = behind({}, '{use-proxy-protocol: "true", use-forwarded-headers: "true"}', true);
 
-    it('are described by headers only with use-forwarded-headers', async () => {
+    it('are described by headers only with use-forwarded-headers, or without nginx_strict', async () => {
       expect(await alone(CLIENT)).to.equal(`http open.test ${CLIENT}`);
-      expect(await both(CLIENT)).to.equal(`https claimed.test 192.0.2.1, ${CLIENT}`);
+      expect(await both(CLIENT)).to.equal(`https claimed.test ${CLIENT}`);
+      expect(await usual(CLIENT)).to.equal(`https claimed.test 192.0.2.1, ${CLIENT}`);
     });
   });
 });

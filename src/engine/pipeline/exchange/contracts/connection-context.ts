@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { isOffloadedFor } from '../client/tls-offload.js';
 import type { ListenerSettings } from '../../../../shared/ir/listener.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Handshake } from './handshake.js';
@@ -95,7 +96,7 @@ export class ConnectionContext implements DownstreamContext {
   }
 
   #forwarded(authority: string): string[] {
-    const proto = this.secure || this.isTlsOffloaded ? 'https' : 'http';
+    const proto = this.secure || isOffloadedFor(this, authority) ? 'https' : 'http';
     const flat: string[] = [];
     if (this.#form === 'x' || this.#form === 'both') {
       flat.push('x-forwarded-for', this.remoteAddress, 'x-forwarded-proto', proto);
