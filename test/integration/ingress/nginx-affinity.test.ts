@@ -34,6 +34,13 @@ describe('sessions of ingress-nginx', function () {
   beside('shared', '{affinity: cookie, session-cookie-path: /}');
   beside('apart', 'affinity: cookie');
   beside('socket', '', plain.service);
+  beside('api', '', plain.service);
+  fixture.ingress('next', '{canary: true, canary-weight: 100}', {
+    host: 'plain.test',
+    paths: { '/api': 'Prefix' },
+  });
+  const switched = fixture.ingress('switched', 'affinity: cookie', { service: fixture.service('blue') });
+  fixture.service('green');
   const application = fixture.ingress('application', '{affinity: cookie, session-cookie-name: SID}', {
     service: fixture.service(
       'application',
@@ -75,6 +82,25 @@ describe('sessions of ingress-nginx', function () {
     const cookie = (await cookieOf(plain)).replace(/;.*/, '');
     await podOf(cookie, '/', '/socket');
     await podOf(cookie, '/shared');
+  });
+
+  it('leave the choice of the Service to the canary of an Ingress without affinity', async () => {
+    expect(await podOf((await cookieOf(plain)).replace(/;.*/, ''), '/api')).to.equal('next');
+  });
+
+  it('get a new token for one whose signature is no longer valid', async () => {
+    const cookie = (await cookieOf(plain)).replace(/\..*/, '.invalid');
+    const { body, headers } = await plain.sendRequest('/', { headers: { cookie } });
+    expect(headers['set-cookie']).to.have.length(1);
+    expect(await podOf(String(headers['set-cookie']).replace(/;.*/, ''), '/')).to.equal(body);
+  });
+
+  it('get a new token when their Ingress has switched to another Service', async () => {
+    const cookie = (await cookieOf(switched)).replace(/;.*/, '');
+    await fixture.edit((manifests) => manifests.replace(/(service:\s+name: )blue/, '$1green'));
+    const { body, headers } = await switched.sendRequest('/', { headers: { cookie } });
+    expect(body).to.equal('green');
+    expect(headers['set-cookie']).to.have.length(1);
   });
 
   it('get a further token where it replaces no other', async () => {

@@ -69,6 +69,7 @@ export class IngressFixture {
   #migrated: FixtureGateway | undefined;
   readonly #isHttp3: boolean;
   #isShared = false;
+  #served = '';
 
   constructor(protocol: ClientProtocol = 'TCP') {
     this.#isHttp3 = protocol === 'HTTP/3';
@@ -170,7 +171,10 @@ export class IngressFixture {
       ? { ...options, defaults: { ...options.defaults, http3: true } }
       : options;
     this.#isShared = Object.keys(configuration).length === 0;
-    this.#gateway = await this.#startGateway(() => this.#manifestsWith(this.#services), configuration);
+    this.#gateway = await this.#startGateway(
+      async () => (this.#served = await this.#manifestsWith(this.#services)),
+      configuration,
+    );
     // The output of `migrate` has no fallback certificate, which HTTP/3 needs here.
     if (!isMigrated || this.#isHttp3) return;
     this.#twins.push(...this.#services.map((service) => service.twin()));
@@ -178,6 +182,12 @@ export class IngressFixture {
       async (ports) => migrated(await this.#manifestsWith(this.#twins), ports, configuration),
       configuration,
     );
+  }
+
+  /** Serves changed manifests. The migrated gateway keeps its own. */
+  async edit(change: (manifests: string) => string): Promise<void> {
+    this.#served = change(this.#served);
+    await this.#gateway?.serve(this.#served);
   }
 
   async stop(): Promise<void> {

@@ -11,17 +11,16 @@ const rankedOf = oncePer((endpoints: readonly UpstreamEndpoint[]) =>
     .map(({ address, port }) => ({ name: `${address}:${port}`, hash: hashText(`${address}:${port}`) })),
 );
 
-/** Maps a key to a backend by weight, and to one of its ready endpoints. Every rule, worker and replica gets the same result. */
+/** Maps a key to a backend by weight unless one is given, and to one of its ready endpoints. Every rule, worker and replica gets the same result. */
 export function endpointByKey(
   entries: readonly BackendEntry[],
-): (key: number) => ReturnType<Affinity['find']> {
+): (key: number, backend?: BackendEntry) => ReturnType<Affinity['find']> {
   const members = entries.map((entry) => ({
     entry,
     weight: entry.weight,
     hash: hashText(backendPortOf(entry.upstream?.key ?? '')),
   }));
-  return (key) => {
-    const backend = highestByWeight(members, key)?.entry;
+  return (key, backend = highestByWeight(members, key)?.entry) => {
     const endpoint = highest(rankedOf(backend?.upstream?.endpoints ?? []), key)?.name;
     return backend && endpoint !== undefined ? { backend, endpoint } : undefined;
   };

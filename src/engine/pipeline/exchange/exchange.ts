@@ -355,6 +355,8 @@ export interface ResponseStep {
 export interface Affinity {
   /** Before the choice by weight. The entry must be one of the rule's; `endpoint` is `address:port`. */
   find(exchange: StepExchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined;
+  /** The endpoint within a backend that `find` did not choose. */
+  endpointIn?(backend: BackendEntry, exchange: StepExchange): string | undefined;
   /** Called with the response head. `exchange.endpoint` is the endpoint that responded. */
   remember(exchange: StepExchange, head: ResponseHead): void;
 }

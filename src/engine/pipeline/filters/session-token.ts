@@ -61,6 +61,13 @@ export class SessionTokens extends Signer {
   }
 }
 
+/** Undefined unless the value has the form of a token. Its hash key needs no signature, because any value selects an endpoint. */
+export function unverifiedToken(value: string): { readonly key: number | undefined } | undefined {
+  const [id, rule, key] = membersOf(value).slice(4);
+  if (typeof id !== 'string' || typeof rule !== 'string') return undefined;
+  return { key: typeof key === 'number' ? key : undefined };
+}
+
 /** The token is not verified yet. */
 function membersOf(token: string): readonly unknown[] {
   try {

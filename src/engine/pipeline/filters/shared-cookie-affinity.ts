@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 
+import type { HttpRoute } from '../../../shared/ir/http.js';
 import { backendNameOf, backendPortOf } from '../../../shared/ir/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
 import type { Affinity, BackendEntry, StepExchange } from '../exchange/exchange.js';
@@ -7,12 +8,13 @@ import { cookieValuesOf } from '../exchange/message/cookies.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import { cookiePathOf, isOver, needsRenewal, sessionCookie } from './session-affinity.js';
 import type { AffinityOptions } from './session-affinity.js';
-import type { OpenedSession, Session } from './session-token.js';
+import { type OpenedSession, type Session, unverifiedToken } from './session-token.js';
 
 /** Each value may cost a signature check. */
 const MAX_VALUES = 4;
 
 type Choice = ReturnType<Affinity['find']>;
+type ChooseByKey = (key: number, backend?: BackendEntry) => Choice;
 
 interface Cookie {
   /** Selects an endpoint of the Services that the cookie does not name. */
@@ -21,27 +23,40 @@ interface Cookie {
   readonly session: OpenedSession | undefined;
   /** The backend of this rule that the token names. */
   readonly backend: BackendEntry | undefined;
+  /** A token whose signature is no longer valid, or that this route issued for a Service that it no longer has. */
+  readonly isObsolete: boolean;
 }
 
 /**
  * The affinity of ingress-nginx, where several Services and the application itself may use one cookie. A token keeps its
- * endpoint on every rule with that Service. Any other value is hashed to an endpoint, and is never overwritten.
+ * endpoint on every rule with that Service. Any other value is hashed to an endpoint, and is overwritten only if it is an
+ * obsolete token.
  */
 export class SharedCookieAffinity implements Affinity {
   readonly #options: AffinityOptions;
-  readonly #chooseByKey: (key: number) => Choice;
+  readonly #route: HttpRoute;
+  readonly #chooseByKey: ChooseByKey;
 
-  constructor(options: AffinityOptions, chooseByKey: (key: number) => Choice) {
+  constructor(options: AffinityOptions, route: HttpRoute, chooseByKey: ChooseByKey) {
+    this.#route = route;
     this.#options = options;
     this.#chooseByKey = chooseByKey;
   }
 
+  /** The cookie of another Ingress chooses only the endpoint, so that the weights of a canary still apply. */
   find(exchange: StepExchange): Choice {
+    return this.#options.persistence.isReadOnly === true ? undefined : this.#choose(exchange);
+  }
+
+  endpointIn(backend: BackendEntry, exchange: StepExchange): string | undefined {
+    return this.#choose(exchange, backend)?.endpoint;
+  }
+
+  #choose(exchange: StepExchange, given?: BackendEntry): Choice {
     const cookies = this.#cookiesOf(exchange);
-    const cookie = cookies.find(({ backend }) => backend) ?? cookies[0];
-    if (!cookie) return undefined;
-    const { key, session, backend } = cookie;
-    return session && backend ? { backend, endpoint: session.endpoint } : this.#chooseByKey(key);
+    for (const { session, backend } of cookies)
+      if (session && backend && (!given || backend === given)) return { backend, endpoint: session.endpoint };
+    return cookies[0] && this.#chooseByKey(cookies[0].key, given);
   }
 
   remember(exchange: StepExchange, { fields }: ResponseHead): void {
@@ -74,7 +89,9 @@ export class SharedCookieAffinity implements Affinity {
     const path = cookiePathOf(persistence, exchange);
     const own = cookies.find(({ backend }) => backend);
     if (!own?.session) {
-      const isFree = cookies.every(({ session }) => session?.shared && session.shared.path !== path);
+      const isFree = cookies.every(
+        ({ session, isObsolete }) => isObsolete || (session?.shared && session.shared.path !== path),
+      );
       return isFree ? { ...served, shared: { key: cookies[0]?.key ?? randomInt(2 ** 31), path } } : undefined;
     }
     const { endpoint, createdAtMs, shared = { key: own.key, path } } = own.session;
@@ -86,13 +103,29 @@ export class SharedCookieAffinity implements Affinity {
   #cookiesOf({ request }: StepExchange): readonly Cookie[] {
     const { persistence, rule, identity, entries, tokens, now } = this.#options;
     const values = cookieValuesOf(request.fields.getAll('cookie'), persistence.name).slice(0, MAX_VALUES);
-    return values.flatMap((value) => {
+    return values.flatMap((value): Cookie | [] => {
       const own = tokens.open(value, rule, identity?.id);
       if (value === '' || (own && isOver(persistence, own, now()))) return [];
       const session = own ?? tokens.openAny(value);
-      const port = session && backendPortOf(session.upstream);
+      if (!session) {
+        const token = unverifiedToken(value);
+        return {
+          key: token?.key ?? hashText(value),
+          session,
+          backend: undefined,
+          isObsolete: token !== undefined,
+        };
+      }
+      const port = backendPortOf(session.upstream);
       const backend = entries.find(({ upstream }) => upstream && backendPortOf(upstream.key) === port);
-      return { key: session?.shared?.key ?? hashText(value), session, backend };
+      const isObsolete = own !== undefined && !backend && !hasBackend(this.#route, port);
+      return { key: session.shared?.key ?? hashText(value), session, backend, isObsolete };
     });
   }
+}
+
+function hasBackend({ rules }: HttpRoute, port: string): boolean {
+  return rules.some(({ backends }) =>
+    backends.some(({ upstream }) => upstream !== undefined && backendPortOf(upstream) === port),
+  );
 }

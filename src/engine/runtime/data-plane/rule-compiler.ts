@@ -197,7 +197,7 @@ function affinityOf(
     persistence.scope !== undefined &&
     (persistence.isReadOnly ?? rule.matchesDecodedPath);
   return isShared === true
-    ? new SharedCookieAffinity(options, endpointByKey(entries))
+    ? new SharedCookieAffinity(options, route, endpointByKey(entries))
     : new SessionAffinity(options);
 }
 

@@ -369,7 +369,8 @@ export class RequestStages {
       kept?.backend ??
       exchange.context.logins?.backendAmong(rule.backends.entries, exchange) ??
       rule.backends.next(exchange);
-    exchange.preferred = backend === kept?.backend ? kept?.endpoint : undefined;
+    exchange.preferred =
+      backend === kept?.backend ? kept?.endpoint : backend && rule.affinity?.endpointIn?.(backend, exchange);
     return backend;
   }
 
