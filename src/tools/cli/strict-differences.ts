@@ -11,6 +11,8 @@ import { type HostPath, hostPaths } from '../../control-plane/ingress/migrate/ho
 import type { IngressSettings } from '../../control-plane/ingress/settings.js';
 import { comparePatterns, locationOf, mayOverlap } from '../../shared/formats/http/location-pattern.js';
 import { isBelowPath } from '../../shared/formats/http/paths.js';
+import { nginxPathOf } from '../../shared/formats/http/path-readings.js';
+import { samplesOf } from '../diff/probes.js';
 import { routeSamples } from '../diff/compare-paths.js';
 import { selectedTargets } from '../../control-plane/graph/policies/selected-targets.js';
 import { httpProtocolOf } from '../../control-plane/graph/references/backend-ref.js';
@@ -23,7 +25,7 @@ export interface StrictDifference {
   readonly ingress: string;
   readonly field: string;
   readonly message: string;
-  /** A `warning` if the access controls differ, or if an upgrade takes HTTP/2 from a backend. */
+  /** A `warning` if the access controls differ, or if an upgrade can make requests fail. */
   readonly severity: 'warning' | 'note';
 }
 
@@ -52,22 +54,43 @@ export function strictDifferences(
       const named = before?.member.key === after?.member.key ? [before] : [before, after];
       return named.flatMap((one) => (one ? differenceAt(one, message, isAccess) : []));
     }),
-    ...paths
-      .filter((one) => hasHttp2Port(one, cluster))
-      .map((one) => {
-        const url = urlOf(one, routeSamples([one], []).find(({ before }) => before)?.path ?? one.path.path);
-        const message = contrast(
-          url,
-          `${targetOf(one)} over HTTP/2, by its appProtocol`,
-          `${targetOf(one)} over HTTP/1.1`,
-        );
-        return differenceAt(
-          one,
-          `${message}. Set backend-protocol: GRPC if the Service needs HTTP/2`,
-          settings.nginxStrict === true,
-        );
-      }),
+    ...(strict.get(key) ?? [])
+      .filter(({ isRedirect }) => isRedirect !== true)
+      .flatMap((one, _index, all) =>
+        [
+          ...http2BackendsOf(one, cluster).map(
+            (name) =>
+              `${contrast(exampleOf(one), `Service ${name} over HTTP/2, by its appProtocol`, `Service ${name} over HTTP/1.1`)}. Set backend-protocol: GRPC if the Service needs HTTP/2`,
+          ),
+          ...canaryProtocolMessages(one),
+          ...lostRawPaths(one, all).map((path) => contrast(urlOf(one, path), describe(one), '404')),
+        ].map((message) => differenceAt(one, message, settings.nginxStrict === true)),
+      ),
   ]);
+}
+
+function exampleOf(one: HostPath): string {
+  return urlOf(one, routeSamples([one], []).find(({ before }) => before)?.path ?? one.path.path);
+}
+
+function canaryProtocolMessages(one: HostPath): readonly string[] {
+  const { canary } = one.path;
+  if (!canary || canary.hasOwnProtocol === true || !one.member.features.backendTls) return [];
+  return [
+    `${exampleOf(one)} has the canary ${nameOf(canary.backend)}, which inherits TLS in ingress-nginx. Since version 0.9 it does so with nginx_strict or on an HTTPS port, unless others use that port. Set backend-protocol on the canary`,
+  ];
+}
+
+/** An example that a pattern matches only until its slashes are decoded and merged, and that no other path then serves. */
+function lostRawPaths(one: HostPath, all: readonly HostPath[]): readonly string[] {
+  const location = locationOf(one.match.value);
+  if (location === undefined || /%|\/\//.test(location)) return [];
+  const raw = samplesOf(location.replace(/\[\^\\?\/\][+*]\??/g, 'a%2Fb')).find(
+    (path) => nginxPathOf(path) !== path,
+  );
+  if (raw === undefined) return [];
+  const [sent, decoded] = routeSamples([one], all, [raw, nginxPathOf(raw)]);
+  return sent?.before && !decoded?.after ? [raw] : [];
 }
 
 function differenceAt({ member, path }: HostPath, message: string, isWarning: boolean): StrictDifference {
@@ -146,14 +169,18 @@ function guardsOf({ member: { ingress, features } }: HostPath, cluster: ClusterS
   return [namespace, guards, features.foreignGuards, policies];
 }
 
-function hasHttp2Port(
-  { member: { ingress, features }, path }: HostPath,
+function http2BackendsOf(
+  { member: { ingress, features }, path: { backend, canary } }: HostPath,
   { Service }: ClusterSnapshot,
-): boolean {
-  const { service } = path.backend;
-  if (!service || features.traffic?.backends?.protocol !== undefined) return false;
-  const port = servicePortOf(service.port, Service.get(`${ingress.metadata.namespace}/${service.name}`));
-  return port !== undefined && httpProtocolOf(port) === 'h2c';
+): readonly string[] {
+  if (features.traffic?.backends?.protocol !== undefined) return [];
+  return [backend, ...(canary ? [canary.backend] : [])]
+    .filter(({ service }) => {
+      const port =
+        service && servicePortOf(service.port, Service.get(`${ingress.metadata.namespace}/${service.name}`));
+      return port !== undefined && httpProtocolOf(port) === 'h2c';
+    })
+    .map(nameOf);
 }
 
 function urlOf({ host, member }: HostPath, path: string): string {

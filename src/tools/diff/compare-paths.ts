@@ -27,9 +27,10 @@ const MAX_OVERLAPS = 5000;
 export function routeSamples<T extends Entry>(
   before: readonly T[],
   after: readonly T[],
+  paths = samplePaths([...before, ...after].flatMap(matchesOf)),
 ): readonly RoutedPath<T>[] {
   const [first, second] = [tableOf(before), tableOf(after)];
-  return samplePaths([...before, ...after].flatMap(matchesOf)).map((path) => {
+  return paths.map((path) => {
     const request = new PlainRequestHead({
       method: 'GET',
       scheme: 'http',

@@ -31,13 +31,18 @@ export function hostPaths(
   );
   const all = [...Map.groupBy(members, ({ className }) => className).values()].flatMap((ofClass) => {
     const uses = hostUses(ofClass);
-    return ofClass.flatMap((member) => member.hosts.flatMap((host) => pathsOf(member, host, uses)));
+    return ofClass.flatMap((member) => servedHostsOf(member).flatMap((host) => pathsOf(member, host, uses)));
   });
   const isFallback = ({ path }: HostPath): number => Number(path.field === FALLBACK.field);
   return Map.groupBy(
     all.sort((a, b) => isFallback(a) - isFallback(b)),
     ({ member, host }) => `${member.className} ${host}`,
   );
+}
+
+/** An Ingress without rules serves every host with its default backend. */
+function servedHostsOf({ hosts, features }: ClaimedIngress): readonly IngressHost[] {
+  return hosts.length > 0 || features.canary ? hosts : [{ host: '', paths: [] }];
 }
 
 const FALLBACK = { path: '/', pathType: 'Prefix', field: 'spec.defaultBackend' } as const;

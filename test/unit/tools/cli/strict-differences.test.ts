@@ -164,6 +164,32 @@ describe('the differences of nginx_strict', function () {
     expect(validate(strict, manifests(paths))).to.not.contain(' gets ');
   });
 
+  it('include the protocols of canaries and default backends', () => {
+    const backend = (name: string): string => `{service: {name: ${name}, port: {number: 80}}}`;
+    const rules = (host: string, name: string): string =>
+      `rules: [{host: ${host}, http: {paths: [{path: /, pathType: Prefix, backend: ${backend(name)}}]}}]`;
+    const ingress = (name: string, spec: string, annotation = 'canary: "false"'): string =>
+      `{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: ${name}, namespace: shop, annotations: {nginx.ingress.kubernetes.io/${annotation}}}, spec: {ingressClassName: nginx, ${spec}}}`;
+    const documents = [
+      String(manifests([], 'grpc')),
+      ingress('fallback', `defaultBackend: ${backend('web')}`),
+      ingress('main', rules('a.test', 'old')),
+      ingress('main-next', rules('a.test', 'web'), 'canary: "true"'),
+      ingress('secure', rules('b.test', 'tls'), 'backend-protocol: HTTPS'),
+      ingress('secure-next', rules('b.test', 'next'), 'canary: "true"'),
+    ];
+    expect(validate(strict, Buffer.from(documents.join('\n---\n'))))
+      .to.match(/warning: Ingress shop\/fallback: .*web:80 over HTTP\/1.1/)
+      .and.match(/warning: Ingress shop\/main: .*web:80 over HTTP\/1.1/)
+      .and.match(/warning: Ingress shop\/secure: .*next:80, which inherits TLS/);
+  });
+
+  it('include a segment with an escaped slash', () => {
+    expect(validate(strict, manifests([{ path: '/p/[^/]+/issues', isRegex: true }]))).to.contain(
+      'a.test/p/a%2Fb/issues gets 404',
+    );
+  });
+
   it('are joined by a warning about PROXY listeners that do not say whose headers they trust', () => {
     const listener = 'proxy_protocol: true, trusted_proxies: [10.0.0.0/8]';
     expect(validate(`listeners: {default: {${listener}}}`, site)).to.contain('can forge');
