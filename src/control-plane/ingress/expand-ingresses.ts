@@ -42,6 +42,7 @@ import type { IngressSettings } from './settings.js';
 import { HostSnippets } from './snippets/host-snippets.js';
 import { classForStreams, streamServices } from './stream-services.js';
 import { TrackedObjects } from './tracked-objects.js';
+import { routedCanaryPorts } from './canary-tls.js';
 import { withSharedAffinity } from './shared-affinity.js';
 
 export interface ExpandedCluster {
@@ -86,6 +87,10 @@ export class IngressExpander {
   readonly #namespaces = new GenerationCache<NamespaceExpander>();
   readonly #others = new StableValues<ImpliedObject>();
   readonly #implied = new ImpliedObjects();
+  #routed: { readonly inputs: readonly unknown[]; readonly ports: readonly string[] } = {
+    inputs: [],
+    ports: [],
+  };
   #last: Expansion | undefined;
 
   constructor(settings: IngressSettings, options: ExpanderOptions) {
@@ -102,9 +107,10 @@ export class IngressExpander {
     const claimed = this.#claimed.of(cluster);
     const idle =
       this.#options.ignoresState === true ? [] : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
-    const inputs = [claimed, cluster.BackendTLSPolicy, cluster.IngressClass, idle.join()];
+    const routedPorts = this.#routedPortsOf(claimed, cluster);
+    const inputs = [claimed, cluster.BackendTLSPolicy, cluster.IngressClass, idle.join(), routedPorts.join()];
     if (!this.#last || !sameItems(this.#last.inputs, inputs) || !isCurrent(this.#last.tracked, cluster)) {
-      this.#last = { inputs, ...this.#expand(claimed, new Set(idle), cluster) };
+      this.#last = { inputs, ...this.#expand(claimed, new Set(idle), routedPorts, cluster) };
       this.#namespaces.endGeneration();
       this.#others.endGeneration();
     }
@@ -116,9 +122,17 @@ export class IngressExpander {
     return { cluster: this.#implied.addTo(guarded, implied), ingresses, implied, events };
   }
 
+  #routedPortsOf(claimed: readonly ClaimedIngress[], cluster: ClusterSnapshot): readonly string[] {
+    const inputs = [claimed, cluster.HTTPRoute, cluster.GRPCRoute, cluster.ReferenceGrant];
+    if (!sameItems(this.#routed.inputs, inputs))
+      this.#routed = { inputs, ports: routedCanaryPorts(claimed, cluster) };
+    return this.#routed.ports;
+  }
+
   #expand(
     claimed: readonly ClaimedIngress[],
     idle: ReadonlySet<string>,
+    routedPorts: readonly string[],
     cluster: ClusterSnapshot,
   ): Omit<Expansion, 'inputs'> {
     const settings = this.#settings;
@@ -131,7 +145,7 @@ export class IngressExpander {
         ? claimed
         : withForeignRestrictions(withMissingCertificates(withSharedAffinity(claimed), secrets), services);
     const guarded = withClientCertificates(withAuthServices(certified, services));
-    const ofBackendTls = { BackendTLSPolicy: cluster.BackendTLSPolicy, Service: services };
+    const ofBackendTls = { BackendTLSPolicy: cluster.BackendTLSPolicy, Service: services, routedPorts };
     const ingresses = this.#snippets.applyTo(
       withOverrides(withOtherNames(withCanaries(withErrorServices(guarded, services), idle)), ofBackendTls),
     );

@@ -9,6 +9,8 @@ import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-op
 import type { BackendTlsFeatures, IngressFeatures } from './annotations/ingress-features.js';
 import type { Services } from './tracked-objects.js';
 import { servicePortOf } from './backend-reference.js';
+import type { Canary } from './canary.js';
+import { type CanaryTlsInputs, inheritingCanaries } from './canary-tls.js';
 import type { IngressHost } from './ingress-hosts.js';
 
 interface TlsUser {
@@ -19,7 +21,7 @@ interface TlsUser {
 
 type Target = BackendTlsPolicy['spec']['targetRefs'][number];
 
-export type BackendTlsInputs = Pick<ClusterSnapshot, 'BackendTLSPolicy'> & { readonly Service: Services };
+export type BackendTlsInputs = Pick<ClusterSnapshot, 'BackendTLSPolicy'> & CanaryTlsInputs;
 
 /** A Service port that an Ingress reaches over TLS. A user's policy wins, then the first Ingress. */
 interface Claim<T> {
@@ -32,7 +34,7 @@ interface Claim<T> {
 }
 
 export function* backendTlsClaims<T extends TlsUser>(
-  users: Iterable<T>,
+  users: readonly T[],
   cluster: BackendTlsInputs,
 ): Iterable<Claim<T>> {
   const policies = new Map<string, string>(
@@ -42,10 +44,11 @@ export function* backendTlsClaims<T extends TlsUser>(
       )
       .sort(([, a], [, b]) => b.localeCompare(a, 'en')),
   );
+  const inheriting = inheritingCanaries(users, cluster);
   const taken = new Map<string, T>();
   for (const user of users) {
     const { namespace } = user.ingress.metadata;
-    for (const backend of user.features.backendTls ? backendsOf(user) : []) {
+    for (const backend of user.features.backendTls ? backendsOf(user, inheriting) : []) {
       const target = toTarget(backend, namespace, cluster.Service);
       if (!target) continue;
       const service = `${namespace}/${target.name}`;
@@ -59,7 +62,7 @@ export function* backendTlsClaims<T extends TlsUser>(
 
 /** A BackendTLSPolicy for each claim that wins. */
 export function* impliedBackendTls(
-  users: Iterable<TlsUser>,
+  users: readonly TlsUser[],
   cluster: BackendTlsInputs,
 ): Iterable<BackendTlsPolicy> {
   const counts = new Map<TlsUser, number>();
@@ -80,10 +83,13 @@ function withExternalName(tls: BackendTlsFeatures, service: Service | undefined)
   return serverName === undefined || parseIp(serverName) ? tls : { serverName, ...tls };
 }
 
-function backendsOf({ ingress: { spec }, hosts }: TlsUser): readonly IngressBackend[] {
+function backendsOf(
+  { ingress: { spec }, hosts }: TlsUser,
+  inheriting: ReadonlySet<Canary>,
+): readonly IngressBackend[] {
   const ofPaths = (spec.rules ?? []).flatMap(({ http }) => (http?.paths ?? []).map(({ backend }) => backend));
   const ofCanaries = hosts.flatMap(({ paths }) =>
-    paths.flatMap(({ canary }) => (canary && canary.hasOwnProtocol !== true ? [canary.backend] : [])),
+    paths.flatMap(({ canary }) => (canary && inheriting.has(canary) ? [canary.backend] : [])),
   );
   return [...ofPaths, ...(spec.defaultBackend ? [spec.defaultBackend] : []), ...ofCanaries];
 }

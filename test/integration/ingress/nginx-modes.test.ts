@@ -37,6 +37,17 @@ for (const isStrict of [false, true])
     const docs = at('docs', '/docs/');
     const lookahead = at('lookahead', '/(?!internal).*', 'use-regex: true');
     const segment = at('segment', '/projects/[^/]+/issues', 'use-regex: true');
+    const escaped = at('escaped', '/(?!internal|a%20b).*', 'use-regex: true');
+    const negated = at('negated', '/[^_].*', 'use-regex: true');
+    const named = at('named', '/p/(?!internal)[^/]+/issues', 'use-regex: true');
+    const nested = at('nested', '/proxy/https:/{2}.*', 'use-regex: true');
+    fixture.ingress('nested-2', '', {
+      host: 'nested.test',
+      service: fixture.service('missing', replying(404)),
+    });
+    const slash = at('slash', '/');
+    at('slash-2', '/admin/', 'auth-url: "http://auth.shop.svc/"');
+    const bare = at('bare', '/old/(.*)', 'rewrite-target: https://new.test$1');
     const group = at('group', '/api(/.*)', 'rewrite-target: $1');
     const away = at('away', '/api(/.*)', 'rewrite-target: https://new.test$1');
     const moved = at('moved', '/old/(.*)', '{use-regex: true, permanent-redirect: "https://new.test/$1"}');
@@ -55,11 +66,23 @@ for (const isStrict of [false, true])
       withPort('https', { appProtocol: 'https' }),
     ];
     const h2c = withPort('h2c', { appProtocol: 'kubernetes.io/h2c' });
-    const secure = fixture.ingress('secure', 'backend-protocol: HTTPS');
-    fixture.ingress('canary', '{canary: true, canary-weight: 100}', {
-      host: 'secure.test',
-      service: fixture.service('canary', transport),
-    });
+    const withCanary = (name: string, portName: string) => {
+      const canary = fixture.addService(
+        new FixtureService(`${name}-next`, [transport], { ports: [{ name: portName, port: 80 }] }),
+      );
+      fixture.ingress(canary.name, '{canary: true, canary-weight: 100}', {
+        host: `${name}.test`,
+        service: canary,
+      });
+      return { main: fixture.ingress(name, 'backend-protocol: HTTPS'), canary };
+    };
+    const secure = withCanary('secure', 'https').main;
+    const undeclared = withCanary('undeclared', 'http').main;
+    const preview = fixture.ingress('preview', '', { service: withCanary('previewed', 'https').canary });
+    const routed = withCanary('routed', 'https').main;
+    fixture.add(
+      '{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: next, namespace: shop}, spec: {parentRefs: [{name: edge}], rules: [{backendRefs: [{name: routed-next, port: 80}]}]}}',
+    );
     fixture.service(
       'pages',
       (request, response) => void response.writeHead(Number(request.headers['x-code'])).end('page'),
@@ -95,7 +118,40 @@ for (const isStrict of [false, true])
     it('let no second slash pass a lookahead', async () => {
       expect((await lookahead.sendRequest('//other')).body).to.equal('//other');
       for (const path of ['//internal', '/%2Finternal', '/a%2F..%2Finternal'])
-        expect((await lookahead.sendRequest(path)).status, path).to.equal(404);
+        for (const one of [lookahead, escaped])
+          expect((await one.sendRequest(path)).status, path).to.equal(404);
+      expect((await negated.sendRequest('//_admin')).status).to.equal(404);
+      expect((await named.sendRequest('/p/%2Finternal%2Fa/issues')).status).to.equal(404);
+    });
+
+    it(`${isStrict ? 'decode and merge' : 'keep'} the slashes of paths that no pattern excludes`, async () => {
+      const responses = await Promise.all([
+        segment.sendRequest('/projects/https%3A%2F%2Fx.test%2Fa/issues'),
+        segment.sendRequest('/projects/%2F/issues'),
+        named.sendRequest('/p/a%2Fb/issues'),
+        nested.sendRequest('/proxy/https://x.test/a'),
+      ]);
+      expect(responses.map(({ status }) => status)).to.deep.equal(
+        isStrict ? [404, 404, 404, 404] : [200, 200, 200, 200],
+      );
+    });
+
+    it('require the login of /admin/ for a path that a backend may read as /admin', async () => {
+      expect((await slash.sendRequest('/admin;x')).status).to.equal(403);
+      expect((await slash.sendRequest('/other;x')).status).to.equal(200);
+    });
+
+    if (!isStrict)
+      it('keep a group out of the host of a redirect', async () => {
+        expect((await bare.sendRequest('/old/.other.test/x')).headers.location).to.equal(
+          'https://new.test/.other.test/x',
+        );
+      });
+
+    it('send no inherited TLS to a port that others use, and by default to none that may be plain', async () => {
+      for (const one of [preview, routed])
+        expect((await one.sendRequest()).body, one.name).to.equal('1.1 plain');
+      expect((await undeclared.sendRequest()).body).to.equal(isStrict ? '1.1 TLS' : '1.1 plain');
     });
 
     it('fill targets with the groups of the matched path', async () => {

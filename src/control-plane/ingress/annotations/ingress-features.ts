@@ -26,7 +26,7 @@ export interface CanaryFeatures {
   readonly header?: { readonly name: string; readonly match?: Pick<HttpHeaderMatch, 'type' | 'value'> };
   /** The values `always` and `never` decide. Any other value falls through to the weight. */
   readonly cookie?: string;
-  /** Without a `backend-protocol` of its own, a canary has the TLS settings of the main Ingress. */
+  /** Without a `backend-protocol` of its own, a canary may inherit the TLS settings of the main Ingress. */
   readonly hasOwnProtocol?: boolean;
 }
 
