@@ -107,21 +107,19 @@ export class SharedCookieAffinity implements Affinity {
       const own = tokens.open(value, rule, identity?.id);
       if (value === '' || (own && isOver(persistence, own, now()))) return [];
       const session = own ?? tokens.openAny(value);
-      if (!session) {
-        const token = unverifiedToken(value);
-        return {
-          key: token?.key ?? hashText(value),
-          session,
-          backend: undefined,
-          isObsolete: token !== undefined,
-        };
-      }
+      if (!session) return unverifiedCookie(value);
       const port = backendPortOf(session.upstream);
       const backend = entries.find(({ upstream }) => upstream && backendPortOf(upstream.key) === port);
       const isObsolete = own !== undefined && !backend && !hasBackend(this.#route, port);
       return { key: session.shared?.key ?? hashText(value), session, backend, isObsolete };
     });
   }
+}
+
+function unverifiedCookie(value: string): Cookie {
+  const token = unverifiedToken(value);
+  const key = token?.key ?? hashText(value);
+  return { key, session: undefined, backend: undefined, isObsolete: token !== undefined };
 }
 
 function hasBackend({ rules }: HttpRoute, port: string): boolean {

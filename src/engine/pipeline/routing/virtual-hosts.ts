@@ -158,7 +158,7 @@ export class VirtualHosts<R> {
     if (kept && keepsRawPath(kept, path)) return kept;
     const decoded = this.#matchAt(row, withPath(request, normalized));
     if (decoded) return matchesDecodedPath(decoded) ? decoded : kept;
-    return kept?.pattern && isOrderedLocation(kept.pattern.source) ? undefined : kept;
+    return kept && isOrderedLocation(kept.source.match.path.value) ? undefined : kept;
   }
 
   #matchEscaped(row: number, request: RequestHead): Candidate<R> | undefined {

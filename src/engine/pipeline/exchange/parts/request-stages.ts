@@ -369,9 +369,13 @@ export class RequestStages {
       kept?.backend ??
       exchange.context.logins?.backendAmong(rule.backends.entries, exchange) ??
       rule.backends.next(exchange);
-    exchange.preferred =
-      backend === kept?.backend ? kept?.endpoint : backend && rule.affinity?.endpointIn?.(backend, exchange);
+    if (kept && backend === kept.backend) exchange.preferred = kept.endpoint;
+    else exchange.preferred = this.#endpointIn(backend, rule);
     return backend;
+  }
+
+  #endpointIn(backend: BackendEntry | undefined, { affinity }: RuleEntry): string | undefined {
+    return backend && affinity?.endpointIn?.(backend, this.#exchange);
   }
 
   #chooseBackend(): boolean {
