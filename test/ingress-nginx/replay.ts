@@ -81,6 +81,10 @@ async function replay(setup: Setup): Promise<void> {
   }
 }
 
+async function replayAll(setups: readonly Setup[]): Promise<void> {
+  for (const setup of setups) await replay(setup);
+}
+
 try {
   await player.startPods();
   const recordings = files.map((file) => JSON.parse(readFileSync(file, 'utf8')) as Recording);
@@ -90,11 +94,7 @@ try {
     ({ profile }) => profile,
   )) {
     const gateway = await serve(setups, profiles.get(name));
-    try {
-      for (const setup of setups) await replay(setup);
-    } finally {
-      await gateway.stop();
-    }
+    await replayAll(setups).finally(() => gateway.stop());
   }
 } finally {
   rmSync(directory, { recursive: true });

@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
-
 import type { ListenerSettings } from '../../shared/ir/listener.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { GATEWAY_NAMESPACE } from '../apis/ingress/implied-names.js';
@@ -54,7 +52,8 @@ export class SocketSettings {
         !settings.proxyProtocolHeaders && { trustedProxies: [] }),
     };
     const known = this.#forIngresses.get(settings) ?? settings;
-    if (isDeepStrictEqual(known, updated)) return known;
+    const hasSameTrust = known.trustedProxies.length === updated.trustedProxies.length;
+    if (hasSameTrust && known.clientAddressHeader === updated.clientAddressHeader) return known;
     this.#forIngresses.set(settings, updated);
     return updated;
   }

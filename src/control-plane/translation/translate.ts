@@ -6,8 +6,6 @@
  * which is how the engine and the status writer find the changes. The result equals that of a fresh
  * translator.
  */
-import { isDeepStrictEqual } from 'node:util';
-
 import { descriptionOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { ListenerSettings } from '../../shared/ir/listener.js';
@@ -176,7 +174,8 @@ class TranslatorState {
     const nginxClients = nginxClientSettings(input.cluster, this.#settings.ingress);
     const isSame =
       last?.graph === graph &&
-      isDeepStrictEqual(last.nginxClients, nginxClients) &&
+      last.nginxClients.addressHeader === nginxClients.addressHeader &&
+      last.nginxClients.ignoresHeaders === nginxClients.ignoresHeaders &&
       last.installedKinds === input.installedKinds;
     const written = isSame ? last : this.#write(graph, input, nginxClients);
     this.#last = written;

@@ -14,7 +14,8 @@ import {
   printDirectives,
   toDirective,
 } from '../../snippets/parse-directives.js';
-import { type CompiledServer, oncePer, type ServerSource, SOURCE } from '../../snippets/server-source.js';
+import { oncePer } from '../../../shared/util/collections/once-per.js';
+import { type CompiledServer, type ServerSource, SOURCE } from '../../snippets/server-source.js';
 import { assignedBy, definitionsOf, type SnippetSupport } from '../../snippets/vocabulary.js';
 import type { AnnotationProblem } from '../annotations/annotation-reader.js';
 import type { IngressFeatures, SnippetPart } from '../annotations/ingress-features.js';

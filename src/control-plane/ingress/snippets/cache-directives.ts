@@ -7,7 +7,8 @@ import type { SnippetProblem } from '../../snippets/block-compiler.js';
 import { isCacheDirective } from '../../snippets/compile-cache-settings.js';
 import type { CompiledSnippets, Snippets } from '../../snippets/compile-snippets.js';
 import { allDirectives, type Directive } from '../../snippets/parse-directives.js';
-import { type CompiledServer, oncePer, ServerSource } from '../../snippets/server-source.js';
+import { oncePer } from '../../../shared/util/collections/once-per.js';
+import { type CompiledServer, ServerSource } from '../../snippets/server-source.js';
 import type { IngressFeatures } from '../annotations/ingress-features.js';
 
 type Cache = NonNullable<IngressFeatures['cache']>;

@@ -3,7 +3,7 @@ import { hashText } from '../../../shared/util/hash.js';
 import type { Affinity, BackendEntry } from '../../pipeline/exchange/exchange.js';
 import { highest, highestByWeight } from './rendezvous.js';
 import { backendPortOf } from '../../../shared/ir/upstream.js';
-import { oncePer } from '../../../control-plane/snippets/server-source.js';
+import { oncePer } from '../../../shared/util/collections/once-per.js';
 
 const rankedOf = oncePer((endpoints: readonly UpstreamEndpoint[]) =>
   endpoints
