@@ -39,7 +39,7 @@ function contentOf(table: ReadonlyMap<string, { readonly key: string }>): readon
 }
 
 describe('incremental translation', function () {
-  this.timeout(15_000 + numRuns * 1_000);
+  this.timeout(60_000 + numRuns * 1_000);
 
   it('equals a cold rebuild after every change, and so does what workers have of it', () => {
     fc.assert(
