@@ -22,6 +22,7 @@ import type { Verdict } from './conflicts/listener-conflicts.js';
 import {
   acceptGateway,
   acceptListenerSet,
+  ListenerIndexes,
   resolveListeners,
   type ListenerResolution,
 } from './conflicts/resolve-listeners.js';
@@ -61,6 +62,7 @@ export class GraphBuilder {
   readonly #tables: GraphTables;
   readonly #addresses: AddressAssigner;
   readonly #listeners = this.#caches.keep(new Memo<ListenerResolution>((_, resolution) => resolution));
+  readonly #listenerIndexes = new ListenerIndexes();
   readonly #routeNodes: RouteKindsResolver;
   readonly #resolver = new RouteResolver();
   readonly #policies: PolicyResolver;
@@ -128,12 +130,13 @@ export class GraphBuilder {
       ...withheld,
       ...dedicatedPorts,
     ];
+    const constraints = {
+      withheld: new Set(withheld),
+      dedicatedPorts: unknownExcept ? { unknownExcept } : new Set(dedicatedPorts),
+      record,
+    };
     const resolution = this.#listeners.get('all', inputs, () =>
-      resolveListeners(gateways, listenerSets, {
-        withheld: new Set(withheld),
-        dedicatedPorts: unknownExcept ? { unknownExcept } : new Set(dedicatedPorts),
-        record,
-      }),
+      resolveListeners(gateways, listenerSets, constraints, this.#listenerIndexes),
     );
     const { routes: resolved, foreignParentRoutes } = this.#routeNodes.resolve(cluster, tables);
     const routes = this.#resolver.resolve(resolved, resolution);
@@ -199,11 +202,15 @@ export class GraphBuilder {
     conflicts: Conflicts,
   ): readonly ResolvedListenerSet[] {
     const parents = new Map(gateways.map((gateway) => [gateway.node.id, gateway]));
+    const hasConflicts = conflicts.verdicts.size + conflicts.http3.size > 0;
+    const hasLost = ({ key }: ListenerNode): boolean =>
+      conflicts.verdicts.has(key) || conflicts.http3.has(key);
     return listenerSets.map((node) => {
       const parent = parents.get(node.gateway);
-      const own = outcomesOf(node.listeners, conflicts);
       const isJoined = joined.has(node.id);
-      return this.#setResults.get(node.id, [node, parent?.address, isJoined, ...own], () => {
+      const inputs: unknown[] = [node, parent?.address, isJoined];
+      if (hasConflicts && node.listeners.some(hasLost)) inputs.push(...outcomesOf(node.listeners, conflicts));
+      return this.#setResults.get(node.id, inputs, () => {
         const programmed = parent !== undefined && parent.address.problem === undefined;
         const outcome = acceptListenerSet(node, { joined: isJoined, programmed }, conflicts.verdicts);
         const isServed = outcome.accepted.status === 'True' && (parent?.address.bind.length ?? 0) > 0;

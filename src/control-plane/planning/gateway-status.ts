@@ -2,11 +2,12 @@ import { joinMessages, type Message, prefixed } from '../../shared/causes/proble
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Condition } from '../apis/meta.js';
 import type { AddressOutcome } from '../graph/addresses/address-outcome.js';
+import { scopeOfAddress } from '../graph/addresses/address-scope.js';
 import { gatewayConditions } from '../graph/conditions/gateway.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
 import type { ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
 import { socketKeysOf } from '../graph/addresses/socket.js';
-import type { ListenerStatus } from './status-plan.js';
+import type { GatewayStatus, ListenerStatus } from './status-plan.js';
 import type { TlsOverlaps } from './tls-overlaps.js';
 
 export function gatewayConditionsOf(
@@ -38,8 +39,8 @@ function programmedOf(
 ): Condition {
   if (accepted.status !== 'True') return gatewayConditions.notProgrammed();
   if (address.problem) return address.problem;
-  const all = [...listeners, ...sets.flatMap((set) => set.listeners)];
-  return all.some(({ served, unreachable }) => served && !unreachable)
+  const isReached = ({ served, unreachable }: ResolvedListener): boolean => served && !unreachable;
+  return listeners.some(isReached) || sets.some((set) => set.listeners.some(isReached))
     ? gatewayConditions.programmed()
     : gatewayConditions.noListenerServed(listeners.map(describeUnserved));
 }
@@ -102,4 +103,12 @@ function programmedListener(
   return socketKeysOf(node, gateway.address).length === 0
     ? listenerConditions.addressPending()
     : listenerConditions.notProgrammed();
+}
+
+export function scopeOf({ node, address }: ResolvedGateway): Pick<GatewayStatus, 'scope' | 'reaches'> {
+  const scope = scopeOfAddress(node, address);
+  return {
+    ...(scope !== 'shared' && { scope }),
+    ...(scope !== 'cluster' && address.reaches && { reaches: address.reaches }),
+  };
 }

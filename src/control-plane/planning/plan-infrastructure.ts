@@ -1,5 +1,6 @@
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
+import { allListeners } from '../graph/all-listeners.js';
 import type { Graph } from '../graph/graph.js';
 import { StableValues } from '../graph/memory/memo.js';
 import type { PlannedInfrastructure, PlannedSelection, PlannedService } from './status-plan.js';
@@ -9,7 +10,8 @@ export class InfrastructurePlanner {
   readonly #stable = new StableValues<PlannedInfrastructure>();
   readonly #selections = new StableValues<PlannedSelection>();
 
-  plan({ gateways, listenerSets, backends, policies }: Graph): readonly PlannedService[] {
+  plan(graph: Graph): readonly PlannedService[] {
+    const { gateways, backends, policies } = graph;
     const planned = gateways.flatMap(({ node, accepted, address: { service } }) => {
       const { labels, annotations } = node.infrastructure;
       const isEmpty = Object.keys(labels).length === 0 && Object.keys(annotations).length === 0;
@@ -18,12 +20,8 @@ export class InfrastructurePlanner {
       return [this.#stable.keep(node.id, planned)];
     });
     this.#stable.endGeneration();
-    const used = new Set(
-      [
-        ...gateways.flatMap(({ node }) => node.listeners),
-        ...listenerSets.flatMap(({ node }) => node.listeners),
-      ].flatMap(filterServicesOf),
-    );
+    const listeners = backends.length > 0 ? allListeners(graph) : [];
+    const used = new Set(listeners.flatMap(({ node }) => filterServicesOf(node)));
     for (const { collector } of policies.telemetry.winners.values())
       if (collector) used.add(collector.service);
     // Another controller may serve the other XBackends.

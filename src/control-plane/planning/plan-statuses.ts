@@ -1,15 +1,17 @@
-import { collect, groupBy } from '../../shared/util/collections/collections.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { Interner } from '../../shared/util/collections/interner.js';
+import { RepeatedKeys } from '../../shared/util/collections/repeated-keys.js';
 import { KeptOrder } from '../../shared/util/collections/kept-order.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import type { Kind } from '../apis/kinds.js';
 import type { Condition } from '../apis/meta.js';
-import { findSharedAddresses, scopeOfAddress } from '../graph/addresses/address-scope.js';
+import { findSharedAddresses } from '../graph/addresses/address-scope.js';
+import { allListeners } from '../graph/all-listeners.js';
 import { filterConditions } from '../graph/conditions/trickster-filter.js';
-import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
+import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
 import { GraphCaches } from '../graph/memory/graph-caches.js';
 import { JoinedLists } from '../graph/memory/joined-lists.js';
 import { Memo } from '../graph/memory/memo.js';
@@ -21,12 +23,13 @@ import type { TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
 import type { GraphSettings } from '../graph/settings.js';
 import { EventSet } from './event-set.js';
 import type { PlannedEvent } from './events.js';
-import { gatewayConditionsOf, listenerStatusOf } from './gateway-status.js';
+import { gatewayConditionsOf, listenerStatusOf, scopeOf } from './gateway-status.js';
 import { planEvents, routeEvents } from './plan-events.js';
 import { compareObjects } from './plan-order.js';
+import { ListenerSetPlanner } from './plan-listener-sets.js';
 import { PolicyStatusPlanner } from './plan-policy-statuses.js';
 import { trafficPolicyAncestors } from './policy-statuses.js';
-import type { GatewayStatus, PlannedStatus } from './status-plan.js';
+import type { PlannedStatus } from './status-plan.js';
 import { overlapsAcross, OverlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
 
 interface PlannedRoutes {
@@ -113,12 +116,13 @@ export class StatusPlanner {
   readonly #buffers = new GraphCaches();
   readonly #classes = this.#buffers.keep(new Memo<PlannedStatus>());
   readonly #gateways = this.#buffers.keep(new Memo<PlannedStatus>());
-  readonly #listenerSets = this.#buffers.keep(new Memo<PlannedStatus>());
+  readonly #listenerSets = new ListenerSetPlanner();
   readonly #routes: RoutePlanner;
   readonly #traffic = this.#buffers.keep(new Memo<PlannedStatus>());
   readonly #filters = this.#buffers.keep(new Memo<PlannedStatus>());
   readonly #events = new EventSet();
   readonly #ownerEvents = this.#buffers.keep(new Memo<readonly PlannedEvent[]>());
+  readonly #repeated = new RepeatedKeys<ResolvedListener>(({ node }) => node.hostname);
   readonly #overlapsWithin = new OverlapsWithin();
   readonly #overlaps = this.#buffers.keep(new Memo<TlsOverlaps>(keepConditions));
   readonly #sharing = this.#buffers.keep(new Memo<ReadonlyMap<string, Condition>>(keepConditions));
@@ -150,7 +154,11 @@ export class StatusPlanner {
       overlaps: this.#overlaps.get(
         'all',
         owners,
-        () => new Map([...this.#overlapsWithin.of(graph), ...overlapsAcross(graph)]),
+        () =>
+          new Map([
+            ...this.#overlapsWithin.of(graph),
+            ...overlapsAcross(graph, this.#repeated.of(allListeners(graph))),
+          ]),
       ),
     };
     const policies = this.#policies.plan(graph, calledTargets);
@@ -158,7 +166,7 @@ export class StatusPlanner {
     const others = [
       ...graph.classes.map((node) => this.#planClass(node, features)),
       ...graph.gateways.map((gateway) => this.#planGateway(gateway, resolutionInputs)),
-      ...this.#planListenerSets(resolutionInputs),
+      ...this.#listenerSets.plan(graph, resolutionInputs.overlaps),
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
       ...graph.filters.map((node) => this.#planFilter(node)),
     ];
@@ -210,39 +218,6 @@ export class StatusPlanner {
             listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),
           ),
           ...(attachedSets !== undefined && { attachedListenerSets: attachedSets }),
-        },
-      };
-    });
-  }
-
-  #planListenerSets(resolutionInputs: ResolutionInputs): readonly PlannedStatus[] {
-    const { gateways: all, listenerSets } = resolutionInputs.graph;
-    const gateways = new Map(all.map((gateway) => [gateway.node.id, gateway]));
-    return collect(listenerSets, (set) => {
-      const gateway = gateways.get(set.node.gateway);
-      return gateway ? [this.#planListenerSet(set, gateway, resolutionInputs)] : [];
-    });
-  }
-
-  #planListenerSet(
-    set: ResolvedListenerSet,
-    gateway: ResolvedGateway,
-    { graph, overlaps }: ResolutionInputs,
-  ): PlannedStatus {
-    const { node, accepted, programmed, listeners } = set;
-    const counts = listeners.map((one) => graph.attachedRoutes.get(one.node.key) ?? 0);
-    const inputs = [set, gateway, ...counts, ...listeners.map((one) => overlaps.get(one.node.key))];
-    return this.#listenerSets.get(node.id, inputs, () => {
-      return {
-        object: node.ref,
-        generation: node.generation,
-        status: {
-          shape: 'listenerset',
-          conditions: [accepted, programmed],
-          ...scopeOf(gateway),
-          listeners: listeners.map((listener, index) =>
-            listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),
-          ),
         },
       };
     });
@@ -359,12 +334,4 @@ export function supportedFeatures(installedKinds: ReadonlySet<Kind>): readonly s
     if (installedKinds.has(kind)) features.push(...names);
   }
   return features.sort();
-}
-
-function scopeOf({ node, address }: ResolvedGateway): Pick<GatewayStatus, 'scope' | 'reaches'> {
-  const scope = scopeOfAddress(node, address);
-  return {
-    ...(scope !== 'shared' && { scope }),
-    ...(scope !== 'cluster' && address.reaches && { reaches: address.reaches }),
-  };
 }

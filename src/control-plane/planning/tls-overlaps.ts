@@ -1,12 +1,13 @@
-import { addCount, collect, groupBy, withRepeatedKey } from '../../shared/util/collections/collections.js';
+import { addCount, collect, groupBy } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { Links } from '../../shared/util/collections/links.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import type { Condition } from '../apis/meta.js';
 import { socketKeysOf } from '../graph/addresses/socket.js';
+import { allListeners } from '../graph/all-listeners.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
-import type { Graph } from '../graph/graph.js';
+import type { Graph, ResolvedListener } from '../graph/graph.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { HostnameTree } from '../graph/references/hostname-tree.js';
 import { hostnameChain, printHostname } from '../graph/references/hostname.js';
@@ -22,15 +23,13 @@ export class OverlapsWithin {
   /** By Gateway and port. */
   readonly #ports = new Map<string, PortOverlaps>();
   readonly #conditions = new Map<string, Condition>();
-  #nodes: readonly ListenerNode[] = [];
+  #listeners: readonly ResolvedListener[] = [];
 
   /** Checks only the listeners whose names meet those of a changed one. The result is valid until the next call. */
-  of({ gateways, listenerSets }: Pick<Graph, 'gateways' | 'listenerSets'>): TlsOverlaps {
-    const nodes = collect([...gateways, ...listenerSets], ({ listeners }) => listeners)
-      .filter(({ node, verdict }) => node.tls?.mode === 'terminate' && !verdict)
-      .map(({ node }) => node);
-    const { removed, added } = listDifference(this.#nodes, nodes);
-    this.#nodes = nodes;
+  of(graph: Pick<Graph, 'gateways' | 'listenerSets'>): TlsOverlaps {
+    const difference = listDifference(this.#listeners, allListeners(graph));
+    this.#listeners = allListeners(graph);
+    const { removed, added } = listDifference(terminating(difference.removed), terminating(difference.added));
     for (const { key } of removed) this.#conditions.delete(key);
     const present = new Set(added);
     for (const [id, changed] of groupBy(
@@ -50,6 +49,12 @@ export class OverlapsWithin {
     if (condition) this.#conditions.set(key, shareStructure(this.#conditions.get(key), condition));
     else this.#conditions.delete(key);
   }
+}
+
+function terminating(listeners: readonly ResolvedListener[]): readonly ListenerNode[] {
+  return listeners
+    .filter(({ node, verdict }) => node.tls?.mode === 'terminate' && !verdict)
+    .map(({ node }) => node);
 }
 
 class PortOverlaps {
@@ -92,11 +97,11 @@ class PortOverlaps {
 
 /**
  * Listeners of several Gateways that share a socket and a hostname and bring different certificates: clients are shown
- * those of the oldest.
+ * those of the oldest. `repeated` are the listeners with the same hostname as another.
  */
-export function overlapsAcross(graph: Graph): TlsOverlaps {
+export function overlapsAcross(graph: Graph, repeated: readonly ResolvedListener[]): TlsOverlaps {
   const overlaps = new Map<string, Condition>();
-  for (const listeners of listenersByPort(graph).values()) {
+  for (const listeners of listenersByPort(graph, repeated).values()) {
     const [oldest, ...others] = [...listeners].sort(compareListeners);
     const hidden = others.filter((one) => oldest && certificatesOf(one) !== certificatesOf(oldest));
     const [first] = hidden;
@@ -109,11 +114,13 @@ export function overlapsAcross(graph: Graph): TlsOverlaps {
 }
 
 /** Without a hostname a listener's certificate is shown for the hosts of its routes, so none is in the way. */
-function listenersByPort({ gateways, listenerSets }: Graph): ReadonlyMap<string, ReadonlySet<ListenerNode>> {
+function listenersByPort(
+  { gateways }: Graph,
+  repeated: readonly ResolvedListener[],
+): ReadonlyMap<string, ReadonlySet<ListenerNode>> {
   const locations = new Map<string, Set<ListenerNode>>();
   const addresses = new Map(gateways.map(({ node, address }) => [node.id, address]));
-  const all = collect([...gateways, ...listenerSets], ({ listeners }) => listeners);
-  for (const { node, served } of withRepeatedKey(all, (one) => one.node.hostname)) {
+  for (const { node, served } of repeated) {
     const address = addresses.get(node.gateway);
     if (!served || !address || node.hostname === '' || node.tls?.mode !== 'terminate') continue;
     for (const socket of socketKeysOf(node, address)) {

@@ -1,15 +1,18 @@
 import type { Certificate } from '../../shared/ir/tls.js';
-import { changedKeys } from '../../shared/util/collections/differences.js';
+import { collect } from '../../shared/util/collections/collections.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
 import { firstIndex } from '../../shared/util/collections/list.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { updateSortedArray } from '../../shared/util/collections/update-sorted.js';
-import type { Graph } from '../graph/graph.js';
+import { allListeners } from '../graph/all-listeners.js';
+import type { Graph, ResolvedListener } from '../graph/graph.js';
 import type { CertificateNode } from '../graph/references/certificate-node.js';
 import { toCertificate } from './tls.js';
 
 /** Keeps the sorted list of certificates, in which unchanged ones are the same objects. */
 export class CertificateWriter {
-  #nodes: ReadonlyMap<string, CertificateNode> = new Map();
+  #listeners: readonly ResolvedListener[] = [];
+  #others: readonly CertificateNode[] = [];
   #certificates: readonly Certificate[] = [];
 
   /**
@@ -17,22 +20,33 @@ export class CertificateWriter {
    * backends, and the default certificate.
    */
   write(graph: Graph, another: CertificateNode | undefined): readonly Certificate[] {
-    const nodes = new Map<string, CertificateNode>();
-    const add = (node: CertificateNode | undefined): void => {
-      if (node) nodes.set(node.key, node);
+    const listeners = allListeners(graph);
+    const others = [
+      ...graph.gateways.map(({ node }) => node.clientCertificate),
+      ...[...graph.policies.backendTls.policies, ...graph.backends].map(({ certificate }) => certificate),
+      another,
+    ].filter((node) => node !== undefined);
+    const { removed, added } = listDifference(this.#listeners, listeners);
+    const nodes = new Map<string, CertificateNode | undefined>();
+    for (const { key } of [...collect([...removed, ...added], servedCertificates), ...this.#others])
+      nodes.set(key, undefined);
+    // An unchanged listener may use the same certificate.
+    const keep = (node: CertificateNode): void => {
+      if (nodes.has(node.key)) nodes.set(node.key, node);
     };
-    for (const owner of [...graph.gateways, ...graph.listenerSets])
-      for (const { node, served } of owner.listeners) if (served) node.tls?.certificates.forEach(add);
-    for (const { node } of graph.gateways) add(node.clientCertificate);
-    for (const { certificate } of [...graph.policies.backendTls.policies, ...graph.backends])
-      add(certificate);
-    add(another);
+    if (nodes.size > 0) for (const listener of listeners) servedCertificates(listener).forEach(keep);
+    for (const node of others) nodes.set(node.key, node);
+    [this.#listeners, this.#others] = [listeners, others];
     const before = this.#certificates;
-    const changes = [...changedKeys(this.#nodes, nodes)].map((key) => {
-      const [node, known] = [nodes.get(key), before[firstIndex(before, (one) => one.key < key)]];
-      return [key, node && shareStructure(known, toCertificate(node))] as const;
+    const changes = [...nodes].flatMap(([key, node]) => {
+      const known = before[firstIndex(before, (one) => one.key < key)];
+      const certificate = node && shareStructure(known, toCertificate(node));
+      return certificate === known ? [] : [[key, certificate] as const];
     });
-    this.#nodes = nodes;
     return (this.#certificates = updateSortedArray(before, changes, ({ key }) => key));
   }
+}
+
+function servedCertificates({ node, served }: ResolvedListener): readonly CertificateNode[] {
+  return served ? (node.tls?.certificates ?? []) : [];
 }

@@ -57,7 +57,7 @@ export class HttpServerWriter {
     const servers = this.#sockets.get(socket) ?? new GenerationCache<RememberedServer>();
     this.#sockets.set(socket, servers);
     const before = servers.find(draft.hostname);
-    if (before && this.#isSame(before.draft, draft)) {
+    if (before && (before.draft === draft || this.#isSame(before.draft, draft))) {
       before.draft = draft;
       return before;
     }

@@ -8,7 +8,6 @@ import {
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { HostRouteList, RoutesByHostname } from './attached-routes.js';
 import type { ListenerFeatures } from './listener-features.js';
-import type { Socket } from './sockets.js';
 
 /** A server of a socket before it is converted to IR. */
 export interface ServerDraft {
@@ -37,13 +36,9 @@ export interface RoutesOfListener {
  * isolation applies within one Gateway. Among the hostnames of those listeners' routes, only the most
  * specific one is used.
  */
-export function draftHttpServers(
-  socket: Socket,
-  describe: (listener: ListenerNode) => RoutesOfListener,
-): readonly ServerDraft[] {
-  const members = socket.members.map(describe);
+export function draftHttpServers(members: readonly RoutesOfListener[]): readonly ServerDraft[] {
   const byHostname = groupByHostname(members);
-  const shares = new Set(members.map(({ listener }) => listener.gateway)).size > 1;
+  const shares = hasSeveralGateways(members);
   const extra = shares ? ownServersOfHosts(byHostname.get('') ?? []) : new Map<string, RoutesOfListener>();
   const hostnames = new Set([...byHostname.keys(), ...extra.keys()]);
   return [...hostnames].sort().map((hostname) => {
@@ -52,6 +47,10 @@ export function draftHttpServers(
     const first = own ?? [extra.get(hostname)].flatMap((one) => one ?? []);
     return { hostname, listeners: first.map(({ listener }) => listener), responding };
   });
+}
+
+export function hasSeveralGateways(members: readonly RoutesOfListener[]): boolean {
+  return members.some(({ listener }) => listener.gateway !== members[0]?.listener.gateway);
 }
 
 function groupByHostname(members: readonly RoutesOfListener[]): Map<string, RoutesOfListener[]> {

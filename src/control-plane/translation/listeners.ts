@@ -13,7 +13,8 @@ import { compareText } from '../../shared/util/collections/collections.js';
 import { KeptOrder } from '../../shared/util/collections/kept-order.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
-import { draftHttpServers, type RoutesOfListener } from './http-servers.js';
+import { HttpServerDrafter } from './http-server-drafter.js';
+import type { RoutesOfListener } from './http-servers.js';
 import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
 import { draftStreamServers, loserEvents, toStreamApplication, type StreamServerDraft } from './l4.js';
 import { type ListenerFeatures, toListenerFeatures } from './listener-features.js';
@@ -67,6 +68,8 @@ export class ListenerWriter {
   readonly #buffers = new GraphCaches();
   readonly #listeners = this.#buffers.keep(new Memo<Listener>((_, listener) => listener));
   readonly #httpServers = this.#buffers.keep(new HttpServerWriter());
+  readonly #drafters = this.#buffers.keep(new Memo<HttpServerDrafter>((_, drafter) => drafter));
+  readonly #described = new WeakMap<ListenerNode, RoutesOfListener>();
   readonly #features = this.#buffers.keep(new Memo<ListenerFeatures>());
   readonly #streamServers = this.#buffers.keep(new Memo<StreamServer>());
   readonly #virtualHosts = new JoinedLists<VirtualHost>();
@@ -91,12 +94,9 @@ export class ListenerWriter {
         requests.push(...needed);
         events.push(...ofServer);
       }
-      const describe = (listener: ListenerNode): RoutesOfListener => {
-        const features = this.#featuresOf(listener, parts);
-        if (features) requests.push(...features.requests);
-        return { listener, features, routes: parts.routesOf(listener) };
-      };
-      for (const draft of draftHttpServers(onlyHttp(socket), describe)) {
+      const members = socket.members.filter(carriesHttp).map((listener) => this.#describe(listener, parts));
+      for (const { features } of members) if (features) requests.push(...features.requests);
+      for (const draft of this.#drafters.get(socket.key, [], () => new HttpServerDrafter()).draft(members)) {
         const server = this.#httpServers.write(socket.key, draft);
         written.push(server);
         events.push(...server.events);
@@ -117,6 +117,17 @@ export class ListenerWriter {
     };
   }
 
+  /** The same object while its parts are. */
+  #describe(listener: ListenerNode, parts: ListenerParts): RoutesOfListener {
+    const features = this.#featuresOf(listener, parts);
+    const routes = parts.routesOf(listener);
+    const known = this.#described.get(listener);
+    if (known?.routes === routes && known.features === features) return known;
+    const described = { listener, features, routes };
+    this.#described.set(listener, described);
+    return described;
+  }
+
   #featuresOf(listener: ListenerNode, parts: ListenerParts): ListenerFeatures | undefined {
     const isTargeted = parts.isTargeted(listener);
     if (!isTargeted && !listener.filters) return undefined;
@@ -135,7 +146,7 @@ export class ListenerWriter {
 
   #writeSocket(socket: Socket, servers: ReadonlyMap<string, Server>, settings: ListenerSettings): Listener {
     const { key, address, port, publicPort, protocol } = socket;
-    const sorted = [...servers].sort((a, b) => compareText(a[0], b[0])).map((entry) => entry[1]);
+    const sorted = [...servers.values()].sort((a, b) => compareText(a.hostname, b.hostname));
     return this.#listeners.get(key, [protocol, publicPort, settings, ...sorted], () => ({
       key,
       address,
@@ -191,10 +202,6 @@ function endsHttps(servers: ReadonlyMap<string, Server>): boolean {
 
 function carriesHttp({ protocol, tls }: ListenerNode): boolean {
   return protocol === 'http' || tls?.carries === 'http';
-}
-
-function onlyHttp(socket: Socket): Socket {
-  return { ...socket, members: socket.members.filter(carriesHttp) };
 }
 
 function defaultServerAt(

@@ -1,7 +1,8 @@
-import { collect } from '../../shared/util/collections/collections.js';
+import { KeptOrder } from '../../shared/util/collections/kept-order.js';
+import { toArray } from '../../shared/util/collections/list.js';
 import type { Graph, ResolvedGateway, ResolvedListener } from '../graph/graph.js';
 import type { ListenerNode, PortProtocol } from '../graph/nodes/listener-node.js';
-import { sameItems } from '../graph/memory/memo.js';
+import { Memo, sameItems } from '../graph/memory/memo.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
 import { type BoundSocket, socketsOf } from '../graph/addresses/socket.js';
 import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
@@ -24,15 +25,24 @@ export interface Socket {
  * do.
  */
 export class SocketCollector {
+  readonly #orders = new Memo<KeptOrder<ListenerNode>>((_, order) => order);
   #inputs: readonly unknown[] = [];
   #sockets: readonly Socket[] = [];
 
   collect(graph: Graph): readonly Socket[] {
     const closed = closedListeners(graph);
     const inputs = [...graph.gateways, '|', ...graph.listenerSets, '|', ...closed];
-    if (!sameItems(this.#inputs, inputs)) this.#sockets = collectSockets(graph, closed);
+    if (!sameItems(this.#inputs, inputs)) {
+      this.#sockets = collectSockets(graph, closed).map((socket) => this.#sortMembers(socket));
+      this.#orders.endGeneration();
+    }
     this.#inputs = inputs;
     return this.#sockets;
+  }
+
+  #sortMembers(socket: Socket): Socket {
+    const order = this.#orders.get(socket.key, [], () => new KeptOrder(compareListeners));
+    return { ...socket, members: toArray(order.sort(socket.members)) };
   }
 }
 
@@ -79,7 +89,6 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
         socket.members.push(toBlocker(node));
     }
   }
-  for (const { members } of sockets.values()) members.sort(compareListeners);
   return [...sockets.keys()]
     .sort()
     .flatMap((key) => sockets.get(key) ?? [])
@@ -93,7 +102,11 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
 function hasOneAddress({ members }: Socket, gateways: ReadonlyMap<string, ResolvedGateway>): boolean {
   const addressOf = ({ gateway }: ListenerNode): string =>
     gateways.get(gateway)?.node.parameters.addressing === 'shared' ? '' : gateway;
-  return new Set(members.map(addressOf)).size === 1 && members.every(({ port }) => port === members[0]?.port);
+  const [first] = members;
+  return members.every(
+    (one) =>
+      one.port === first?.port && (one.gateway === first.gateway || addressOf(one) === addressOf(first)),
+  );
 }
 
 /** The same object, unless it has lost HTTP/3 for want of its UDP port. */
@@ -107,11 +120,12 @@ function closedListeners({ gateways, listenerSets, policies }: Graph): readonly 
     node.isClosed === true ||
     node.filters !== undefined ||
     hasOwnPolicies(node, policies.tricksterTraffic.byTarget);
-  return collect(
-    [...gateways, ...listenerSets.filter(({ node }) => node.allowed)],
-    ({ listeners }) => listeners,
-  )
-    .filter(({ node, served }) => !served && restricts(node))
+  const isClosed = ({ node, served }: ResolvedListener): boolean => !served && restricts(node);
+  return [
+    ...gateways,
+    ...listenerSets.filter(({ node, listeners }) => listeners.some(isClosed) && node.allowed),
+  ]
+    .flatMap(({ listeners }) => listeners.filter(isClosed))
     .map(({ node }) => node);
 }
 

@@ -79,6 +79,7 @@ export function findSharedAddresses({
       .filter(({ node }) => node.parameters.addressing === 'shared')
       .map(({ node }) => [node.id, new Map<number, ListenerNode>()]),
   );
+  if (byPort.size < 2) return new Map();
   for (const { listeners } of [...gateways, ...listenerSets])
     for (const { node, served } of listeners)
       if (served) byPort.get(node.gateway)?.set(node.protocol === 'udp' ? -node.port : node.port, node);

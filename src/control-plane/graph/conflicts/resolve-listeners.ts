@@ -1,4 +1,7 @@
-import { collect, withRepeatedKey } from '../../../shared/util/collections/collections.js';
+import { collect } from '../../../shared/util/collections/collections.js';
+import { KeptOrder } from '../../../shared/util/collections/kept-order.js';
+import { toArray } from '../../../shared/util/collections/list.js';
+import { RepeatedKeys } from '../../../shared/util/collections/repeated-keys.js';
 import { isImplied } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
@@ -35,6 +38,12 @@ interface ListenerConstraints extends Pick<ListenerResolution, 'withheld' | 'rec
   readonly dedicatedPorts: DedicatedPorts;
 }
 
+/** What successive comparisons update instead of computing it again. */
+export class ListenerIndexes {
+  readonly setsByAge = new KeptOrder<ListenerSetNode>(compareAge);
+  readonly repeated = new RepeatedKeys<ListenerNode>(({ hostname }) => hostname);
+}
+
 /**
  * Gateways come first, then ListenerSets, each oldest first. Only Gateways of mode `shared` can conflict on
  * an address.
@@ -43,8 +52,9 @@ export function resolveListeners(
   gateways: readonly GatewayNode[],
   listenerSets: readonly ListenerSetNode[],
   { withheld, dedicatedPorts, record }: ListenerConstraints,
+  { setsByAge, repeated }: ListenerIndexes,
 ): ListenerResolution {
-  const verdicts = findDisplaced(namedListeners(gateways, listenerSets, withheld), record);
+  const verdicts = findDisplaced(namedListeners(gateways, listenerSets, withheld, repeated), record);
   const claims = new Map<string, PortClaims>();
   const claimsOf = (node: GatewayNode): PortClaims => {
     const key = node.parameters.addressing === 'shared' && !withheld.has(node.id) ? '' : node.id;
@@ -61,7 +71,7 @@ export function resolveListeners(
     gateways.filter((node) => isAccepted(acceptGateway(node, verdicts))).map((node) => [node.id, node]),
   );
   const joined = new Set<string>();
-  for (const set of [...listenerSets].sort(compareAge)) {
+  for (const set of toArray(setsByAge.sort(listenerSets))) {
     const parent = accepted.get(set.gateway);
     if (!parent || !set.allowed) continue;
     joined.add(set.id);
@@ -75,6 +85,7 @@ function namedListeners(
   gateways: readonly GatewayNode[],
   listenerSets: readonly ListenerSetNode[],
   withheld: ReadonlySet<string>,
+  repeated: RepeatedKeys<ListenerNode>,
 ): readonly AddressedListener[] {
   const addresses = new Map(
     gateways.map((node) => [node.id, withheld.has(node.id) ? undefined : ownedAddressOf(node)]),
@@ -83,7 +94,7 @@ function namedListeners(
     [...gateways, ...listenerSets.filter(({ allowed }) => allowed)],
     ({ listeners }) => listeners,
   );
-  return withRepeatedKey(all, ({ hostname }) => hostname).flatMap((listener) => {
+  return repeated.of(all).flatMap((listener) => {
     const address = addresses.get(listener.gateway);
     return address === undefined || listener.hostname === '' || listener.notAccepted
       ? []

@@ -2,6 +2,7 @@ import { listDifference, type ListDifference } from '../../../shared/util/collec
 import type { List } from '../../../shared/util/collections/list.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { sameItems } from '../memory/memo.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import { type HostRefusal, type ResolvedRoute, resolveRoute, type RouteNode } from '../nodes/route.js';
@@ -248,12 +249,10 @@ class AttachedCounts {
     this.#routes = routes;
     const changed = [...changes].filter(([, amount]) => amount !== 0);
     if (changed.length === 0) return this.#counts;
-    const counts = new Map(this.#counts);
-    for (const [key, amount] of changed) {
-      const now = (counts.get(key) ?? 0) + amount;
-      if (now === 0) counts.delete(key);
-      else counts.set(key, now);
-    }
+    const counts = updateMap(
+      this.#counts,
+      changed.map(([key, amount]) => [key, (this.#counts.get(key) ?? 0) + amount || undefined]),
+    );
     return (this.#counts = counts);
   }
 }

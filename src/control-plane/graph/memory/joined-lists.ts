@@ -14,12 +14,12 @@ export class JoinedLists<V> {
   of(lists: readonly List<V>[]): List<V> {
     const [before, joinedBefore] = [this.#lists, this.#joined];
     if (sameItems(before, lists)) return joinedBefore;
-    const [first = [], ...others] = lists.filter((list) => list.length > 0);
+    const filled = lists.filter((list) => list.length > 0);
     this.#lists = lists;
-    this.#joined = others.length === 0 ? first : joinLists(lists);
+    this.#joined = filled.length > 1 ? joinLists(filled) : (filled[0] ?? []);
     // Each list is compared with its own predecessor. Otherwise changes in two lists would make everything
     // between them look changed.
-    if (others.length > 0 && before.length > 0) {
+    if (filled.length > 1 && before.length > 0) {
       const [start, tail] = commonEnds(before, lists);
       const [were, are] = [
         before.slice(start, before.length - tail),

@@ -134,8 +134,13 @@ export function joinLists<V>(lists: readonly List<V>[]): List<V> {
   const ends: number[] = [];
   for (const list of lists) {
     const start = ends.at(-1) ?? 0;
-    for (const chunk of chunksIn(list)) chunks.push(chunk);
-    for (const end of endsIn(list)) ends.push(start + end);
+    if (isChunked(list)) {
+      for (const chunk of list.chunks) chunks.push(chunk);
+      for (const end of list.ends) ends.push(start + end);
+    } else if (list.length > 0) {
+      chunks.push(toArray(list));
+      ends.push(start + list.length);
+    }
   }
   return fromChunks(chunks, ends);
 }
