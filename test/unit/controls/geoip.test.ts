@@ -18,7 +18,7 @@ describe('a GeoIP control without its database', () => {
           undefined as never,
           undefined as never,
         )
-        .admit?.(exchange);
+        .admit(exchange);
       expect(exchange.refusedWith?.status).to.equal(status);
     });
 });

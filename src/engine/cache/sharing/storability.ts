@@ -121,8 +121,7 @@ function refusalOf(
   directives: Directives,
   withheld: readonly string[],
 ): CacheReason | undefined {
-  // Partial content is not combined, and a 304 is not a complete response.
-  if (status < 200 || status === 206 || status === 304 || isPreconditionError(status)) return 'status';
+  if (isUnstorableStatus(status)) return 'status';
   if (forbidsSurrogates(fields)) return 'no-store';
   if (directives.has('must-understand')) {
     if (!UNDERSTOOD.has(status)) return 'must-understand';
@@ -134,6 +133,11 @@ function refusalOf(
   // leaves this to the cache).
   if (fields.has('set-cookie') && !withheld.includes('set-cookie')) return 'set-cookie';
   return fields.getAll('vary').some((line) => line.includes('*')) ? 'vary' : undefined;
+}
+
+/** Partial content is not combined, and a 304 is not a complete response. */
+function isUnstorableStatus(status: number): boolean {
+  return status < 200 || status === 206 || status === 304 || isPreconditionError(status);
 }
 
 /** These statuses refer to the request's conditions or `Range`, which are not in the key. */
