@@ -29,7 +29,7 @@ import type { MethodStep } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { AuthRequest } from './config.js';
-import { hasFailed, OutageCheck } from './outage.js';
+import { hasFailed, needsProbe, OutageCheck } from './outage.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 import type { ServiceCredentials } from '../../../shared/ir/access-control.js';
 import {
@@ -178,15 +178,10 @@ export class ServiceAuthenticator implements Authenticator {
         preferred = addressOf(endpoint);
       },
     });
-    if (!hasFailed(outcome)) {
-      if (outcome.status < 300) this.#outage.recordAllowed(head);
-      return outcome;
-    }
-    const isOutage = await this.#outage.confirms(outcome, preferred, (allowed) => {
-      const probe = allowed ? PlainRequestHead.of(allowed) : this.#anonymousQuery(exchange);
-      probe.fields.remove('cdn-loop');
+    if (!hasFailed(outcome) || !needsProbe(head, outcome)) return outcome;
+    const isOutage = await this.#outage.confirms(preferred, () => {
       const sender = { rule: exchange.rule, cdnLoop: ownPassesOf(exchange.cdnLoop) };
-      return this.#send(sender, probe, { preferred, isExclusive: true });
+      return this.#send(sender, this.#anonymousQuery(exchange), { preferred, isExclusive: true });
     });
     if (isOutage) return outcome;
     const detail = `${detailOf(outcome)}; failOpen does not apply, because the service responds to other requests`;

@@ -215,11 +215,13 @@ describe('an authentication service queried about each request', () => {
     // A second reply is that to the probe.
     for (const [replies, isAdmitted] of [
       [['timeout'], true],
-      [[500, 500], true],
+      [[500], true],
+      [[502], true],
+      [[503], true],
       [['connect', 'connect'], true],
       [['early', 'early'], true],
-      [[500, 401], false],
-      [[503, 401], false],
+      [[501, 401], false],
+      [[505, 401], false],
       [['connect', 401], false],
       [['early', 401], false],
       [['protocol', 200], false],
@@ -234,23 +236,27 @@ describe('an authentication service queried about each request', () => {
         );
       });
 
-    it('probes with the last allowed credentials, until the service has responded to them eight times', async () => {
-      const guard = guardOf({ failOpen: true });
-      const send = async (headers: Record<string, string>, ...replies: Reply[]) => {
+    for (const [title, headers, replies, proceeded] of [
+      ['a session of 5 kB', { cookie: 'a'.repeat(5_000) }, [500], 1],
+      ['a session of 5 kB', { cookie: 'a'.repeat(5_000) }, [502, 401], 0],
+      ['an oversized header', { cookie: 'a'.repeat(9_000) }, [500, 401], 0],
+      ['an oversized header', { cookie: 'a'.repeat(9_000) }, [500, 500], 1],
+      ['a control character', { a: 'a\x01b' }, [500, 401], 0],
+      ['a control character', { a: 'a\x01b' }, ['early', 401], 0],
+    ] as const)
+      it(`${proceeded ? 'admits' : 'refuses'} ${title} after ${replies.join(' and ')}, and repeats no other check`, async () => {
+        const guard = guardOf({ failOpen: true });
+        guard.admit(new FakeExchange({ headers: { cookie: 'ann' } }));
+        await play([200]);
         const exchange = new FakeExchange({ headers });
         guard.admit(exchange);
         await play(replies);
-        expect(service.requests?.fields.getAll('cdn-loop')).to.have.length(1);
-        return [exchange.proceeded, service.requests?.fields.get('cookie')];
-      };
-      await send({ cookie: 'ann' }, 200);
-      await send({}, 200);
-      await send({ cookie: 'wrong' }, 401);
-      expect(await send({ cookie: 'bob' }, 500, 500)).to.deep.equal([1, 'ann']);
-      for (let count = 0; count < 8; count++)
-        expect(await send({ cookie: '%' }, 500, 200)).to.deep.equal([0, 'ann']);
-      expect(await send({ cookie: '%' }, 500, 401)).to.deep.equal([0, undefined]);
-    });
+        expect([exchange.proceeded, exchange.refusedWith?.status]).to.eql([
+          proceeded,
+          proceeded ? undefined : 503,
+        ]);
+        expect(service.requests?.fields.get('cookie')).not.to.equal('ann');
+      });
 
     it("probes without the client's text, and does not pass its failure on to a request with the same key", async () => {
       const guard = guardOf({ failOpen: true, memory: { key: [], durations: new Map([[503, 1_000]]) } });
