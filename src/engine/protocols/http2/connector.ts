@@ -44,8 +44,10 @@ export interface Http2ConnectorOptions {
 
 /** More connections isolate more clients, but cost both sides CPU time, because each write carries fewer frames. */
 const CONNECTIONS_BEFORE_SHARING = 8;
-/** How long all clients share after the backend has declined an optional connection. */
+/** How long all clients share after the backend has closed an optional connection. */
 const SHARING_MS = 300_000;
+/** The same if it has not responded in time, which a short pause also causes. */
+const LATE_SHARING_MS = 10_000;
 /** The number of shared connections used while they have free streams. */
 const FEW_CONNECTIONS = 4;
 /** The number of streams on every connection before another of those few connections is opened. */
@@ -231,8 +233,11 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   /** The backend may limit its connections. Other workers need one too, so the optional ones are given up. */
-  onDeclined(requests: readonly Waiting[]): void {
-    this.#sharesUntil = this.#options.wheel.now() + SHARING_MS;
+  onDeclined(requests: readonly Waiting[], isLate: boolean): void {
+    this.#sharesUntil = Math.max(
+      this.#sharesUntil,
+      this.#options.wheel.now() + (isLate ? LATE_SHARING_MS : SHARING_MS),
+    );
     const kept = this.#usable.find(({ isTentative, isForLargeHeads }) => !isTentative && !isForLargeHeads);
     for (const connection of this.#usable)
       if (connection.isOptional && connection !== kept) connection.finish();

@@ -61,7 +61,7 @@ export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
   /** Called before the requests fail, if the endpoint has refused or ignored the connection, or its handshake has failed. */
   onUnreachable(): void;
   /** The backend has not accepted an optional connection. Nothing of its requests was sent. */
-  onDeclined(requests: readonly Waiting[]): void;
+  onDeclined(requests: readonly Waiting[], isLate: boolean): void;
   /** An established connection has ended without notice or gone silent. Called before its requests fail. */
   onLost(): void;
   /** Called when the backend announces its limits. */
@@ -143,10 +143,7 @@ export class Http2UpstreamConnection
     this.#secure = options.secure;
     this.#wheel = options.wheel;
     this.isOptional = options.isOptional ?? false;
-    if (this.isOptional)
-      this.#deadline = new SettingsDeadline(options.wheel, () => {
-        transport.destroy();
-      });
+    if (this.isOptional) this.#deadline = new SettingsDeadline(options.wheel, transport);
     this.sizer = new FrameSizer(options.wheel, this.peer);
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
     this.#silence = new SilenceWatch(this, options.wheel);
@@ -530,7 +527,8 @@ export class Http2UpstreamConnection
     const isLost = this.#usable && this.#hasSettings && this.streams.size > 0;
     this.#retire();
     if (isLost) this.#owner.onLost();
-    if (this.isTentative && cause !== 'open-files-share') this.#owner.onDeclined(this.#takeWaiting());
+    if (this.#deadline && cause !== 'open-files-share')
+      this.#owner.onDeclined(this.#takeWaiting(), this.#deadline.hasExpired);
     this.#endDeadline();
   }
 

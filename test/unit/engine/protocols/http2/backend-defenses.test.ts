@@ -267,8 +267,8 @@ describe('Connections to an HTTP/2 backend', () => {
       expect(pool.peers.slice(1, 3).map(({ calls }) => calls.includes('end'))).to.eql([true, false]);
     });
 
-  for (const how of ['closes', 'ignores'])
-    it(`are shared for five minutes if the backend ${how} a further one`, async () => {
+  for (const [how, ms] of Object.entries({ closes: 300_000, ignores: 10_000 }))
+    it(`are shared for ${ms / 1000} s if the backend ${how} a further one`, async () => {
       const pool = poolOf();
       for (const client of [0, 1]) await pool.open({}, client);
       pool.greeting = undefined;
@@ -283,7 +283,7 @@ describe('Connections to an HTTP/2 backend', () => {
       expect(call.status).to.equal(200);
       expect(pool.peers[1]!.calls).to.include('end');
       pool.greeting = settingsOf();
-      await pool.pass(300_000);
+      await pool.pass(ms);
       await pool.open({}, 4);
       expect(pool.requestCounts).to.eql([3, 1, 0, 1]);
     });
