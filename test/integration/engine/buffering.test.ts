@@ -6,6 +6,9 @@ import { NetTransport } from '../../../src/engine/transport/net/net-transport.js
 import { watchCauses } from '../../../src/shared/causes/report-cause.js';
 import type { HttpRule } from '../../../src/shared/ir/http.js';
 import { memoryBudget, MemoryLease } from '../../../src/shared/util/memory-budget.js';
+import { orderSteps } from '../../../src/shared/ir/order-steps.js';
+import { toClassControl } from '../../../src/controls/definitions.js';
+import { ipAclOf } from '../../support/engine/access-fixture.js';
 import { digestOf, patterned } from '../../support/engine/http3-fixture.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { StreamFixture } from '../../support/engine/stream-fixture.js';
@@ -25,6 +28,7 @@ describe('buffering between slow clients and backends', function () {
   let port: number;
   let causes: string[];
   let timeouts: { readonly answerMs?: number };
+  let accessControls: ReturnType<typeof ipAclOf>[] = [];
   let stopWatching: () => void;
 
   async function serve(
@@ -46,8 +50,11 @@ describe('buffering between slow clients and backends', function () {
   ): Promise<void> {
     const origins = [{ address: '127.0.0.1', port: (backend.address() as AddressInfo).port }];
     const plain = simpleConfiguration({ port, origins });
+    const keys = accessControls.map(({ key }) => key);
+    const steps = orderSteps({ controls: keys.map(toClassControl), listed: [] });
     await fixture.serve({
       ...plain,
+      accessControls,
       listeners: plain.listeners.map((one) => ({
         ...one,
         settings: { ...one.settings, maxRequestBodyBytes },
@@ -58,6 +65,7 @@ describe('buffering between slow clients and backends', function () {
         rules: route.rules.map((rule) => ({
           ...rule,
           filters,
+          ...(keys.length > 0 && { accessControls: keys, steps }),
           backends: rule.backends.map((one) => ({ ...one, upstream: `${one.upstream}${suffix}` })),
           buffersRequests: protocol === 'http',
           timeouts,
@@ -154,6 +162,30 @@ describe('buffering between slow clients and backends', function () {
           sent.end(body.subarray(MIB));
           expect(String(await buffer(await response))).to.equal(`${body.length} ${digestOf(body)}`);
         });
+
+    for (const isEdited of [false, true])
+      it(`sends an upload to the ${isEdited ? 'old' : 'new'} ${protocol} Service if its allowlist is ${isEdited ? 'edited' : 'unchanged'}`, async () => {
+        const [key, old] = ['ip_acls/office', DIGESTERS[protocol]()];
+        try {
+          accessControls = [ipAclOf({ key, default: 'allow' })];
+          await serve(old, protocol);
+          await configure(protocol, -1, '-other');
+          const { sent, response } = open();
+          sent.write(body.subarray(0, MIB));
+          await until(() => memoryBudget.usedBytes('request-body') >= MIB);
+          if (isEdited) accessControls = [ipAclOf({ key, default: 'deny' })];
+          await serve(DIGESTERS[protocol](), protocol);
+          const reached = Promise.race(
+            [old, backend].map(async (server) => once(server, 'connection').then(() => server)),
+          );
+          sent.end(body.subarray(MIB));
+          expect(String(await buffer(await response))).to.equal(`${body.length} ${digestOf(body)}`);
+          expect((await reached) === old).to.equal(isEdited);
+        } finally {
+          accessControls = [];
+          old.close();
+        }
+      });
 
     it(`connects over ${protocol} to the removed backend at once if the rule has other filters now`, async () => {
       await serve(DIGESTERS[protocol](), protocol);

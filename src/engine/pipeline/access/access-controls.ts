@@ -55,6 +55,10 @@ export class AccessControls {
     };
   }
 
+  changedSince(key: string, time: number): boolean {
+    return (this.#slots.get(key)?.filledAt ?? 0) >= time;
+  }
+
   close(): void {
     for (const slot of this.#slots.values()) slot.fill(undefined);
   }

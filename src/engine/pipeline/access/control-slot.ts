@@ -24,6 +24,8 @@ export class ControlSlot implements RequestStep {
     },
   };
   readonly key: string;
+  /** The `performance.now()` of the last change. */
+  filledAt = 0;
   #control: CompiledControl | undefined = undefined;
 
   constructor(key: string) {
@@ -37,6 +39,7 @@ export class ControlSlot implements RequestStep {
   fill(control: CompiledControl | undefined): void {
     this.#control?.close?.();
     this.#control = control;
+    this.filledAt = performance.now();
   }
 
   run(exchange: PipelineExchange): StepOutcome {

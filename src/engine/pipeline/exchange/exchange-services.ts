@@ -23,6 +23,8 @@ export interface ExchangeServices {
   challenges?: ReadonlyMap<string, string> | undefined;
   /** If undefined, nothing is cached. */
   readonly cache: ResponseCache | undefined;
+  /** Tells whether an access control was edited since a `performance.now()`. */
+  readonly controls?: { changedSince(key: string, time: number): boolean };
   readonly sampler?: ExchangeSampler;
   readonly queues?: BackendQueues;
   readonly observer: ExchangeObserver;

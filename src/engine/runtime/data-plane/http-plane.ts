@@ -184,6 +184,7 @@ export class HttpPlane {
     const { observer, wheel, caches } = this.#services;
     const services = {
       router: this.#router,
+      controls: this.#controls,
       shedder: overload && new LoadShedder(overload, counters.cells),
       // The cache uses the runner for background fetches, and the runner uses the cache, so one is assigned
       // late.

@@ -66,5 +66,14 @@ function replacementOf(
     ({ upstream }) => backendNameOf(upstream?.key ?? '') === backendNameOf(key),
   );
   if (same) return same.upstream;
-  return source && hasUniformBackends(source) ? backends.next(exchange)?.upstream : undefined;
+  if (!source || !hasUniformBackends(source) || hasEditedControl(source, exchange)) return undefined;
+  return backends.next(exchange)?.upstream;
+}
+
+/** A control keeps its key when it is edited, so equal steps do not show that the request would still pass. */
+function hasEditedControl(
+  { accessControls = [] }: HttpRule,
+  { services, startedAt }: ExchangeState,
+): boolean {
+  return accessControls.some((key) => services.controls?.changedSince(key, startedAt) ?? true);
 }
