@@ -19,6 +19,7 @@ async function pagesOf(count: number, bytes: number): Promise<readonly number[]>
   };
   await firstValueFrom(
     new KubeListWatch({ list } as unknown as KubeClient, { path: '' }, Math.random, configMapPageSize).list(),
+    { defaultValue: undefined },
   );
   return pages;
 }
