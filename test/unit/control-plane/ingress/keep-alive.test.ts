@@ -25,7 +25,7 @@ function isSingleUse(annotations: Record<string, string>, appProtocol: string, b
     ...(backends ? [trafficPolicyManifest('shop/app', { targetRefs, backends })] : []),
   ]).translation.configuration;
   expect(upstreams).to.have.length(1);
-  return upstreams[0]!.isSingleUse === true;
+  return [...upstreams][0]!.isSingleUse === true;
 }
 
 for (const [name, value] of Object.entries({
