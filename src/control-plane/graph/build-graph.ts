@@ -144,12 +144,7 @@ export class GraphBuilder {
     const conflicts = { verdicts: routes.verdicts, http3 };
     const resolvedGateways = gateways.map((node) => this.#resolveGateway(node, conflicts, addresses));
     const resolvedSets = this.#resolveListenerSets(resolvedGateways, resolution, conflicts);
-    const policies = this.#policies.resolve({
-      cluster,
-      tables,
-      routes: routes.routes,
-      backendTls,
-    });
+    const policies = this.#policies.resolve({ cluster, tables, routes: routes.routes, backendTls });
     const checked = this.#required.apply(
       this.#lateIdentities.apply({ routes: routes.routes, policies }, tables),
     );

@@ -56,13 +56,14 @@ export class PathPattern implements PathCaptures {
 
 /** `[^/]` describes a segment and excludes no name, so it stays. */
 function compileExclusions(source: string): Pattern['test'] {
-  const widened = source.replace(/\\.|\[(?:\\.|[^\\\]])*\]|\(\?<?!/g, (token) => {
+  const widened = source.replace(/\\.|\[(?:\\.|[^\\\]])*\]?|\(\?<?!/g, (token) => {
     if (token.startsWith('(')) return '(?:|';
     if (!token.startsWith('[^')) return token;
     return token.includes('/') ? '[^/]' : '.';
   });
   if (widened === source) return () => false;
-  const [written, wide] = [compilePattern(source), compilePattern(widened)];
+  const written = compilePattern(source);
+  const wide = compilePattern(widened);
   return (path) => !written.test(path) && wide.test(path);
 }
 
