@@ -39,7 +39,7 @@ for (const isStrict of [false, true])
     const segment = at('segment', '/projects/[^/]+/issues', 'use-regex: true');
     const escaped = at('escaped', '/(?!internal|a%20b).*', 'use-regex: true');
     const negated = at('negated', '/[^_].*', 'use-regex: true');
-    const named = at('named', '/p/(?!internal)[^/]+/issues', 'use-regex: true');
+    const named = at('named', '/p/(?!@?internal)[^/]+/issues', 'use-regex: true');
     const nested = at('nested', '/proxy/https:/{2}.*', 'use-regex: true');
     fixture.ingress('nested-2', '', {
       host: 'nested.test',
@@ -122,6 +122,7 @@ for (const isStrict of [false, true])
           expect((await one.sendRequest(path)).status, path).to.equal(404);
       expect((await negated.sendRequest('//_admin')).status).to.equal(404);
       expect((await named.sendRequest('/p/%2Finternal%2Fa/issues')).status).to.equal(404);
+      expect((await named.sendRequest('/p/%40internal%2Fa/issues')).status).to.equal(404);
     });
 
     it(`${isStrict ? 'decode and merge' : 'keep'} the slashes of paths that no pattern excludes`, async () => {

@@ -213,7 +213,9 @@ function keepsRawPath({ source, pattern }: Candidate<unknown>, path: string): bo
 /** An escaped slash within a segment must not hide an exclusion, so the path is also tested with those left in place. */
 function isExcluded({ pattern }: Candidate<unknown>, path: string, normalized: string): boolean {
   if (!pattern) return false;
-  return pattern.excludes(normalized) || pattern.excludes(path.replace(/\/(?:\/|%2f)+/gi, '/'));
+  const merged = path.replace(/\/(?:\/|%2f)+/gi, '/');
+  const decoded = nginxPathOf(merged.replace(/%2f/gi, '%252F'));
+  return [normalized, merged, decoded].some((one) => pattern.excludes(one));
 }
 
 function withPath(request: RequestHead, path: string): RequestHead {
