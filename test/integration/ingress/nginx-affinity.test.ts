@@ -40,6 +40,9 @@ describe('sessions of ingress-nginx', function () {
     paths: { '/api': 'Prefix' },
   });
   const switched = fixture.ingress('switched', 'affinity: cookie', { service: fixture.service('blue') });
+  const wide = fixture.ingress('wide', '{affinity: cookie, session-cookie-domain: wide.test}', {
+    service: fixture.service('red'),
+  });
   fixture.service('green');
   const application = fixture.ingress('application', '{affinity: cookie, session-cookie-name: SID}', {
     service: fixture.service(
@@ -101,6 +104,13 @@ describe('sessions of ingress-nginx', function () {
     const { body, headers } = await switched.sendRequest('/', { headers: { cookie } });
     expect(body).to.equal('green');
     expect(headers['set-cookie']).to.have.length(1);
+  });
+
+  it("keep the token of another Service if the cookie's Domain covers other hosts", async () => {
+    const cookie = (await cookieOf(wide)).replace(/;.*/, '');
+    await fixture.edit((manifests) => manifests.replace(/(service:\s+name: )red/, '$1green'));
+    const { body, headers } = await wide.sendRequest('/', { headers: { cookie } });
+    expect([body, headers['set-cookie']]).to.deep.equal(['green', undefined]);
   });
 
   it('get a further token where it replaces no other', async () => {

@@ -103,6 +103,8 @@ export class SharedCookieAffinity implements Affinity {
   #cookiesOf({ request }: StepExchange): readonly Cookie[] {
     const { persistence, rule, identity, entries, tokens, now } = this.#options;
     const values = cookieValuesOf(request.fields.getAll('cookie'), persistence.name).slice(0, MAX_VALUES);
+    // Another host may still need a cookie that has a Domain.
+    const isHostOnly = persistence.cookie?.domain === undefined;
     return values.flatMap((value): Cookie | [] => {
       const own = tokens.open(value, rule, identity?.id);
       if (value === '' || (own && isOver(persistence, own, now()))) return [];
@@ -110,7 +112,7 @@ export class SharedCookieAffinity implements Affinity {
       if (!session) return unverifiedCookie(value);
       const port = backendPortOf(session.upstream);
       const backend = entries.find(({ upstream }) => upstream && backendPortOf(upstream.key) === port);
-      const isObsolete = own !== undefined && !backend && !hasBackend(this.#route, port);
+      const isObsolete = isHostOnly && own !== undefined && !backend && !hasBackend(this.#route, port);
       return { key: session.shared?.key ?? hashText(value), session, backend, isObsolete };
     });
   }
