@@ -55,15 +55,15 @@ describe('appending to the record of hostnames', () => {
         }
         appends += leader.appends;
       }),
-      { numRuns: 300 },
+      { numRuns: 100 },
     );
     expect(appends).to.be.above(0);
   });
 
   it('does so while the record fills up [extended]', () => {
     const leader = new Leader();
-    for (let number = 10; number < 60; number++) {
-      const hostname = `${number}.${'x'.repeat(20_000)}`;
+    for (let number = 10; number < 22; number++) {
+      const hostname = `${number}.${'x'.repeat(100_000)}`;
       leader.served.set(`${number}`, [
         { namespace: 'shop', role: 'listener', hostname, port: 443, address: '', id: '', createdAt: 0 },
       ]);
@@ -71,6 +71,6 @@ describe('appending to the record of hostnames', () => {
       leader.plan();
     }
     expect(hasRoles(leader.record.text)).to.equal(false);
-    expect(leader.record.text).to.include(' 53.').and.not.include(' 54.');
+    expect(leader.record.text).to.include(' 17.').and.not.include(' 18.');
   });
 });

@@ -1,3 +1,5 @@
+import { deepStrictEqual } from 'node:assert';
+
 import { expect } from 'chai';
 import fc from 'fast-check';
 
@@ -57,11 +59,11 @@ describe('incremental translation', function () {
           }
           const incremental = translator({ ...input, cluster });
           const cold = translate(settings, libraries, testInput(clusterFrom(withStatus(objects, held))));
-          expect(incremental).to.deep.equal(cold);
+          deepStrictEqual(incremental, cold);
           tables = new ConfigurationTables(tables, configurationDelta(served, incremental.configuration));
           served = incremental.configuration;
           for (const section of SECTIONS)
-            expect(contentOf(tables[section])).to.deep.equal(cold.configuration[section]);
+            deepStrictEqual(contentOf(tables[section]), cold.configuration[section]);
           held = addressesOf(incremental);
         }
       }),
