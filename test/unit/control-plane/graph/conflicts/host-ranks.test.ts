@@ -204,7 +204,7 @@ describe('the ranks in the record of hostnames', () => {
           );
         }
       }),
-      { numRuns: Number(process.env['STRESS_SEQUENCES'] ?? 20) },
+      { numRuns: Number(process.env['STRESS_SEQUENCES'] ?? 40) },
     );
   });
 
@@ -236,7 +236,7 @@ describe('the ranks in the record of hostnames', () => {
           model.rollBack(routes);
         }
       }),
-      { numRuns: Number(process.env['STRESS_SEQUENCES'] ?? 20) },
+      { numRuns: Number(process.env['STRESS_SEQUENCES'] ?? 40) },
     );
   });
 
