@@ -1,4 +1,6 @@
 commands:
+  # The Gateways of earlier cases would lose their certificates, which pauses the rollout.
+  - run: kubectl delete gateways -A --field-selector metadata.namespace!=$NAMESPACE
   - run: |
       kubectl create namespace shop
       certificate site first site.$CASE.test shop
