@@ -40,7 +40,9 @@ async function copyStream(id: number, output: Writable): Promise<void> {
   output.once('close', () => void main.call(CLOSE_STREAM, id));
   for (;;) {
     const chunk = await main.call(READ_STREAM, id);
-    if (!chunk || output.writableEnded || output.destroyed) return;
+    if (output.writableEnded || output.destroyed) return;
+    if (!chunk) break;
     await new Promise((resolve) => output.write(chunk, resolve));
   }
+  output.end();
 }
