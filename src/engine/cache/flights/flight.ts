@@ -236,10 +236,13 @@ export class Flight {
 
   /** Called when the thread that was fetching has given up. */
   #takeOver(): void {
-    const next = this.#next();
-    if (next) this.#claim = this.#tryClaim();
-    if (next && this.#claim) this.#lead(next);
-    else if (!next) this.end(FAILED);
+    if (this.#next()) {
+      this.#claim = this.#tryClaim();
+      if (!this.#claim) return;
+      // Another fetch may have stored the response since.
+      this.serveWaiting();
+    }
+    this.start();
   }
 
   #lead(waiter: Waiter): void {

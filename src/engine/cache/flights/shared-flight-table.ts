@@ -99,8 +99,9 @@ export class SharedFlightTable implements FlightTable {
     await Atomics.waitAsync(this.#cells, at + TURN, turn).value;
     const now = Atomics.load(this.#cells, at + TURN);
     const isNext = Math.floor(now / OUTCOMES) === Math.floor(turn / OUTCOMES) + 1;
-    // Once later fetches have ended in the same slot, only the store shows the outcome.
-    return isNext ? outcomeOf(now) : STORED;
+    const latest = outcomeOf(now);
+    // A later fetch in this slot may be another key's, so only the store shows the outcome. Taking over is safe for any key.
+    return isNext || latest === FAILED ? latest : STORED;
   }
 
   #find(hash: number, test: (at: number) => boolean): number {
