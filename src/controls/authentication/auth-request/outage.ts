@@ -23,7 +23,7 @@ export function needsProbe(query: RequestHead, failure: AuthOutcome): boolean {
   const { status } = failure;
   if (status < 200 || status === 501 || status === 505) return true;
   const fields = query.fields.toList().toFlat();
-  const text = query.authority + fields.join('');
+  const text = query.authority + query.path + fields.join('');
   const maxBytes = status === 502 ? PROXIED_BYTES : USUAL_BYTES;
   return text.length > maxBytes || fields.length / 2 > USUAL_FIELDS || CONTROL_CHARACTER.test(text);
 }
