@@ -68,6 +68,8 @@ const LIMITS: WatchLimits = {
   stallMs: 2_500,
   quietMs: QUIET_MS,
 };
+/** A backend may limit its connections, so an optional one must not keep another worker or replica out for long. */
+const OPTIONAL_LIMITS: WatchLimits = { ...LIMITS, idleMs: 5_000 };
 
 /** One unread upload can use up the window of a whole connection, as with Go's server. */
 function canServe(connection: Http2UpstreamConnection, hasBody: boolean): boolean {
@@ -203,7 +205,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     const connection = new Http2UpstreamConnection(transport, this, {
       secure: tls !== undefined,
       wheel,
-      limits: limits ?? LIMITS,
+      limits: limits ?? (isOptional ? OPTIONAL_LIMITS : LIMITS),
       isOptional,
     });
     this.#all.add(connection);

@@ -288,6 +288,15 @@ describe('Connections to an HTTP/2 backend', () => {
       expect(pool.requestCounts).to.eql([3, 1, 0, 1]);
     });
 
+  it('close after seconds without requests, except for the first', async () => {
+    const pool = poolOf();
+    for (const client of [0, 1, 2]) await pool.open({}, client);
+    for (const peer of pool.peers.slice(0, 2)) peer.respond(1);
+    pool.peers[2]!.respond(1, 0);
+    for (let second = 0; second < 12; second++) await pool.pass(1000);
+    expect(pool.peers.map(({ calls }) => calls.includes('end'))).to.eql([false, true, false]);
+  });
+
   it('are not replaced when the connector closes', async () => {
     const pool = poolOf();
     pool.greeting = undefined;
