@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
-import { needsProbe } from '../../../src/controls/authentication/auth-request/outage.js';
-import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
-import { PlainRequestHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
+import { needsProbe } from '../../../../../src/controls/authentication/auth-request/outage.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 
 describe('a 5xx response of an authentication service', () => {
   const failure = { status: 500, fields: new FieldList(), body: Buffer.alloc(0), isCut: false };
