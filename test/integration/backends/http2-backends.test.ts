@@ -47,16 +47,20 @@ describe('HTTP/2 backends of the built gateway', function () {
       policyOf('Service', 'two', { backends: { http2Connections: 2 } }),
       policyOf('Service', 'single', { backends: { keepAlive: false } }),
     ]);
-    await until(
-      async () => (await requestSite({ port, name: 'none' })).status === 404 && gateway.tail.length > 0,
-      100,
-    );
   });
 
   after(async () => {
     await gateway.stop();
     for (const pod of pods) pod.close();
   });
+
+  /** The tail drops what exceeds a batch. Once it shows a later request, the batch of an earlier burst has ended. */
+  function untilTailHasRoom(): Promise<void> {
+    return until(async () => {
+      await requestSite({ port, name: 'marker' });
+      return gateway.tail.some(({ host }) => host === 'marker.test');
+    }, 100);
+  }
 
   /** Returns the response headers and trailers of a gRPC call. */
   async function call(headers: object = {}): Promise<IncomingHttpHeaders> {
@@ -104,6 +108,7 @@ describe('HTTP/2 backends of the built gateway', function () {
   });
 
   it("have a GOAWAY's text shown to the operator, and only its code to the client", async () => {
+    await untilTailHasRoom();
     handle = ({ session, id }) => {
       session?.goaway(constants.NGHTTP2_ENHANCE_YOUR_CALM, id, Buffer.from('Too much\noverhead'));
       setImmediate(() => session?.destroy());
