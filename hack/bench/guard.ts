@@ -13,7 +13,7 @@ import { ensurePrograms } from './prerequisites.js';
 import { RECORDS } from './records.js';
 import { type Scenario, withBaseline } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
-import { ratiosOfCapacity, resultOf } from './verdicts.js';
+import { ratiosOfCapacity, resultOf } from './ratios.js';
 import { medianOf } from './spread.js';
 
 const EFFORT: Effort = { rounds: 5, seconds: 1, warmSeconds: 6, isInterleaved: true };

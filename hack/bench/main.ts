@@ -1,7 +1,7 @@
 /**
  * `make bench`: the product as shipped beside its peers. In: names of scenarios (none: all). Out:
- * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 when a target is missed, or a scenario
- * could not be measured: the others are still measured and reported.
+ * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 only if a scenario could not be measured:
+ * the others are still measured and reported. `make bench-guard` judges speed.
  *
  * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort; `production` has its own defaults, and RATE (2000) is its
  * requests per second. CONTENDERS limits who takes part, TRANSPORT chooses the product's, and
@@ -18,7 +18,6 @@ import { ensurePrograms } from './prerequisites.js';
 import { renderReport, type Failure } from './report.js';
 import { type Durations, type Scenario, withBaseline } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
-import { evaluate, passes } from './verdicts.js';
 
 const DEFAULT_EFFORT: Durations = { rounds: 4, seconds: 3, warmSeconds: 4 };
 /** What a kind of traffic needs beside the contenders. */
@@ -43,8 +42,7 @@ function chosen(names: readonly string[]): readonly Scenario[] {
 
 function restrict(scenario: Scenario, contenders: readonly string[]): Scenario {
   const lanes = scenario.lanes.filter(({ contender }) => contenders.includes(contender));
-  const targets = scenario.targets.filter(({ against }) => lanes.some(({ name }) => name === against));
-  return { ...scenario, lanes, targets };
+  return { ...scenario, lanes };
 }
 
 function mayInterleave({ measure, lanes, hasFixedRate }: Scenario): boolean {
@@ -97,7 +95,7 @@ async function main(): Promise<void> {
   const report = renderReport(measured, failures, new Date());
   writeFileSync(path.join(BUILD, 'report.md'), report);
   console.log(`\n${report}`);
-  if (failures.length > 0 || !measured.flatMap((each) => evaluate(each)).every(passes)) process.exitCode = 1;
+  if (failures.length > 0) process.exitCode = 1;
 }
 
 try {

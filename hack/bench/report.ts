@@ -1,8 +1,8 @@
 import { cpus, release } from 'node:os';
 import type { Measured, Result } from './measure-scenario.js';
+import { ratiosOf } from './ratios.js';
 import type { Fact } from './scenario.js';
 import type { Spread } from './spread.js';
-import { evaluate, passes, reachesStretch, type Verdict } from './verdicts.js';
 
 /** A scenario that has no numbers. */
 export interface Failure {
@@ -10,7 +10,7 @@ export interface Failure {
   readonly problem: string;
 }
 
-/** Markdown: what the targets say, then every number. */
+/** Markdown: the ratios, then every number. */
 export function renderReport(
   measured: readonly Measured[],
   failures: readonly Failure[],
@@ -25,19 +25,20 @@ export function renderReport(
     'Ratios are of capacity per core: CPU time per request of the peer by ours, medians of alternating rounds; more is',
     'better. Rows of latency are p99 of ours by the peer’s; less is better.',
     '',
-    ...renderVerdicts(measured.flatMap((each) => evaluate(each))),
+    ...renderRatios(measured),
     ...failures.flatMap(({ scenario, problem }) => [`**${scenario} was not measured**: ${problem}`, '']),
     ...measured.flatMap(renderScenario),
   ].join('\n');
 }
 
-function renderVerdicts(verdicts: readonly Verdict[]): string[] {
-  const rows = verdicts.map((verdict) => {
-    const { scenario, what, value, must, stretch } = verdict;
-    const goal = reachesStretch(verdict) ? 'stretch' : passes(verdict) ? 'pass' : '**fail**';
-    return `| ${scenario} | ${what} | ${value} | ${must} | ${stretch ?? ''} | ${goal} |`;
+function renderRatios(measured: readonly Measured[]): string[] {
+  const rows = measured.flatMap((each) => {
+    const { name, measure } = each.scenario;
+    return ratiosOf(each).map(
+      ({ against, value }) => `| ${name} | ${measure} | ${against} | ${value.toFixed(2)} |`,
+    );
   });
-  return ['| scenario | measure | value | must | stretch | |', '|---|---|---|---|---|---|', ...rows, ''];
+  return ['| scenario | measure | beside | ratio |', '|---|---|---|---|', ...rows, ''];
 }
 
 function renderScenario({ scenario, results, facts }: Measured): string[] {

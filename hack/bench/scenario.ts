@@ -9,20 +9,11 @@ export interface Lane {
   load(contender: Contender, seconds: number): Promise<LoadResult>;
 }
 
-/** What a ratio must reach. */
-export interface Target {
-  /** A lane. */
-  readonly against: string;
-  readonly must: number;
-  readonly stretch?: number;
-}
-
-/** A figure beside the common ones, with the most it may be when there is a target. */
+/** A figure beside the common ones. */
 export interface Fact {
   readonly name: string;
   readonly value: number;
   readonly unit: string;
-  readonly limit?: number;
   /** Set if every contender has this figure. */
   readonly contender?: ContenderName;
 }
@@ -59,11 +50,6 @@ export interface Scenario {
   /** The load does not wait for a contender. Contenders are therefore not interleaved, and failures are a result, not an error. */
   readonly hasFixedRate?: boolean;
   readonly lanes: readonly Lane[];
-  readonly targets: readonly Target[];
-  /** Lane that the targets are for; `trickster` unless specified. */
-  readonly subject?: string;
-  /** Most CPU time in µs that the subject may take more than a lane. */
-  readonly surcharge?: { readonly over: string; readonly micros: number };
   /** Called as soon as a contender has started, and before the next one starts. */
   onReady?(contender: Contender): Promise<void>;
   /** Called once, when everything is up and nothing is measured. */

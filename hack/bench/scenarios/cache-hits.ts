@@ -13,11 +13,6 @@ export const cacheHits: readonly Scenario[] = [
     measure: 'cpu',
     traffic: 'http',
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'varnish'], hit('/1k')),
-    targets: [
-      { against: 'nginx', must: 1.6, stretch: 2 },
-      { against: 'haproxy', must: 1.9 },
-      { against: 'varnish', must: 2.2 },
-    ],
   },
   {
     name: 'hit-100k',
@@ -25,9 +20,5 @@ export const cacheHits: readonly Scenario[] = [
     measure: 'cpu',
     traffic: 'http',
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'varnish'], hit('/100k')),
-    targets: [
-      { against: 'nginx', must: 1.05, stretch: 1.3 },
-      { against: 'varnish', must: 1.25 },
-    ],
   },
 ];

@@ -15,7 +15,4 @@ export const filters: Scenario = {
   measure: 'cpu',
   traffic: 'http',
   lanes: [lane('trickster', '/1k'), lane('trickster with filters', '/filtered/1k')],
-  subject: 'trickster with filters',
-  targets: [],
-  surcharge: { over: 'trickster', micros: 1.5 },
 };

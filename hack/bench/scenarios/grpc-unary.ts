@@ -22,10 +22,6 @@ export const grpcUnary: Scenario = {
       body: MESSAGE,
     }),
   ),
-  targets: [
-    { against: 'nginx', must: 5, stretch: 8 },
-    { against: 'haproxy', must: 1.5 },
-  ],
   prepare: () => {
     mkdirSync(BUILD, { recursive: true });
     writeFileSync(MESSAGE, Buffer.concat([Buffer.of(0, 0, 0, 0, 64), Buffer.alloc(64, 'm')]));

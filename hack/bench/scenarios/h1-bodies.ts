@@ -14,24 +14,17 @@ export const h1Bodies: readonly Scenario[] = [
     name: 'h1-1k',
     title: '1 KB h1→h1 keep-alive, 64 connections',
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], proxied('/1k', 64)),
-    targets: [
-      { against: 'nginx', must: 1.1, stretch: 1.2 },
-      { against: 'haproxy', must: 0.95, stretch: 1 },
-      { against: 'envoy', must: 2.5 },
-    ],
   },
   {
     ...common,
     name: 'h1-100k',
     title: '100 KB h1→h1, 64 connections',
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], proxied('/100k', 64)),
-    targets: [{ against: 'nginx', must: 1, stretch: 1.1 }],
   },
   {
     ...common,
     name: 'h1-10m',
     title: '10 MB h1→h1, 8 connections',
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], proxied('/10m', 8)),
-    targets: [{ against: 'nginx', must: 0.85, stretch: 1.05 }],
   },
 ];

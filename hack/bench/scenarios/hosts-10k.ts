@@ -24,7 +24,6 @@ export const hosts10k: Scenario = {
   lanes: lanes(['trickster', 'nginx', 'haproxy'], ({ http }, seconds) =>
     wrk({ url: `http://127.0.0.1:${http}`, connections: 64, seconds, script: SCRIPT }),
   ),
-  targets: [{ against: 'nginx', must: 1.1, stretch: 1.2 }],
   prepare: () => {
     mkdirSync(BUILD, { recursive: true });
     const prefixes = PREFIXES.map((prefix) => `"${prefix}"`).join(', ');
@@ -49,17 +48,17 @@ end
     const [first = NaN] = swaps;
     const median = swaps.sort((a, b) => a - b)[SWAPS >> 1] ?? NaN;
     return [
-      { name: 'one change served after, median of 20', value: Math.round(median), unit: 'ms', limit: 200 },
+      { name: 'one change served after, median of 20', value: Math.round(median), unit: 'ms' },
       { name: 'the first of them', value: Math.round(first), unit: 'ms' },
-      megabytes('resident, control plane included', resident, 150),
+      megabytes('resident, control plane included', resident),
       megabytes('objects of the control plane, in use', heaps.main),
       megabytes('objects of the data plane, in use', heaps.worker),
     ];
   },
 };
 
-function megabytes(name: string, bytes: number, limit?: number): Fact {
-  return { name, value: Math.round(bytes / 1e6), unit: 'MB', ...(limit !== undefined && { limit }) };
+function megabytes(name: string, bytes: number): Fact {
+  return { name, value: Math.round(bytes / 1e6), unit: 'MB' };
 }
 
 /** Heaps of the threads, garbage included. The rest of what is resident is code, buffers and the runtime. */

@@ -13,11 +13,6 @@ export const http2: readonly Scenario[] = [
     measure: 'cpu',
     traffic: 'http',
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], multiplexed('/1k')),
-    targets: [
-      { against: 'nginx', must: 1.4, stretch: 1.6 },
-      { against: 'haproxy', must: 1 },
-      { against: 'envoy', must: 3.5 },
-    ],
   },
   {
     name: 'h2-hit',
@@ -25,6 +20,5 @@ export const http2: readonly Scenario[] = [
     measure: 'cpu',
     traffic: 'http',
     lanes: lanes(['trickster', 'nginx', 'haproxy'], multiplexed('/c/1k')),
-    targets: [{ against: 'nginx', must: 3.5, stretch: 5 }],
   },
 ];

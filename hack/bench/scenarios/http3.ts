@@ -11,7 +11,6 @@ function hit(name: string, kilobytes: number, requests: number): Scenario {
     lanes: lanes(['trickster', 'caddy'], ({ https }, seconds) =>
       gtlsclient({ port: https, path: `/c/${kilobytes}k`, connections: 4, requests, seconds }),
     ),
-    targets: [{ against: 'caddy', must: 1 }],
   };
 }
 

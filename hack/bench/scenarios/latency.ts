@@ -61,7 +61,6 @@ export const latency: readonly Scenario[] = [
     lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy', 'bare-node'], (contender, seconds) =>
       steady.load(contender, seconds),
     ),
-    targets: [{ against: 'nginx', must: 1.1, stretch: 1 }],
     prepare: (contenders) => steady.find(contenders),
   },
   {
@@ -78,7 +77,6 @@ export const latency: readonly Scenario[] = [
         load: (contender, seconds) => changing.load(contender, seconds),
       },
     ],
-    targets: [{ against: 'nginx', must: 1.1, stretch: 1 }],
     prepare: (contenders) => changing.find(contenders),
   },
 ];

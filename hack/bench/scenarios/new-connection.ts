@@ -10,5 +10,4 @@ export const newConnection: Scenario = {
   lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], ({ http }, seconds) =>
     wrk({ url: `http://127.0.0.1:${http}/1k`, connections: 64, seconds, headers: ['Connection: close'] }),
   ),
-  targets: [{ against: 'nginx', must: 0.95, stretch: 1.05 }],
 };

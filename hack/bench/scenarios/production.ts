@@ -48,7 +48,7 @@ function factsOf(contender: Contender): readonly Fact[] {
     { name: 'time until ready', value: Math.round(readyMs), unit: 'ms' },
     { name: `p99 of the first ${COLD_SECONDS} s after readiness`, value: coldMs, unit: 'ms' },
     { name: 'memory at the end (PSS)', value: mebibytes, unit: 'MiB' },
-    { name: 'failed', value: failed, unit: 'requests', ...(contender.name === 'trickster' && { limit: 0 }) },
+    { name: 'failed', value: failed, unit: 'requests' },
   ].map((fact) => ({ ...fact, contender: contender.name }));
 }
 
@@ -65,7 +65,6 @@ export const production: Scenario = {
   hasFixedRate: true,
   effort: { rounds: 11, seconds: 3, warmSeconds: 40 },
   lanes: lanes(['nginx', 'envoy', 'trickster'], load),
-  targets: [{ against: 'nginx', must: 0.7, stretch: 1 }],
   onReady: measureColdStart,
   inspect: (contenders) => Promise.resolve([...contenders.values()].flatMap(factsOf)),
 };

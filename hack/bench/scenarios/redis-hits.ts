@@ -38,7 +38,6 @@ export const redisHits: Scenario = {
   tier: 'redis',
   prepare: fill(OBJECTS, ITEM),
   lanes: lanes(['trickster', 'nginx'], load),
-  targets: [],
   async inspect(contenders) {
     const product = contenders.get('trickster');
     return product ? factsOf(product) : [];

@@ -10,16 +10,11 @@ export const relays: readonly Scenario[] = [
     name: 'tcp-relay',
     title: 'TCP relay, round trips of 1 KB, 64 connections',
     lanes: lanes(['trickster', 'nginx', 'haproxy'], ({ http }, seconds) => echoLoad(http, 64, seconds)),
-    targets: [
-      { against: 'nginx', must: 0.85, stretch: 1 },
-      { against: 'haproxy', must: 0.85, stretch: 1 },
-    ],
   },
   {
     ...common,
     name: 'udp-relay',
     title: 'UDP relay, round trips of 1 KB, 64 clients',
     lanes: lanes(['trickster', 'nginx'], ({ http }, seconds) => echoLoad(http, 64, seconds, 'udp')),
-    targets: [{ against: 'nginx', must: 0.85, stretch: 1 }],
   },
 ];

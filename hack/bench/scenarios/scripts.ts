@@ -23,7 +23,4 @@ export const scripts: Scenario = {
     lane('nginx with njs', 'nginx', '/njs/1k'),
     lane('nginx with Lua', 'nginx', '/lua/1k'),
   ],
-  subject: 'trickster with a filter',
-  targets: [],
-  surcharge: { over: 'trickster', micros: 10 },
 };

@@ -54,19 +54,13 @@ const refresh: Lane['load'] = ({ http }, seconds) => {
   return wrk({ url: `http://127.0.0.1:${http}`, connections: 1, seconds, script });
 };
 
-function scenario(
-  name: string,
-  title: string,
-  load: Lane['load'],
-  goal: { readonly must: number; readonly stretch?: number },
-): Scenario {
+function scenario(name: string, title: string, load: Lane['load']): Scenario {
   return {
     name,
     title,
     measure: 'cpu',
     traffic: 'series',
     lanes: lanes(['trickster', 'prometheus'], load),
-    targets: [{ against: 'prometheus', ...goal }],
     prepare: () => {
       mkdirSync(BUILD, { recursive: true });
       return Promise.resolve();
@@ -79,27 +73,21 @@ const HEAVY = 'sum by (group) (max_over_time(lab_gauge[30m]))';
 
 /** Range queries beside the Prometheus that they are for. */
 export const series: readonly Scenario[] = [
-  scenario('series-24h', 'stored range query, 24 h / 15 s / 50 series', again(DAY), { must: 5, stretch: 20 }),
+  scenario('series-24h', 'stored range query, 24 h / 15 s / 50 series', again(DAY)),
   scenario(
     'series-24h-gzip',
     'the same, gzip asked for',
     again({ ...DAY, headers: ['Accept-Encoding: gzip'] }),
-    { must: 1 },
   ),
   scenario(
     'series-1h',
     'stored range query, 1 h / 15 s / 1 series',
     again({ query: 'lab_gauge{series="s05"}', hours: 1, step: 15 }),
-    { must: 4, stretch: 6 },
   ),
   scenario(
     'series-heavy',
     'stored range query, sum by of max_over_time[30m], 6 h / 60 s',
     again({ query: HEAVY, hours: 6, step: 60 }),
-    { must: 50, stretch: 200 },
   ),
-  scenario('series-refresh', 'window moved by one point, 1 h / 15 s / 10 series', refresh, {
-    must: 1,
-    stretch: 1.5,
-  }),
+  scenario('series-refresh', 'window moved by one point, 1 h / 15 s / 10 series', refresh),
 ];

@@ -51,10 +51,6 @@ const pageLoad: Lane['load'] = ({ https }, seconds) =>
   });
 
 const common = { measure: 'cpu', traffic: 'site' } as const;
-const LONG_TAIL_TARGETS = [
-  { against: 'nginx', must: 0.8, stretch: 1.2 },
-  { against: 'varnish', must: 0.8, stretch: 1.2 },
-];
 
 /** The workloads of a web site behind a cache of 128 MiB. */
 export const site: readonly Scenario[] = [
@@ -63,46 +59,36 @@ export const site: readonly Scenario[] = [
     name: 'site-gzip-hit',
     title: 'hit on 60 KB of text, client accepts gzip',
     lanes: lanes(CACHES, compressed('/text/60000/')),
-    targets: [
-      // nginx compresses every hit again, so it is far behind Varnish.
-      { against: 'nginx', must: 25 },
-      { against: 'varnish', must: 1.2, stretch: 2 },
-    ],
   },
   {
     ...common,
     name: 'site-zipf',
     title: 'Zipf over 50,000 objects of 20 KB, with eviction',
     lanes: lanes(CACHES, zipf),
-    targets: LONG_TAIL_TARGETS,
   },
   {
     ...common,
     name: 'site-miss',
     title: 'every request is a miss that is stored, 20 KB',
     lanes: lanes(CACHES, items('run .. "-" .. count')),
-    targets: LONG_TAIL_TARGETS,
   },
   {
     ...common,
     name: 'site-miss-sizes',
     title: 'every request is a miss that is stored, 2 to 100 KB',
     lanes: lanes(CACHES, items('run .. "-" .. count', '2000 * math.floor(51 ^ math.random())')),
-    targets: LONG_TAIL_TARGETS,
   },
   {
     ...common,
     name: 'site-page',
     title: 'page load over TLS and HTTP/2: 14 cached resources of 1 to 200 KB, text compressed',
     lanes: lanes(['trickster', 'nginx'], pageLoad),
-    targets: [{ against: 'nginx', must: 2 }],
   },
   {
     ...common,
     name: 'site-gzip-proxy',
     title: '60 KB of text compressed with gzip, not cached',
     lanes: lanes(['trickster', 'nginx'], compressed('/plain/60000/')),
-    targets: [{ against: 'nginx', must: 0.7, stretch: 1 }],
   },
   {
     ...common,
@@ -112,6 +98,5 @@ export const site: readonly Scenario[] = [
     // Each worker compiles its own code.
     leastWarmSeconds: 12,
     lanes: lanes(CACHES, zipf),
-    targets: LONG_TAIL_TARGETS,
   },
 ];

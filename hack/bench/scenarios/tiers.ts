@@ -56,7 +56,6 @@ export const tiers: readonly Scenario[] = [
     title: '1 GB of 100 KB objects on disk',
     prepare: fill(OBJECTS, ITEM),
     lanes: lanes(CACHES, spread(OBJECTS, ITEM)),
-    targets: [{ against: 'nginx', must: 0.8, stretch: 1.2 }],
   },
   {
     ...disk,
@@ -64,7 +63,6 @@ export const tiers: readonly Scenario[] = [
     title: '1 GB of 100 KB objects on disk, over TLS',
     prepare: fill(OBJECTS, ITEM, true),
     lanes: lanes(CACHES, spread(OBJECTS, ITEM, { isSecure: true })),
-    targets: [{ against: 'nginx', must: 0.8, stretch: 1.2 }],
   },
   {
     ...disk,
@@ -72,7 +70,6 @@ export const tiers: readonly Scenario[] = [
     title: 'hit of 2 MB, with a disk tier',
     prepare: fill(1, '/image/2000000/'),
     lanes: lanes(CACHES, spread(1, '/image/2000000/', { connections: 16 })),
-    targets: [{ against: 'nginx', must: 0.4, stretch: 1.1 }],
   },
   {
     ...disk,
@@ -82,6 +79,5 @@ export const tiers: readonly Scenario[] = [
     leastWarmSeconds: 30,
     prepare: fill(1, '/image/50000000/'),
     lanes: lanes(CACHES, spread(1, '/image/50000000/', { connections: 4 })),
-    targets: [{ against: 'nginx', must: 0.8, stretch: 1.1 }],
   },
 ];

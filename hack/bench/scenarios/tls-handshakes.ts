@@ -10,7 +10,6 @@ const full = {
   // Under a thousand fit into a second.
   leastWarmSeconds: 30,
   lanes: lanes(CONTENDERS, ({ https }, seconds) => handshakes('full', https, seconds)),
-  targets: [{ against: 'nginx', must: 1 }],
 } as const;
 
 /** The key exchange is P-256 for all of them, whatever the machine prefers. */

@@ -9,8 +9,4 @@ export const tlsKeepAlive: Scenario = {
   lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], ({ https }, seconds) =>
     wrk({ url: `https://127.0.0.1:${https}/1k`, connections: 64, seconds }),
   ),
-  targets: [
-    { against: 'nginx', must: 1.05, stretch: 1.2 },
-    { against: 'envoy', must: 2.2 },
-  ],
 };

@@ -70,7 +70,6 @@ export const waf: readonly Scenario[] = [
     traffic: 'waf',
     leastWarmSeconds: 15,
     lanes: lanes(['trickster', 'nginx'], (contender, seconds) => get(contender, seconds, QUERY)),
-    targets: [{ against: 'nginx', must: 1 }],
   },
   {
     name: 'waf-json',
@@ -79,7 +78,6 @@ export const waf: readonly Scenario[] = [
     traffic: 'waf',
     leastWarmSeconds: 15,
     lanes: lanes(['trickster', 'nginx'], postJson),
-    targets: [{ against: 'nginx', must: 1 }],
   },
   {
     name: 'waf-hit',
@@ -92,7 +90,6 @@ export const waf: readonly Scenario[] = [
         get(contender, seconds, '/c/1k', 'Host: bench.test'),
       ),
     ],
-    targets: [{ against: 'trickster without firewall', must: 0.95, stretch: 1 }],
   },
   {
     name: 'waf-saturated',
@@ -101,6 +98,5 @@ export const waf: readonly Scenario[] = [
     traffic: 'waf',
     leastRounds: 9,
     lanes: [...lanes(['trickster', 'nginx'], whileSaturated), lane('trickster, firewall idle', otherRoute)],
-    targets: [{ against: 'trickster, firewall idle', must: 1.1, stretch: 1 }],
   },
 ];

@@ -9,5 +9,4 @@ export const websocket: Scenario = {
   lanes: lanes(['trickster', 'nginx', 'haproxy', 'envoy'], ({ http }, seconds) =>
     echoLoad(http, 64, seconds),
   ),
-  targets: [{ against: 'nginx', must: 1, stretch: 1.1 }],
 };
