@@ -8,6 +8,8 @@ export interface BenchCertificate {
   /** PEM. */
   readonly chain: string;
   readonly key: string;
+  readonly authority: string;
+  readonly authorityFile: string;
   readonly chainFile: string;
   readonly keyFile: string;
   /** Both in one file. */
@@ -40,6 +42,8 @@ export function makeCertificate(directory: string, keyType: 'ec' | 'rsa' = 'ec')
   return {
     chain,
     key,
+    authority: authority.certificate,
+    authorityFile: write('authority.pem', authority.certificate),
     chainFile: write('chain.pem', chain),
     keyFile: write('key.pem', key),
     bothFile: write('both.pem', chain + key),

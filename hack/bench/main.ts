@@ -22,6 +22,7 @@ import { SCENARIOS } from './scenarios/scenarios.js';
 const DEFAULT_EFFORT: Durations = { rounds: 4, seconds: 3, warmSeconds: 4 };
 /** What a kind of traffic needs beside the contenders. */
 const PROGRAMS: Partial<Record<Scenario['traffic'], string>> = {
+  'backend-tls': 'nginx',
   streams: 'ngx_stream_module.so',
   waf: 'ngx_http_modsecurity_module.so',
   production: 'go',

@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import path from 'node:path';
 import { makeCertificate } from './bench-certificate.js';
 import type { Contender, ContenderName, Setup, Traffic } from './contenders/contender.js';
+import { startTlsOrigin } from './contenders/nginx.js';
 import { startSeries } from './contenders/prometheus.js';
 import { CONTENDERS } from './contenders/contenders.js';
 import { messageOf } from '../../src/shared/util/errors.js';
@@ -92,6 +93,7 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
   const origins: Origin[] = [];
   const contenders = new Map<ContenderName, Contender>();
   const certificate = makeCertificate(directory, scenario.keyType);
+  if (scenario.traffic === 'backend-tls') origins.push(await startTlsOrigin(directory, certificate));
   for (const name of new Set(scenario.lanes.map(({ contender }) => contender))) {
     const own = path.join(directory, name);
     mkdirSync(own);

@@ -4,7 +4,7 @@ import type { PinnedProcess } from '../pinned-process.js';
 export type ContenderName =
   'trickster' | 'baseline' | 'bare-node' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'caddy' | 'prometheus';
 
-export type Traffic = 'http' | 'grpc' | 'series' | 'streams' | 'site' | 'waf' | 'production';
+export type Traffic = 'http' | 'backend-tls' | 'grpc' | 'series' | 'streams' | 'site' | 'waf' | 'production';
 
 /** What a contender shall serve. */
 export interface Setup {
@@ -14,6 +14,7 @@ export interface Setup {
   readonly origin: number;
   /**
    * `http`: everything goes to an HTTP/1.1 origin, and what is below `/c/` through a cache.
+   * `backend-tls`: everything goes to an HTTP/1.1 origin over TLS, and its certificate is verified.
    * `grpc`: calls go to an h2c origin.
    * `series`: everything goes to a Prometheus, through the time series cache.
    * `streams`: connections and datagrams go to the origin as they are.

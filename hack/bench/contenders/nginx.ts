@@ -1,8 +1,8 @@
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { MODSECURITY_MODULES, modSecurityDirectives } from '../../../test/support/nginx-modsecurity.js';
-import { PinnedProcess, proxyCores } from '../pinned-process.js';
+import { LOAD_CORE, PinnedProcess, proxyCores } from '../pinned-process.js';
 import { SITE_CACHE_MIB } from '../site-origin.js';
 import { backendAddress, hostName, HSTS, PREFIXES, type Contender, type Setup } from './contender.js';
 
@@ -58,8 +58,32 @@ export async function startNginx(setup: Setup): Promise<Contender> {
   };
 }
 
+/** The origin of `backend-tls`, which responds with 1 KB. */
+export async function startTlsOrigin(
+  parent: string,
+  certificate: Setup['certificate'],
+): Promise<{ readonly port: number; readonly process: PinnedProcess }> {
+  const [port = 0] = await freePorts(1);
+  const directory = mkdtempSync(path.join(parent, 'origin-'));
+  const setup: Setup = { directory, certificate, traffic: 'backend-tls', origin: port, hosts: 0 };
+  const server = `
+  server {
+    listen 127.0.0.1:${port} ssl;
+    ssl_certificate ${certificate.chainFile};
+    ssl_certificate_key ${certificate.keyFile};
+    ssl_protocols TLSv1.3;
+    return 200 ${'x'.repeat(1024)};
+  }`;
+  const file = path.join(directory, 'nginx.conf');
+  writeFileSync(file, frame(setup, httpSection(setup, server)));
+  const command = ['nginx', '-c', file, '-e', path.join(directory, 'nginx.err')];
+  return { port, process: await PinnedProcess.start({ name: 'tls-origin', core: LOAD_CORE, command, port }) };
+}
+
 function sectionOf(setup: Setup, http: number, https: number): string {
   switch (setup.traffic) {
+    case 'backend-tls':
+      return httpSection(setup, backendTlsServer(setup, http));
     case 'grpc':
       return httpSection(setup, grpcServers(setup, http));
     case 'streams':
@@ -216,6 +240,24 @@ function productionServers(setup: Setup, http: number, https: number): string {
   server_names_hash_max_size 8192;
   server { listen 127.0.0.1:${http}; return 404; }
 ${servers.join('')}`;
+}
+
+function backendTlsServer({ origin, certificate }: Setup, http: number): string {
+  return `
+  upstream origin { server 127.0.0.1:${origin}; keepalive 512; keepalive_requests 100000000; }
+  proxy_http_version 1.1;
+  proxy_set_header Host $host;
+  proxy_set_header Connection '';
+  proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
+  proxy_ssl_protocols TLSv1.3;
+  proxy_ssl_verify on;
+  proxy_ssl_trusted_certificate ${certificate.authorityFile};
+  proxy_ssl_server_name on;
+  proxy_ssl_name bench.test;
+  server {
+    listen 127.0.0.1:${http} deferred;
+    location / { proxy_pass https://origin; }
+  }`;
 }
 
 function wafServer({ directory }: Setup, http: number): string {

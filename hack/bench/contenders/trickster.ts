@@ -7,6 +7,7 @@ import { gatewayCommand } from '../../../test/support/launch-gateway.js';
 import { ROOT } from '../paths.js';
 import { LOAD_CORE, PinnedProcess, POLL_MS, proxyCores } from '../pinned-process.js';
 import { SITE_CACHE_MIB } from '../site-origin.js';
+import { backendTlsRoutes } from './backend-tls-objects.js';
 import {
   changingRoute,
   gatewayObjects,
@@ -25,6 +26,7 @@ import { streamRoutes } from './stream-objects.js';
 const START_DEADLINE_MS = 60_000;
 const ROUTES: Readonly<Record<Traffic, (setup: Setup) => object[]>> = {
   http: httpRoutes,
+  'backend-tls': backendTlsRoutes,
   grpc: grpcRoute,
   series: seriesRoute,
   streams: streamRoutes,

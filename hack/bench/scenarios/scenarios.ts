@@ -1,5 +1,6 @@
 import type { Scenario } from '../scenario.js';
 import { cacheHits } from './cache-hits.js';
+import { diskStores } from './disk-stores.js';
 import { filters } from './filters.js';
 import { grpcUnary } from './grpc-unary.js';
 import { h1Bodies } from './h1-bodies.js';
@@ -16,7 +17,7 @@ import { series } from './series.js';
 import { site } from './site.js';
 import { tiers } from './tiers.js';
 import { tlsHandshakes } from './tls-handshakes.js';
-import { tlsKeepAlive } from './tls.js';
+import { backendTls, tlsKeepAlive } from './tls.js';
 import { waf } from './waf.js';
 import { websocket } from './websocket.js';
 
@@ -28,8 +29,10 @@ export const SCENARIOS: readonly Scenario[] = [
   ...cacheHits,
   ...site,
   ...tiers,
+  ...diskStores,
   redisHits,
   tlsKeepAlive,
+  backendTls,
   ...tlsHandshakes,
   ...http2,
   ...http3,

@@ -21,8 +21,11 @@ const compressed =
   ({ http }, seconds) =>
     wrk({ url: `http://127.0.0.1:${http}${target}`, connections: CONNECTIONS, seconds });
 
-/** `item` and `bytes` are Lua expressions for the name and size of an object. `run` and `count` make a name unique. */
-function items(item: string, bytes = '20000'): Lane['load'] {
+/** An `item` that is new for every request. */
+export const UNIQUE = 'run .. "-" .. count';
+
+/** `item` and `bytes` are Lua expressions for the name and size of an object. */
+export function items(item: string, bytes = '20000'): Lane['load'] {
   let runs = 0;
   return ({ http, name }, seconds) => {
     const script = path.join(BUILD, `site-${name}.lua`);
@@ -70,13 +73,13 @@ export const site: readonly Scenario[] = [
     ...common,
     name: 'site-miss',
     title: 'every request is a miss that is stored, 20 KB',
-    lanes: lanes(CACHES, items('run .. "-" .. count')),
+    lanes: lanes(CACHES, items(UNIQUE)),
   },
   {
     ...common,
     name: 'site-miss-sizes',
     title: 'every request is a miss that is stored, 2 to 100 KB',
-    lanes: lanes(CACHES, items('run .. "-" .. count', '2000 * math.floor(51 ^ math.random())')),
+    lanes: lanes(CACHES, items(UNIQUE, '2000 * math.floor(51 ^ math.random())')),
   },
   {
     ...common,

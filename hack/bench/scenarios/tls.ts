@@ -10,3 +10,13 @@ export const tlsKeepAlive: Scenario = {
     wrk({ url: `https://127.0.0.1:${https}/1k`, connections: 64, seconds }),
   ),
 };
+
+export const backendTls: Scenario = {
+  name: 'backend-tls',
+  title: '1 KB from a backend over verified TLS with keep-alive, 64 plaintext clients',
+  measure: 'cpu',
+  traffic: 'backend-tls',
+  lanes: lanes(['trickster', 'nginx'], ({ http }, seconds) =>
+    wrk({ url: `http://127.0.0.1:${http}/1k`, connections: 64, seconds }),
+  ),
+};
