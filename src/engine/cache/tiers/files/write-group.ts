@@ -1,6 +1,6 @@
 import type { NewObject } from './disk-store.js';
 
-const MAX_BYTES = 1024 * 1024;
+const MAX_BYTES = 4 * 1024 * 1024;
 const MAX_OBJECTS = 32;
 /** In a small tier, a group stays well below the size of a segment. */
 const MAX_SHARE = 1 / 256;
