@@ -175,6 +175,13 @@ describeWithRedis('a Redis that fails and comes back', function () {
     expect(warnings.filter((line) => line.includes('purge channel'))).to.have.length(2);
   });
 
+  it('reads from a server that has no HMGET', async () => {
+    const { port } = await redis('--rename-command', 'HMGET', 'OTHER');
+    const [first, second] = [await connected(at(port)), await connected(at(port))];
+    await first.store('page', 'old');
+    expect(await second.loadFromTier('page')).to.equal('old');
+  });
+
   for (const [name, commands] of Object.entries({
     'in the manual': '+@connection +@read +@write +@transaction +@pubsub +info',
     'with only the commands of the first release':

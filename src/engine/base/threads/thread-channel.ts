@@ -41,23 +41,33 @@ interface PendingCall {
   readonly reject: (error: Error) => void;
 }
 
+/** The other thread should begin its work before this one has ended a long task. */
+const MAX_BATCH = 16;
+
 export class ThreadChannel implements BusLink {
   readonly #port: ThreadPort;
   readonly #responders = new Map<string, (value: unknown) => unknown>();
   readonly #open = new Map<number, PendingCall>();
   #onBusMessage: ((notice: BusMessage) => void) | undefined;
+  readonly #batched: readonly string[];
+  #batch: Message[] = [];
   #lastId = 0;
   #closed: Error | undefined;
 
   /**
    * Earlier messages wait in the port until this event loop iteration ends, so handlers registered during it miss
    * nothing.
+   *
+   * `batched` names the frequent methods and topics. Their messages of one task are posted together, and must be plain data
+   * that does not change. All messages keep their order.
    */
-  constructor(port: ThreadPort) {
+  constructor(port: ThreadPort, batched: readonly string[] = []) {
+    this.#batched = batched;
     this.#port = port;
     port.on('message', (message) => {
       // The port's other end is a ThreadChannel as well.
-      if (!this.#closed) this.#receive(message as Message);
+      for (const one of Array.isArray(message) ? message : [message])
+        if (!this.#closed) this.#receive(one as Message);
     });
   }
 
@@ -73,7 +83,7 @@ export class ThreadChannel implements BusLink {
     if (this.#closed) return Promise.reject(this.#closed);
     const id = (this.#lastId += 1);
     return new Promise((resolve, reject) => {
-      this.#send({ type: 'question', id, name: query.name, value }, transfer);
+      this.#send(query.name, { type: 'question', id, name: query.name, value }, transfer);
       this.#open.set(id, {
         resolve: (response) => {
           resolve(query.readResponse(response));
@@ -91,7 +101,7 @@ export class ThreadChannel implements BusLink {
   }
 
   notify(notice: BusMessage): void {
-    if (!this.#closed) this.#send({ type: 'notice', notice });
+    if (!this.#closed) this.#send(notice.topic, { type: 'notice', notice });
   }
 
   onBusMessage(listener: (notice: BusMessage) => void): void {
@@ -125,9 +135,9 @@ export class ThreadChannel implements BusLink {
     try {
       const responder = this.#responders.get(name);
       if (!responder) throw new Error(`no responder for ${name}`);
-      this.#send({ type: 'response', id, value: await responder(requested) });
+      this.#send(name, { type: 'response', id, value: await responder(requested) });
     } catch (error) {
-      this.#send({ type: 'failure', id, reason: messageOf(error) });
+      this.#send(name, { type: 'failure', id, reason: messageOf(error) });
     }
   }
 
@@ -137,7 +147,18 @@ export class ThreadChannel implements BusLink {
     return open;
   }
 
-  #send(message: Message, transfer?: readonly Transferable[]): void {
-    this.#port.postMessage(message, transfer);
+  #send(name: string, message: Message, transfer?: readonly Transferable[]): void {
+    if (!this.#batched.includes(name)) {
+      this.#flush();
+      this.#port.postMessage(message, transfer);
+    } else if (this.#batch.push(message) === 1) process.nextTick(this.#flush);
+    else if (this.#batch.length === MAX_BATCH) this.#flush();
   }
+
+  readonly #flush = (): void => {
+    const batch = this.#batch;
+    if (batch.length === 0) return;
+    this.#batch = [];
+    this.#port.postMessage(batch);
+  };
 }

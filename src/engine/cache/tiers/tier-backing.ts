@@ -31,6 +31,8 @@ export interface TierBacking {
   advance?(response: StoredResponse): Promise<StoredResponse>;
   /** Resolves with undefined if there is no record. */
   read(address: TierAddress): Promise<Buffer | undefined>;
+  /** Reads several keys of one URL. Present if that is cheaper than reading one after the other. */
+  readAll?(uri: string, keys: readonly string[]): Promise<readonly (Buffer | undefined)[]>;
   write(address: TierAddress, record: TierRecord): Promise<void>;
   remove(address: TierAddress): Promise<void>;
   /**

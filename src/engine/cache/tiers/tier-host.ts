@@ -23,6 +23,7 @@ import { TierPurges } from './tier-purges.js';
 import { decodeRecord, encodeRecord, type StoredRecord } from './record.js';
 import type { BackingEvents, TierBacking } from './tier-backing.js';
 import {
+  batchedMessages,
   ConnectionCounts,
   KEEP,
   LOCK_FETCH,
@@ -51,6 +52,7 @@ const RECENT_KEYS = 8;
 const MAX_FORMER_KEYS = 16_384;
 
 type Found = (StoredRecord | FileObject) & { readonly bytes: number; readonly isFormer?: boolean };
+type Find = (key: string) => Promise<Found | undefined> | Found | undefined;
 
 export interface TierHostOptions {
   readonly memory: SharedStore;
@@ -108,7 +110,7 @@ export class TierHost {
 
   attach({ port, counts: memory }: TierConnection): void {
     const counts = new ConnectionCounts(memory);
-    const channel = new ThreadChannel(port);
+    const channel = new ThreadChannel(port, batchedMessages(!this.#files));
     const arrived = this.#arrivals.join(counts);
     const scans = new Map<number, () => void>();
     port.on('close', () => {
@@ -147,13 +149,13 @@ export class TierHost {
   async loadFromTier(address: TierAddress): Promise<boolean> {
     // Objects that are purged after this point are not loaded into memory.
     const since = this.#memory.moment;
-    if (!(await this.#arrivals.complete())) return false;
-    const found = await this.#read(address);
+    if (!this.#arrivals.isComplete && !(await this.#arrivals.complete())) return false;
+    const earlierKeys = [address.previousKey, address.former?.key].filter((key) => key !== undefined);
+    const found = await this.#read(address, earlierKeys);
     const response = found && (await this.#applyPurges(found.response));
     if (!found || !response) return false;
     const [known] = this.#memory.peek(cacheKeyOf(address.key));
     if (known && !replaces(address, response, known.response)) return false;
-    const earlierKeys = [address.previousKey, address.former?.key].filter((key) => key !== undefined);
     if (earlierKeys.length > 0) this.#formerKeys.set(address.key, earlierKeys);
     return this.#load(address, { ...found, response }, since);
   }
@@ -167,7 +169,12 @@ export class TierHost {
       return isLoaded;
     }
     const { body, response } = found;
-    const writer = this.#memory.begin(key, { length: body.length, since, isCold: true });
+    const writer = this.#memory.begin(key, {
+      length: body.length,
+      since,
+      description: response,
+      isCold: true,
+    });
     return writer?.write(body) === true && writer.commit(response) !== undefined;
   }
 
@@ -242,17 +249,17 @@ export class TierHost {
     if (!keys.includes(key)) this.#recentKeys.set(uri, [key, ...keys].slice(0, RECENT_KEYS));
   }
 
-  async #read(address: TierAddress): Promise<Found | undefined> {
+  async #read(address: TierAddress, earlierKeys: readonly string[]): Promise<Found | undefined> {
     try {
-      // Redis looks up all keys in one round trip.
-      const [current, prefetched] = await Promise.all([
-        this.#find({ key: address.key, uri: address.uri }),
-        this.#files ? undefined : this.#findEarlier(address),
-      ]);
+      const { uri } = address;
+      const keys = [address.key, ...earlierKeys];
+      const records = await this.backing.readAll?.(uri, keys);
+      const find: Find = (key) =>
+        records ? foundIn(key, records[keys.indexOf(key)]) : this.#find({ key, uri });
+      const current = await find(address.key);
       // In 0.7.0, the current key belonged to the policy's defaults, so its record may be older than that of this policy.
       const isCertain = current !== undefined && current.response.terms.scope === address.scope;
-      const earlier = isCertain || !this.#files ? prefetched : await this.#findEarlier(address);
-      const found = isCertain ? current : newerOf(current, earlier);
+      const found = isCertain ? current : newerOf(current, await this.#findEarlier(address, find));
       this.operations.count('get', found ? 'hit' : 'miss', found?.bytes);
       return found;
     } catch {
@@ -262,16 +269,16 @@ export class TierHost {
   }
 
   /** Looks under the keys of earlier releases. */
-  async #findEarlier({ uri, previousKey, former, scope }: TierAddress): Promise<Found | undefined> {
+  async #findEarlier({ previousKey, former, scope }: TierAddress, find: Find): Promise<Found | undefined> {
     const findFormer = async (): Promise<Found | undefined> => {
       if (!former) return undefined;
-      const found = await this.#find({ key: former.key, uri });
+      const found = await find(former.key);
       // A claim takes a record, so without a find it is made only if a moved rule could get another's response.
       if ((found ?? former.sharesUrls) && !(await this.#former.claim(former))) return undefined;
       return found && { ...found, response: inCurrentForm(found.response) };
     };
     const [previous, other] = await Promise.all([
-      previousKey === undefined ? undefined : this.#find({ key: previousKey, uri }),
+      previousKey === undefined ? undefined : find(previousKey),
       findFormer(),
     ]);
     const found = previous ?? other;
@@ -280,9 +287,7 @@ export class TierHost {
 
   async #find(address: TierAddress): Promise<Found | undefined> {
     const found = await (this.#files ? this.#files.find(address) : this.backing.read(address));
-    if (!Buffer.isBuffer(found)) return found && { ...found, bytes: found.response.length };
-    const record = decodeRecord(address.key, found);
-    return record && { ...record, bytes: found.length };
+    return foundIn(address.key, found);
   }
 
   /** An object that was fetched just after a purge waits until that purge has a position, so that its record outlives it. */
@@ -357,6 +362,12 @@ export class TierHost {
       this.operations.count(operation, 'error');
     }
   }
+}
+
+function foundIn(key: string, stored: FileObject | Buffer | undefined): Found | undefined {
+  if (!Buffer.isBuffer(stored)) return stored && { ...stored, bytes: stored.response.length };
+  const record = decodeRecord(key, stored);
+  return record && { response: record.response, body: record.body, bytes: stored.length };
 }
 
 /** Another version of a series block may hold other steps, whatever its age. The time series cache merges the two. */

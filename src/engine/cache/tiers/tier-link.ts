@@ -7,6 +7,7 @@ import { MissedPurges } from './missed-purges.js';
 import { LookupThrottle } from './lookup-throttle.js';
 import type { TierOptions } from './tier-options.js';
 import {
+  batchedMessages,
   ConnectionCounts,
   KEEP,
   LOCK_FETCH,
@@ -54,7 +55,8 @@ export class TierLink implements LowerTier {
 
   /** Nothing can be loaded before this call, or after the tier's thread is gone. */
   connect({ port, counts }: TierConnection): void {
-    const link = { channel: new ThreadChannel(port), counts: new ConnectionCounts(counts), kept: 0 };
+    const channel = new ThreadChannel(port, batchedMessages(this.isShared));
+    const link = { channel, counts: new ConnectionCounts(counts), kept: 0 };
     this.#link = link;
     this.#catchUp(link);
     port.on('close', () => {

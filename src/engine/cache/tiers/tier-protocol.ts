@@ -15,6 +15,11 @@ export const SCANNED = new Topic<number>('scanned');
 export const KEEP = new Topic<TierAddress>('keep');
 export const REMOVE = new Topic<TierAddress>('remove');
 
+/** Lookups on disk block the thread, so in a batch the first would wait for the last. */
+export function batchedMessages(isRedis: boolean): readonly string[] {
+  return isRedis ? [KEEP.name, LOAD_FROM_TIER.name] : [KEEP.name];
+}
+
 /** `released`: another replica has ended its fetch. `alone`: waiting is pointless or took too long. */
 export type LockResult = 'locked' | 'released' | 'alone';
 export const LOCK_FETCH = new ThreadMethod<{ readonly key: string; readonly waitMs: number }, LockResult>(

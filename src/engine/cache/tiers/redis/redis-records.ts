@@ -36,24 +36,34 @@ export class RedisRecords {
   readonly #keys: RedisKeys;
   /** Learned from earlier writes, so that an ordinary write takes one round trip. */
   readonly #isFull = new BoundedMap<true>(MAX_FULL_HASHES);
+  #hasHmget = true;
 
   constructor(client: RedisClient, keys: RedisKeys) {
     this.#client = client;
     this.#keys = keys;
   }
 
-  async read({ key, uri }: TierAddress): Promise<Buffer | undefined> {
+  /** Returns the record of each key. Those in the hash of the URL take one command together. */
+  async read(uri: string, keys: readonly string[]): Promise<readonly (Buffer | undefined)[]> {
     const hash = this.#hashOf(uri);
-    const isSeries = isSeriesKey(key);
     combineCommands(this.#client);
-    const [value, generation] = await Promise.all([
-      isSeries ? this.#client.getBuffer(this.#keyOf(key)) : this.#client.hgetBuffer(hash, digestOf(key)),
-      this.#client.hget(hash, GENERATION),
-    ]);
-    if (!isSeries && (value !== null || generation === null)) return bufferOf(value);
-    const record = bufferOf(isSeries ? value : await this.#client.getBuffer(this.#keyOf(key)));
-    const isCurrent = record?.toString('latin1', 0, GENERATION_LENGTH) === generation;
-    return isCurrent ? record.subarray(GENERATION_LENGTH) : undefined;
+    if (keys.every(isSeriesKey)) {
+      const [generation, ...values] = await Promise.all([
+        this.#client.hgetBuffer(hash, GENERATION),
+        ...keys.map((key) => this.#client.getBuffer(this.#keyOf(key))),
+      ]);
+      return values.map((value) => recordIn(value, generation));
+    }
+    const [generation, ...values] = await this.#fieldsOf(hash, [GENERATION, ...keys.map(digestOf)]);
+    const records = values.map(bufferOf);
+    if (!generation) return records;
+    combineCommands(this.#client);
+    return Promise.all(
+      keys.map(
+        async (key, index) =>
+          records[index] ?? recordIn(await this.#client.getBuffer(this.#keyOf(key)), generation),
+      ),
+    );
   }
 
   async write({ key, uri }: TierAddress, { bytes, usefulMs }: TierRecord): Promise<void> {
@@ -112,10 +122,19 @@ export class RedisRecords {
     return size === 0 ? [] : Object.values(await this.#client.hgetallBuffer(key)).map(peekRecord);
   }
 
-  /** An ACL that lists single commands may lack this one. */
+  async #fieldsOf(hash: string, fields: readonly string[]): Promise<readonly (Buffer | null)[]> {
+    try {
+      if (this.#hasHmget) return await this.#client.hmgetBuffer(hash, ...fields);
+    } catch (error) {
+      if (!isUnavailable(error)) throw error;
+      this.#hasHmget = false;
+    }
+    return Promise.all(fields.map((field) => this.#client.hgetBuffer(hash, field)));
+  }
+
   #sizeOf(hash: string): Promise<number> {
     return this.#client.hlen(hash).catch((error: unknown) => {
-      if (messageOf(error).startsWith('NOPERM')) return 0;
+      if (isUnavailable(error)) return 0;
       throw error;
     });
   }
@@ -134,6 +153,20 @@ export class RedisRecords {
   #hashOf(uri: string): string {
     return this.#keys.url(digestOf(uri));
   }
+}
+
+/** An ACL that lists single commands may lack those that the first release did not use, and a server may have renamed them. */
+function isUnavailable(error: unknown): boolean {
+  return /^(?:NOPERM|ERR unknown command)/.test(messageOf(error));
+}
+
+/** The record in the value of a separate key, unless it belongs to another generation. */
+function recordIn(reply: unknown, generation: Buffer | null): Buffer | undefined {
+  const value = bufferOf(reply);
+  if (!value || !generation) return undefined;
+  return value.subarray(0, GENERATION_LENGTH).equals(generation)
+    ? value.subarray(GENERATION_LENGTH)
+    : undefined;
 }
 
 function bufferOf(reply: unknown): Buffer | undefined {

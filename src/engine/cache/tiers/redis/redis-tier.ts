@@ -100,10 +100,16 @@ export class RedisTier implements TierBacking {
     if (this.#client.status === 'ready') await this.#sync.poll();
   }
 
-  async read(address: TierAddress): Promise<Buffer | undefined> {
-    // A purge that is not known yet may apply to the record.
-    if (!this.#sync.isComplete || this.#outdated.has(address)) return undefined;
-    return this.#try(() => this.#records.read(address));
+  async read({ key, uri }: TierAddress): Promise<Buffer | undefined> {
+    return (await this.readAll(uri, [key]))[0];
+  }
+
+  async readAll(uri: string, keys: readonly string[]): Promise<readonly (Buffer | undefined)[]> {
+    const isOutdated = keys.map((key) => this.#outdated.has({ key, uri }));
+    // A purge that is not known yet may apply to the records.
+    if (!this.#sync.isComplete || !isOutdated.includes(false)) return [];
+    const records = await this.#try(() => this.#records.read(uri, keys));
+    return records.map((record, index) => (isOutdated[index] ? undefined : record));
   }
 
   advance(response: StoredResponse): Promise<StoredResponse> {

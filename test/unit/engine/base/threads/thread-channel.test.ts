@@ -35,6 +35,24 @@ describe('ThreadChannel', () => {
     expect(await Promise.all([first, second])).to.deep.equal(['answer to first', 'answer to second']);
   });
 
+  it('posts batched calls together, and lets no other message overtake them', async () => {
+    sending = new ThreadChannel(mine, [DOUBLE.name]);
+    const received: unknown[] = [];
+    responding.respond(DOUBLE, (value) => (received.push(value), value * 2));
+    responding.respond(WAIT, (value) => (received.push(value), value));
+    const values = [1, 2, 'between', ...Array.from({ length: 20 }, (_, index) => index)];
+    const calls = values.map((value) =>
+      typeof value === 'string' ? sending.call(WAIT, value) : sending.call(DOUBLE, value),
+    );
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(mine.posted).to.have.length(4);
+    await deliver(mine, theirs);
+    expect(received).to.deep.equal(values);
+    expect(await Promise.all(calls)).to.deep.equal(
+      values.map((value) => (typeof value === 'string' ? value : value * 2)),
+    );
+  });
+
   it('fails a query with what the responder threw', async () => {
     responding.respond(DOUBLE, () => {
       throw new Error('too large');
