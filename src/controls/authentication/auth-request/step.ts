@@ -226,8 +226,6 @@ export class ServiceAuthenticator implements Authenticator {
       authority: authority ?? request.authority,
       path,
       fields,
-      // A head above the service's limit must not end the connection that other clients' queries share.
-      bytes: this.#requestHeaders ? 0 : request.bytes,
     });
   }
 

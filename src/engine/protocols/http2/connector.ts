@@ -85,6 +85,16 @@ function isBetter(one: Http2UpstreamConnection, other: Http2UpstreamConnection, 
   return serves === canServe(other, hasBody) ? one.load < other.load : serves;
 }
 
+/** The gateway's own requests have no recorded size, but an authentication check carries a client's headers. */
+function sizeOf(head: RequestHead): number {
+  if (head.bytes > 0) return head.bytes;
+  let bytes = head.authority.length + head.path.length;
+  head.fields.forEach((name, value) => {
+    bytes += name.length + value.length;
+  });
+  return bytes;
+}
+
 /** The backend may still be reading the end of a tunnel, which a reset could cut off. */
 function finishSingleUse(connection: Http2UpstreamConnection, stream: Http2UpstreamStream): void {
   if (stream.isUpgrade) connection.finish();
@@ -154,7 +164,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   #choose(head: RequestHead, demand: Demand, limits?: ConnectLimits): Http2UpstreamConnection {
     // The limit is advisory (RFC 9113 §6.5.2), but Netty enforces it by closing, which must not end other requests.
-    const isLarge = head.bytes > this.#maxHeadBytes;
+    const isLarge = sizeOf(head) > this.#maxHeadBytes;
     const connection = this.#select(demand, isLarge, limits);
     connection.isForLargeHeads = isLarge;
     return connection;

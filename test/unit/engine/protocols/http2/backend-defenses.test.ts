@@ -347,6 +347,13 @@ describe('Connections to an HTTP/2 backend', () => {
     expect([pool.requestCounts, pool.first.framesOf(frame.RST_STREAM)]).to.eql([[1, 2], []]);
   });
 
+  it("keep the gateway's own request apart if it exceeds the header limit", async () => {
+    const pool = poolOf({}, [frame.SETTINGS_MAX_HEADER_LIST_SIZE, 1000]);
+    for (const length of [1, 500, 2000])
+      await pool.open({ fields: new FieldList(['a', 'b'.repeat(length)]) });
+    expect(pool.requestCounts).to.eql([2, 1]);
+  });
+
   it('restart a WebSocket handshake that GOAWAY excludes', async () => {
     const pool = poolOf({}, [frame.SETTINGS_ENABLE_CONNECT_PROTOCOL, 1]);
     const call = await pool.open({ upgrade: 'websocket' });
