@@ -95,12 +95,6 @@ function sizeOf(head: RequestHead): number {
   return bytes;
 }
 
-/** The backend may still be reading the end of a tunnel, which a reset could cut off. */
-function finishSingleUse(connection: Http2UpstreamConnection, stream: Http2UpstreamStream): void {
-  if (stream.isUpgrade) connection.finish();
-  else connection.finishPassively();
-}
-
 /** What a request needs of a connection. */
 interface Demand {
   readonly client: object | undefined;
@@ -147,8 +141,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     const demand = { client: request.sender?.context, hasBody, isFresh: request.reuse === FRESH };
     const connection = isExclusive ? this.#connect(request) : this.#choose(head, demand, request);
     const stream = connection.open(request, handler);
-    if (this.#options.isSingleUse) finishSingleUse(connection, stream);
-    else if (isExclusive) connection.finish();
+    this.#finishIfUnshared(connection, stream);
     return stream;
   }
 
@@ -160,6 +153,13 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   close(): void {
     this.#retired = true;
     for (const connection of [...this.#all]) connection.destroy();
+  }
+
+  #finishIfUnshared(connection: Http2UpstreamConnection, stream: Http2UpstreamStream): void {
+    const { isSingleUse = false } = this.#options;
+    // The backend may still be reading the end of a tunnel, which a reset could cut off.
+    if (isSingleUse && !stream.isUpgrade) connection.finishPassively();
+    else if (isSingleUse || stream.isExclusive) connection.finish();
   }
 
   #choose(head: RequestHead, demand: Demand, limits?: ConnectLimits): Http2UpstreamConnection {
@@ -285,10 +285,13 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   /** A server that stops or reloads sends GOAWAY on all its connections, so only a fresh one is of use. */
   restart(stream: Http2UpstreamStream, head: RequestHead): void {
-    const connection = this.#choose(head, { client: stream.client, hasBody: stream.hasBody, isFresh: true });
+    const { client, hasBody, isExclusive } = stream;
+    const connection = isExclusive
+      ? this.#connect(undefined)
+      : this.#choose(head, { client, hasBody, isFresh: true });
     stream.replayOn(connection);
     connection.adopt(stream, head);
-    if (this.#options.isSingleUse) finishSingleUse(connection, stream);
+    this.#finishIfUnshared(connection, stream);
   }
 
   onStreamOver(): void {

@@ -53,6 +53,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   /** Identifies the client's connection. Undefined for the gateway's own requests. */
   readonly client: object | undefined;
   readonly namespace: string | undefined;
+  readonly isExclusive: boolean;
   /** RST_STREAM overtakes the DATA frames that wait in the backend's buffers. */
   readonly isAbortLossy = true;
   readonly #owner: UpstreamStreamOwner;
@@ -96,6 +97,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#head = head.lease();
     this.client = request.sender?.context;
     this.namespace = request.namespace;
+    this.isExclusive = request.isExclusive ?? false;
     this.#missingBytes = head.contentLength;
     this.#isHead = head.method === 'HEAD';
     this.#upgrade = head.upgrade;

@@ -102,13 +102,17 @@ class Pool {
     return this.peers.map((peer) => peer.framesOf(frame.HEADERS).length);
   }
 
-  async open(init: Partial<RequestHeadInit> = {}, client = 0): Promise<UpstreamRecorder> {
+  async open(
+    init: Partial<RequestHeadInit> = {},
+    client = 0,
+    isExclusive = false,
+  ): Promise<UpstreamRecorder> {
     const sender = (this.#clients[client] ??= new FakeExchange());
     const call = new UpstreamRecorder(
       {
         open: (request, handler) => {
           request.chunk.last = request.head.contentLength === 0;
-          return this.connector.open({ ...request, sender }, handler);
+          return this.connector.open({ ...request, sender, isExclusive }, handler);
         },
       },
       init,
@@ -352,6 +356,16 @@ describe('Connections to an HTTP/2 backend', () => {
     for (const length of [1, 500, 2000])
       await pool.open({ fields: new FieldList(['a', 'b'.repeat(length)]) });
     expect(pool.requestCounts).to.eql([2, 1]);
+  });
+
+  it('keep an exclusive request apart after GOAWAY', async () => {
+    const pool = poolOf();
+    const call = await pool.open({}, 0, true);
+    pool.first.goAway();
+    await pool.pass(0);
+    await pool.open();
+    pool.peers[1]!.respond(1);
+    expect([call.status, pool.requestCounts]).to.eql([200, [1, 1, 1]]);
   });
 
   it('restart a WebSocket handshake that GOAWAY excludes', async () => {
