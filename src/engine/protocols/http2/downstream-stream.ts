@@ -89,6 +89,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
         if (this.#opensTunnel) this.resumeBody();
       });
     } else {
+      if (status === 204) head.fields.remove('content-length');
       this.#isBodyless = this.#head.method === 'HEAD' || status === 204 || status === 304;
       const ends = this.#isBodyless || (chunk.last && chunk.length === 0);
       this.#writeHead(status, head.fields, ends);

@@ -144,6 +144,7 @@ export class Http3RequestStream implements DownstreamStream {
       this.#isPaused = false;
       fields.remove('sec-websocket-accept');
     }
+    if (status === 204) fields.remove('content-length');
     this.#isBodyless = this.#request?.method === 'HEAD' || status === 204 || status === 304;
     const section = encodeSection(this.#isTunnel ? 200 : status, fields);
     if (!this.#isBodyless) return this.#sendBody(section, body);
