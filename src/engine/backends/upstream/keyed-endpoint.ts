@@ -1,14 +1,15 @@
-import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { backendPortOf, type UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
+import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { Affinity, BackendEntry } from '../../pipeline/exchange/exchange.js';
 import { highest, highestByWeight } from './rendezvous.js';
-import { backendPortOf } from '../../../shared/ir/upstream.js';
 import { oncePer } from '../../../shared/util/collections/once-per.js';
 
 const rankedOf = oncePer((endpoints: readonly UpstreamEndpoint[]) =>
   endpoints
     .filter(({ isLeaving }) => !isLeaving)
-    .map(({ address, port }) => ({ name: `${address}:${port}`, hash: hashText(`${address}:${port}`) })),
+    .map(addressOf)
+    .map((name) => ({ name, hash: hashText(name) })),
 );
 
 /** Maps a key to a backend by weight unless one is given, and to one of its ready endpoints. Every rule, worker and replica gets the same result. */

@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import type { HttpRoute } from '../../../shared/ir/http.js';
 import { backendNameOf, backendPortOf } from '../../../shared/ir/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
+import { addressOf } from '../exchange/attempts/endpoint-names.js';
 import type { Affinity, BackendEntry, StepExchange } from '../exchange/exchange.js';
 import { cookieValuesOf } from '../exchange/message/cookies.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
@@ -68,7 +69,7 @@ export class SharedCookieAffinity implements Affinity {
       rule,
       ...(identity && { id: identity.id }),
       upstream: backendNameOf(backend.upstream.key),
-      endpoint: `${endpoint.address}:${endpoint.port}`,
+      endpoint: addressOf(endpoint),
       createdAtMs: nowMs,
       usedAtMs: nowMs,
     });
