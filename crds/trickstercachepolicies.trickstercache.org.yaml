@@ -509,8 +509,8 @@ spec:
                         Defaults to false.
                       type: boolean
                     purgeRequests:
-                      description: Handles PURGE and BAN requests on the routes of this policy. Clients that match neither field get
-                        403. If omitted, these requests go to the backend.
+                      description: Handles PURGE, PURGEKEYS, BAN and URIBAN requests on the routes of this policy. Clients that
+                        match neither field get 403. If omitted, these requests go to the backend.
                       type: object
                       properties:
                         allowFrom:

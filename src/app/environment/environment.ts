@@ -52,7 +52,7 @@ export interface ObjectSources {
   readonly foreignPolicies$: Observable<readonly ForeignPolicy[]>;
   /** State: the sources that are not current. */
   readonly gaps$: Observable<readonly SourceGap[]>;
-  /** State: the problems of the input that no status reports, one sentence each. */
+  /** State: the problems of the input that no status reports. */
   readonly problems$: Observable<readonly Problem[]>;
   /** The record of hostnames in a snapshot. Absent without a cluster. */
   readonly hostRecordIn?: (cluster: ClusterSnapshot) => string;

@@ -234,7 +234,7 @@ const invalidation = Type.Optional(
           },
           {
             description:
-              'Handles PURGE and BAN requests on the routes of this policy. Clients that match neither field get 403. If omitted, these requests go to the backend.',
+              'Handles PURGE, PURGEKEYS, BAN and URIBAN requests on the routes of this policy. Clients that match neither field get 403. If omitted, these requests go to the backend.',
           },
         ),
       ),

@@ -1,4 +1,4 @@
-/** Responds to PURGE and BAN requests on the routes of a policy with `invalidation.purgeRequests`. */
+/** Responds to purge requests on the routes of a policy with `invalidation.purgeRequests`. */
 import { hash, randomUUID } from 'node:crypto';
 
 import type { CachePolicy, PurgeAccess } from '../../../shared/ir/cache-policy.js';
