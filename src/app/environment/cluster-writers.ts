@@ -4,6 +4,7 @@ import type { Observable } from 'rxjs';
 
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import { existsIn } from '../../control-plane/apis/cluster-snapshot.js';
+import type { StatusKey } from '../../control-plane/kube/watch/status-cache.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
 import { serviceAddresses } from '../../control-plane/graph/addresses/service-addresses.js';
 import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
@@ -106,6 +107,10 @@ export class ClusterWriters implements OutcomeWriters {
 
   get purges(): PurgeReports {
     return this.#purges ?? NO_REPORTS;
+  }
+
+  hasOwnStatus(key: StatusKey): boolean {
+    return this.#statuses.hasOwnStatus(key);
   }
 
   publish(outcome: PassOutcome): void {

@@ -45,9 +45,10 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
   });
   const replicas = async () => options.publishedService && listReplicas(client, options.publishedService);
   const rollout = new RolloutCheck(process.env['POD_NAME'] ?? hostname(), replicas);
+  const writers = new ClusterWriters(connection, access);
   return {
-    sources: clusterSources(connection, access),
-    writers: new ClusterWriters(connection, access),
+    sources: clusterSources(connection, access, writers),
+    writers,
     sharedKeys$: options.isReadOnly
       ? EMPTY
       : sharedKeys({
@@ -100,6 +101,7 @@ function findMissing(
 function clusterSources(
   { input, options, logger, metrics }: ClusterConnection,
   { client, discovery, statuses, hostRecord }: ClusterAccess,
+  writers: ClusterWriters,
 ): ObjectSources {
   const published = options.publishedService;
   const { secretNamespaces, isSecretRead } = secretScope(options, hostRecord.namespace);
@@ -148,7 +150,10 @@ function clusterSources(
       map((causes) => causes.map(apiProblem)),
     ),
     hostRecordIn: (cluster) => hostRecordIn(cluster, hostRecord),
-    requestConfigMaps: sources.configMaps.request,
+    usage: {
+      requestConfigMaps: sources.configMaps.request,
+      hasOwnStatus: (key) => writers.hasOwnStatus(key),
+    },
     isSecretRead,
     requestSecrets: (keys) => sources.requestNamedSecrets(keys),
   };

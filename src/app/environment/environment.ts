@@ -1,6 +1,7 @@
 import type { Observable } from 'rxjs';
 
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
+import type { UsageInputs } from '../../control-plane/aggregation/object-usage.js';
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import type { ForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
@@ -56,8 +57,8 @@ export interface ObjectSources {
   readonly problems$: Observable<readonly Problem[]>;
   /** The record of hostnames in a snapshot. Absent without a cluster. */
   readonly hostRecordIn?: (cluster: ClusterSnapshot) => string;
-  /** Sets the ConfigMaps whose data the snapshots must have. Absent if they have all. */
-  readonly requestConfigMaps?: (keys: ReadonlySet<string>) => void;
+  /** Absent if every object counts as used. */
+  readonly usage?: Omit<UsageInputs, 'options'>;
   /** Sets the Secrets (`namespace/name`) that something refers to. Resolves once they are read, with the newest Secrets. */
   requestSecrets(keys: ReadonlySet<string>): Promise<ClusterSnapshot['Secret']>;
   /** Absent if every Secret is read. */

@@ -112,8 +112,8 @@ function syncRecorder(metrics: Metrics, clock: Clock): () => void {
   };
 }
 
-function usageOf({ options$, sources: { requestConfigMaps } }: PipelineParts): UsageInputs | undefined {
-  return requestConfigMaps && { options: () => options$.value, requestConfigMaps };
+function usageOf({ options$, sources: { usage } }: PipelineParts): UsageInputs | undefined {
+  return usage && { ...usage, options: () => options$.value };
 }
 
 function createTranslate({ options$, libraries, sources }: PipelineParts): Translate {

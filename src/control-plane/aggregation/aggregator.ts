@@ -144,7 +144,7 @@ function passInputs(
     map(([observed, gaps]) => {
       const [snapshots, installedKinds, settings, accessControls, foreignPolicies] = observed;
       const all = withForeignPolicies(toCluster(snapshots), foreignPolicies);
-      const used = usage ? usage.select(all, gaps) : all;
+      const used = usage ? usage.select(all, gaps, settings) : all;
       const cluster = used && gate.admit(used, gaps, settings.ingress.nginxConfigMap);
       return cluster && { observed, input: { cluster, installedKinds, settings, accessControls } };
     }),

@@ -1,7 +1,7 @@
 /**
  * ConfigMaps, Secrets, Services, their EndpointSlices and Namespaces have an effect only if the options or another object
  * mention their name. Most of those in a cluster are not ours, and must cost neither a pass nor much memory.
- * `UsedChanges` adds the Services whose names are computed.
+ * The routes and Ingresses of other controllers mention nothing. `UsedChanges` adds the Services whose names are computed.
  */
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
@@ -10,13 +10,23 @@ import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
 import { SERVICE_NAME_LABEL } from '../apis/core/endpoint-slice.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
-import type { ObjectMeta } from '../apis/meta.js';
+import { keyOf, type ObjectMeta } from '../apis/meta.js';
 import { type AnyObject, isOfKind } from '../apis/objects.js';
 import { isReported, type SourceGap } from '../apis/source-gaps.js';
 import { resemblesAddressService } from '../graph/addresses/address-services.js';
 import { HOST_RECORD_NAME } from '../graph/conflicts/host-record.js';
 import { sameItems } from '../graph/memory/memo.js';
 import { ConfigMapStub } from '../kube/watch/config-map-source.js';
+import type { StatusKey } from '../kube/watch/status-cache.js';
+import {
+  effectsOf,
+  isForeign,
+  isRoute,
+  OWNER_KINDS,
+  type Owners,
+  type OwnerSettings,
+  ownersIn,
+} from '../translation/foreign-routes.js';
 import { Mentions, wordsOf } from './mentions.js';
 
 export interface UsageInputs {
@@ -24,6 +34,8 @@ export interface UsageInputs {
   readonly options: () => object;
   /** Receives the ConfigMaps in use whenever they change. */
   readonly requestConfigMaps: (keys: ReadonlySet<string>) => void;
+  /** Whether the object has a status from this installation. */
+  readonly hasOwnStatus: (key: StatusKey) => boolean;
 }
 
 /** These refer to nothing, except the ConfigMaps that hold settings. */
@@ -47,6 +59,7 @@ export class ObjectUsage {
   readonly #configMapsByWord = new Links();
   readonly #undecided = new Set<string>();
   #observed = EMPTY_CLUSTER;
+  #owners: Owners | undefined;
   #options: object | undefined;
   #settings: readonly unknown[] = [];
   /** Those in use, including stubs. */
@@ -62,9 +75,13 @@ export class ObjectUsage {
    * Returns the snapshot without the stubs of ConfigMaps, or undefined while the data of one in use is being read. If
    * that takes long, it becomes a reported gap, and the ConfigMap is left out.
    */
-  select(observed: ClusterSnapshot, gaps: readonly SourceGap[]): ClusterSnapshot | undefined {
+  select(
+    observed: ClusterSnapshot,
+    gaps: readonly SourceGap[],
+    settings: OwnerSettings,
+  ): ClusterSnapshot | undefined {
     const before = this.#configMaps;
-    this.#follow(observed);
+    this.#follow(observed, settings);
     // During a gap, an outdated object may be served that still uses a ConfigMap.
     const mayRelease = !gaps.some(({ blocksChanges }) => blocksChanges);
     this.#decide(false);
@@ -78,29 +95,63 @@ export class ObjectUsage {
     return mustWait ? undefined : { ...observed, ConfigMap: this.#readable };
   }
 
-  /** Whether a change of this object can matter, given the last snapshot that was selected. */
-  isUsed(object: AnyObject): boolean {
+  /** Whether this change of an object needs a pass, given the last snapshot that was selected. */
+  matters(before: AnyObject | undefined, after: AnyObject | undefined): boolean {
+    return (
+      [before, after].some((object) => object && this.#isUsed(object)) ||
+      !sameItems(this.#effectsOf(before), this.#effectsOf(after))
+    );
+  }
+
+  #effectsOf(object: AnyObject | undefined): readonly unknown[] {
+    if (!object || !isRoute(object)) return [];
+    return effectsOf(object, {
+      cluster: this.#observed,
+      hostRecords: this.#hostRecords(),
+      usesService: (namespace, name) => this.#mentions.has(namespace, name),
+    });
+  }
+
+  #isUsed(object: AnyObject): boolean {
     const { name, namespace = '', labels }: ObjectMeta = object.metadata;
+    // A status that is no longer ours is removed after a pass.
+    if (isRoute(object))
+      return (
+        unlessForeign(object, this.#owners) !== undefined ||
+        this.#inputs.hasOwnStatus({ kind: object.kind, key: keyOf(object) })
+      );
     if (isOfKind('Service', object))
       return resemblesAddressService(object) || this.#mentions.has(namespace, name);
     if (object.kind === 'EndpointSlice')
       return this.#mentions.has(namespace, labels?.[SERVICE_NAME_LABEL] ?? name);
     if (object.kind === 'ConfigMap') return this.#usesConfigMap(namespace, name);
-    if (object.kind === 'Namespace') return this.#mentions.has(name, name);
+    if (object.kind === 'Namespace') return this.#usesNamespace(object.metadata);
     return object.kind !== 'Secret' || this.#mentions.has(namespace, name);
   }
 
-  #follow(observed: ClusterSnapshot): void {
+  #follow(observed: ClusterSnapshot, settings: OwnerSettings): void {
     const [before, options] = [this.#observed, this.#inputs.options()];
     this.#followConfigMaps(before.ConfigMap, observed.ConfigMap);
-    for (const { kind } of KINDS.filter((one) => !LEAF_KINDS.has(one.kind)))
-      for (const key of changedKeys<AnyObject>(before[kind], observed[kind])) {
-        this.#count(observed[kind].get(key), 1);
-        this.#count(before[kind].get(key), -1);
-      }
+    this.#followReferrers(before, observed, settings);
     replace([this.#mentions], before.foreignPolicies, observed.foreignPolicies);
     replace([this.#mentions, this.#configMapMentions, this.#settingMentions], this.#options, options);
     [this.#observed, this.#options] = [observed, options];
+  }
+
+  #followReferrers(before: ClusterSnapshot, after: ClusterSnapshot, settings: OwnerSettings): void {
+    const previous = this.#owners;
+    if (previous?.settings !== settings || OWNER_KINDS.some((kind) => before[kind] !== after[kind]))
+      this.#owners = ownersIn(after, settings, previous);
+    for (const { kind } of KINDS.filter((one) => !LEAF_KINDS.has(one.kind))) {
+      const changed = changedKeys<AnyObject>(before[kind], after[kind]);
+      for (const key of this.#owners === previous ? changed : new Set([...changed, ...after[kind].keys()])) {
+        const was = unlessForeign(before[kind].get(key), previous);
+        const is = unlessForeign(after[kind].get(key), this.#owners);
+        if (was === is) continue;
+        this.#count(is, 1);
+        this.#count(was, -1);
+      }
+    }
   }
 
   #followConfigMaps(before: ClusterSnapshot['ConfigMap'], after: ClusterSnapshot['ConfigMap']): void {
@@ -112,6 +163,20 @@ export class ObjectUsage {
     this.#readable = updateMap(
       this.#readable,
       changes.map(([key, one]) => [key, one instanceof ConfigMapStub ? undefined : one]),
+    );
+  }
+
+  /** A terminating namespace loses the precedence of its recorded hostnames, even if only foreign routes have them. */
+  #usesNamespace({ name, deletionTimestamp }: ObjectMeta): boolean {
+    return (
+      this.#mentions.has(name, name) ||
+      (deletionTimestamp !== undefined && this.#hostRecords().some((text) => text.includes(` ${name} `)))
+    );
+  }
+
+  #hostRecords(): readonly string[] {
+    return [...this.#configMapsByWord.of(HOST_RECORD_NAME)].flatMap((key) =>
+      Object.values(this.#readable.get(key)?.data ?? {}),
     );
   }
 
@@ -127,13 +192,9 @@ export class ObjectUsage {
         this.#mentions.count(namespace, object.spec.externalName, amount);
       return;
     }
-    const { kind, spec } = object;
+    const { spec } = object;
     this.#mentions.count(namespace, [annotations, spec], amount);
-    this.#configMapMentions.count(
-      namespace,
-      kind === 'Ingress' || kind.endsWith('Route') ? annotations : [annotations, spec],
-      amount,
-    );
+    this.#configMapMentions.count(namespace, isRoute(object) ? annotations : [annotations, spec], amount);
     if (namespace === '') this.#settingMentions.count('', spec, amount);
   }
 
@@ -157,6 +218,10 @@ export class ObjectUsage {
     });
     if (changes.length > 0) this.#configMaps = updateMap(this.#configMaps, changes);
   }
+}
+
+function unlessForeign(object: AnyObject | undefined, owners: Owners | undefined): AnyObject | undefined {
+  return object && owners && isRoute(object) && isForeign(object, owners) ? undefined : object;
 }
 
 function replace(indexes: readonly Mentions[], before: unknown, after: unknown): void {

@@ -21,7 +21,7 @@ import type { ObjectUsage } from './object-usage.js';
 const MAX_LOOKUPS = 200_000;
 
 export class UsedChanges {
-  readonly #usage: Pick<ObjectUsage, 'isUsed'>;
+  readonly #usage: Pick<ObjectUsage, 'matters'>;
   readonly #onSkip: () => void;
   readonly #lookedUp = new Set<string>();
   /** Emits when a change that was skipped may have come into use. */
@@ -31,7 +31,7 @@ export class UsedChanges {
   #skipped: PassInput | undefined;
   #services = EMPTY_CLUSTER.Service;
 
-  constructor(usage: Pick<ObjectUsage, 'isUsed'>, onSkip: () => void) {
+  constructor(usage: Pick<ObjectUsage, 'matters'>, onSkip: () => void) {
     this.#usage = usage;
     this.#onSkip = onSkip;
   }
@@ -70,8 +70,10 @@ export class UsedChanges {
 
   #matters(before: PassInput, after: PassInput): boolean {
     const hasUsedChange = (were: Objects, are: Objects): boolean =>
-      [...changedKeys(were, are)].some((key) =>
-        [were.get(key), are.get(key)].some((object) => object && this.#isUsed(object, after)),
+      [...changedKeys(were, are)].some(
+        (key) =>
+          this.#usage.matters(were.get(key), are.get(key)) ||
+          [were.get(key), are.get(key)].some((object) => object && this.#isUsedWithoutMention(object, after)),
       );
     return (
       before.settings !== after.settings ||
@@ -84,8 +86,7 @@ export class UsedChanges {
     );
   }
 
-  #isUsed(object: AnyObject, { settings }: PassInput): boolean {
-    if (this.#usage.isUsed(object)) return true;
+  #isUsedWithoutMention(object: AnyObject, { settings }: PassInput): boolean {
     if (isOfKind('Service', object)) return this.#wasLookedUp(keyOf(object));
     if (!isOfKind('EndpointSlice', object)) return false;
     const { namespace, labels } = object.metadata;

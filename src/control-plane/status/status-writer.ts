@@ -100,6 +100,15 @@ export class StatusWriter implements StatusSink {
     return [...this.#refusals.values()].map(({ event }) => event);
   }
 
+  /** Whether the status of a route, policy or Ingress may be from this installation. Its addresses are unknown before the first plan. */
+  hasOwnStatus(key: StatusKey): boolean {
+    const { statuses } = this.#options;
+    if (key.kind !== 'Ingress') return statuses.claimed().has(textOf(key));
+    const observed = statuses.get(key);
+    if (!observed) return false;
+    return !this.#source || withdrawAddresses(key, observed, this.#source.addresses) !== undefined;
+  }
+
   start(): void {
     const { leadership$, statuses, logger } = this.#options;
     const error = (problem: unknown): void => {
@@ -263,7 +272,9 @@ export class StatusWriter implements StatusSink {
    */
   #observed(key: StatusKey): void {
     const text = textOf(key);
-    if (this.#term !== undefined && !this.#plan.byObject.has(text)) this.#unplanned.set(text, key);
+    const isUnplanned = this.#term !== undefined && !this.#plan.byObject.has(text);
+    // The objects of other controllers cause no plan, so they would pile up.
+    if (isUnplanned && (key.kind === 'ListenerSet' || this.hasOwnStatus(key))) this.#unplanned.set(text, key);
     const synced = this.#synced.get(text);
     const observed = this.#options.statuses.get(key);
     if (synced === undefined || observed === undefined) return;

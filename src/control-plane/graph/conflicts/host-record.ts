@@ -300,6 +300,11 @@ function toLines(
   );
 }
 
+/** Whether the text of a record has a use of the hostname by the namespace. */
+export function namesHostname(text: string, namespace: string, hostname: string): boolean {
+  return text.includes(` ${namespace} ${printHostname(hostname)} `);
+}
+
 function readUses(
   text: string,
   previous: HostRecord | undefined,

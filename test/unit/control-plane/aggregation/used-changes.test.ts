@@ -28,7 +28,7 @@ function start() {
   const settings = testSettings({ replica: { pod: { namespace: 'shop', name: 'own' } } });
   const [input$, scheduler] = [new Subject<PassInput>(), new VirtualTimeScheduler()];
   const passes: ClusterSnapshot[] = [];
-  new UsedChanges({ isUsed: () => false }, () => undefined).of(input$, scheduler).subscribe({
+  new UsedChanges({ matters: () => false }, () => undefined).of(input$, scheduler).subscribe({
     next: ({ cluster }) => passes.push(cluster),
     error: (error: unknown) => expect.fail(String(error)),
   });
