@@ -91,13 +91,14 @@ export class Simulation {
     this.start(this.#neighbor);
   }
 
-  start(slot: Slot): Replica {
+  /** The model knows only the Gateways and routes that `Teams` has added. A replica that serves others must be `unchecked`. */
+  start(slot: Slot, mode: 'checked' | 'unchecked' = 'checked'): Replica {
     const { release } = slot;
     const client = new FaultyClient(
       this.#options.api,
       () => slot.faults,
       (write) => {
-        this.#wrote(slot, write);
+        if (mode === 'checked') this.#wrote(slot, write);
       },
     );
     const namespaces = release === this.release ? this.namespaces : [release.name];
@@ -115,6 +116,7 @@ export class Simulation {
       kubeconfig: join(this.#directory, 'kubeconfig'),
       logger: this.#loggerOf(slot),
       onServe: (configuration, before) => {
+        if (mode === 'unchecked') return;
         this.#report(slot, this.#model.checkServed(release, configuration));
         this.#report(slot, this.#model.checkOpened(before, configuration, client.outages.values()));
       },
