@@ -1,7 +1,10 @@
+import { deepStrictEqual } from 'node:assert';
+
 import { expect } from 'chai';
 
 import { readdirSync, readFileSync } from 'node:fs';
 
+import { isOfKind } from '../../src/control-plane/apis/objects.js';
 import { createTranslator, translate } from '../../src/control-plane/translation/translate.js';
 import { clusterFrom } from '../support/translation/cluster.js';
 import { fakeLibraries } from '../support/translation/fake-libraries.js';
@@ -25,4 +28,39 @@ describe('removing an object of a golden case and adding it again gives what a f
       }
     });
   }
+});
+
+describe('a change of only a Secret in a golden case', () => {
+  it('gives what a fresh translator gives', () => {
+    let renewals = 0;
+    for (const file of readdirSync(folder).filter((name) => name.endsWith('.in.yaml'))) {
+      const text = readFileSync(new URL(file, folder), 'utf8');
+      if (!text.includes('kind: Secret')) continue;
+      const { objects, options } = readCase(text);
+      const { defaultCertificate: secret, lastGood } = options;
+      const settings = testSettings(secret === undefined ? {} : { defaultCertificate: { secret } });
+      const libraries = fakeLibraries({ lastGoodCertificate: (key) => lastGood?.[key] });
+      const [translator, cluster] = [createTranslator(settings, libraries), clusterFrom(objects)];
+      const first = translator(testInput(cluster, { hostRecord: '' }));
+      const renewed = readCase(text.replaceAll('pair=', 'pair=9')).objects.filter((one) =>
+        isOfKind('Secret', one),
+      );
+      for (const secrets of [
+        renewed,
+        ...renewed.map((gone) => renewed.filter((one) => one !== gone)),
+        renewed,
+      ]) {
+        const input = testInput({ ...cluster, Secret: clusterFrom(secrets).Secret }, { hostRecord: '' });
+        const [next, fresh] = [translator(input), translate(settings, libraries, input)];
+        deepStrictEqual({ ...next, planHostRecord: fresh.planHostRecord }, fresh);
+        // Each graph has its own function.
+        if (
+          next.planHostRecord === first.planHostRecord &&
+          next.configuration.certificates !== first.configuration.certificates
+        )
+          renewals++;
+      }
+    }
+    expect(renewals, 'renewals that keep the graph').to.be.above(10);
+  }).timeout(60_000);
 });

@@ -5,14 +5,15 @@
  * (no clock, no network), never throws on bad input, and does not depend on the proxy: a node says what is
  * wrong with an object, never how it is served. Unchanged nodes are the same objects as in the previous pass.
  */
-import { changedKeys } from '../../shared/util/collections/differences.js';
+import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
 import { updateSortedArray } from '../../shared/util/collections/update-sorted.js';
+import { perObject } from '../../shared/util/lazy.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { hasSeveralInstallations } from '../apis/installations.js';
 import type { Kind } from '../apis/kinds.js';
 import { lacksPodPorts, unreadNamespaces } from '../apis/source-gaps.js';
 import type { FilterCompilations } from '../../shared/ir/filter-program.js';
-import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import { hasSameParts, shareStructure } from '../../shared/util/collections/share-structure.js';
 import { targetNumberOf } from './addresses/pod-ports.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
 import { findUnreachable, type PublishedAddresses } from './addresses/gateway-address.js';
@@ -22,13 +23,12 @@ import type { Verdict } from './conflicts/listener-conflicts.js';
 import {
   acceptGateway,
   acceptListenerSet,
-  ListenerIndexes,
-  resolveListeners,
+  ListenerResolver,
   type ListenerResolution,
 } from './conflicts/resolve-listeners.js';
 import { HostRecord } from './conflicts/host-record.js';
 import { RouteResolver } from './conflicts/resolve-routes.js';
-import { createContext } from './context.js';
+import { createContext, type GraphContext } from './context.js';
 import { GraphTables } from './graph-tables.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from './graph.js';
 import type { Libraries } from './libraries.js';
@@ -58,11 +58,12 @@ interface GraphInput {
 
 /** Builds successive graphs and reuses their unchanged parts. */
 export class GraphBuilder {
+  readonly certificateOf: GraphContext['certificateOf'];
   readonly #caches = new GraphCaches();
   readonly #tables: GraphTables;
   readonly #addresses: AddressAssigner;
   readonly #listeners = this.#caches.keep(new Memo<ListenerResolution>((_, resolution) => resolution));
-  readonly #listenerIndexes = new ListenerIndexes();
+  readonly #listenerResolver = new ListenerResolver();
   readonly #routeNodes: RouteKindsResolver;
   readonly #resolver = new RouteResolver();
   readonly #policies: PolicyResolver;
@@ -70,7 +71,7 @@ export class GraphBuilder {
   readonly #lateIdentities = this.#caches.keep(new LateIdentities());
   readonly #foreign = this.#caches.keep(new ForeignRestrictions());
   readonly #gatewayResults = this.#caches.keep(new Memo<ResolvedGateway>());
-  readonly #setResults = this.#caches.keep(new Memo<ResolvedListenerSet>());
+  readonly #setResults = new ListenerSetResolver();
   readonly #nearMisses = this.#caches.keep(new StableValues<readonly NearMiss[]>());
   readonly #http3 = this.#caches.keep(new Memo<ReadonlySet<string>>());
   #sets: {
@@ -79,17 +80,24 @@ export class GraphBuilder {
   } = { table: new Map(), sorted: [] };
   #record = HostRecord.EMPTY;
   #published: Pick<GraphInput, 'publishedAddresses' | 'publishedPorts'> | undefined;
-  #last: { readonly inputs: readonly unknown[]; readonly graph: Graph } | undefined;
+  #last:
+    | {
+        readonly inputs: readonly unknown[];
+        readonly secrets: ClusterSnapshot['Secret'];
+        readonly graph: Graph;
+      }
+    | undefined;
 
   constructor(settings: GraphSettings, libraries: Libraries) {
     const context = createContext(settings, libraries);
+    this.certificateOf = context.certificateOf;
     this.#tables = this.#caches.keep(new GraphTables(context));
     this.#addresses = this.#caches.keep(new AddressAssigner(libraries, settings));
     this.#routeNodes = new RouteKindsResolver(context);
     this.#policies = this.#caches.keep(new PolicyResolver(context));
   }
 
-  /** The graph of the pass before (the same object) when nothing but endpoints changed. */
+  /** The graph of the pass before (the same object) if only endpoints changed, or certificates of listeners were renewed. */
   build(input: GraphInput): Graph {
     const { publishedAddresses, publishedPorts, hostRecord = '' } = input;
     const unread = unreadNamespaces(input.cluster);
@@ -103,9 +111,11 @@ export class GraphBuilder {
     this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });
     const stable = { ...input, ...this.#published };
     const inputs = [this.#record, input.compilations, ...inputsOf(stable)];
-    const last = this.#last;
-    const graph = last && sameItems(last.inputs, inputs) ? last.graph : this.#build(stable);
-    this.#last = { inputs, graph };
+    const last = this.#last && sameItems(this.#last.inputs, inputs) ? this.#last : undefined;
+    const { Secret: secrets } = input.cluster;
+    const built = last?.secrets === secrets ? last.graph : this.#build(stable);
+    const graph = last && hasSameParts(last.graph, built) ? last.graph : built;
+    this.#last = { inputs, secrets, graph };
     return graph;
   }
 
@@ -122,28 +132,21 @@ export class GraphBuilder {
     });
     const withheld = gateways.flatMap(({ id }) => (addresses.get(id)?.isWithheld ? [id] : []));
     const unknownExcept = lacksPodPorts(cluster) ? publishedPodPorts(input) : undefined;
-    const inputs = [
-      record,
-      unknownExcept?.join(),
-      ...gateways,
-      ...listenerSets,
-      ...withheld,
-      ...dedicatedPorts,
-    ];
+    const inputs = [record, unknownExcept?.join(), ...gateways, listenerSets, ...withheld, ...dedicatedPorts];
     const constraints = {
       withheld: new Set(withheld),
       dedicatedPorts: unknownExcept ? { unknownExcept } : new Set(dedicatedPorts),
       record,
     };
     const resolution = this.#listeners.get('all', inputs, () =>
-      resolveListeners(gateways, listenerSets, constraints, this.#listenerIndexes),
+      this.#listenerResolver.resolve(gateways, listenerSets, constraints),
     );
     const { routes: resolved, foreignParentRoutes } = this.#routeNodes.resolve(cluster, tables);
     const routes = this.#resolver.resolve(resolved, resolution);
     const http3 = this.#http3.get('all', [resolution], () => findHttp3Conflicts(resolution));
     const conflicts = { verdicts: routes.verdicts, http3 };
     const resolvedGateways = gateways.map((node) => this.#resolveGateway(node, conflicts, addresses));
-    const resolvedSets = this.#resolveListenerSets(resolvedGateways, resolution, conflicts);
+    const resolvedSets = this.#setResults.resolve(resolvedGateways, resolution, conflicts);
     const policies = this.#policies.resolve({ cluster, tables, routes: routes.routes, backendTls });
     const checked = this.#required.apply(
       this.#lateIdentities.apply({ routes: routes.routes, policies }, tables),
@@ -190,8 +193,16 @@ export class GraphBuilder {
       };
     });
   }
+}
 
-  #resolveListenerSets(
+/** While the Gateways and conflicts stay the same, only new ListenerSets are resolved. */
+class ListenerSetResolver {
+  readonly #results = new Memo<ResolvedListenerSet>();
+  #shared: readonly unknown[] = [];
+  #nodes: readonly ListenerSetNode[] = [];
+  #resolved: readonly ResolvedListenerSet[] = [];
+
+  resolve(
     gateways: readonly ResolvedGateway[],
     { listenerSets, joined }: ListenerResolution,
     conflicts: Conflicts,
@@ -200,30 +211,46 @@ export class GraphBuilder {
     const hasConflicts = conflicts.verdicts.size + conflicts.http3.size > 0;
     const hasLost = ({ key }: ListenerNode): boolean =>
       conflicts.verdicts.has(key) || conflicts.http3.has(key);
-    return listenerSets.map((node) => {
+    const resolveOne = (node: ListenerSetNode): ResolvedListenerSet => {
       const parent = parents.get(node.gateway);
       const isJoined = joined.has(node.id);
       const inputs: unknown[] = [node, parent?.address, isJoined];
       if (hasConflicts && node.listeners.some(hasLost)) inputs.push(...outcomesOf(node.listeners, conflicts));
-      return this.#setResults.get(node.id, inputs, () => {
+      return this.#results.get(node.id, inputs, () => {
         const programmed = parent !== undefined && parent.address.problem === undefined;
         const outcome = acceptListenerSet(node, { joined: isJoined, programmed }, conflicts.verdicts);
         const isServed = outcome.accepted.status === 'True' && (parent?.address.bind.length ?? 0) > 0;
         const address = isServed ? parent?.address : undefined;
         return { node, ...outcome, listeners: resolveEach(node.listeners, conflicts, address) };
       });
-    });
+    };
+    const { removed, added } = listDifference(this.#nodes, listenerSets);
+    const shared = [
+      ...gateways,
+      ...conflicts.verdicts.keys(),
+      ...conflicts.verdicts.values(),
+      ...conflicts.http3,
+    ];
+    if (removed.length === 0 && sameItems(this.#shared, shared)) {
+      const changes = added.map((node) => [node.id, resolveOne(node)] as const);
+      this.#resolved = updateSortedArray(this.#resolved, changes, ({ node }) => node.id);
+    } else {
+      this.#resolved = listenerSets.map(resolveOne);
+      this.#results.endGeneration();
+    }
+    [this.#shared, this.#nodes] = [shared, listenerSets];
+    return this.#resolved;
   }
 }
 
-/** Endpoints affect only upstreams. */
+/** Endpoints affect only upstreams, and Secrets are compared separately. */
 function inputsOf({
   cluster,
   publishedAddresses,
   publishedPorts,
   installedKinds,
 }: GraphInput): readonly unknown[] {
-  const shaping = Object.entries(cluster).filter(([kind]) => kind !== 'EndpointSlice');
+  const shaping = Object.entries(cluster).filter(([kind]) => kind !== 'EndpointSlice' && kind !== 'Secret');
   return [
     publishedAddresses,
     publishedPorts,
@@ -262,13 +289,15 @@ function resolveEach(
   });
 }
 
-function countAccepted(listenerSets: readonly ResolvedListenerSet[]): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const { node, accepted } of listenerSets) {
-    if (accepted.status === 'True') counts.set(node.gateway, (counts.get(node.gateway) ?? 0) + 1);
-  }
-  return counts;
-}
+const countAccepted = perObject(
+  (listenerSets: readonly ResolvedListenerSet[]): ReadonlyMap<string, number> => {
+    const counts = new Map<string, number>();
+    for (const { node, accepted } of listenerSets) {
+      if (accepted.status === 'True') counts.set(node.gateway, (counts.get(node.gateway) ?? 0) + 1);
+    }
+    return counts;
+  },
+);
 
 function sortedValues<V>(table: ReadonlyMap<string, V>): readonly V[] {
   return [...table.keys()].sort().flatMap((key) => table.get(key) ?? []);

@@ -1,3 +1,4 @@
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Secret } from '../apis/core/secret.js';
@@ -34,7 +35,7 @@ export class SecretsWithDefault {
     const { Secret: secrets } = cluster;
     if (!this.#secret) return cluster;
     if (this.#last?.secrets !== secrets) {
-      const all = new Map(secrets).set(`${GATEWAY_NAMESPACE}/${OF_FILE}`, this.#secret);
+      const all = updateMap(secrets, [[`${GATEWAY_NAMESPACE}/${OF_FILE}`, this.#secret]]);
       this.#last = { secrets, all };
     }
     return { ...cluster, Secret: this.#last.all };

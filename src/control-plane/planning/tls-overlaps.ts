@@ -146,7 +146,7 @@ function nameOf({ name, owner }: ListenerNode): string {
 
 /** DNS names for which the certificates of a listener are good. */
 function namesOfCertificates({ tls }: ListenerNode): readonly string[] {
-  return (tls?.certificates ?? []).flatMap(({ pair }) => pair?.names ?? []);
+  return (tls?.certificates ?? []).flatMap(({ names }) => names);
 }
 
 /**

@@ -28,7 +28,7 @@ export class DefaultServers {
 
   /** Undefined if there is no default certificate, or if it is unusable. */
   of(secrets: ReadonlyMap<string, Secret>): DefaultServer | undefined {
-    const certificate = this.#resolve(secrets);
+    const certificate = this.certificateIn(secrets);
     if (!certificate?.pair) return undefined;
     this.#server ??= {
       hostname: '',
@@ -44,14 +44,15 @@ export class DefaultServers {
     secrets: ReadonlyMap<string, Secret>,
     classes: readonly Pick<ClassNode, 'ref'>[],
   ): readonly PlannedEvent[] {
-    const problem = this.#resolve(secrets)?.problem;
+    const problem = this.certificateIn(secrets)?.problem;
     if (problem === undefined) return [];
     return classes.map(({ ref }) =>
       warning(ref, 'InvalidCertificate', prefixed('The default certificate cannot be used', problem)),
     );
   }
 
-  #resolve(secrets: ReadonlyMap<string, Secret>): CertificateNode | undefined {
+  /** The same object until its Secret changes. It may be unusable. */
+  certificateIn(secrets: ReadonlyMap<string, Secret>): CertificateNode | undefined {
     const source = this.#source;
     if (!source) return undefined;
     const secret = 'secret' in source ? secrets.get(source.secret) : undefined;

@@ -23,7 +23,7 @@ import { GraphBuilder } from '../graph/build-graph.js';
 import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
 import type { Graph } from '../graph/graph.js';
 import type { Libraries } from '../graph/libraries.js';
-import { StableValues } from '../graph/memory/memo.js';
+import { Memo, StableValues } from '../graph/memory/memo.js';
 import { serviceKeysOf } from '../graph/policies/backends/backend-settings-resolver.js';
 import { controlsOfClass } from '../graph/nodes/class-controls.js';
 import { SelectedTargets } from '../graph/policies/selected-targets.js';
@@ -119,11 +119,8 @@ const NO_ROUTES: RoutesByHostname = new Map();
 
 /** What one graph came to. */
 interface Written {
-  readonly graph: Graph;
-  readonly nginxClients: NginxClientSettings;
-  readonly installedKinds: ReadonlySet<Kind>;
   readonly planned: PlannedStatuses;
-  readonly configuration: Omit<ProxyConfiguration, 'upstreams'>;
+  readonly configuration: Omit<ProxyConfiguration, 'upstreams' | 'certificates'>;
   readonly requests: List<UpstreamRequest>;
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: Translation['obsoleteServices'];
@@ -150,9 +147,9 @@ class TranslatorState {
   readonly #events = new EventSet();
   readonly #cachedLogins = new CachedLogins();
   readonly #noEndpoints = new NoEndpointsEvents();
-  readonly #certificates = new CertificateWriter();
+  readonly #certificates: CertificateWriter;
   readonly #defaultServers: DefaultServers;
-  #last: Written | undefined;
+  readonly #written = new Memo<Written>((_, written) => written);
 
   constructor(settings: TranslationSettings, libraries: Libraries) {
     this.#settings = settings;
@@ -160,6 +157,7 @@ class TranslatorState {
     this.#listeners = new ListenerWriter(settings);
     this.#upstreams = new UpstreamWriter(settings.replica);
     this.#graph = new GraphBuilder(settings, libraries);
+    this.#certificates = new CertificateWriter(this.#graph.certificateOf);
     this.#statuses = new StatusPlanner(settings);
     this.#defaultServers = new DefaultServers(
       settings.defaultCertificate ?? settings.fallbackCertificate,
@@ -170,17 +168,23 @@ class TranslatorState {
 
   translate(input: TranslationInput): Translation {
     const graph = this.#graph.build(input);
-    const last = this.#last;
+    const { Secret: secrets } = input.cluster;
     const nginxClients = nginxClientSettings(input.cluster, this.#settings.ingress);
-    const isSame =
-      last?.graph === graph &&
-      last.nginxClients.addressHeader === nginxClients.addressHeader &&
-      last.nginxClients.ignoresHeaders === nginxClients.ignoresHeaders &&
-      last.installedKinds === input.installedKinds;
-    const written = isSame ? last : this.#write(graph, input, nginxClients);
-    this.#last = written;
+    const inputs = [
+      graph,
+      nginxClients.addressHeader,
+      nginxClients.ignoresHeaders,
+      input.installedKinds,
+      this.#defaultServers.certificateIn(secrets),
+    ];
+    const written = this.#written.get('all', inputs, () => this.#write(graph, input, nginxClients));
+    const certificates = this.#certificates.write(
+      graph,
+      secrets,
+      this.#defaultServers.of(secrets)?.certificate,
+    );
     const { configuration, planned, requests, infrastructure, obsoleteServices } = written;
-    const { listeners, virtualHosts, routes, certificates, policies } = configuration;
+    const { listeners, virtualHosts, routes, policies } = configuration;
     const ofClasses = this.#operatorControls(graph, input.accessControls);
     const accessControls = withElements(configuration.accessControls, ofClasses);
     const services = this.#upstreams.write(requests, input.cluster, graph.policies.backendTls.winners);
@@ -209,7 +213,7 @@ class TranslatorState {
     };
   }
 
-  /** Everything but upstreams, which alone depend on endpoints. */
+  /** Everything but upstreams and certificates, which can change while the graph stays the same. */
   #write(
     graph: Graph,
     { installedKinds, cluster, publishedPorts }: TranslationInput,
@@ -243,7 +247,6 @@ class TranslatorState {
       .flatMap(serviceKeysOf);
     const calledTargets = [...routes.calledTargets.keys(), ...ofListeners];
     const planned = this.#statuses.plan(graph, { installedKinds, calledTargets });
-    const certificates = this.#certificates.write(graph, defaultServer?.certificate);
     this.#events.follow('plan', planned.events);
     const obsolete = this.#obsoleteServices.find(graph, cluster, publishedPorts);
     this.#events.set('retained services', obsolete.events);
@@ -251,15 +254,11 @@ class TranslatorState {
     this.#events.set('listeners', listeners.events);
     this.#events.set('default certificate', this.#defaultServers.events(cluster.Secret, graph.classes));
     return {
-      graph,
-      nginxClients,
-      installedKinds,
       planned: { ...planned, statuses: this.#orderConditions.addTo(planned.statuses, routes.warned) },
       configuration: {
         listeners: hosts.listeners,
         virtualHosts: hosts.virtualHosts,
         routes: routes.routes,
-        certificates,
         policies: routes.policies,
         accessControls: routes.controls,
       },

@@ -1,5 +1,5 @@
 import { collect } from '../../../shared/util/collections/collections.js';
-import type { ListDifference } from '../../../shared/util/collections/differences.js';
+import { changedKeys, type ListDifference } from '../../../shared/util/collections/differences.js';
 import { Links } from '../../../shared/util/collections/links.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
@@ -194,10 +194,11 @@ export class HostOwnership {
     const before = this.#listeners;
     if (listeners === before) return [];
     this.#listeners = listeners;
-    const [removedListeners, addedListeners] = [
-      missingFrom(listeners, before),
-      missingFrom(before, listeners),
-    ];
+    const keys = [...changedKeys(before, listeners)].filter(
+      (key) => !isSameMember(before.get(key), listeners.get(key)),
+    );
+    const removedListeners = keys.flatMap((key) => before.get(key) ?? []);
+    const addedListeners = keys.flatMap((key) => listeners.get(key) ?? []);
     for (const { listener } of removedListeners) {
       const claim = this.#ofListeners.get(listener.key);
       if (claim) this.#claims.remove(claim);
@@ -253,16 +254,12 @@ function claimsOf(route: RouteNode, listeners: SharedListeners, isolation: Isola
   return wanted.map(({ member, hostname }, position) => claimOfRoute(route, { hostname, position }, member));
 }
 
-/** The entries of `wanted` that are missing or different in `listeners`. */
-function missingFrom(listeners: SharedListeners, wanted: SharedListeners): readonly SharedListener[] {
-  return [...wanted.values()].filter(({ listener, address, crossNamespacePaths }) => {
-    const known = listeners.get(listener.key);
-    return (
-      known?.listener !== listener ||
-      known.address !== address ||
-      known.crossNamespacePaths !== crossNamespacePaths
-    );
-  });
+function isSameMember(a: SharedListener | undefined, b: SharedListener | undefined): boolean {
+  return (
+    a?.listener === b?.listener &&
+    a?.address === b?.address &&
+    a?.crossNamespacePaths === b?.crossNamespacePaths
+  );
 }
 
 function attachmentsOf({ parents }: RouteNode): readonly AttachedListener[] {

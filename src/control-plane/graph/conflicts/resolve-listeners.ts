@@ -2,10 +2,12 @@ import { collect } from '../../../shared/util/collections/collections.js';
 import { KeptOrder } from '../../../shared/util/collections/kept-order.js';
 import { toArray } from '../../../shared/util/collections/list.js';
 import { RepeatedKeys } from '../../../shared/util/collections/repeated-keys.js';
+import { hasSameParts } from '../../../shared/util/collections/share-structure.js';
 import { isImplied } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import { listenerSetConditions } from '../conditions/listener-set.js';
+import { sameItems } from '../memory/memo.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { HostRecord } from './host-record.js';
 import {
@@ -38,23 +40,69 @@ interface ListenerConstraints extends Pick<ListenerResolution, 'withheld' | 'rec
   readonly dedicatedPorts: DedicatedPorts;
 }
 
-/** What successive comparisons update instead of computing it again. */
-export class ListenerIndexes {
-  readonly setsByAge = new KeptOrder<ListenerSetNode>(compareAge);
-  readonly repeated = new RepeatedKeys<ListenerNode>(({ hostname }) => hostname);
+/** The state of a comparison after some ListenerSets. */
+interface Admission {
+  readonly gateways: readonly GatewayNode[];
+  readonly constraints: readonly unknown[];
+  readonly verdicts: Map<string, Verdict>;
+  /** The claims on the address of each accepted Gateway. */
+  readonly parents: ReadonlyMap<string, PortClaims>;
+  readonly joined: Set<string>;
+  /** Oldest first. */
+  sets: readonly ListenerSetNode[];
 }
 
 /**
- * Gateways come first, then ListenerSets, each oldest first. Only Gateways of mode `shared` can conflict on
- * an address.
+ * Gateways come first, then ListenerSets, each oldest first. A new ListenerSet therefore continues the previous
+ * comparison. Only Gateways of mode `shared` can conflict on an address.
  */
-export function resolveListeners(
+export class ListenerResolver {
+  readonly #setsByAge = new KeptOrder<ListenerSetNode>(compareAge);
+  readonly #repeated = new RepeatedKeys<ListenerNode>(({ hostname }) => hostname);
+  #last: Admission | undefined;
+
+  resolve(
+    gateways: readonly GatewayNode[],
+    listenerSets: readonly ListenerSetNode[],
+    { withheld, dedicatedPorts, record }: ListenerConstraints,
+  ): ListenerResolution {
+    const displaced = findDisplaced(namedListeners(gateways, listenerSets, withheld, this.#repeated), record);
+    const sets = toArray(this.#setsByAge.sort(listenerSets));
+    const constraints = [withheld, dedicatedPorts, displaced];
+    const last = this.#last;
+    const continues =
+      last &&
+      sameItems(last.gateways, gateways) &&
+      hasSameParts(last.constraints, constraints) &&
+      last.sets.every((set, index) => set === sets[index]);
+    const admission: Admission = continues
+      ? last
+      : {
+          gateways,
+          constraints,
+          joined: new Set(),
+          sets: [],
+          ...admitGateways(gateways, displaced, { withheld, dedicatedPorts }),
+        };
+    const { parents, joined, verdicts } = admission;
+    for (const set of sets.slice(admission.sets.length)) {
+      const claims = parents.get(set.gateway);
+      if (!claims || !set.allowed) continue;
+      joined.add(set.id);
+      admitAll(set.listeners, claims, verdicts);
+    }
+    admission.sets = sets;
+    this.#last = admission;
+    return { gateways, listenerSets, verdicts: new Map(verdicts), joined: new Set(joined), withheld, record };
+  }
+}
+
+function admitGateways(
   gateways: readonly GatewayNode[],
-  listenerSets: readonly ListenerSetNode[],
-  { withheld, dedicatedPorts, record }: ListenerConstraints,
-  { setsByAge, repeated }: ListenerIndexes,
-): ListenerResolution {
-  const verdicts = findDisplaced(namedListeners(gateways, listenerSets, withheld, repeated), record);
+  displaced: Verdicts,
+  { withheld, dedicatedPorts }: Omit<ListenerConstraints, 'record'>,
+): Pick<Admission, 'verdicts' | 'parents'> {
+  const verdicts = new Map(displaced);
   const claims = new Map<string, PortClaims>();
   const claimsOf = (node: GatewayNode): PortClaims => {
     const key = node.parameters.addressing === 'shared' && !withheld.has(node.id) ? '' : node.id;
@@ -67,17 +115,8 @@ export function resolveListeners(
   for (const node of [...gateways].sort(compareAge)) {
     if (!node.refused) admitAll(node.listeners, claimsOf(node), verdicts);
   }
-  const accepted = new Map(
-    gateways.filter((node) => isAccepted(acceptGateway(node, verdicts))).map((node) => [node.id, node]),
-  );
-  const joined = new Set<string>();
-  for (const set of toArray(setsByAge.sort(listenerSets))) {
-    const parent = accepted.get(set.gateway);
-    if (!parent || !set.allowed) continue;
-    joined.add(set.id);
-    admitAll(set.listeners, claimsOf(parent), verdicts);
-  }
-  return { gateways, listenerSets, verdicts, joined, withheld, record };
+  const accepted = gateways.filter((node) => isAccepted(acceptGateway(node, verdicts)));
+  return { verdicts, parents: new Map(accepted.map((node) => [node.id, claimsOf(node)])) };
 }
 
 /** The valid listeners with the same hostname as another, on addresses where hostnames have owners. */

@@ -90,7 +90,8 @@ export class RouteResolver {
   #compare(difference: ListDifference<RouteNode>, resolution: ListenerResolution): Iterable<string> {
     const routes = this.#routes;
     const before = this.#listenerConflicts;
-    const listenerConflicts = before?.resolution === resolution ? before : listenerConflictsOf(resolution);
+    const listenerConflicts =
+      before?.resolution === resolution ? before : listenerConflictsOf(resolution, before);
     const isSame =
       before === listenerConflicts || sameItems([...(before?.mixing ?? [])], [...listenerConflicts.mixing]);
     this.#listenerConflicts = listenerConflicts;
@@ -181,11 +182,27 @@ function withChangedClaims({ removed, added }: ListDifference<RouteNode>): ListD
   };
 }
 
-function listenerConflictsOf(resolution: ListenerResolution): ListenerConflicts {
-  return { resolution, shared: sharedListeners(resolution), mixing: mixingListeners(resolution) };
+function listenerConflictsOf(
+  resolution: ListenerResolution,
+  before: ListenerConflicts | undefined,
+): ListenerConflicts {
+  const mixing = mixingListeners(resolution);
+  if (!before || !sameItems(commonInputsOf(before.resolution), commonInputsOf(resolution)))
+    return { resolution, shared: updateMap(sharedListeners(resolution), []), mixing };
+  const { removed, added } = listDifference(before.resolution.listenerSets, resolution.listenerSets);
+  const shared = updateMap(before.shared, [
+    ...removed.flatMap(({ listeners }) => listeners.map(({ key }) => [key, undefined] as const)),
+    ...sharedListeners({ ...resolution, listenerSets: added }),
+  ]);
+  return { resolution, shared, mixing };
 }
 
-/** The listeners served on addresses where hostnames have owners, in a stable order. */
+/** While these stay the same, so do the shared listeners of an unchanged ListenerSet. */
+function commonInputsOf({ gateways, verdicts, withheld }: ListenerResolution): readonly unknown[] {
+  return [...gateways, ...verdicts.keys(), ...withheld];
+}
+
+/** The listeners served on addresses where hostnames have owners. */
 function sharedListeners({
   gateways,
   listenerSets,

@@ -1,7 +1,7 @@
 import type { WildcardKind } from '../../apis/ingress/implied-names.js';
 import type { LabelSelector } from '../../apis/label-selector.js';
 import type { Condition } from '../../apis/meta.js';
-import type { CertificateNode } from '../references/certificate-node.js';
+import type { ListenerCertificate } from '../references/certificate-node.js';
 import type { ClientValidationNode } from './client-validation-node.js';
 import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import type { IngressHandshake } from '../../../shared/ir/listener.js';
@@ -54,7 +54,7 @@ export interface TerminationSpec {
   readonly mode: 'terminate' | 'passthrough';
   /** What the protocol is after TLS: HTTPS listeners carry HTTP, TLS listeners bytes. */
   readonly carries: 'http' | 'stream';
-  readonly certificates: readonly CertificateNode[];
+  readonly certificates: readonly ListenerCertificate[];
   /** The namespaces of `certificateRefs`, also of missing Secrets. Absent if all are in the listener's own. */
   readonly certificateNamespaces?: readonly string[];
   readonly clientValidation?: ClientValidationNode;

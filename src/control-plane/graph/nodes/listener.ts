@@ -11,7 +11,7 @@ import { listenerConditions } from '../conditions/listener.js';
 import type { Scope } from '../context.js';
 import { automaticCertificateOf, automaticCertificateProblem } from '../references/automatic-certificate.js';
 import { resolveBackend } from '../references/backend-ref.js';
-import type { CertificateNode } from '../references/certificate-node.js';
+import { type ListenerCertificate, toListenerCertificate } from '../references/certificate-node.js';
 import { resolveCertificates } from '../references/certificate.js';
 import { normalizeHostname } from '../references/hostname.js';
 import { readTlsParameters } from '../references/tls-options.js';
@@ -154,7 +154,7 @@ function resolveListenerCertificates(
   listener: Listener,
   owner: ListenerOwner,
   scope: GatewayScope,
-): { certificates: readonly CertificateNode[]; problem?: Condition } {
+): { certificates: readonly ListenerCertificate[]; problem?: Condition } {
   const automatic = automaticCertificateOf(listener, scope.settings);
   if (automatic) return { certificates: [automatic] };
   const refs = listener.tls?.certificateRefs ?? [];
@@ -170,7 +170,8 @@ function resolveListenerCertificates(
     namespace: owner.namespace,
     field: 'tls.certificateRefs',
   };
-  const { certificates, problem } = resolveCertificates(refs, from, scope);
+  const { certificates: usable, problem } = resolveCertificates(refs, from, scope);
+  const certificates = usable.map(toListenerCertificate);
   if (!problem) return { certificates };
   return {
     certificates,

@@ -2,7 +2,7 @@
 import { ACME_KEY_PREFIX } from '../../../shared/ir/tls.js';
 import type { Listener } from '../../apis/gateway/listener.js';
 import type { GraphSettings } from '../settings.js';
-import type { CertificateNode } from './certificate-node.js';
+import type { ListenerCertificate } from './certificate-node.js';
 import { normalizeHostname } from './hostname.js';
 import { ACME } from './tls-options.js';
 
@@ -31,9 +31,10 @@ function listenerProblem({ hostname = '', tls }: Listener): string | undefined {
 export function automaticCertificateOf(
   listener: Listener,
   settings: GraphSettings,
-): CertificateNode | undefined {
+): ListenerCertificate | undefined {
   if (!wantsAutomaticCertificate(listener) || !settings.automaticCertificate) return undefined;
   const hostname = normalizeHostname(listener.hostname);
   const { chain, privateKey } = settings.automaticCertificate(hostname);
-  return { key: ACME_KEY_PREFIX + hostname, pair: { chain, privateKey, names: [hostname] } };
+  const names = [hostname];
+  return { key: ACME_KEY_PREFIX + hostname, names, pair: { chain, privateKey, names } };
 }

@@ -16,3 +16,21 @@ export interface CertificateNode {
   /** It is served, but someone should look at it. */
   readonly warning?: Message;
 }
+
+/** What a listener knows of a usable certificate. It has no contents of a Secret, so a renewal changes no listener. */
+export interface ListenerCertificate extends Pick<CertificateNode, 'key' | 'kept' | 'warning'> {
+  readonly names: readonly string[];
+  /** Only a pair that is in no Secret: an automatic one, or the last good one. */
+  readonly pair?: NonNullable<CertificateNode['pair']>;
+}
+
+export const SECRET_KEY_PREFIX = 'Secret/';
+
+export function toListenerCertificate({ key, pair, kept, warning }: CertificateNode): ListenerCertificate {
+  return {
+    key,
+    names: pair?.names ?? [],
+    ...(warning !== undefined && { warning }),
+    ...(pair && kept !== undefined && { kept, pair }),
+  };
+}

@@ -2,7 +2,7 @@ import { detailed, invalidObject, type Message } from '../../../shared/causes/pr
 import type { Secret } from '../../apis/core/secret.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import type { Libraries } from '../libraries.js';
-import type { CertificateNode } from './certificate-node.js';
+import { type CertificateNode, SECRET_KEY_PREFIX } from './certificate-node.js';
 import { PROBLEMS } from '../../../shared/causes/object-problems.js';
 import { unavailableSecret } from './unavailable-secret.js';
 
@@ -12,7 +12,7 @@ export function readCertificateSecret(
   secret: Secret | undefined,
   libraries: Libraries,
 ): CertificateNode {
-  const id = `Secret/${key}`;
+  const id = SECRET_KEY_PREFIX + key;
   if (secret === undefined) {
     const problem = unavailableSecret(key, libraries);
     return libraries.isSecretRead?.(key) === false

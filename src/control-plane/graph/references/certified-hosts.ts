@@ -1,4 +1,4 @@
-import type { CertificateNode } from './certificate-node.js';
+import type { ListenerCertificate } from './certificate-node.js';
 import { coversHostname } from './hostname.js';
 
 /**
@@ -6,9 +6,9 @@ import { coversHostname } from './hostname.js';
  * one label (RFC 9525 section 6.3), whereas those of listeners and routes match any number. A wildcard
  * hostname is covered if some host below it is.
  */
-export function isCertified(hostname: string, certificates: readonly CertificateNode[]): boolean {
-  return certificates.some(({ pair }) =>
-    pair?.names.some(
+export function isCertified(hostname: string, certificates: readonly ListenerCertificate[]): boolean {
+  return certificates.some(({ names }) =>
+    names.some(
       (name) =>
         name === hostname ||
         (name.startsWith('*.') && parentDomain(hostname) === name.slice(2)) ||

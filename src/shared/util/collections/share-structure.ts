@@ -41,6 +41,16 @@ function shareObject(previous: PlainObject, next: PlainObject): PlainObject {
   return same ? previous : shared;
 }
 
+/** Whether two values are identical, or are arrays, plain objects, Maps or Sets with such parts in the same order. */
+export function hasSameParts(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((part, index) => hasSameParts(part, b[index]));
+  if ((a instanceof Map && b instanceof Map) || (a instanceof Set && b instanceof Set))
+    return hasSameParts([...a], [...b]);
+  return isPlain(a) && isPlain(b) && hasSameParts(Object.entries(a), Object.entries(b));
+}
+
 type PlainObject = Readonly<Record<string, unknown>>;
 
 function isPlain(value: unknown): value is PlainObject {

@@ -19,9 +19,9 @@ const edit = fc.record({
   isDeleted: fc.constantFrom(false, false, false, true),
 });
 
-const certified = (hostname: string): object => ({
+const certified = (hostname: string, pair = 1): object => ({
   type: 'kubernetes.io/tls',
-  stringData: { 'tls.crt': `CERT names=${hostname} pair=1`, 'tls.key': 'KEY pair=1' },
+  stringData: { 'tls.crt': `CERT names=${hostname} pair=${pair}`, 'tls.key': `KEY pair=${pair}` },
 });
 
 function entry(kind: string, name: string, fields: object, year = 2024) {
@@ -51,7 +51,7 @@ describe('ListenerSets that share a port, hostnames and certificates', () => {
     let mostServers = 0;
     for (const { kind, name, target, hostname, parent, year, isDeleted } of fc.sample(edit, {
       seed: 1,
-      numRuns: 150,
+      numRuns: Number(process.env['STRESS_CLUSTERS'] ?? '15') * 10,
     })) {
       const listener = {
         name: 'https',
@@ -61,7 +61,7 @@ describe('ListenerSets that share a port, hostnames and certificates', () => {
         tls: { certificateRefs: [{ name: target }] },
       };
       const fields = {
-        Secret: certified(hostname),
+        Secret: certified(hostname, year),
         ListenerSet: { spec: { parentRef: { name: parent }, listeners: [listener] } },
         HTTPRoute: { spec: { parentRefs: [{ kind: 'ListenerSet', name: target }] } },
       };

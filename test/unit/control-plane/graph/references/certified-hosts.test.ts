@@ -1,11 +1,10 @@
 import { expect } from 'chai';
 
 import { isCertified } from '../../../../../src/control-plane/graph/references/certified-hosts.js';
-import { SecretBytes } from '../../../../../src/shared/util/secret-bytes.js';
 
 const certificate = (...names: readonly string[]) => ({
   key: 'Secret/ns/a',
-  pair: { chain: '', privateKey: new SecretBytes(''), names },
+  names,
 });
 
 describe('isCertified', () => {
@@ -26,7 +25,7 @@ describe('isCertified', () => {
     });
   }
 
-  it('not by a certificate that cannot be used', () => {
-    expect(isCertified('a.test', [{ key: 'Secret/ns/a', problem: 'does not exist' }])).to.equal(false);
+  it('not by a certificate without names', () => {
+    expect(isCertified('a.test', [certificate()])).to.equal(false);
   });
 });
