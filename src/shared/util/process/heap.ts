@@ -41,6 +41,15 @@ export const V8_FLAGS = [
   '--max-valid-polymorphic-map-count=10',
 ];
 
+/**
+ * After how many calls V8 compiles a function, and how many more it waits for whenever the function meets a new class.
+ * With the usual values, the code that runs once for each connection or cache miss is still cold after a warm-up.
+ */
+export const COMPILE_THRESHOLDS = [
+  { flag: '--invocation-count-for-maglev', usual: 400, early: 150 },
+  { flag: '--minimum-invocations-after-ic-update', usual: 500, early: 100 },
+] as const;
+
 /** Less garbage than this is not worth a pause. */
 const LARGE_BYTES = 32e6;
 const IDLE_CHECK_MS = 10_000;
@@ -52,6 +61,16 @@ export function configureV8(): void {
   for (const flag of V8_FLAGS) setFlagsFromString(flag);
 }
 
+/** Makes V8 compile functions sooner, on all threads, until `work` has ended. */
+export async function withEarlyCompilation<T>(work: () => Promise<T>): Promise<T> {
+  for (const { flag, early } of COMPILE_THRESHOLDS) setFlagsFromString(`${flag}=${early}`);
+  try {
+    return await work();
+  } finally {
+    for (const { flag, usual } of COMPILE_THRESHOLDS) setFlagsFromString(`${flag}=${usual}`);
+  }
+}
+
 /**
  * Returns to the system the garbage of a large first configuration: a third of the heap, which V8 would keep
  * until as much garbage has accumulated again. It blocks the thread for a few ms per MB, so call it only on a
@@ -59,7 +78,7 @@ export function configureV8(): void {
  */
 export function compactHeap(): void {
   if (getHeapStatistics().used_heap_size < LARGE_BYTES) return;
-  collect('last-resort');
+  collectGarbage('last-resort');
 }
 
 /** Frees the garbage of a burst once the thread is idle, if there is enough of it to be worth compiling the code again. */
@@ -71,7 +90,7 @@ export function collectWhenIdle(checkMs = IDLE_CHECK_MS): void {
     const isIdle = threadCpuMs() - cpuMs < IDLE_SHARE * checkMs;
     leastBytes = Math.min(leastBytes, heapBytes());
     if (isIdle && hasWorked && heapBytes() > leastBytes + LARGE_BYTES) {
-      collect('regular');
+      collectGarbage('regular');
       // What is left is in use, such as a configuration that has grown, and is no reason to collect again.
       leastBytes = heapBytes();
     }
@@ -85,7 +104,8 @@ function heapBytes(): number {
   return used + external;
 }
 
-function collect(flavor: 'regular' | 'last-resort'): void {
+/** Runs a full collection, which blocks the thread. */
+export function collectGarbage(flavor: 'regular' | 'last-resort'): void {
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as NodeJS.GCFunction)({ type: 'major', flavor });
 }
