@@ -14,7 +14,7 @@ import {
   printDirectives,
   toDirective,
 } from '../../snippets/parse-directives.js';
-import { oncePer } from '../../../shared/util/collections/once-per.js';
+import { perObject } from '../../../shared/util/lazy.js';
 import { type CompiledServer, type ServerSource, SOURCE } from '../../snippets/server-source.js';
 import { assignedBy, definitionsOf, type SnippetSupport } from '../../snippets/vocabulary.js';
 import type { AnnotationProblem } from '../annotations/annotation-reader.js';
@@ -76,7 +76,7 @@ function staticFiltersOf({ servers }: Snippets, { program }: CompiledSnippets): 
 
 const HSTS = /strict-transport-security/i;
 
-const factsOf = oncePer(({ text, directives }: ServerSource) => ({
+const factsOf = perObject(({ text, directives }: ServerSource) => ({
   setsHsts: HSTS.test(text),
   readsIngressName: text.includes('ingress_name'),
   addressRules: directives.filter(isAddressDirective),
@@ -174,8 +174,8 @@ interface ProblemIndex {
   readonly ofHost: readonly (readonly [text: string, problem: SnippetProblem])[];
 }
 
-const problemIndexOf = oncePer((source: ServerSource) =>
-  oncePer(({ problems }: CompiledServer): ProblemIndex => {
+const problemIndexOf = perObject((source: ServerSource) =>
+  perObject(({ problems }: CompiledServer): ProblemIndex => {
     const groups = groupBy(
       problems,
       ({ directive }) => factsOf(source).outermost.get(directive) ?? directive,

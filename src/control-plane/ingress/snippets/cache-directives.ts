@@ -7,7 +7,7 @@ import type { SnippetProblem } from '../../snippets/block-compiler.js';
 import { isCacheDirective } from '../../snippets/compile-cache-settings.js';
 import type { CompiledSnippets, Snippets } from '../../snippets/compile-snippets.js';
 import { allDirectives, type Directive } from '../../snippets/parse-directives.js';
-import { oncePer } from '../../../shared/util/collections/once-per.js';
+import { perObject } from '../../../shared/util/lazy.js';
 import { type CompiledServer, ServerSource } from '../../snippets/server-source.js';
 import type { IngressFeatures } from '../annotations/ingress-features.js';
 
@@ -26,14 +26,14 @@ function cacheUseOf(directives: readonly Directive[]) {
   };
 }
 
-const cacheUseOfServer = oncePer(({ directives }: ServerSource) => cacheUseOf(directives));
+const cacheUseOfServer = perObject(({ directives }: ServerSource) => cacheUseOf(directives));
 
 function cacheUsesOf({ servers, location }: Snippets): readonly ReturnType<typeof cacheUseOf>[] {
   return [...servers.map(({ source }) => cacheUseOfServer(source)), cacheUseOf(location)];
 }
 
 const withoutCache = (directives: readonly Directive[]) => directives.filter((one) => !isCacheDirective(one));
-const sourceWithoutCache = oncePer(
+const sourceWithoutCache = perObject(
   ({ directives }: ServerSource) => new ServerSource(withoutCache(directives)),
 );
 
@@ -74,7 +74,7 @@ export function toCachePolicy(
   return { problem: { directive, reason, removedHeaders: [], disablesCache: true } };
 }
 
-const policiesOfServer = oncePer(({ block }: CompiledServer) =>
+const policiesOfServer = perObject(({ block }: CompiledServer) =>
   policiesOf(nestedBlocks(block.body), block.inherited),
 );
 

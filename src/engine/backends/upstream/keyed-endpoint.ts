@@ -3,9 +3,9 @@ import { hashText } from '../../../shared/util/hash.js';
 import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { Affinity, BackendEntry } from '../../pipeline/exchange/exchange.js';
 import { highest, highestByWeight } from './rendezvous.js';
-import { oncePer } from '../../../shared/util/collections/once-per.js';
+import { perObject } from '../../../shared/util/lazy.js';
 
-const rankedOf = oncePer((endpoints: readonly UpstreamEndpoint[]) =>
+const rankedOf = perObject((endpoints: readonly UpstreamEndpoint[]) =>
   endpoints
     .filter(({ isLeaving }) => !isLeaving)
     .map(addressOf)
