@@ -14,7 +14,6 @@ import { CounterRows } from '../../engine/runtime/workers/counter-rows.js';
 import { Overload } from '../../engine/transport/overload.js';
 import { createLogger } from '../../shared/telemetry/logger.js';
 import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
-import { collectGarbage } from '../../shared/util/process/heap.js';
 import { LOOPBACK, SampleOrigin, unusedPort } from './sample-origin.js';
 import type { WarmUpOrder } from './sample-site.js';
 import { type SamplePorts, sendSampleTraffic } from './sample-traffic.js';
@@ -29,7 +28,8 @@ export async function warmUp(
 ): Promise<number> {
   const deadline = performance.now() + limitMs;
   const overload = new Overload();
-  const requests = await withoutRoutineCauses(async () => {
+  // The garbage is left to V8, because a forced collection discards hidden classes and the code compiled for them.
+  return withoutRoutineCauses(async () => {
     const origin = await SampleOrigin.listen();
     const planes: DataPlane[] = [];
     const open = async (): Promise<SamplePorts> => {
@@ -53,9 +53,6 @@ export async function warmUp(
       origin.close();
     }
   });
-  // Otherwise the first clients would pay for collecting the sample site.
-  if (isNeeded() && performance.now() < deadline) collectGarbage('regular');
-  return requests;
 }
 
 function samplePlane(real: DataPlaneInit, counters: TrafficCounters, overload: Overload): DataPlane {

@@ -78,7 +78,7 @@ export async function withEarlyCompilation<T>(work: () => Promise<T>): Promise<T
  */
 export function compactHeap(): void {
   if (getHeapStatistics().used_heap_size < LARGE_BYTES) return;
-  collectGarbage('last-resort');
+  collect('last-resort');
 }
 
 /** Frees the garbage of a burst once the thread is idle, if there is enough of it to be worth compiling the code again. */
@@ -90,7 +90,7 @@ export function collectWhenIdle(checkMs = IDLE_CHECK_MS): void {
     const isIdle = threadCpuMs() - cpuMs < IDLE_SHARE * checkMs;
     leastBytes = Math.min(leastBytes, heapBytes());
     if (isIdle && hasWorked && heapBytes() > leastBytes + LARGE_BYTES) {
-      collectGarbage('regular');
+      collect('regular');
       // What is left is in use, such as a configuration that has grown, and is no reason to collect again.
       leastBytes = heapBytes();
     }
@@ -104,8 +104,7 @@ function heapBytes(): number {
   return used + external;
 }
 
-/** Runs a full collection, which blocks the thread. */
-export function collectGarbage(flavor: 'regular' | 'last-resort'): void {
+function collect(flavor: 'regular' | 'last-resort'): void {
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as NodeJS.GCFunction)({ type: 'major', flavor });
 }
