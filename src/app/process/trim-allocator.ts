@@ -36,15 +36,6 @@ export function trimAllocator(allocator = glibc(), scheduler?: SchedulerLike): S
     .subscribe({ error: () => undefined }); // another C library, or none that can be called
 }
 
-/** Returns free memory to the system now, if the C library can. */
-export function trimAllocatorOnce(): void {
-  try {
-    glibc().trim(() => undefined);
-  } catch {
-    // Another C library, or none that can be called.
-  }
-}
-
 function glibc(): Allocator {
   let trim: { async(pad: number, done: () => void): void } | undefined;
   return {

@@ -5,18 +5,12 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { CACHED_PREFIX } from './sample-site.js';
 
 export const LOOPBACK = '127.0.0.1';
-/** No sample head is longer. */
-const MAX_HEAD_LENGTH = 2048;
-/** The number of different responses of each kind. The last one closes its connection. */
-const VARIANTS = 23;
-const LATE_BODY_EVERY = 9;
+/** No sample message is longer. A connection of another program that sends more is closed. */
+const MAX_MESSAGE_LENGTH = 65_536;
 
 export class SampleOrigin {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  readonly #assets = sampleResponses(ASSET);
-  readonly #pages = sampleResponses(PAGE);
-  readonly #receipt = sampleResponse('201 Created', 'Content-Type: application/json', 0);
   #responses = 0;
 
   static async listen(): Promise<SampleOrigin> {
@@ -29,20 +23,7 @@ export class SampleOrigin {
     this.#server = createServer({ noDelay: true }, (socket) => {
       this.#sockets.add(socket);
       socket.on('close', () => this.#sockets.delete(socket)).on('error', () => socket.destroy());
-      const reader = new MessageReader((head) => {
-        const response = this.#responseTo(head);
-        if (this.#responses % LATE_BODY_EVERY !== 0) socket.write(response);
-        else {
-          const bodyAt = response.indexOf('\r\n\r\n') + 4;
-          socket.write(response.subarray(0, bodyAt));
-          writeLater(socket, response.subarray(bodyAt));
-        }
-      });
-      socket.on('data', (bytes: Buffer) => {
-        // Only another program would send a request before it has read the last response.
-        if (socket.writableNeedDrain) socket.destroy();
-        else reader.read(bytes, bytes.length);
-      });
+      readMessages(socket, (head) => socket.write(this.#responseTo(head), 'latin1'));
     });
   }
 
@@ -55,69 +36,43 @@ export class SampleOrigin {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #responseTo(head: string): Buffer {
-    if (head.startsWith('POST')) return this.#receipt;
-    const responses = head.startsWith(CACHED_PREFIX, 'GET '.length) ? this.#assets : this.#pages;
-    return responses[++this.#responses % VARIANTS] ?? this.#receipt;
+  #responseTo(head: string): string {
+    const serial = ++this.#responses;
+    const common = `Server: warm-up\r\nDate: ${new Date().toUTCString()}\r\n${serial % 97 === 0 ? 'Connection: close' : 'Connection: keep-alive'}`;
+    if (head.startsWith('POST'))
+      return `HTTP/1.1 201 Created\r\n${common}\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}`;
+    const isStatic = head.startsWith(`GET ${CACHED_PREFIX}`);
+    const length = serial % 16 === 0 ? 20_000 : 500 + ((serial * 997) % 8_000);
+    const fields = isStatic
+      ? 'Content-Type: image/png\r\nCache-Control: public, max-age=3600\r\nAccept-Ranges: bytes'
+      : `Content-Type: text/html\r\nCache-Control: private\r\nSet-Cookie: session=${serial}; Path=/`;
+    const validators = `ETag: "${serial}"\r\nLast-Modified: Thu, 01 Jan 2026 00:00:00 GMT`;
+    const body = 'x'.repeat(length);
+    const framed =
+      serial % 8 === 1
+        ? `Transfer-Encoding: chunked\r\n\r\n${length.toString(16)}\r\n${body}${LAST_CHUNK}`
+        : `Content-Length: ${length}\r\n\r\n${body}`;
+    return `HTTP/1.1 200 OK\r\n${common}\r\n${fields}\r\n${validators}\r\n${framed}`;
   }
 }
 
-const ASSET = 'Content-Type: image/png\r\nCache-Control: public, max-age=3600\r\nAccept-Ranges: bytes';
-const PAGE = 'Content-Type: text/html\r\nCache-Control: private\r\nSet-Cookie: session=1; Path=/';
 const LAST_CHUNK = '\r\n0\r\n\r\n';
 
-function sampleResponses(fields: string): readonly Buffer[] {
-  return Array.from({ length: VARIANTS }, (_, variant) => {
-    const validators = `ETag: "${variant}"\r\nLast-Modified: Thu, 01 Jan 2026 00:00:00 GMT`;
-    return sampleResponse('200 OK', `${fields}\r\n${validators}`, variant);
-  });
-}
-
-function sampleResponse(status: string, fields: string, variant: number): Buffer {
-  const connection = variant === VARIANTS - 1 ? 'close' : 'keep-alive';
-  const common = `Server: warm-up\r\nDate: ${new Date().toUTCString()}\r\nConnection: ${connection}`;
-  const length = variant === 7 ? 20_000 : 2 + variant ** 3;
-  const body = 'x'.repeat(length);
-  const framed =
-    variant % 10 === 5
-      ? `Transfer-Encoding: chunked\r\n\r\n${length.toString(16)}\r\n${body}${LAST_CHUNK}`
-      : `Content-Length: ${length}\r\n\r\n${body}`;
-  return Buffer.from(`HTTP/1.1 ${status}\r\n${common}\r\n${fields}\r\n${framed}`, 'latin1');
-}
-
-/** Reports the head of each complete HTTP/1.1 message. It understands only the sample traffic. */
-export class MessageReader {
-  readonly #onMessage: (head: string) => void;
-  #start = '';
-  #end = '';
-  #length = 0;
-
-  constructor(onMessage: (head: string) => void) {
-    this.#onMessage = onMessage;
-  }
-
-  read(bytes: Buffer, length: number): void {
-    this.#start += bytes.toString('latin1', 0, Math.min(length, MAX_HEAD_LENGTH - this.#start.length));
-    this.#length += length;
-    const headEnd = this.#start.indexOf('\r\n\r\n');
+/** Calls `onMessage` with the head of each complete HTTP/1.1 message. It understands only the sample traffic. */
+export function readMessages(socket: Socket, onMessage: (head: string) => void): void {
+  let text = '';
+  socket.on('data', (bytes: Buffer) => {
+    text += bytes.toString('latin1');
+    if (text.length > MAX_MESSAGE_LENGTH) socket.destroy();
+    const headEnd = text.indexOf('\r\n\r\n');
     if (headEnd < 0) return;
-    const head = this.#start.slice(0, headEnd);
-    const framing = /\n(?:content-length|transfer-encoding): (\w+)/i.exec(head)?.[1] ?? '0';
-    if (framing === 'chunked') {
-      const end = bytes.toString('latin1', Math.max(length - LAST_CHUNK.length, 0), length);
-      this.#end = (this.#end + end).slice(-LAST_CHUNK.length);
-      if (this.#end !== LAST_CHUNK) return;
-    } else if (this.#length < headEnd + 4 + Number(framing)) return;
-    this.#start = this.#end = '';
-    this.#length = 0;
-    this.#onMessage(head);
-  }
-}
-
-/** Writes after the gateway, which runs on this thread, has had a chance to read what came before. */
-export function writeLater(socket: Socket, data: Buffer | string): void {
-  setImmediate(() => {
-    if (socket.writable) socket.write(data, 'latin1');
+    const head = text.slice(0, headEnd);
+    const isComplete = /^transfer-encoding:/im.test(head)
+      ? text.endsWith(LAST_CHUNK)
+      : text.length >= headEnd + 4 + Number(/^content-length: (\d+)/im.exec(head)?.[1] ?? 0);
+    if (!isComplete) return;
+    text = '';
+    onMessage(head);
   });
 }
 

@@ -2,13 +2,8 @@
 import { ThreadMethod } from '../../engine/base/threads/thread-channel.js';
 import type { ConfigurationDelta } from '../../engine/runtime/data-plane/configuration-delta.js';
 
-/**
- * V8 specializes code for a closure that it has seen alone, so each kind of rule exists several times.
- * It also represents strings of fewer than 13 characters differently.
- */
-export const SAMPLE_HOSTS: readonly string[] = ['a', 'b.warm-up', 'c.warm-up', 'd'].map(
-  (name) => `${name}.invalid`,
-);
+/** V8 specializes code for a closure that it has seen alone, so each kind of rule exists several times. */
+export const SAMPLE_HOSTS: readonly string[] = ['a', 'b', 'c', 'd'].map((name) => `${name}.warm-up.invalid`);
 export const CACHED_PREFIX = '/static';
 
 export interface WarmUpOrder {

@@ -1,11 +1,11 @@
 /** The clients of the warm-up: browsers that connect, request pages and assets, upload, and leave. */
-import { connect as connectTcp, type OnReadOpts, type Socket } from 'node:net';
+import type * as Http2 from 'node:http2';
+import { connect as connectTcp, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 
 import type { Overload } from '../../engine/transport/overload.js';
-import { Http1Client, Http2Client, type SampleClient, type SampleRequest } from './sample-clients.js';
-import { LOOPBACK } from './sample-origin.js';
+import { LOOPBACK, readMessages } from './sample-origin.js';
 import { CACHED_PREFIX, SAMPLE_HOSTS } from './sample-site.js';
 
 export interface SamplePorts {
@@ -14,21 +14,30 @@ export interface SamplePorts {
 }
 
 const VISITS_AT_ONCE = 32;
-/** The requests of a visit in each round. Short rounds come first, so that V8 sees all branches before it compiles. */
-const ROUNDS = [6, 6, 24, 48, 48, 48, 48, 48];
-/** The traffic ends this long before the deadline, so that connections close in order and the compiler catches up. */
-const CLOSING_MS = 250;
+const REQUESTS_PER_VISIT = 24;
 /** By visit. HTTP/2 visits are the even ones. */
 const STREAMS_AT_ONCE = [3, 1, 1, 1, 12, 1, 1, 1];
-/** Lets the connections of a round close, and V8's compiler threads catch up. */
+/** V8's compiler threads have a lower priority, and run between the rounds. */
 const PAUSE_MS = 5;
 /**
  * Some requests are refused, cancelled or abandoned. V8 discards compiled code when it reaches a branch that has never
  * run, and an overloaded worker has no CPU time to compile it again.
  */
-const REFUSED_OF_200 = 6;
+const REFUSED_OF_200 = 16;
+const CANCELLED_EVERY = 25;
+
+interface SampleRequest {
+  readonly method: 'GET' | 'POST';
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+/** Sends a request, and calls back with the status when the response is complete. */
+type Send = (request: SampleRequest, onResponse: (status: number) => void) => void;
 
 interface SampleRun {
+  readonly rounds: number;
   /** A time of `performance.now`. */
   readonly deadline: number;
   readonly isNeeded: () => boolean;
@@ -36,17 +45,15 @@ interface SampleRun {
   readonly overload: Overload;
 }
 
-/** Resolves with the number of responses with status 200. */
+/** Resolves with the number of successful requests. */
 export async function sendSampleTraffic(
-  [first, second]: readonly [SamplePorts, SamplePorts],
-  run: SampleRun,
+  ports: SamplePorts,
+  { rounds, deadline, isNeeded, overload }: SampleRun,
 ): Promise<number> {
-  const browsers = new Browsers(run);
-  for (const [round, requests] of ROUNDS.entries()) {
-    if (browsers.isOver) break;
-    const ports = round % 2 === 0 ? first : second;
+  const browsers = new Browsers(ports, await import('node:http2'), deadline, overload);
+  for (let round = 0; round < rounds && performance.now() < deadline && isNeeded(); round++) {
     const visits = Array.from({ length: VISITS_AT_ONCE }, (_, at) => round * VISITS_AT_ONCE + at);
-    await Promise.all(visits.map((visit) => browsers.visit(ports, visit, requests)));
+    await Promise.all(visits.map((visit) => browsers.visit(visit)));
     await sleep(PAUSE_MS);
   }
   return browsers.successes;
@@ -54,49 +61,41 @@ export async function sendSampleTraffic(
 
 class Browsers {
   successes = 0;
-  readonly #readBuffer = Buffer.allocUnsafeSlow(2 ** 15);
+  readonly #ports: SamplePorts;
+  readonly #http2: typeof Http2;
   readonly #deadline: number;
-  readonly #isNeeded: () => boolean;
-  /** Without `ca`, Node would load its root certificates. The key exchange is the cheapest one. */
-  readonly #context: SecureContext = createSecureContext({ ca: [], ecdhCurve: 'X25519' });
+  /** Without `ca`, Node would load its root certificates. */
+  readonly #context: SecureContext = createSecureContext({ ca: [] });
   readonly #overload: Overload;
   #requests = 0;
 
-  constructor({ deadline, isNeeded, overload }: SampleRun) {
-    this.#isNeeded = isNeeded;
+  constructor(ports: SamplePorts, http2: typeof Http2, deadline: number, overload: Overload) {
     this.#overload = overload;
+    this.#ports = ports;
+    this.#http2 = http2;
     this.#deadline = deadline;
   }
 
-  get isOver(): boolean {
-    return performance.now() > this.#deadline - CLOSING_MS || !this.#isNeeded();
-  }
-
   /** Resolves when the visit's connection has closed, for whatever reason. */
-  visit(ports: SamplePorts, visit: number, requests: number): Promise<void> {
+  visit(visit: number): Promise<void> {
     const host = SAMPLE_HOSTS[(visit + (visit >> 3)) % SAMPLE_HOSTS.length] ?? '';
-    const socket = this.#connect(ports, visit, host, {
-      buffer: this.#readBuffer,
-      callback: (length) => {
-        client.read(this.#readBuffer, length);
-        return true;
-      },
-    });
+    const isHttp2 = visit % 2 === 0;
+    const socket = visit % 8 === 1 ? connectTcp(this.#ports.http, LOOPBACK) : this.#connectTls(host, isHttp2);
     const timer = setTimeout(() => socket.destroy(), Math.max(this.#deadline - performance.now(), 1));
-    let unsent = requests;
-    let unfinished = requests;
+    const send = isHttp2 ? this.#overHttp2(socket, host) : overHttp1(socket, host);
+    let unsent = REQUESTS_PER_VISIT;
+    let unfinished = REQUESTS_PER_VISIT;
     const sendNext = (): void => {
       if (unsent-- <= 0) return;
       this.#overload.isShedding = this.#overload.isOverloaded = this.#requests % 200 < REFUSED_OF_200;
-      client.send(sampleRequest(++this.#requests, visit, host));
+      send(sampleRequest(++this.#requests, visit), onResponse);
       if (unsent === 0 && visit % 3 === 0) socket.end();
     };
-    const client: SampleClient = new (isHttp2(visit) ? Http2Client : Http1Client)(socket, (isOk) => {
-      if (isOk) this.successes++;
-      if (--unfinished === 0 || this.isOver) socket.end();
-      else if (unfinished === 4 && visit % 7 === 0) socket.destroy();
+    const onResponse = (status: number): void => {
+      if (status >= 200 && status < 300) this.successes++;
+      if (--unfinished === 0) socket.end();
       else sendNext();
-    });
+    };
     for (let streams = STREAMS_AT_ONCE[visit % STREAMS_AT_ONCE.length] ?? 1; streams > 0; streams--)
       sendNext();
     return new Promise((resolve) => {
@@ -108,53 +107,68 @@ class Browsers {
     });
   }
 
-  #connect(ports: SamplePorts, visit: number, servername: string, onread: OnReadOpts): Socket {
-    const common = { host: LOOPBACK, onread };
-    if (visit % 8 === 1) return connectTcp({ ...common, port: ports.http });
+  #connectTls(servername: string, isHttp2: boolean): Socket {
     return connectTls({
-      ...common,
-      port: ports.https,
+      host: LOOPBACK,
+      port: this.#ports.https,
       servername,
       secureContext: this.#context,
       // The peer is this thread.
       rejectUnauthorized: false,
-      ...(visit % 8 !== 3 && { ALPNProtocols: isHttp2(visit) ? ['h2', 'http/1.1'] : ['http/1.1'] }),
+      ALPNProtocols: isHttp2 ? ['h2', 'http/1.1'] : ['http/1.1'],
     });
+  }
+
+  #overHttp2(socket: Socket, host: string): Send {
+    const session = this.#http2.connect(`https://${host}`, { createConnection: () => socket });
+    session.on('error', () => socket.destroy());
+    return ({ method, path, headers, body }, onResponse) => {
+      if (session.destroyed || session.closed) return;
+      // Browsers send each cookie as a field of its own (RFC 9113 §8.2.3).
+      const Cookie = headers['Cookie']?.split('; ');
+      const stream = session.request({ ':method': method, ':path': path, ...headers, Cookie });
+      let status = 0;
+      stream.on('error', () => socket.destroy());
+      stream.on('response', (head) => (status = head[':status'] ?? 0));
+      stream.resume().on('close', () => {
+        onResponse(status);
+      });
+      if (method === 'POST') stream.end(body);
+      else if (this.#requests % CANCELLED_EVERY === 0)
+        setImmediate(() => {
+          stream.close(this.#http2.constants.NGHTTP2_CANCEL);
+        });
+    };
   }
 }
 
-function isHttp2(visit: number): boolean {
-  return visit % 2 === 0;
+function overHttp1(socket: Socket, host: string): Send {
+  let waiting: ((status: number) => void) | undefined;
+  readMessages(socket, (head) => waiting?.(Number(head.split(' ', 2)[1])));
+  return ({ method, path, headers, body }, onResponse) => {
+    waiting = onResponse;
+    const fields = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+    socket.write(`${method} ${path} HTTP/1.1\r\nHost: ${host}\r\n${fields.join('')}\r\n${body}`, 'latin1');
+  };
 }
 
-const TEXT = 'x'.repeat(2_100);
-
 /** Four of ten requests are for cached assets, of which some are new, and one is an upload. */
-function sampleRequest(serial: number, visit: number, host: string): SampleRequest {
-  const page = serial >> 7;
-  const fields = [
-    { name: 'User-Agent', value: 'Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko)' },
-    { name: 'Accept', value: 'text/html,application/xml;q=0.9,*/*;q=0.8' },
-    { name: 'Accept-Encoding', value: 'gzip, deflate, br, zstd' },
-    { name: 'Accept-Language', value: 'en-US,en;q=0.9' },
-    { name: 'Sec-Fetch-Mode', value: 'navigate' },
-    { name: 'Priority', value: 'u=0, i' },
-    {
-      name: 'Referer',
-      value: `https://${host}/pages/${page}?campaign=${TEXT.slice(0, visit % 16 === 2 ? 800 : 8)}`,
-    },
-  ];
-  if (visit % 5 > 1)
-    fields.push({ name: 'Cookie', value: `consent=${TEXT.slice(0, 200)}; session=${visit}` });
-  // Each round brings a header name that the gateway has not seen.
-  if (visit % 5 === 0) fields.push({ name: `X-Round-${Math.floor(visit / VISITS_AT_ONCE)}`, value: '1' });
+function sampleRequest(serial: number, visit: number): SampleRequest {
+  const headers = {
+    'User-Agent': `Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/${visit}.0`,
+    Accept: 'text/html,application/xml;q=0.9,*/*;q=0.8',
+    'Accept-Encoding': 'gzip, deflate, br, zstd',
+    'Accept-Language': 'en-US,en;q=0.9',
+    'Sec-Fetch-Mode': 'navigate',
+    Referer: `https://warm-up.invalid/pages/${serial}?campaign=${'z'.repeat(serial % 400)}`,
+    ...(visit % 5 > 0 && { Cookie: `consent=${'y'.repeat(200)}; session=${visit}` }),
+  };
   const kind = (serial * 7 + (serial >> 3)) % 10;
   if (kind < 4) {
     const asset = kind === 0 ? serial : serial % 5;
-    return { method: 'GET', host, path: `${CACHED_PREFIX}/${asset}.png`, fields, body: '' };
+    return { method: 'GET', path: `${CACHED_PREFIX}/${asset}.png`, headers, body: '' };
   }
-  if (kind > 4) return { method: 'GET', host, path: `/pages/${serial}?from=${visit}`, fields, body: '' };
-  const body = TEXT.slice(serial % 2_000);
-  fields.push({ name: 'Content-Length', value: `${body.length}` });
-  return { method: 'POST', host, path: '/api', fields, body };
+  if (kind > 4) return { method: 'GET', path: `/pages/${serial}?from=${visit}`, headers, body: '' };
+  const body = 'x'.repeat(100 + (serial % 2_000));
+  return { method: 'POST', path: '/api', headers: { ...headers, 'Content-Length': `${body.length}` }, body };
 }

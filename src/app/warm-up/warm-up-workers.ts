@@ -7,8 +7,6 @@ import { issueCertificate } from '../../shared/formats/tls/issue-certificate.js'
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
-import { withEarlyCompilation } from '../../shared/util/process/heap.js';
-import { trimAllocatorOnce } from '../process/trim-allocator.js';
 import { translateSnapshot } from '../translation/translate-files.js';
 import { CACHED_PREFIX, SAMPLE_HOSTS, WARM_UP } from './sample-site.js';
 
@@ -26,12 +24,7 @@ export async function warmUpWorkers(
   const timer = setTimeout(late.resolve, limitMs, undefined).unref();
   try {
     const site = configurationDelta(EMPTY_CONFIGURATION, sampleConfiguration());
-    const order = { site, limitMs: limitMs - (performance.now() - began) };
-    const requests = await withEarlyCompilation(() =>
-      Promise.race([pool.callAll(WARM_UP, order), late.promise]),
-    );
-    // The compilers have freed tens of megabytes.
-    trimAllocatorOnce();
+    const requests = await Promise.race([pool.callAll(WARM_UP, { site, limitMs }), late.promise]);
     const ms = Math.round(performance.now() - began);
     logger.debug({ ms, requests }, requests ? 'workers warmed up' : 'warm-up reached its time limit');
   } catch (error) {

@@ -1,11 +1,10 @@
 /**
  * A worker's part of the warm-up. V8 interprets code until it has run some thousand times, which makes the first
- * requests several times as expensive. Separate data planes therefore serve sample traffic on loopback first. They share
+ * requests several times as expensive. A second data plane therefore serves sample traffic on loopback first. It shares
  * the compiled code with the real data plane, but no configuration, cache, counter, log or message.
  */
 import { withoutRoutineCauses } from '../../shared/causes/report-cause.js';
 import { SharedCaches } from '../../engine/cache/stores/shared/shared-caches.js';
-import { BlockSink } from '../../engine/observability/access-log/access-log-writer.js';
 import type { ConfigurationDelta } from '../../engine/runtime/data-plane/configuration-delta.js';
 import type { DataPlaneInit } from '../../engine/runtime/data-plane/data-plane-init.js';
 import { DataPlane } from '../../engine/runtime/data-plane/data-plane.js';
@@ -18,7 +17,9 @@ import { LOOPBACK, SampleOrigin, unusedPort } from './sample-origin.js';
 import type { WarmUpOrder } from './sample-site.js';
 import { type SamplePorts, sendSampleTraffic } from './sample-traffic.js';
 
-const CACHES = { default: { maxSizeBytes: 2 ** 20, maxObjectSizeBytes: 2 ** 16 } };
+/** The rounds of traffic for each data plane. With a single one, V8 would specialize the code for its closures. */
+const ROUNDS = [1, 7];
+const CACHES = { default: { maxSizeBytes: 2 ** 21, maxObjectSizeBytes: 2 ** 16 } };
 
 /** Resolves with the number of requests served. Ends early once `isNeeded` returns false. */
 export async function warmUp(
@@ -27,49 +28,49 @@ export async function warmUp(
   isNeeded: () => boolean,
 ): Promise<number> {
   const deadline = performance.now() + limitMs;
-  const overload = new Overload();
-  // The garbage is left to V8, because a forced collection discards hidden classes and the code compiled for them.
-  return withoutRoutineCauses(async () => {
-    const origin = await SampleOrigin.listen();
-    const planes: DataPlane[] = [];
-    const open = async (): Promise<SamplePorts> => {
-      const counters = new TrafficCounters();
-      const plane = samplePlane(real, counters, overload);
-      planes.push(plane);
-      const own = structuredClone(site);
-      const ports = await moveToLoopback(own, origin.port);
-      await plane.prepare(1, [own], new CounterRows().assign(own, [counters]));
-      // Otherwise the requests would go to whichever program has taken the port.
-      for (const [, outcome] of await plane.commit(1))
-        if (outcome.state === 'failed') throw new Error(outcome.message);
-      return ports;
-    };
-    try {
-      // V8 specializes code for a closure unless it has seen two that are both alive. The second data plane is created
-      // before any traffic, like the real one, so that V8 also sees the first use of its empty lists and tables.
-      return await sendSampleTraffic([await open(), await open()], { deadline, isNeeded, overload });
-    } finally {
-      await Promise.all(planes.map((plane) => plane.close()));
-      origin.close();
-    }
-  });
+  let requests = 0;
+  for (const rounds of ROUNDS)
+    requests += await withoutRoutineCauses(() =>
+      serve(real, site, (ports, overload) =>
+        sendSampleTraffic(ports, { rounds, deadline, isNeeded, overload }),
+      ),
+    );
+  return requests;
 }
 
-function samplePlane(real: DataPlaneInit, counters: TrafficCounters, overload: Overload): DataPlane {
-  return new DataPlane({
+async function serve(
+  real: DataPlaneInit,
+  site: ConfigurationDelta,
+  request: (ports: SamplePorts, overload: Overload) => Promise<number>,
+): Promise<number> {
+  const origin = await SampleOrigin.listen();
+  const counters = new TrafficCounters();
+  const overload = new Overload();
+  const plane = new DataPlane({
     ...real,
     overload: real.overload && overload,
     options: { ...real.options, caches: CACHES, tracers: {}, reusePort: false },
     counters,
     peers: [],
     logger: createLogger('silent'),
-    accessLogSink: new BlockSink(() => undefined),
+    accessLogSink: { write: () => undefined },
     bus: new BusNode(),
     share: new SharedCaches(CACHES, 1).shareOf(0),
     endpoints: undefined,
     sessions: undefined,
     readMemory: undefined,
   });
+  try {
+    const ports = await moveToLoopback(site, origin.port);
+    await plane.prepare(1, [site], new CounterRows().assign(site, [counters]));
+    // Otherwise the requests would go to whichever program has taken the port.
+    for (const [, outcome] of await plane.commit(1))
+      if (outcome.state === 'failed') throw new Error(outcome.message);
+    return await request(ports, overload);
+  } finally {
+    await plane.close();
+    origin.close();
+  }
 }
 
 /** Changes the objects in place, because copies would have other hidden classes. */

@@ -59,8 +59,8 @@ export async function runCommand(
     firstOnly((outcome) => {
       onListening?.(gateway.ports);
       if (input.type === 'files') sayWelcome(welcome(outcome, options, gateway.ports));
-      // V8's threads keep their priority during the warm-up, because each function that waits for them holds memory.
-      void gateway.warmUp().then(lowerControlPriority);
+      lowerControlPriority();
+      void gateway.warmUp();
       setImmediate(() => {
         releaseCompileCache();
         compactHeap();

@@ -28,7 +28,7 @@ describe('Threads of a running gateway', function () {
   it('give way to workers, from the priority that the process was started with', async () => {
     const config = directory.write('config.yaml', '{mgmt: {listen_port: 0}, metrics: {listen_port: 0}}');
     const source = directory.write('site.yaml', '{apiVersion: v1, kind: Namespace, metadata: {name: shop}}');
-    const command = [process.execPath, ...MAIN, 'run', '--workers', '2', '--warm-up', '1ms'];
+    const command = [process.execPath, ...MAIN, 'run', '--workers', '2'];
     const gateway = spawn('nice', ['-n', '1', ...command, '--config', config, '--source', source], {
       stdio: ['ignore', 'ignore', 'inherit'],
       env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' },

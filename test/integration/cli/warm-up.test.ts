@@ -81,8 +81,8 @@ describe('The warm-up', function () {
     expect(total('trickster_cache_usage_objects')).to.equal(0);
     expect(await running.stop()).to.equal(0);
     expect(received).to.deep.equal(['/early']);
-    // The others of the 8,832 requests are uploads, or are refused or cancelled on purpose.
-    expect(Number(/"requests":\[(\d+)\]/.exec(running.log())?.[1])).to.be.within(5000, 8000);
+    // The others of the 6,144 requests are refused or cancelled on purpose.
+    expect(Number(/"requests":\[(\d+)\]/.exec(running.log())?.[1])).to.be.within(4000, 6000);
     expect(running.log().match(/"path":"[^"]*"/g)).to.deep.equal(['"path":"/early"']);
     expect(running.log()).not.to.match(/"level":[456]0/);
   });

@@ -20,41 +20,28 @@ export interface AccessLogSink {
 const BLOCK_LENGTH = 16_384;
 const BLOCK_MS = 250;
 
-export class BlockSink implements AccessLogSink {
-  readonly #output: (block: string) => void;
-  #block = '';
-  #timer: NodeJS.Timeout | undefined = undefined;
-
-  constructor(output: (block: string) => void) {
-    this.#output = output;
-  }
-
-  write(line: string): void {
-    if (this.#block.length + line.length > BLOCK_LENGTH) this.#writeBlock();
-    this.#block += line;
-    this.#timer ??= setTimeout(this.flush, BLOCK_MS).unref();
-  }
-
-  readonly flush = (): void => {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    this.#writeBlock();
-  };
-
-  #writeBlock(): void {
-    if (this.#block !== '') this.#output(this.#block);
-    this.#block = '';
-  }
-}
+let block = '';
+let timer: NodeJS.Timeout | undefined;
 
 /** Each thread has one sink, which survives changes to the log settings. */
-const SHARED = new BlockSink((block) => {
-  standardOutput().write('access', block);
-});
+const SHARED: AccessLogSink = {
+  write: (line) => {
+    if (block.length + line.length > BLOCK_LENGTH) writeBlock();
+    block += line;
+    timer ??= setTimeout(flushAccessLog, BLOCK_MS).unref();
+  },
+};
+
+function writeBlock(): void {
+  if (block !== '') standardOutput().write('access', block);
+  block = '';
+}
 
 /** Passes on the lines that this thread has collected, which would be lost when it exits. */
 export function flushAccessLog(): void {
-  SHARED.flush();
+  clearTimeout(timer);
+  timer = undefined;
+  writeBlock();
 }
 
 /** Writes sampled lines to standard output in blocks, so that a request never waits for it. */

@@ -41,15 +41,6 @@ export const V8_FLAGS = [
   '--max-valid-polymorphic-map-count=10',
 ];
 
-/**
- * After how many calls V8 compiles a function, and how many more it waits for whenever the function meets a new class.
- * With the usual values, the code that runs once for each connection or cache miss is still cold after a warm-up.
- */
-export const COMPILE_THRESHOLDS = [
-  { flag: '--invocation-count-for-maglev', usual: 400, early: 150 },
-  { flag: '--minimum-invocations-after-ic-update', usual: 500, early: 100 },
-] as const;
-
 /** Less garbage than this is not worth a pause. */
 const LARGE_BYTES = 32e6;
 const IDLE_CHECK_MS = 10_000;
@@ -59,16 +50,6 @@ const IDLE_SHARE = 0.01;
 /** Applies the settings to all threads from now on. They are set together, because each change invalidates cached bytecode. */
 export function configureV8(): void {
   for (const flag of V8_FLAGS) setFlagsFromString(flag);
-}
-
-/** Makes V8 compile functions sooner, on all threads, until `work` has ended. */
-export async function withEarlyCompilation<T>(work: () => Promise<T>): Promise<T> {
-  for (const { flag, early } of COMPILE_THRESHOLDS) setFlagsFromString(`${flag}=${early}`);
-  try {
-    return await work();
-  } finally {
-    for (const { flag, usual } of COMPILE_THRESHOLDS) setFlagsFromString(`${flag}=${usual}`);
-  }
 }
 
 /**

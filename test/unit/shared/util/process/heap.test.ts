@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { expect } from 'chai';
-import { COMPILE_THRESHOLDS, V8_FLAGS } from '../../../../../src/shared/util/process/heap.js';
+import { V8_FLAGS } from '../../../../../src/shared/util/process/heap.js';
 
 /** What a new process prints, in MB. */
 function megabytes(program: string): number[] {
@@ -27,12 +27,6 @@ describe('heaps', () => {
     const { status, stderr } = spawnSync(process.execPath, [...V8_FLAGS, '-e', '0'], { encoding: 'utf8' });
     expect(stderr).to.equal('');
     expect(status).to.equal(0);
-  });
-
-  it("return to this V8's own compile thresholds after a warm-up", () => {
-    const options = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });
-    for (const { flag, usual } of COMPILE_THRESHOLDS)
-      expect(options).to.include(`default: ${flag}=${usual}\n`);
   });
 
   it('keep their space for young objects while all of them survive [extended]', () => {
