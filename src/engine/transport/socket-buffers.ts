@@ -47,7 +47,7 @@ export function startSmallIfShort(fd: number): void {
   setSocketOption(fd, 'SO_BUF_LOCK', 0);
 }
 
-/** Created when a connection first moves much data, so small requests pay nothing. */
+/** Created at the first report of a connection, or when a write has to wait. */
 export class SocketBuffers {
   /** Its descriptor is negative after the close. */
   socket: { readonly fd: number };
