@@ -59,6 +59,7 @@ interface Origin {
 const MEMORY_FILES = '/dev/shm';
 /** Enough to store the images of `production`. */
 const FILL_SECONDS = 8;
+const WARM_TURN_SECONDS = 2;
 
 /** Whether the origin serves the paths of `native/site.h`, and counts the requests for them. */
 function usesSite(traffic: Traffic): boolean {
@@ -143,8 +144,7 @@ async function alternate(
 ): Promise<readonly Result[]> {
   const { lanes } = scenario;
   const samples = new Map<string, Sample[]>(lanes.map(({ name }) => [name, []]));
-  for (const lane of lanes)
-    await load(lane, contenderOf(lane, contenders), warmSecondsOf(scenario, lane, warmSeconds));
+  await warmUp(scenario, contenders, warmSeconds);
   for (let round = 0; round < rounds; round++) {
     const together = isInterleaved ? await takeInterleaved(scenario, contenders, seconds) : [];
     for (const lane of round % 2 === 0 ? lanes : [...lanes].reverse()) {
@@ -157,6 +157,23 @@ async function alternate(
     }
   }
   return lanes.map((lane) => summarise(scenario, lane, contenders, samples));
+}
+
+/**
+ * An idle gateway collects its garbage, and loses compiled code with it. At a fixed rate, the rounds have too few requests
+ * to make up for that, so the contenders warm up in short turns.
+ */
+async function warmUp(
+  scenario: Scenario,
+  contenders: ReadonlyMap<ContenderName, Contender>,
+  seconds: number,
+): Promise<void> {
+  const turn = scenario.hasFixedRate ? WARM_TURN_SECONDS : seconds;
+  for (let done = 0; done < seconds; done += turn)
+    for (const lane of scenario.lanes) {
+      const left = warmSecondsOf(scenario, lane, seconds) - done;
+      if (left > 0) await load(lane, contenderOf(lane, contenders), Math.min(turn, left));
+    }
 }
 
 /** nginx and Envoy compile nothing at run time, so they need a long warm-up only to fill a cache. */
