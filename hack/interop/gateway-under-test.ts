@@ -138,7 +138,9 @@ export class GatewayUnderTest {
 
   /** The counters of abuse that have grown since the last call. */
   async newAbuse(): Promise<readonly string[]> {
-    const response = await fetch(`http://127.0.0.1:${this.process.ports.metrics}/metrics`);
+    // On a busy machine, a reused connection can meet the server's idle timeout.
+    const headers = { connection: 'close' };
+    const response = await fetch(`http://127.0.0.1:${this.process.ports.metrics}/metrics`, { headers });
     const lines = (await response.text()).split('\n');
     return lines.flatMap((line) => {
       if (!ABUSE_COUNTERS.some((counter) => line.startsWith(counter))) return [];
