@@ -43,11 +43,12 @@ export const SHORT_CASES = named({
     rounds: 4,
     call: { deadlineMs: 300, upload: 20 },
   },
-  // Jetty closes a connection on which more than 128 streams are reset in a second.
+  // Jetty closes a connection on which more than 128 streams are reset in a second. Depending on timing, a single burst of
+  // fewer does that too, which the gateway does not prevent. So only the rounds together exceed the limit.
   'resets-at-jetty': {
     client: 'go/h2',
     backend: 'java/h2c',
-    parallel: 80,
+    parallel: 64,
     rounds: 3,
     freeze: {},
     call: { deadlineMs: 300 },
