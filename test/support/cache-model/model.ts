@@ -413,8 +413,14 @@ function isCertainlyStored(history: History, fetch: Fetch, exchange: Exchange): 
       Math.max(other.endedAt, other.cause.endedAt) > fetch.cause.startedAt &&
       !bypasses(resource, other.cause.request) &&
       !refusalToMatch(resource, first, other.cause.request) &&
-      mayRemove(resource, other),
+      (mayRemove(resource, other) || (route.isSeries && mayOverwriteSteps(other, fetch, request))),
   );
+}
+
+/** Workers write blocks without a lock, so of two concurrent fetches, only the steps of one are certain to remain. */
+function mayOverwriteSteps(other: Fetch, fetch: Fetch, { window: [first, last] }: Request): boolean {
+  const [from, to] = other.cause.request.window;
+  return other.arrivedAt < fetch.cause.endedAt && from < to && (first < from || to < last);
 }
 
 function keepsEntries({ route }: Resource, field: string): boolean {
