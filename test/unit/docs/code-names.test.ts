@@ -4,7 +4,8 @@ import { expect } from 'chai';
 
 import { MANUAL, proseOf } from '../../support/docs/pages.js';
 
-const PAGES = [...new Set([...MANUAL, ...globSync(['*.md', '{hack,test}/**/README.md'])])].filter(
+const OTHER_PAGES = globSync(['*.md', '{hack,test}/**/README.md'], { exclude: ['**/node_modules'] });
+const PAGES = [...new Set([...MANUAL, ...OTHER_PAGES])].filter(
   // They describe earlier releases.
   (page) => !/changelog/i.test(page),
 );
