@@ -10,7 +10,7 @@ import {
   type ResponseCache,
 } from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
 import type { ResponseTap } from '../../../src/engine/pipeline/exchange/exchange.js';
-import { RELAY, SWALLOW } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, INTERCEPT } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
@@ -128,7 +128,7 @@ fixtureSuite('the seam between exchange and cache', ({ startFixture, responding,
     client.destroy();
   });
 
-  it('swallows a 304 and responds with what is stored', async () => {
+  it('intercepts a 304 and responds with what is stored', async () => {
     const tap = new ProbeTap();
     tap.onHead = (exchange, head) => {
       tap.received.push(`head ${String(head.status)}`);
@@ -138,7 +138,7 @@ fixtureSuite('the seam between exchange and cache', ({ startFixture, responding,
         new BodyChunk().set(stored, 0, 6, true),
         source,
       );
-      return SWALLOW;
+      return INTERCEPT;
     };
     const { client } = await cached((exchange) => {
       exchange.request.fields.set('if-none-match', '"e"');

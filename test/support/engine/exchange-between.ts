@@ -7,7 +7,7 @@ import { PlainRequestHead, type ResponseHead } from '../../../src/engine/pipelin
 import { HttpExchange } from '../../../src/engine/pipeline/exchange/http-exchange.js';
 import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import type { ResponseTap, BackendEntry, RuleEntry } from '../../../src/engine/pipeline/exchange/exchange.js';
-import { RELAY, type SWALLOW } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, type INTERCEPT } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import type {
   EndpointConnector,
@@ -108,9 +108,9 @@ class Attempt implements UpstreamStream {
 /** The cache: notes what it hears of a response. */
 export class Tap implements ResponseTap {
   readonly received: string[] = [];
-  verdict: typeof RELAY | typeof SWALLOW = RELAY;
+  verdict: typeof RELAY | typeof INTERCEPT = RELAY;
   isWanted = false;
-  onHead(): typeof RELAY | typeof SWALLOW {
+  onHead(): typeof RELAY | typeof INTERCEPT {
     this.received.push('head');
     return this.verdict;
   }

@@ -19,7 +19,7 @@ class Verdict extends Timer {
 /** Records the outcomes of requests to an endpoint, and ejects it if they fail. */
 export class EndpointReport {
   /** The requests that wait for their deadline although their clients have left. */
-  orphans = 0;
+  abandonedRequests = 0;
   /** Undefined while there are none. */
   #verdicts: Set<Verdict> | undefined;
   readonly #state: EndpointState;
@@ -37,9 +37,9 @@ export class EndpointReport {
     return this.#ejection?.slowMs ?? Infinity;
   }
 
-  /** Whether another orphan can contribute to an ejection. */
-  get wantsOrphan(): boolean {
-    return this.orphans < (this.#ejection?.errors ?? 0);
+  /** Whether another abandoned request can contribute to an ejection. */
+  get wantsAbandoned(): boolean {
+    return this.abandonedRequests < (this.#ejection?.errors ?? 0);
   }
 
   /** A cancelled request is an error at its deadline, `dueMs` from now, unless the endpoint responds to any by then. */

@@ -66,7 +66,7 @@ const ERROR_OF: Readonly<Record<UpstreamFailure['kind'], ErrorKind | undefined>>
 };
 
 /** The longest time in ms that a request stays open for its verdict after the client has left. */
-const MAX_ORPHAN_MS = 10_000;
+const MAX_ABANDONED_MS = 10_000;
 
 /** The timer runs only with `slowerThan`, or after the client has left. */
 class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
@@ -77,7 +77,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   readonly #clock: AttemptClock;
   #stream: UpstreamStream | undefined;
   #isOver = false;
-  #isOrphan = false;
+  #isAbandoned = false;
   /** The time until the response head arrived, or -1 if it has not. */
   #headMs = -1;
   #isEvaluated = false;
@@ -107,10 +107,10 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
 
   override expire(): void {
     if (this.#headMs >= 0) return;
-    const isSlow = !this.#isOrphan || this.#clock.latencyMs(performance.now()) >= this.#report.slowMs;
+    const isSlow = !this.#isAbandoned || this.#clock.latencyMs(performance.now()) >= this.#report.slowMs;
     this.#failed(isSlow ? 'too slow' : 'response timeout');
     if (!this.#handler) this.abort();
-    else if (this.#isOrphan) this.halfClose(0);
+    else if (this.#isAbandoned) this.halfClose(0);
   }
 
   // — methods that the exchange calls —
@@ -173,7 +173,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     this.#inner().abort(isLate);
   }
 
-  orphan(timeoutMs: number): void {
+  onClientLeft(timeoutMs: number): void {
     if (this.#awaitsVerdict(timeoutMs)) this.#handler = undefined;
     else this.abort();
   }
@@ -191,11 +191,11 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     const fairMs = this.#clock.isEndpointLate(now) ? timeoutMs : Infinity;
     const dueMs = Math.min(fairMs, this.#report.slowMs - this.#clock.latencyMs(now));
     const isUndecided = !this.#isOver && !this.#isEvaluated && this.#headMs < 0 && this.#clock.isComplete;
-    if (isUndecided && dueMs > MAX_ORPHAN_MS)
+    if (isUndecided && dueMs > MAX_ABANDONED_MS)
       this.#report.abandoned(this.#wheel, dueMs, this.#clock.latencyMs(now));
-    if (!isUndecided || dueMs > MAX_ORPHAN_MS || !this.#report.wantsOrphan) return false;
-    this.#isOrphan = true;
-    this.#report.orphans++;
+    if (!isUndecided || dueMs > MAX_ABANDONED_MS || !this.#report.wantsAbandoned) return false;
+    this.#isAbandoned = true;
+    this.#report.abandonedRequests++;
     this.#wheel.arm(this, Math.max(dueMs, 0));
     return true;
   }
@@ -304,7 +304,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#wheel.remove(this);
-    if (this.#isOrphan) this.#report.orphans--;
+    if (this.#isAbandoned) this.#report.abandonedRequests--;
     this.#report.end();
   }
 }

@@ -1,6 +1,6 @@
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
-import { SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
 import type { Exchange, ResponseSource, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { PENDING } from '../../transport/transport.js';
@@ -69,10 +69,10 @@ export class ResumedDownload implements ResponseSource, ResponseTap {
     this.#backend = backend;
     this.#at = head.status === 206 ? this.#range.first : 0;
     if (this.#state === 'over') this.cancel();
-    else if (this.#isSameBody(head)) return SWALLOW;
+    else if (this.#isSameBody(head)) return INTERCEPT;
     else if (head.status >= 300 || ++this.#attempts >= MAX_ATTEMPTS) this.onAbort();
     else this.#askAnother(backend);
-    return SWALLOW;
+    return INTERCEPT;
   }
 
   #askAnother(backend: Exchange): void {

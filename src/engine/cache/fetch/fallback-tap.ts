@@ -1,4 +1,4 @@
-import { SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';
@@ -29,7 +29,7 @@ export class FallbackTap extends BypassTap {
 
   override onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
     if (!this.#fallback.isError(this.#request, head.status)) this.#fallback.recordSuccess(this.#request);
-    else if (this.#fallback.serve(this.#request)) return SWALLOW;
+    else if (this.#fallback.serve(this.#request)) return INTERCEPT;
     return super.onHead(exchange, head);
   }
 

@@ -1,7 +1,7 @@
 import type { CauseId } from '../../../shared/causes/causes.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import { RELAY, SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
 import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
@@ -85,7 +85,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     this.#headWatch?.stop();
     const tags = receiveFields(request.plan, fields, receivedAtMs);
     if (fallback.isError(request, status)) {
-      if (this.#serveInstead(true)) return SWALLOW;
+      if (this.#serveInstead(true)) return INTERCEPT;
     } else if (status !== 200) fallback.recordSuccess(request);
     return this.receive(exchange, head, {
       status,
@@ -174,7 +174,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
       description.uri,
     );
     this.respondsNotModified(exchange, head);
-    return fill.respond(head) ? SWALLOW : RELAY;
+    return fill.respond(head) ? INTERCEPT : RELAY;
   }
 
   /** Relays a response that is not stored. */
@@ -185,7 +185,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     this.respondsNotModified(exchange, head);
     if (!this.fetch.hasNoClient) return RELAY;
     if (!this.#isDrained) exchange.abandonFetch();
-    return SWALLOW;
+    return INTERCEPT;
   }
 
   /** Draws the consequences of a response that will not be stored, and reports them in its head. */
@@ -265,7 +265,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
       });
     }
     this.fetch.endFlight(STORED);
-    return SWALLOW;
+    return INTERCEPT;
   }
 
   /** Applies a 304 to the store through `replace`, if the result may be stored. Returns what the client of this fetch gets. */

@@ -1,5 +1,5 @@
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import { SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
 import type { Exchange, ResponseSource } from '../../pipeline/exchange/exchange.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
@@ -72,7 +72,7 @@ export class RangeTap extends FetchTap {
     if (this.#refusesChangedRange(head)) return this.#giveUp(exchange, head, 'status');
     if (!known || head.status !== 304) return super.receive(exchange, head, arrival);
     this.#renew(known, arrival);
-    return SWALLOW;
+    return INTERCEPT;
   }
 
   /** The file has become shorter, or the backend refuses a range that ends after the file. */
@@ -130,7 +130,7 @@ export class RangeTap extends FetchTap {
       this.#host.stopSlicing(request);
       this.#host.startOver(fetch);
     }
-    return SWALLOW;
+    return INTERCEPT;
   }
 
   /** A revalidation may have preceded this fetch, with cookies of its own. */
@@ -182,7 +182,7 @@ export class RangeTap extends FetchTap {
     this.decline(exchange, head, refusal);
     if (fetch.hasNoClient || this.respondsNotModified(exchange, head)) {
       exchange.abandonFetch();
-      return SWALLOW;
+      return INTERCEPT;
     }
     const length = range.last - range.first + 1;
     const fields = head.fields.toList();
@@ -204,7 +204,7 @@ export class RangeTap extends FetchTap {
       head: new PlainResponseHead(isWhole ? 200 : 206, fields, length),
       parts: [range],
     }).resume();
-    return SWALLOW;
+    return INTERCEPT;
   }
 
   /** Returns undefined unless the part, together with the stored slices, has all that the client wants. */
@@ -243,7 +243,7 @@ export class RangeTap extends FetchTap {
     this.decline(exchange, head, refusal);
     if (fetch.hasNoClient) exchange.abandonFetch();
     else this.#host.startOver(fetch);
-    return SWALLOW;
+    return INTERCEPT;
   }
 }
 

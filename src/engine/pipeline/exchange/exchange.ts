@@ -202,7 +202,7 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
   /** The tap is no longer behind, so the backend's response may flow again. */
   resumeBackend(): void;
   /**
-   * During `ResponseTap.onHead`, before it swallows: the backend's response no longer shares the fate of the client's. It
+   * During `ResponseTap.onHead`, before it intercepts: the backend's response no longer shares the fate of the client's. It
    * continues for the tap after the client's response is complete, and only the tap learns of its failure.
    */
   separateFetch(): void;

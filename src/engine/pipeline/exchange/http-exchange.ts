@@ -280,13 +280,13 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   }
 
   divert(source: ResponseSource): void {
-    this.fetch.swallow();
+    this.fetch.intercept();
     this.response.source = source;
   }
 
   resumeBackend(): void {
     // A client that has not taken a relayed chunk still uses the backend's buffer.
-    if (this.fetch.isSwallowed || !this.isHeldUp) this.fetch.stream?.resume();
+    if (this.fetch.isIntercepted || !this.isHeldUp) this.fetch.stream?.resume();
   }
 
   separateFetch(): void {
@@ -488,7 +488,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
       this.#detach('client', detail);
       return;
     }
-    this.#fetch?.orphan();
+    this.#fetch?.onClientLeft();
     this.abandon();
     this.finish('client', detail);
   }
@@ -511,7 +511,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     if (fetch.isSeparate) this.stopClock();
     stream.release();
     // A source that waits for the client would never release its body.
-    if (fetch.isSwallowed) {
+    if (fetch.isIntercepted) {
       response.source = undefined;
       source?.cancel();
     } else if (response.isHeldUp) source?.resume();

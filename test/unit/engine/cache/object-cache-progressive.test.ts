@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { SWALLOW } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { CacheHarness, type PendingFetch } from '../../../support/engine/cache-harness.js';
 
 describe('ObjectCache: progressive collapsed forwarding', () => {
@@ -14,7 +14,7 @@ describe('ObjectCache: progressive collapsed forwarding', () => {
   const begin = ({ tap, exchange }: PendingFetch, fields: Record<string, string> = {}): void => {
     const all = { 'cache-control': 'max-age=60', 'content-length': '10', ...fields };
     const head = new PlainResponseHead(200, new FieldList(Object.entries(all).flat()), 10);
-    expect(tap.onHead(exchange, head)).to.equal(SWALLOW);
+    expect(tap.onHead(exchange, head)).to.equal(INTERCEPT);
   };
   const send = ({ tap }: PendingFetch, text: string): void => {
     tap.onData(new BodyChunk().set(Buffer.from(text), 0, text.length, false));

@@ -4,8 +4,8 @@ export const RELAY = 0;
  * The response is for the tap alone (a 304 to its own conditional request). The tap responds to the client
  * through the exchange's `respond…` methods, at the earliest within `onHead`.
  */
-export const SWALLOW = 1;
-export type TapVerdict = typeof RELAY | typeof SWALLOW;
+export const INTERCEPT = 1;
+export type TapVerdict = typeof RELAY | typeof INTERCEPT;
 
 /** Go on with the next step. */
 export const CONTINUE = 0;

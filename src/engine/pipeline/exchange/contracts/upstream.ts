@@ -113,10 +113,10 @@ export interface UpstreamStream {
    * Replaces `abort` when the client has left. The request may stay open until its deadline has shown whether the endpoint
    * hangs. `timeoutMs` is the time left for the response to start, or `Infinity`.
    */
-  orphan?(timeoutMs: number): void;
+  onClientLeft?(timeoutMs: number): void;
   /**
    * Tells the backend that the client of a completely sent request has left. The handler still gets the response or the
-   * close, which shows that the backend has stopped working. `timeoutMs` is as for `orphan`.
+   * close, which shows that the backend has stopped working. `timeoutMs` is as for `onClientLeft`.
    */
   halfClose?(timeoutMs: number): void;
 }
@@ -125,7 +125,7 @@ export interface UpstreamStream {
  * Receives the response. Nothing is called after a last chunk, `onUpstreamTrailers` or `onUpstreamFailure`.
  */
 export interface UpstreamHandler {
-  /** 1xx other than 100 (which codecs swallow) and 101. */
+  /** 1xx other than 100 (which codecs drop) and 101. */
   onUpstreamInformational(head: ResponseHead): void;
   /**
    * The final head, or 101: then a tunnel follows. For HEAD, 204, 304 the chunk is empty and last. The head may be

@@ -15,7 +15,7 @@ import {
 import { TERMINATING_HEAD_MS, type VersionAttempt, VersionSearch } from '../attempts/version-search.js';
 import { BodyChunk } from '../body/body-chunk.js';
 import type { Retention } from '../body/inbound-body.js';
-import { SWALLOW } from '../contracts/step-outcome.js';
+import { INTERCEPT } from '../contracts/step-outcome.js';
 import {
   ANY,
   CERTAIN,
@@ -29,7 +29,7 @@ import {
 } from '../contracts/upstream.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
-import { Place } from '../queue/backend-queue.js';
+import { QueueEntry } from '../queue/backend-queue.js';
 import { applyBackendHooks } from '../responses/response-steps.js';
 import type { ClientResponse } from './client-response.js';
 import type { ExchangeState } from './exchange-state.js';
@@ -37,8 +37,8 @@ import { followBackendEdit } from './follow-backend-edit.js';
 import type { RuleEntry } from '../exchange.js';
 
 /** The longest time that a request keeps its slot after its client has left, and how often its endpoint is checked. */
-const MAX_ORPHAN_MS = 60_000;
-const ORPHAN_CHECK_MS = 1_000;
+const MAX_ABANDONED_MS = 60_000;
+const ABANDONED_CHECK_MS = 1_000;
 /** Some backends close on a half-close and go on working, so an ordinary request gets time to finish first. */
 const HALF_CLOSE_AFTER_MS = 2_000;
 
@@ -53,11 +53,11 @@ const scratch = new BodyChunk();
  * | `unsent` | No attempt has been made since `begin`. | `sent` |
  * | `sent` | An attempt was made. Its response passes through the tap to the client. | any other |
  * | `sending` | Like `sent`, but a body that is too large for a retry is kept, until a connection has taken it. | `sent` |
- * | `swallowed` | The response is for the tap alone. The cache may then fetch again. | `unsent`, `sent` |
+ * | `intercepted` | The response is for the tap alone. The cache may then fetch again. | `unsent`, `sent` |
  * | `separating` | During `ResponseTap.onHead`, after `Exchange.separateFetch`. | `separate` |
- * | `separate` | Like `swallowed`, but the fetch outlives the client's response. | `unsent`, `sent` |
+ * | `separate` | Like `intercepted`, but the fetch outlives the client's response. | `unsent`, `sent` |
  */
-type FetchState = 'unsent' | 'sent' | 'sending' | 'swallowed' | 'separating' | 'separate';
+type FetchState = 'unsent' | 'sent' | 'sending' | 'intercepted' | 'separating' | 'separate';
 
 /** Sends the request of an exchange to the backend, and passes the response through the tap to the client. */
 export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler {
@@ -68,14 +68,14 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   readonly #exchange: ExchangeState;
   readonly #response: ClientResponse;
   readonly #attempts: Attempts<EndpointConnector>;
-  #place: Place | undefined = undefined;
+  #queueEntry: QueueEntry | undefined = undefined;
   /** Undefined until a backend that follows rollouts has responded with 404. */
   #search: VersionSearch | undefined = undefined;
   #state: FetchState = 'unsent';
   /** The stream was given a large body at once. It is kept until it is sent, so that the budget covers the stream's copy. */
   #isSendingWhole = false;
   /** The attempt that outlives the exchange to keep its slot. */
-  #orphan: { readonly stream: UpstreamStream; readonly timer: Pause } | undefined = undefined;
+  #abandoned: { readonly stream: UpstreamStream; readonly timer: Pause } | undefined = undefined;
 
   constructor(exchange: ExchangeState, response: ClientResponse) {
     this.#exchange = exchange;
@@ -85,23 +85,23 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   /** Whether a response has started, for any recipient, so that no further attempt is possible. */
   get isCommitted(): boolean {
-    return this.#response.responded || this.isSwallowed;
+    return this.#response.responded || this.isIntercepted;
   }
 
-  get isSwallowed(): boolean {
-    return this.#state === 'swallowed' || this.#state === 'separate';
+  get isIntercepted(): boolean {
+    return this.#state === 'intercepted' || this.#state === 'separate';
   }
 
   get isSeparate(): boolean {
     return this.#state === 'separating' || this.#state === 'separate';
   }
 
-  swallow(): void {
-    this.#state = this.isSeparate ? 'separate' : 'swallowed';
+  intercept(): void {
+    this.#state = this.isSeparate ? 'separate' : 'intercepted';
   }
 
   separate(): void {
-    this.#state = this.isSwallowed ? 'separate' : 'separating';
+    this.#state = this.isIntercepted ? 'separate' : 'separating';
   }
 
   get isOnOtherVersion(): boolean {
@@ -110,7 +110,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   // — the request —
 
-  /** The cache may begin again after it has swallowed a response. */
+  /** The cache may begin again after it has intercepted a response. */
   begin(): void {
     if (this.stream || this.#attempts.isWaiting) return;
     const exchange = this.#exchange;
@@ -119,7 +119,11 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (exchange.body.wasCollected) followBackendEdit(exchange);
     const target = exchange.backend?.upstream;
     if (target?.hasQueue === true) this.#joinQueue(target);
-    const unavailable = this.#attempts.begin(exchange.backend?.upstream, exchange.preferred, this.#place);
+    const unavailable = this.#attempts.begin(
+      exchange.backend?.upstream,
+      exchange.preferred,
+      this.#queueEntry,
+    );
     if (unavailable) this.onUnavailable(unavailable);
   }
 
@@ -131,12 +135,13 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   #joinQueue(target: UpstreamTarget): void {
     const { services, body, startedAt } = this.#exchange;
-    const entrance = services.queues?.entranceOf(target);
-    if (!entrance || this.#place?.state === 'active') return;
-    this.#useUpstream(entrance.target);
+    const binding = services.queues?.bindingOf(target);
+    if (!binding || this.#queueEntry?.state === 'active') return;
+    this.#useUpstream(binding.target);
     // A collapsed request has already waited for the fetches before it. The time of an upload is the client's own.
     const spentMs = body.bytes === 0 ? performance.now() - startedAt : 0;
-    this.#place = entrance.queue && new Place(entrance.queue, this.#attempts, entrance.target, spentMs);
+    this.#queueEntry =
+      binding.queue && new QueueEntry(binding.queue, this.#attempts, binding.target, spentMs);
   }
 
   /** The policy may have been edited since the request was routed. */
@@ -154,13 +159,13 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   sendTo(connector: EndpointConnector): void {
     const exchange = this.#exchange;
-    if (this.#place) {
+    if (this.#queueEntry) {
       // The cache may have responded during the wait.
       if (this.#response.responded && this.#state === 'unsent') {
         this.release();
         return;
       }
-      this.#useUpstream(this.#place.target);
+      this.#useUpstream(this.#queueEntry.target);
     }
     this.#recordAttempt(connector);
     const { body, request: head, rule } = exchange;
@@ -242,13 +247,13 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   /** A stale response does not wait for a crashed pod. A start from zero needs the waiting request as its signal. */
   get mayWait(): boolean {
-    if (!this.#place) return false;
-    return this.#place.target.endpointCount === 0 || this.#exchange.tap?.hasFallback !== true;
+    if (!this.#queueEntry) return false;
+    return this.#queueEntry.target.endpointCount === 0 || this.#exchange.tap?.hasFallback !== true;
   }
 
   takeRetry(): boolean {
     const { startedAt, backend } = this.#exchange;
-    const elapsedMs = performance.now() - startedAt - (this.#place?.waitedMs ?? 0);
+    const elapsedMs = performance.now() - startedAt - (this.#queueEntry?.waitedMs ?? 0);
     return elapsedMs <= (this.retryPolicy?.withinMs ?? Infinity) && backend?.retryBudget?.take() !== false;
   }
 
@@ -256,7 +261,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     const reused = this.stream?.reused ?? false;
     this.stream = undefined;
-    this.#endOrphan();
+    this.#endAbandoned();
     if (exchange.closed) return;
     if (failure.unsentBody) exchange.body.restore(failure.unsentBody);
     if (failure.grpcCode !== undefined && exchange.clock.isPastClientDeadline) this.requestTimedOut(true);
@@ -367,7 +372,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.#forgetSent();
     if (this.#isRepeated(head, chunk.last)) return FAILED;
     if (exchange.filterEffects && !this.#passesFilters(head, chunk.last)) return FAILED;
-    this.#place?.queue.recordResponse(this.#place, head);
+    this.#queueEntry?.queue.recordResponse(this.#queueEntry, head);
     if (status === 101) {
       exchange.enterTunnel();
       // A WebSocket would hold its slot for hours.
@@ -431,19 +436,19 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   #relayHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const exchange = this.#exchange;
-    const isSwallowed = exchange.tap !== undefined && this.#swallows(head, chunk);
+    const isIntercepted = exchange.tap !== undefined && this.#intercepts(head, chunk);
     if (chunk.last) this.#endTap(undefined);
-    if (isSwallowed) return exchange.tap?.isBehind === true ? PENDING : WRITTEN;
+    if (isIntercepted) return exchange.tap?.isBehind === true ? PENDING : WRITTEN;
     this.#response.responded = true;
     return this.#response.relay(head, chunk, exchange.upstreamHeadAt);
   }
 
-  #swallows(head: ResponseHead, chunk: BodyChunk): boolean {
+  #intercepts(head: ResponseHead, chunk: BodyChunk): boolean {
     const exchange = this.#exchange;
-    if (exchange.tap?.onHead(exchange, head) === SWALLOW) this.swallow();
+    if (exchange.tap?.onHead(exchange, head) === INTERCEPT) this.intercept();
     else this.#state = 'sent';
     if (chunk.length > 0) exchange.tap?.onData(chunk);
-    return this.isSwallowed;
+    return this.isIntercepted;
   }
 
   /** The tap comes first, so by the time the client has the last byte, other clients get the same response. */
@@ -455,7 +460,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
       this.#endStream();
       this.#endTap(undefined);
     }
-    const outcome = this.isSwallowed ? WRITTEN : this.#response.send(chunk);
+    const outcome = this.isIntercepted ? WRITTEN : this.#response.send(chunk);
     return outcome === WRITTEN && exchange.tap?.isBehind === true ? PENDING : outcome;
   }
 
@@ -463,14 +468,14 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (this.#exchange.closed) return;
     this.#endStream();
     this.#endTap(trailers);
-    if (!this.isSwallowed) this.#response.respondTrailers(trailers);
+    if (!this.isIntercepted) this.#response.respondTrailers(trailers);
   }
 
   // — ends —
 
   #endStream(): void {
     this.stream = undefined;
-    this.#place?.queue.recordEnd(this.#place);
+    this.#queueEntry?.queue.recordEnd(this.#queueEntry);
     this.release();
   }
 
@@ -479,12 +484,12 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const { tap } = exchange;
     exchange.tap = undefined;
     tap?.onEnd(trailers);
-    if (exchange.recorded && this.isSwallowed) exchange.finish('complete', '');
+    if (exchange.recorded && this.isIntercepted) exchange.finish('complete', '');
   }
 
   /** Gives up the wait for the backend, or the slot. */
   release(): void {
-    if (!this.#orphan) this.#attempts.release();
+    if (!this.#abandoned) this.#attempts.release();
   }
 
   /** Ends the attempt or the wait for it. A slot is kept, because the cache may begin again. */
@@ -499,15 +504,15 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   /** The client has left, and the response is not needed. It may still show whether the endpoint hangs. */
-  orphan(): void {
+  onClientLeft(): void {
     const { stream } = this;
     if (!stream) return;
     const { body, clock, upstreamHeadAt, upstreamStartedAt } = this.#exchange;
     const leftMs = clock.timeLeftMs();
     const awaitsHead = body.done && upstreamHeadAt < upstreamStartedAt;
     if (awaitsHead) this.#attempts.current?.reachability?.abandoned(leftMs);
-    if (awaitsHead && this.#keepsSlot(stream)) this.#keepOrphan(stream, leftMs);
-    else if (stream.orphan) stream.orphan(leftMs);
+    if (awaitsHead && this.#keepsSlot(stream)) this.#keepAbandoned(stream, leftMs);
+    else if (stream.onClientLeft) stream.onClientLeft(leftMs);
     else return;
     this.stream = undefined;
   }
@@ -517,44 +522,44 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return (
       !isConnecting &&
       !isSending &&
-      this.#place?.protects(endpoint) === true &&
-      this.#place.target.isHttp2 !== true
+      this.#queueEntry?.protects(endpoint) === true &&
+      this.#queueEntry.target.isHttp2 !== true
     );
   }
 
-  #keepOrphan(stream: UpstreamStream, leftMs: number): void {
-    this.#place?.queue.abandon(this.#place);
+  #keepAbandoned(stream: UpstreamStream, leftMs: number): void {
+    this.#queueEntry?.queue.abandon(this.#queueEntry);
     const { wheel } = this.#exchange.services;
-    const endAt = wheel.now() + Math.min(leftMs, MAX_ORPHAN_MS);
+    const endAt = wheel.now() + Math.min(leftMs, MAX_ABANDONED_MS);
     let halfCloseAt = wheel.now() + HALF_CLOSE_AFTER_MS;
     const timer = new Pause(() => {
       const restMs = endAt - wheel.now();
-      if (restMs > 0 && this.#place?.protects(stream.endpoint)) {
-        wheel.arm(timer, Math.min(restMs, ORPHAN_CHECK_MS));
+      if (restMs > 0 && this.#queueEntry?.protects(stream.endpoint)) {
+        wheel.arm(timer, Math.min(restMs, ABANDONED_CHECK_MS));
         if (wheel.now() < halfCloseAt) return;
         halfCloseAt = Infinity;
         stream.halfClose?.(leftMs - HALF_CLOSE_AFTER_MS);
       } else {
-        stream.abort(restMs <= 0 && leftMs <= MAX_ORPHAN_MS);
-        this.#endOrphan();
+        stream.abort(restMs <= 0 && leftMs <= MAX_ABANDONED_MS);
+        this.#endAbandoned();
       }
     });
-    this.#orphan = { stream, timer };
+    this.#abandoned = { stream, timer };
     timer.expire();
   }
 
   #discardLate({ status }: ResponseHead, isOver: boolean): WriteOutcome {
-    if (!this.#orphan) return FAILED;
+    if (!this.#abandoned) return FAILED;
     this.#attempts.current?.reachability?.responded(status);
-    if (!isOver) this.#orphan.stream.abort();
-    this.#endOrphan();
+    if (!isOver) this.#abandoned.stream.abort();
+    this.#endAbandoned();
     return FAILED;
   }
 
-  #endOrphan(): void {
-    if (!this.#orphan) return;
-    this.#exchange.services.wheel.remove(this.#orphan.timer);
-    this.#orphan = undefined;
+  #endAbandoned(): void {
+    if (!this.#abandoned) return;
+    this.#exchange.services.wheel.remove(this.#abandoned.timer);
+    this.#abandoned = undefined;
     this.release();
   }
 }

@@ -39,8 +39,8 @@ const MAX_ENDPOINT_SHARE = 3 / 4;
 const FAILING_MS = 1_000;
 const MAX_FAILING = 64;
 
-/** A request's place in the queue, and then its slot. A retry keeps the slot unless it has to wait for an endpoint. */
-export class Place extends Timer implements Admission<EndpointConnector> {
+/** A request's position in the queue, and then its slot. A retry keeps the slot unless it has to wait for an endpoint. */
+export class QueueEntry extends Timer implements Admission<EndpointConnector> {
   state: 'waiting' | 'active' | 'left' = 'left';
   line: Line = FOR_TURN;
   ticket = 0;
@@ -68,7 +68,7 @@ export class Place extends Timer implements Admission<EndpointConnector> {
     return this.queue.enter(this);
   }
 
-  /** Gives up the place or the slot. Further calls do nothing. */
+  /** Gives up the position or the slot. Further calls do nothing. */
   leave(): void {
     this.queue.leave(this, 'cancelled');
   }
@@ -99,7 +99,7 @@ export class BackendQueue {
   readonly #counts: QueueCounts;
   readonly #wheel: TimerWheel;
   /** Oldest first. */
-  readonly #lines = [new Set<Place>(), new Set<Place>()] as const;
+  readonly #lines = [new Set<QueueEntry>(), new Set<QueueEntry>()] as const;
   readonly #failing = new ExpiringMap<true>(MAX_FAILING);
   #isWatching = false;
 
@@ -114,42 +114,42 @@ export class BackendQueue {
   }
 
   /** Returns undefined if the request waits. */
-  enter(place: Place): Choice | undefined {
-    const hadSlot = place.state === 'active';
-    this.#leaveEndpoint(place);
-    const outcome = this.#take(place, this.#counts.waitingIn(FOR_TURN), this.#counts.waitingIn(FOR_ENDPOINT));
+  enter(entry: QueueEntry): Choice | undefined {
+    const hadSlot = entry.state === 'active';
+    this.#leaveEndpoint(entry);
+    const outcome = this.#take(entry, this.#counts.waitingIn(FOR_TURN), this.#counts.waitingIn(FOR_ENDPOINT));
     if (typeof outcome !== 'number') {
-      if (!isUnavailable(outcome)) place.state = 'active';
+      if (!isUnavailable(outcome)) entry.state = 'active';
       return outcome;
     }
-    place.leave();
-    const { maxRequests, queueSize = 0, queueTimeoutMs = 0 } = this.current(place.target).concurrency ?? {};
+    entry.leave();
+    const { maxRequests, queueSize = 0, queueTimeoutMs = 0 } = this.current(entry.target).concurrency ?? {};
     const share = outcome === FOR_ENDPOINT ? Math.ceil(queueSize * MAX_ENDPOINT_SHARE) : queueSize;
     const room = share + this.#unusedSlots(outcome, maxRequests);
     // A request that had a slot has had its turn, and is not refused because others have filled the queue since.
     const size = hadSlot && queueSize > 0 ? Infinity : room;
-    if (!this.#enqueue(place, hadSlot ? FOR_ENDPOINT : outcome, size)) {
+    if (!this.#enqueue(entry, hadSlot ? FOR_ENDPOINT : outcome, size)) {
       this.#counts.record('full', 0);
-      return refusalOf(place, 'backend-queue-full');
+      return refusalOf(entry, 'backend-queue-full');
     }
-    place.sinceMs = this.#wheel.now();
-    const timeoutMs = Math.max(queueTimeoutMs - place.spentMs, queueTimeoutMs / 4);
-    this.#wheel.arm(place, Math.max(timeoutMs - place.waitedMs, 0));
+    entry.sinceMs = this.#wheel.now();
+    const timeoutMs = Math.max(queueTimeoutMs - entry.spentMs, queueTimeoutMs / 4);
+    this.#wheel.arm(entry, Math.max(timeoutMs - entry.waitedMs, 0));
     return undefined;
   }
 
-  leave(place: Place, result: QueueResult): void {
-    this.#leaveEndpoint(place);
-    if (place.isAbandoned) this.#counts.countAbandoned(-1);
-    place.isAbandoned = false;
-    if (place.state === 'active') this.#counts.releaseSlot();
-    else if (place.state === 'waiting') this.#endWait(place, result);
-    place.state = 'left';
+  leave(entry: QueueEntry, result: QueueResult): void {
+    this.#leaveEndpoint(entry);
+    if (entry.isAbandoned) this.#counts.countAbandoned(-1);
+    entry.isAbandoned = false;
+    if (entry.state === 'active') this.#counts.releaseSlot();
+    else if (entry.state === 'waiting') this.#endWait(entry, result);
+    entry.state = 'left';
   }
 
-  abandon(place: Place): void {
-    if (!place.isAbandoned) this.#counts.countAbandoned(1);
-    place.isAbandoned = true;
+  abandon(entry: QueueEntry): void {
+    if (!entry.isAbandoned) this.#counts.countAbandoned(1);
+    entry.isAbandoned = true;
   }
 
   /** A request may wait for each slot that serves no client, however small the queue is: it is within the limit. */
@@ -161,20 +161,20 @@ export class BackendQueue {
   }
 
   /** The response has begun. Errors are often fast, so they do not make the other endpoints lag. */
-  recordResponse(place: Place, { status, fields }: Pick<ResponseHead, 'status' | 'fields'>): void {
-    const { endpoint } = place;
-    if (endpoint === undefined || place.isResponding) return;
+  recordResponse(entry: QueueEntry, { status, fields }: Pick<ResponseHead, 'status' | 'fields'>): void {
+    const { endpoint } = entry;
+    if (endpoint === undefined || entry.isResponding) return;
     const nowMs = this.#wheel.now();
     if (status >= 500) this.#failing.set(String(endpoint), true, nowMs + FAILING_MS);
     const isSuccess = status < 400 && (fields.get('grpc-status') ?? '0') === '0';
     if (isSuccess && !this.#failing.get(String(endpoint), nowMs)) this.#counts.recordSuccess(endpoint);
     this.#counts.takeEndpoint(respondingKeyOf(endpoint), Infinity, 0);
     this.#counts.releaseEndpoint(endpoint);
-    place.isResponding = true;
+    entry.isResponding = true;
   }
 
   /** Only a complete response shows that an endpoint gives its slots back. */
-  recordEnd({ endpoint }: Place): void {
+  recordEnd({ endpoint }: QueueEntry): void {
     if (endpoint !== undefined) this.#counts.resetLag(endpoint);
   }
 
@@ -187,22 +187,22 @@ export class BackendQueue {
    * Takes a slot and an endpoint, or returns the line to wait in. The numbers are the slots to leave to older requests: of
    * the backend, and of the endpoint that requests wait for.
    */
-  #take(place: Place, reserved: number, reservedAtEndpoint: number): Choice | Line {
+  #take(entry: QueueEntry, reserved: number, reservedAtEndpoint: number): Choice | Line {
     const counts = this.#counts;
-    const { target, concurrency } = this.current(place.target);
-    place.target = target;
+    const { target, concurrency } = this.current(entry.target);
+    entry.target = target;
     const limit = concurrency?.maxRequests ?? Infinity;
-    const needsSlot = place.state !== 'active';
+    const needsSlot = entry.state !== 'active';
     // A request that cannot be sent fails at once, so it need not wait for its turn.
     if (needsSlot && target.endpointCount !== 0 && counts.active >= limit - reserved) return FOR_TURN;
-    const choice = this.#takeEndpoint(place, limit, reservedAtEndpoint);
-    if (place.endpoint === undefined || !needsSlot || counts.takeSlot(limit - reserved)) return choice;
-    this.#leaveEndpoint(place);
+    const choice = this.#takeEndpoint(entry, limit, reservedAtEndpoint);
+    if (entry.endpoint === undefined || !needsSlot || counts.takeSlot(limit - reserved)) return choice;
+    this.#leaveEndpoint(entry);
     return FOR_TURN;
   }
 
-  #takeEndpoint(place: Place, limit: number, reserved: number): Choice | Line {
-    const { target, waiter } = place;
+  #takeEndpoint(entry: QueueEntry, limit: number, reserved: number): Choice | Line {
+    const { target, waiter } = entry;
     const choice = waiter.choose(target, {
       isStalled: (endpoint, among) => {
         const hash = hashOf(endpoint);
@@ -216,7 +216,7 @@ export class BackendQueue {
     // A session cannot move, and a quiet stream looks like a stalled body. So this bound leaves out responses that have begun.
     const bound = target.usableCount === 1 ? Infinity : this.#boundOf(hash, limit);
     if (!this.#counts.takeEndpoint(hash, bound, reserved)) return FOR_ENDPOINT;
-    place.endpoint = hash;
+    entry.endpoint = hash;
     return choice;
   }
 
@@ -235,42 +235,42 @@ export class BackendQueue {
     return this.#counts.heldBy(hash) + this.#counts.heldBy(respondingKeyOf(hash));
   }
 
-  #leaveEndpoint(place: Place): void {
-    const { endpoint, isResponding } = place;
+  #leaveEndpoint(entry: QueueEntry): void {
+    const { endpoint, isResponding } = entry;
     if (endpoint !== undefined)
       this.#counts.releaseEndpoint(isResponding ? respondingKeyOf(endpoint) : endpoint);
-    place.endpoint = undefined;
-    place.isResponding = false;
+    entry.endpoint = undefined;
+    entry.isResponding = false;
   }
 
   /** Returns false if `size` requests are waiting. */
-  #enqueue(place: Place, line: Line, size: number): boolean {
+  #enqueue(entry: QueueEntry, line: Line, size: number): boolean {
     const ticket = this.#counts.enqueue(line, size);
     if (ticket === undefined) return false;
-    if (place.state === 'waiting') this.#dequeue(place);
-    place.state = 'waiting';
-    place.line = line;
-    place.ticket = ticket;
-    this.#lines[line].add(place);
+    if (entry.state === 'waiting') this.#dequeue(entry);
+    entry.state = 'waiting';
+    entry.line = line;
+    entry.ticket = ticket;
+    this.#lines[line].add(entry);
     if (!this.#isWatching) void this.#watch();
     // A slot may have been released before the request was counted as waiting.
     else if (this.#lines[line].size === 1) this.wake();
     return true;
   }
 
-  #dequeue(place: Place): void {
-    const { line } = place;
-    this.#lines[line].delete(place);
+  #dequeue(entry: QueueEntry): void {
+    const { line } = entry;
+    this.#lines[line].delete(entry);
     const [oldest] = this.#lines[line];
     if (oldest) this.#counts.setOldest(line, oldest.ticket);
     this.#counts.dequeue(line);
   }
 
-  #endWait(place: Place, result: QueueResult): void {
-    this.#dequeue(place);
-    this.#wheel.remove(place);
-    const ms = this.#wheel.now() - place.sinceMs;
-    place.waitedMs += ms;
+  #endWait(entry: QueueEntry, result: QueueResult): void {
+    this.#dequeue(entry);
+    this.#wheel.remove(entry);
+    const ms = this.#wheel.now() - entry.sinceMs;
+    entry.waitedMs += ms;
     this.#counts.record(result, ms);
   }
 
@@ -291,20 +291,20 @@ export class BackendQueue {
 
   #admit(line: Line): void {
     const counts = this.#counts;
-    for (const place of this.#lines[line]) {
+    for (const entry of this.#lines[line]) {
       // A retry may wait in the queue of an earlier revision, which publishes its tickets in the same cell.
-      counts.setOldest(line, place.ticket);
-      const ahead = counts.workersAhead(line, place.ticket);
+      counts.setOldest(line, entry.ticket);
+      const ahead = counts.workersAhead(line, entry.ticket);
       const outcome =
         line === FOR_TURN
-          ? this.#take(place, ahead, counts.waitingIn(FOR_ENDPOINT))
-          : this.#take(place, 0, ahead);
+          ? this.#take(entry, ahead, counts.waitingIn(FOR_ENDPOINT))
+          : this.#take(entry, 0, ahead);
       if (outcome === FOR_TURN || outcome === line) return;
-      if (outcome === FOR_ENDPOINT) this.#enqueue(place, outcome, Infinity);
+      if (outcome === FOR_ENDPOINT) this.#enqueue(entry, outcome, Infinity);
       else {
-        this.#endWait(place, 'admitted');
-        place.state = isUnavailable(outcome) ? 'left' : 'active';
-        place.waiter.resume(outcome);
+        this.#endWait(entry, 'admitted');
+        entry.state = isUnavailable(outcome) ? 'left' : 'active';
+        entry.waiter.resume(outcome);
       }
     }
   }
@@ -318,7 +318,10 @@ function respondingKeyOf(hash: number): number {
   return ~hash;
 }
 
-function refusalOf({ target }: Place, limit: 'backend-queue-full' | 'backend-queue-timeout'): Unavailable {
+function refusalOf(
+  { target }: QueueEntry,
+  limit: 'backend-queue-full' | 'backend-queue-timeout',
+): Unavailable {
   const cause = target.endpointCount === 0 ? 'endpoint-wait-failed' : limit;
   return { cause, status: 503, reason: CAUSES[limit].text, shedFields: RETRY_AFTER };
 }

@@ -7,7 +7,7 @@ import { joinedQueueMemory } from './queue-memory.js';
 
 type Upstreams = Pick<ReadonlyMap<string, Upstream>, 'get' | 'values'>;
 
-export interface QueueEntrance extends QueuedUpstream {
+export interface QueueBinding extends QueuedUpstream {
   readonly queue: BackendQueue | undefined;
 }
 
@@ -20,7 +20,7 @@ export class BackendQueues {
   readonly #queues = new Map<string, BackendQueue>();
   #upstreams: Upstreams = new Map();
   /** By upstream key, for the served revision. */
-  readonly #entrances = new Map<string, QueueEntrance>();
+  readonly #bindings = new Map<string, QueueBinding>();
 
   constructor(wheel: TimerWheel, thread: number, targetOf: (key: string) => UpstreamTarget | undefined) {
     this.#wheel = wheel;
@@ -32,25 +32,25 @@ export class BackendQueues {
   serve(upstreams: Upstreams): void {
     if (upstreams === this.#upstreams) return;
     this.#upstreams = upstreams;
-    this.#entrances.clear();
+    this.#bindings.clear();
     for (const [backend, queue] of this.#queues) if (queue.isEmpty) this.#queues.delete(backend);
     for (const queue of this.#queues.values()) queue.wake();
   }
 
   /** A policy edit changes the key of an upstream, so `target` may have a successor. */
-  entranceOf(target: UpstreamTarget): QueueEntrance {
-    let entrance = this.#entrances.get(target.key);
-    if (!entrance) {
+  bindingOf(target: UpstreamTarget): QueueBinding {
+    let binding = this.#bindings.get(target.key);
+    if (!binding) {
       const upstream = this.#upstreams.get(target.key) ?? this.#successorOf(target.key);
       const concurrency = upstream?.refusal ? undefined : upstream?.concurrency;
-      entrance = {
+      binding = {
         target: (upstream && this.#targetOf(upstream.key)) ?? target,
         concurrency,
         queue: upstream && concurrency && this.#queueOf(upstream),
       };
-      this.#entrances.set(target.key, entrance);
+      this.#bindings.set(target.key, binding);
     }
-    return entrance;
+    return binding;
   }
 
   #successorOf(key: string): Upstream | undefined {
@@ -65,7 +65,7 @@ export class BackendQueues {
     const queue =
       this.#queues.get(backend) ??
       new BackendQueue(new QueueCounts(memory, this.#thread), this.#wheel, (target) =>
-        this.entranceOf(target),
+        this.bindingOf(target),
       );
     this.#queues.set(backend, queue);
     return queue;

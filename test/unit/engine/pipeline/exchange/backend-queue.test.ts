@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect } from 'chai';
 
 import type { EndpointConnector } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
-import { BackendQueue, Place } from '../../../../../src/engine/pipeline/exchange/queue/backend-queue.js';
+import { BackendQueue, QueueEntry } from '../../../../../src/engine/pipeline/exchange/queue/backend-queue.js';
 import { FOR_TURN, QueueCounts } from '../../../../../src/engine/pipeline/exchange/queue/queue-counts.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
@@ -21,11 +21,11 @@ function workers(maxRequests: number, queueSize = 100) {
     (thread) => new BackendQueue(new QueueCounts(memory, thread), wheel, () => ({ target, concurrency })),
   );
   const admitted: string[] = [];
-  const enter = (thread: number, name: string): Place | undefined => {
+  const enter = (thread: number, name: string): QueueEntry | undefined => {
     const waiter = { choose: () => connector, resume: () => admitted.push(name) };
-    const place = new Place(queues[thread]!, waiter, target);
-    place.acquire();
-    return place.state === 'left' ? undefined : place;
+    const entry = new QueueEntry(queues[thread]!, waiter, target);
+    entry.acquire();
+    return entry.state === 'left' ? undefined : entry;
   };
   // The third worker never runs.
   return { enter, admitted, stuck: new QueueCounts(memory, 2) };
@@ -34,11 +34,11 @@ function workers(maxRequests: number, queueSize = 100) {
 describe('BackendQueue', () => {
   it('admits the requests of all workers in the order of their arrival', async () => {
     const { enter, admitted, stuck } = workers(1);
-    const places = [0, 1, 1, 0, 1, 0, 0].map((thread, index) => enter(thread, String(index)));
-    for (const [index, place] of places.entries()) {
+    const entries = [0, 1, 1, 0, 1, 0, 0].map((thread, index) => enter(thread, String(index)));
+    for (const [index, entry] of entries.entries()) {
       await until(() => admitted.length === index);
       expect(stuck.read()).to.include({ active: 1, waiting: 6 - index });
-      place?.leave();
+      entry?.leave();
     }
     expect(admitted.join('')).to.equal('123456');
     expect(stuck.read()).to.include({ active: 0, waiting: 0 });
@@ -52,7 +52,7 @@ describe('BackendQueue', () => {
     expect([third?.state, enter(1, 'fourth')]).to.deep.equal(['waiting', undefined]);
     await until(() => admitted.length > 0);
     expect(admitted).to.deep.equal(['second']);
-    for (const place of [third, second]) place?.leave();
+    for (const entry of [third, second]) entry?.leave();
   });
 
   for (const [maxRequests, maxPerPod] of [
@@ -68,34 +68,34 @@ describe('BackendQueue', () => {
       const queues = [0, 1, 2].map(
         (thread) => new BackendQueue(new QueueCounts(memory, thread), new TimerWheel(), () => upstream),
       );
-      const open = new Map<Place, number>();
-      const sent = new Set<Place>();
+      const open = new Map<QueueEntry, number>();
+      const sent = new Set<QueueEntry>();
       const peak = { total: 0, pod: 0 };
-      const send = (place: Place): void => {
+      const send = (entry: QueueEntry): void => {
         // Only a fourth pod responds, so the bound applies to these three.
         new QueueCounts(memory).recordSuccess(0);
-        peak.total = Math.max(peak.total, sent.add(place).size);
-        peak.pod = Math.max(peak.pod, [...sent].filter((one) => open.get(one) === open.get(place)).length);
+        peak.total = Math.max(peak.total, sent.add(entry).size);
+        peak.pod = Math.max(peak.pod, [...sent].filter((one) => open.get(one) === open.get(entry)).length);
       };
-      const attempt = (place: Place): void => {
-        sent.delete(place);
-        open.set(place, dice.roll(3));
-        if (place.acquire()) send(place);
+      const attempt = (entry: QueueEntry): void => {
+        sent.delete(entry);
+        open.set(entry, dice.roll(3));
+        if (entry.acquire()) send(entry);
       };
-      const end = (place: Place): void => {
-        open.delete(place);
-        sent.delete(place);
-        place.leave();
+      const end = (entry: QueueEntry): void => {
+        open.delete(entry);
+        sent.delete(entry);
+        entry.leave();
       };
       for (let step = 0; step < 300; step++) {
         const waiter = {
-          choose: () => ({ ...connector, endpoint: { address: '10.0.0.1', port: open.get(place)! } }),
+          choose: () => ({ ...connector, endpoint: { address: '10.0.0.1', port: open.get(entry)! } }),
           resume: () => {
-            send(place);
+            send(entry);
           },
         };
-        const place: Place = new Place(queues[dice.roll(3)]!, waiter, upstream.target);
-        attempt(place);
+        const entry: QueueEntry = new QueueEntry(queues[dice.roll(3)]!, waiter, upstream.target);
+        attempt(entry);
         for (const one of [...sent])
           if (open.get(one) !== 0 && dice.chance(30)) dice.pick(end, end, attempt)(one);
         if (open.size > 0 && dice.chance(10)) end([...open.keys()][dice.roll(open.size)]!);
@@ -120,7 +120,7 @@ describe('BackendQueue', () => {
     left.leave();
     await until(() => admitted.includes('repeated'));
     expect(enter(0, 'too many')).to.equal(undefined);
-    for (const place of [busy, repeated]) place?.leave();
+    for (const entry of [busy, repeated]) entry?.leave();
     expect(stuck.abandoned).to.equal(0);
   });
 
@@ -133,15 +133,15 @@ describe('BackendQueue', () => {
       () => upstream,
     );
     let isStalled: boolean | undefined;
-    const enter = (port: number): Place => {
+    const enter = (port: number): QueueEntry => {
       const endpoint = { address: '10.0.0.1', port };
-      const choose: Place['waiter']['choose'] = (_upstream, slots) => {
+      const choose: QueueEntry['waiter']['choose'] = (_upstream, slots) => {
         isStalled = slots?.isStalled(endpoint, 4);
         return { ...connector, endpoint };
       };
-      const place = new Place(queue, { choose, resume: () => undefined }, upstream.target);
-      place.acquire();
-      return place;
+      const entry = new QueueEntry(queue, { choose, resume: () => undefined }, upstream.target);
+      entry.acquire();
+      return entry;
     };
     // Pod 1's open requests, the responses of other pods, then the slots that pod 1 gets by balancing, and by sessions.
     let other = 1;
@@ -152,19 +152,19 @@ describe('BackendQueue', () => {
       [1, [200, 200, 200, 200], 2, 6],
       [0, [200, 200, 200, 200], 8, 8],
     ] as const) {
-      const burst = Array.from({ length: open }, () => ({ place: enter(1), isStalled }));
+      const burst = Array.from({ length: open }, () => ({ entry: enter(1), isStalled }));
       other++;
       for (const status of statuses) {
         const responding = enter(other);
         queue.recordResponse(responding, { status, fields: new FieldList() });
         responding.leave();
       }
-      while (burst.length < 8) burst.push({ place: enter(1), isStalled });
-      const active = burst.filter(({ place }) => place.state === 'active');
+      while (burst.length < 8) burst.push({ entry: enter(1), isStalled });
+      const active = burst.filter(({ entry }) => entry.state === 'active');
       expect([active.filter((one) => !one.isStalled).length, active.length]).to.deep.equal(wanted);
       // Without a queue, a request still waits while its pod's share is all that keeps it from a free slot.
-      expect(burst.filter(({ place }) => place.state === 'left')).to.deep.equal([]);
-      for (const { place } of burst) place.leave();
+      expect(burst.filter(({ entry }) => entry.state === 'left')).to.deep.equal([]);
+      for (const { entry } of burst) entry.leave();
     }
   });
 
@@ -172,12 +172,12 @@ describe('BackendQueue', () => {
     const { enter, admitted, stuck } = workers(3);
     stuck.takeSlot(3);
     for (let i = 0; i < 5; i++) stuck.enqueue(FOR_TURN, 100);
-    const places = ['a', 'b', 'c'].map((name) => enter(0, name));
+    const entries = ['a', 'b', 'c'].map((name) => enter(0, name));
     await until(() => admitted.length > 0);
     expect(admitted).to.deep.equal(['a']);
     stuck.forgetWorker();
     await until(() => admitted.length === 3);
     expect(stuck.read()).to.include({ active: 3, waiting: 0 });
-    for (const place of places) place?.leave();
+    for (const entry of entries) entry?.leave();
   });
 });

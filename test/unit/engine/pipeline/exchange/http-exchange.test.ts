@@ -9,7 +9,7 @@ import {
 import type { HttpExchange } from '../../../../../src/engine/pipeline/exchange/http-exchange.js';
 import { HttpExchangeRunner } from '../../../../../src/engine/pipeline/exchange/http-exchange-runner.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { SWALLOW } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import type {
   Unavailable,
   UpstreamFailure,
@@ -386,7 +386,7 @@ describe('HttpExchange', () => {
   describe('a response for the tap alone', () => {
     it('does not reach the client', () => {
       const tap = new Tap();
-      tap.verdict = SWALLOW;
+      tap.verdict = INTERCEPT;
       const { client, exchange } = setUp({ tap });
       expect(exchange.fetch.onUpstreamHead(response(304), part('a'))).to.equal(WRITTEN);
       expect(exchange.fetch.onUpstreamData(part('b', true))).to.equal(WRITTEN);
@@ -396,7 +396,7 @@ describe('HttpExchange', () => {
 
     it('is a refusal when it breaks', () => {
       const tap = new Tap();
-      tap.verdict = SWALLOW;
+      tap.verdict = INTERCEPT;
       const { client, ended, exchange } = setUp({ tap });
       exchange.fetch.onUpstreamHead(response(200), part('a'));
       exchange.fetch.onUpstreamFailure(failure('truncated'));
