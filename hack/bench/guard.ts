@@ -66,7 +66,7 @@ async function main(): Promise<void> {
     if (scenario && commit !== undefined) return { scenario, commit };
     throw new Error(`${name} has no record; the scenarios are ${Object.keys(RECORDS).join(', ')}`);
   });
-  ensurePrograms(new Set(['wrk', 'h2load', 'go']));
+  ensurePrograms(new Set(['wrk', 'h2load', 'go', 'nginx', 'redis-server']));
   let failed = 0;
   for (const { scenario, commit } of guarded) if (!(await guard(scenario, commit))) failed++;
   console.log(`${guarded.length - failed} passed, ${failed} failed`);

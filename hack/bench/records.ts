@@ -6,6 +6,7 @@ const V0_4_2 = 'b01d2ba5';
 const V0_7_0 = '9b78b300';
 /** Shortly before 0.8.1. */
 const V0_8_1 = 'cba27e36';
+const V0_9_0 = 'bc4c1cce';
 
 export const RECORDS: Readonly<Record<string, string>> = {
   production: V0_8_1,
@@ -25,4 +26,6 @@ export const RECORDS: Readonly<Record<string, string>> = {
   'site-gzip-hit': V0_7_0,
   'site-zipf': V0_7_0,
   'site-miss': V0_7_0,
+  'redis-10k': V0_9_0,
+  'backend-tls': V0_9_0,
 };
