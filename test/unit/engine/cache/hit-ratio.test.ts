@@ -60,4 +60,23 @@ describe('hit ratio of the store', () => {
       expect(hits).to.be.greaterThan(lruHits);
     });
   }
+
+  for (const [name, loopSize] of [
+    ['new objects', Infinity],
+    ['a loop of three times the cache', 3],
+  ] as const) {
+    it(`serves a client that follows another through ${name}, a quarter of the cache behind`, () => {
+      const target = privateStore(BUDGET);
+      for (const key of traceOf(false)) queryStore(target, key);
+      const { objects } = target.statistics;
+      const request = (index: number): boolean =>
+        queryStore(target, `f${String(index % (loopSize * objects))}`);
+      let hits = 0;
+      for (let index = 0; index < REQUESTS; index++) {
+        request(index + Math.floor(objects / 4));
+        if (request(index)) hits++;
+      }
+      expect(hits / REQUESTS).to.be.greaterThan(0.8);
+    });
+  }
 });
