@@ -24,7 +24,9 @@ export const RECORDS: Readonly<Record<string, string>> = {
   'tcp-relay': V0_4_2,
   'udp-relay': V0_4_2,
   'site-gzip-hit': V0_7_0,
-  'site-zipf': V0_7_0,
+  // With a fixed small eviction queue, 0.7.0 has about 5 % fewer misses here. The growing queue keeps objects whose second
+  // request comes late, such as video segments and news: see test/unit/engine/cache/hit-ratio.test.ts.
+  'site-zipf': V0_8_1,
   'site-miss': V0_7_0,
   'redis-10k': V0_9_0,
   'backend-tls': V0_9_0,
