@@ -11,7 +11,8 @@ const V0_9_0 = 'bc4c1cce';
 export const RECORDS: Readonly<Record<string, string>> = {
   production: V0_8_1,
   'h1-1k': V0_4_2,
-  'h1-100k': V0_4_2,
+  // Measuring and limiting socket buffers costs 2 to 4 % here. It keeps slow transfers within the container's memory.
+  'h1-100k': V0_9_0,
   'hit-1k': V0_8_1,
   'h2-1k': V0_4_2,
   'disk-100k': V0_4_2,
