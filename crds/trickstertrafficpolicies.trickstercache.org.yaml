@@ -1507,7 +1507,8 @@ spec:
                           required:
                             - key
                         failOpen:
-                          description: Whether requests are allowed while the service is unreachable. Defaults to false.
+                          description: Whether requests are allowed if the service is unreachable, times out or responds with 5xx. The
+                            service must not respond with 5xx to bad input. Defaults to false.
                           type: boolean
                 waf:
                   description: Inspects requests with ModSecurity. An empty object blocks attacks with the OWASP Core Rule Set.

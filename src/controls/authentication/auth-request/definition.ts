@@ -129,7 +129,9 @@ export const serviceSchema = Type.Optional(
           { description: "Caches the service's decisions. A response that sets a cookie is not cached." },
         ),
       ),
-      failOpen: flag('Whether requests are allowed while the service is unreachable. Defaults to false.'),
+      failOpen: flag(
+        'Whether requests are allowed if the service is unreachable, times out or responds with 5xx. The service must not respond with 5xx to bad input. Defaults to false.',
+      ),
     },
     {
       description:
@@ -190,7 +192,10 @@ const serviceSection = section(
         otherwise: '`5m` for 200, 202 and 401',
       }),
     ),
-    fail_open: flagOption('Allows requests while the service is unreachable.', '`false`'),
+    fail_open: flagOption(
+      'Allows requests if the service is unreachable, times out or responds with 5xx. The service must not respond with 5xx to bad input.',
+      '`false`',
+    ),
   },
   (given) => given,
   {},
