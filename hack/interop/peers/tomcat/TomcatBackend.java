@@ -10,7 +10,7 @@ import org.apache.coyote.http2.Http2Protocol;
 import org.apache.tomcat.util.net.SSLHostConfig;
 import org.apache.tomcat.util.net.SSLHostConfigCertificate;
 
-/** Tomcat with its default settings. ../../call.ts has the contract, and ../java/Peer.java the helpers. */
+/** Tomcat with its default limits. ../../call.ts has the contract, and ../java/Peer.java the helpers. */
 public class TomcatBackend extends HttpServlet {
   public static void main(String[] args) throws Exception {
     Peer.pattern = Files.readAllBytes(Path.of(args[0], "pattern"));
@@ -18,7 +18,12 @@ public class TomcatBackend extends HttpServlet {
     tomcat.setPort(Integer.parseInt(args[2]));
     var connector = tomcat.getConnector();
     connector.setProperty("address", "127.0.0.1");
-    if (args[3].equals("h2")) connector.addUpgradeProtocol(new Http2Protocol());
+    if (args[3].equals("h2")) {
+      connector.addUpgradeProtocol(new Http2Protocol());
+      // With asynchronous I/O, the thread that sets up a connection reads from it once more, while another may be
+      // parsing already. On a busy machine, Tomcat then takes body bytes for a frame header, also without a proxy.
+      if (!connector.setProperty("useAsyncIO", "false")) throw new IllegalStateException("useAsyncIO is unknown");
+    }
     if (args[4].equals("tls")) {
       var host = new SSLHostConfig();
       var certificate = new SSLHostConfigCertificate(host, SSLHostConfigCertificate.Type.UNDEFINED);
