@@ -27,6 +27,15 @@ const PAUSED_UPLOAD = {
 };
 
 export const SHORT_STRICT_CASES: Cases = {
+  // This comes first, because Tomcat tolerates more on connections that have carried other traffic.
+  'tomcat-upload-after-cancellations': {
+    client: 'go/http',
+    backend: 'tomcat/h2c',
+    quietMs: 1000,
+    before: Array.from({ length: 7 }, () => CANCELLATIONS.call),
+    parallel: 2,
+    call: { upload: 20_000, uploadChunk: 10_000, uploadGapMs: 2500, sized: 1 },
+  },
   'tomcat-cancellations': { client: 'go/http', backend: 'tomcat/h2c', ...CANCELLATIONS },
   'tomcat-uploads': { client: 'go/http', backend: 'tomcat/h2c', ...UPLOADS },
   'tomcat-multiplexed-uploads': { client: 'node/h2c', backend: 'tomcat/h2c', ...UPLOADS },

@@ -80,6 +80,10 @@ function takesMore(connection: Http2UpstreamConnection, hasBody: boolean): boole
   return connection.load < STREAMS_BEFORE_ANOTHER && canServe(connection, hasBody);
 }
 
+function isFallback({ isTentative, isForLargeHeads }: Http2UpstreamConnection): boolean {
+  return !isTentative && !isForLargeHeads;
+}
+
 function isBetter(one: Http2UpstreamConnection, other: Http2UpstreamConnection, hasBody: boolean): boolean {
   const serves = canServe(one, hasBody);
   return serves === canServe(other, hasBody) ? one.load < other.load : serves;
@@ -177,13 +181,27 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     limits?: ConnectLimits,
   ): Http2UpstreamConnection {
     let best: Http2UpstreamConnection | undefined;
+    let isReplacement = false;
     for (const connection of isFresh ? this.#usable.slice(this.#doubtful) : this.#usable) {
       if (connection.isForLargeHeads !== isLarge) continue;
       if (!isLarge && connection.servedClient === client && takesMore(connection, hasBody)) return connection;
-      if (best === undefined || isBetter(connection, best, hasBody)) best = connection;
+      if (this.#replaces(connection, client)) isReplacement = true;
+      else if (best === undefined || isBetter(connection, best, hasBody)) best = connection;
     }
-    if (!best || this.#needsAnother(best, hasBody)) return this.#connect(limits);
+    if (!best || this.#needsAnother(best, hasBody)) return this.#connect(limits, isReplacement);
     return this.#mayShare(best) ? best : this.#connect(limits, true);
+  }
+
+  /**
+   * Unless all clients share, none takes over an idle connection that the backend may close for another's cancellations.
+   * It is closed here, unless it is the only one to fall back on if the backend declines the replacement.
+   */
+  #replaces(connection: Http2UpstreamConnection, client: object | undefined): boolean {
+    if (connection.load > 0 || connection.servedClient === client || !connection.hasManyCancellations)
+      return false;
+    if (this.#sharesFrom === 1 || this.#options.wheel.now() < this.#sharesUntil) return false;
+    if (this.#usable.some((other) => other !== connection && isFallback(other))) connection.finish();
+    return true;
   }
 
   #needsAnother(best: Http2UpstreamConnection, hasBody: boolean): boolean {
@@ -250,7 +268,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
       this.#sharesUntil,
       this.#options.wheel.now() + (isLate ? LATE_SHARING_MS : SHARING_MS),
     );
-    const kept = this.#usable.find(({ isTentative, isForLargeHeads }) => !isTentative && !isForLargeHeads);
+    const kept = this.#usable.find(isFallback);
     for (const connection of this.#usable)
       if (connection.isOptional && connection !== kept) connection.finish();
     for (const { stream, head } of requests) {

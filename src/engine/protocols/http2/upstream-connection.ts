@@ -122,6 +122,8 @@ export class Http2UpstreamConnection
   #connected = false;
   #usable = true;
   #nextId = 1;
+  /** The requests that were reset before the end of their response. */
+  #cancellations = 0;
   #waiting: Waiting[] = [];
   /** Upgrades and restarted requests. */
   #awaitingSettings: Waiting[] = [];
@@ -185,6 +187,15 @@ export class Http2UpstreamConnection
   get hasRoom(): boolean {
     const announced = this.#hasSettings ? MAX_STREAMS : (this.#owner.maxStreams ?? MAX_STREAMS);
     return this.load + 2 * this.#resets.count < Math.min(this.#maxStreams, announced);
+  }
+
+  /**
+   * Tomcat weighs the resets of a connection's whole life against its other frames. It counts a reset again when the
+   * application notices it, and then closes the connection at the next request.
+   */
+  get hasManyCancellations(): boolean {
+    const requests = (this.#nextId - 1) / 2;
+    return this.#cancellations > Math.max(1, requests / 8);
   }
 
   get #maxStreams(): number {
@@ -280,7 +291,7 @@ export class Http2UpstreamConnection
    */
   adopt(stream: Http2UpstreamStream, head: RequestHead): void {
     this.#recordSender(stream);
-    stream.moveTo(this);
+    stream.moveTo(this, this.#nextId > 1);
     if (this.#hasSettings) this.#queue({ stream, head });
     else this.#awaitingSettings.push({ stream, head });
     this.#startWaiting();
@@ -304,6 +315,7 @@ export class Http2UpstreamConnection
 
   override reset(stream: Http2Stream, code: number): void {
     this.#resets.add();
+    if (!stream.remoteClosed) this.#cancellations++;
     super.reset(stream, code);
   }
 

@@ -49,7 +49,7 @@ const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 
 /** One request to an HTTP/2 backend, and its response. Waits without a connection while all are full. */
 export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
-  readonly reused: boolean;
+  reused: boolean;
   /** Identifies the client's connection. Undefined for the gateway's own requests. */
   readonly client: object | undefined;
   readonly namespace: string | undefined;
@@ -181,8 +181,9 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   }
 
   /** For a stream that has not started, and so still has all its output. */
-  moveTo(host: StreamHost): void {
+  moveTo(host: StreamHost, isReused: boolean): void {
     this.host = host;
+    this.reused ||= isReused;
   }
 
   /** Sends everything again, on another connection; {@link start} follows. */

@@ -257,6 +257,44 @@ describe('Connections to an HTTP/2 backend', () => {
     expect(pool.requestCounts).to.eql([2, 1]);
   });
 
+  for (const [title, options, completed, cancelled, next, counts] of [
+    ['pass to another client after one cancellation', {}, 0, 1, 1, [2]],
+    ['are replaced for another client after two cancellations', {}, 0, 2, 1, [2, 1]],
+    ['pass to another client if one request in eight was cancelled', {}, 21, 3, 1, [25]],
+    ['are replaced for another client if more were cancelled', {}, 20, 3, 1, [23, 1]],
+    ['stay with the client that cancels', {}, 0, 5, 0, [6]],
+    ['are not replaced with a setting of 1', { http2Connections: 1 }, 0, 5, 1, [6]],
+  ] as const)
+    it(title, async () => {
+      const pool = poolOf(options);
+      for (let count = 0; count < completed + cancelled; count++) {
+        const call = await pool.open();
+        if (count < completed) pool.first.respond(2 * count + 1);
+        else call.stream.abort();
+      }
+      await pool.open(STREAMED, next);
+      expect(pool.requestCounts).to.eql(counts);
+    });
+
+  it('do not accumulate if every client cancels', async () => {
+    const pool = poolOf();
+    for (let client = 0; client < 40; client++) (await pool.open({}, client)).stream.abort();
+    expect(Math.max(...pool.requestCounts)).to.equal(2);
+    expect(pool.peers.filter(({ calls }) => !calls.includes('end'))).to.have.length(1);
+  });
+
+  it('pass to another client after cancellations if the backend declines a replacement', async () => {
+    const pool = poolOf();
+    for (let count = 0; count < 2; count++) (await pool.open()).stream.abort();
+    pool.greeting = undefined;
+    const call = await pool.open(STREAMED, 1);
+    await pool.open(STREAMED, 2);
+    for (const peer of pool.peers.slice(1)) peer.destroy();
+    await pool.pass(0);
+    pool.first.respond(5);
+    expect([call.status, call.stream.reused, pool.requestCounts]).to.eql([200, true, [4, 0, 0]]);
+  });
+
   for (const how of ['closed', 'silent'])
     it(`are not reused from idle once another is ${how} without notice`, async () => {
       const pool = poolOf();
