@@ -205,14 +205,20 @@ describeWithHttp3('HTTP/3 connections under pressure and on changing paths', fun
     expect(causes).to.eql(['quic-port-changed']);
   });
 
-  it('ends a handshake that stalls, and a connection whose client has vanished [extended]', async function () {
+  it('ends a handshake that stalls, and connections whose clients have vanished [extended]', async function () {
     this.timeout(90_000);
     let isGone = false;
     await (await connect({ loses: () => isGone })).request('/');
+    await (await connect({ loses: () => isGone })).open(requestFrame('/held'), true);
+    await until(() => origin.held.length === 1);
     isGone = true;
     clients.push(new QuicClient(port, { serverName: 'a.test', loses: (_, isIncoming) => isIncoming }));
-    await until(() => causes.includes('quic-idle-timeout'), 100, 80_000);
+    // The stalled client repeats its first packet, so it opens several connections.
+    const others = () => causes.filter((cause) => /^(quic|http3)-(?!handshake-timeout)/.test(cause));
+    await until(() => others().length >= 2, 100, 80_000);
+    expect(others()).to.eql(['quic-idle-timeout', 'quic-idle-timeout']);
     expect(causes).to.include('quic-handshake-timeout');
+    await until(() => origin.held.every(({ response }) => response.destroyed));
   });
 
   it('closes only the connection that it fails to serve', async () => {

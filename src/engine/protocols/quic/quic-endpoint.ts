@@ -370,6 +370,11 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   readonly #onClock = (): void => {
     const now = performance.now();
     for (const { connection, ssl, isPassed } of this.#connections.values()) {
+      // OpenSSL times a connection out without notice, whenever it processes events. The shard frees it once it is woken.
+      if (connection.isOver) {
+        connection.wake();
+        continue;
+      }
       if (isPassed) connection.handler?.drain('quic-port-changed');
       connection.received.onClock(now);
       if (connection.handler) connection.handler.onClock(now);

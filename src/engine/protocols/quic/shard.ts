@@ -175,8 +175,6 @@ export class Shard implements TurnEndTask {
 
   readonly #onTimer = (): void => {
     this.#timerDueAt = Infinity;
-    this.#processEvents();
-    for (const connection of this.#connections) if (connection.isOver) this.#active.add(connection);
     this.#schedule();
   };
 }
