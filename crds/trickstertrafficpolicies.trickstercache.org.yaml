@@ -1465,11 +1465,14 @@ spec:
                           required:
                             - url
                         cache:
-                          description: Caches the service's decisions. A response that sets a cookie is not cached.
+                          description: Caches the service's decisions. A response that sets a cookie is not cached. Without path in the
+                            key, neither is a 2xx that has none of the listed responseHeaders.
                           type: object
                           properties:
                             key:
-                              description: The cache key. Requests that agree on all of these share a decision.
+                              description: Requests that agree on all of these share a decision, unless they lack every listed cookie,
+                                header and parameter. A key without host, method and path suits only a service
+                                that ignores them.
                               minItems: 1
                               maxItems: 16
                               x-kubernetes-list-type: atomic

@@ -117,7 +117,7 @@ export const serviceSchema = Type.Optional(
             key: requestPartList(
               ['header', 'cookie', 'query'],
               ['client_ip', 'host', 'method', 'path'],
-              'The cache key. Requests that agree on all of these share a decision.',
+              'Requests that agree on all of these share a decision, unless they lack every listed cookie, header and parameter. A key without host, method and path suits only a service that ignores them.',
             ),
             durations: Type.Optional(
               atomicList(durations, {
@@ -126,7 +126,10 @@ export const serviceSchema = Type.Optional(
               }),
             ),
           },
-          { description: "Caches the service's decisions. A response that sets a cookie is not cached." },
+          {
+            description:
+              "Caches the service's decisions. A response that sets a cookie is not cached. Without path in the key, neither is a 2xx that has none of the listed responseHeaders.",
+          },
         ),
       ),
       failOpen: flag(
@@ -180,7 +183,7 @@ const serviceSection = section(
     cache_key: Type.Optional(
       list(value(readPart(['client_ip', 'host', 'method', 'path']), { meaning: '' }), {
         meaning:
-          'The key for caching decisions: `client_ip`, `host`, `method`, `path`, `header:NAME`, `cookie:NAME` or `query:NAME`.',
+          "The key for caching decisions: `client_ip`, `host`, `method`, `path`, `header:NAME`, `cookie:NAME` or `query:NAME`. The rules of a policy's `service.cache` apply.",
       }),
     ),
     cache_duration: Type.Optional(

@@ -1,11 +1,8 @@
-import { hash } from 'node:crypto';
-
 import { addressOf } from '../../../engine/pipeline/exchange/attempts/endpoint-names.js';
 import type { ServiceResponse } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
 import type { SnippetExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { ownPassesOf } from '../../../engine/pipeline/exchange/message/cdn-loop.js';
-import { cookieKeyOf } from '../../../engine/pipeline/exchange/message/cookies.js';
 import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
@@ -14,7 +11,6 @@ import {
   isAboutContent,
   isForwardable,
 } from '../../../engine/pipeline/filters/external-auth/forwardable-fields.js';
-import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import { AuthSnippetRun } from '../../../engine/scripting/snippets/auth-snippet.js';
 import type { TimerWheel } from '../../../engine/base/time/timer-wheel.js';
 import type { Block } from '../../../shared/ir/snippet.js';
@@ -28,7 +24,8 @@ import {
 import type { MethodStep } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
-import type { AuthRequest } from './config.js';
+import type { AuthRequest, RequestPart } from './config.js';
+import { decisionKeyOf, isCredential } from './decision-key.js';
 import { hasFailed, needsProbe, OutageCheck } from './outage.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 import type { ServiceCredentials } from '../../../shared/ir/access-control.js';
@@ -138,31 +135,50 @@ export class ServiceAuthenticator implements Authenticator {
   #responseFor(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
     const { memory, now } = this.#options;
     if (!memory) return this.#callService(exchange, run);
-    const key = requestKey(memory.key, exchange, this.#claimsOf(exchange));
+    const key = decisionKeyOf(memory.key, exchange, this.#claimsOf(exchange));
+    if (key === undefined) return this.#callService(exchange, run);
     return (
       this.#known.get(key, now()) ??
-      this.#pending.get(key)?.then((outcome) =>
-        // Clients that merely share an address or a path must not get each other's session cookie or failure.
-        (outcome.isProvoked ?? (setsCookie(outcome) && !namesCredentials(memory.key))) && !exchange.closed
-          ? this.#callService(exchange, run)
-          : outcome,
-      ) ??
-      this.#learn(key, this.#callService(exchange, run), memory.durations)
+      this.#pending
+        .get(key)
+        ?.then((outcome) =>
+          this.#isShared(outcome, memory.key) || exchange.closed ? outcome : this.#callService(exchange, run),
+        ) ??
+      this.#learn(key, this.#callService(exchange, run), memory)
     );
   }
 
   /** Requests with the same key wait for the same response. */
-  #learn(key: string, response: Promise<Outcome>, durations: ReadonlyMap<number, number>): Promise<Outcome> {
+  #learn(key: string, response: Promise<Outcome>, memory: DecisionCache): Promise<Outcome> {
     const learnt = response.then((outcome) => {
       this.#pending.delete(key);
-      const durationMs = durations.get(outcome.status) ?? 0;
+      const durationMs = memory.durations.get(outcome.status) ?? 0;
       // A response that sets a cookie is not cached, because the cookie is meant for one response only.
-      if (durationMs > 0 && 'fields' in outcome && !setsCookie(outcome))
+      if (
+        durationMs > 0 &&
+        'fields' in outcome &&
+        !setsCookie(outcome) &&
+        this.#isShared(outcome, memory.key)
+      )
         this.#known.set(key, outcome, this.#options.now() + durationMs);
       return outcome;
     });
     this.#pending.set(key, learnt);
     return learnt;
+  }
+
+  /** Whether an outcome also applies to the other requests with its key, both waiting and later ones. */
+  #isShared(outcome: Outcome, key: readonly RequestPart[]): boolean {
+    // Clients that merely share an address or a path must not get each other's session cookie or failure.
+    if (outcome.isProvoked ?? (setsCookie(outcome) && !key.some(isCredential))) return false;
+    return !this.#admitsWithoutIdentity(outcome) || key.some(({ type }) => type === 'path');
+  }
+
+  /** A service that names no user may have admitted only the path, as oauth2-proxy does with `--skip-auth-route`. */
+  #admitsWithoutIdentity(outcome: Outcome): boolean {
+    const names = this.#responseHeaders;
+    if (!('fields' in outcome) || outcome.status >= 300 || names.length === 0) return false;
+    return names.every((name) => outcome.fields.getAll(name).join('') === '');
   }
 
   #callService(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
@@ -337,10 +353,6 @@ function setsCookie(outcome: AuthOutcome): boolean {
   return 'fields' in outcome && outcome.fields.has('set-cookie');
 }
 
-function namesCredentials(key: readonly RequestPart[]): boolean {
-  return key.some(({ type }) => type === 'cookie' || type === 'header' || type === 'query');
-}
-
 export const authRequestStep: MethodStep<AuthRequest> = {
   compile: ({ service, memory, ...rest }, services) =>
     new ServiceAuthenticator({
@@ -356,41 +368,3 @@ export const authRequestStep: MethodStep<AuthRequest> = {
       now: () => performance.now(),
     }),
 };
-
-/** A part of a request that a response depends on. */
-interface RequestPart {
-  readonly type: 'address' | 'host' | 'method' | 'path' | 'header' | 'cookie' | 'query';
-  /** The name of the header, cookie or parameter. */
-  readonly name: string;
-}
-
-/** Returns the same key for all requests that have these parts in common. The key reveals nothing about them. */
-function requestKey(
-  parts: readonly RequestPart[],
-  exchange: SnippetExchange,
-  claims: FieldList | undefined,
-): string {
-  // The service may decide by the claims, which a key that was written without them would not tell apart.
-  const values = [...parts.map((part) => valueOf(part, exchange)), claims?.toFlat() ?? []];
-  return hash('sha256', JSON.stringify(values), 'base64');
-}
-
-function valueOf({ type, name }: RequestPart, { request, client, originalPath }: SnippetExchange): unknown {
-  switch (type) {
-    case 'address':
-      return client.address;
-    case 'host':
-      return [request.hostname, client.scheme, client.forwardedOrigin];
-    case 'method':
-      return request.method;
-    case 'path':
-      // The service decides on the path that the client sent, which a snippet may have rewritten since.
-      return originalPath.split('?', 1)[0];
-    case 'header':
-      return request.fields.getAll(name.toLowerCase());
-    case 'cookie':
-      return cookieKeyOf(request.fields.getAll('cookie'), name);
-    case 'query':
-      return queryParam(originalPath, name, originalPath.indexOf('?') + 1 || Infinity);
-  }
-}

@@ -29,10 +29,9 @@ export function cookieValuesOf(lines: readonly string[], name: string): readonly
     .map(valueOf);
 }
 
-/** Like `cookieOf`, but returns all candidates if a backend may read another cookie as this one. */
-export function cookieKeyOf(lines: readonly string[], name: string): string | readonly string[] | undefined {
-  const pairs = cookiePairsOf(lines).filter((pair) => mayBeReadAs(pair, name));
-  return pairs.every((pair) => pair === `${name}=${valueOf(pair)}`) ? cookieOf(pairs, name) : pairs;
+/** Every pair that a backend may read as this cookie. */
+export function cookieKeyOf(lines: readonly string[], name: string): readonly string[] {
+  return cookiePairsOf(lines).filter((pair) => mayBeReadAs(pair, name));
 }
 
 /** Where lenient parsers, such as Python's and those of RFC 2109, begin another cookie without a semicolon. */

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { expect } from 'chai';
+import type { RequestPart } from '../../../../../src/controls/authentication/auth-request/config.js';
 import {
   ServiceAuthenticator,
   type AuthRequestOptions,
@@ -303,5 +304,69 @@ describe('an authentication service queried about each request', () => {
       service.sendResponse(403);
     });
     expect(requests.status).to.equal(403);
+  });
+
+  describe('with cached decisions', () => {
+    type Request = ConstructorParameters<typeof FakeExchange>[0];
+    const COOKIE = { type: 'cookie', name: 's' } as const;
+    const HEADER = { type: 'header', name: 'X-Token' } as const;
+    const QUERY = { type: 'query', name: 't' } as const;
+    const PATH = { type: 'path', name: '' } as const;
+    const ALL = [COOKIE, HEADER, QUERY, PATH];
+    const cookie = (value: string): Request => ({ headers: { cookie: value } });
+
+    interface Case {
+      readonly key: readonly RequestPart[];
+      readonly first: Request;
+      /** Default: like the first. */
+      readonly second?: Request;
+      readonly identity?: string[];
+      readonly responseHeaders?: readonly string[];
+      readonly isShared?: true;
+    }
+
+    const CASES: Readonly<Record<string, Case>> = {
+      'one of the credentials': { key: ALL, first: { target: '/?t=1' }, isShared: true },
+      'a key without credentials': { key: [PATH], first: {}, isShared: true },
+      'absent credentials': { key: ALL, first: {} },
+      'empty credentials': { key: ALL, first: { target: '/?t=', headers: { cookie: 's=', 'x-token': '' } } },
+      'a cleared cookie': { key: ALL, first: cookie('s=""') },
+      'a split cookie': { key: [COOKIE], first: cookie('s_0=a; s_1=b'), second: {} },
+      'a repeated cookie': { key: [COOKIE], first: cookie('s=x; s=a'), second: cookie('s=x') },
+      'a repeated parameter': { key: [QUERY], first: { target: '/?t=x&t=a' }, second: { target: '/?t=x' } },
+      'no identity': { key: [COOKIE], first: cookie('s=x'), identity: [] },
+      'an empty identity': { key: [COOKIE], first: cookie('s=x'), identity: ['x-user', ''] },
+      'no identity, and the path in the key': {
+        key: ALL,
+        first: cookie('s=x'),
+        identity: [],
+        isShared: true,
+      },
+      'no listed headers': { key: [COOKIE], first: cookie('s=x'), responseHeaders: [], isShared: true },
+    };
+
+    for (const [name, one] of Object.entries(CASES))
+      for (const when of ['waiting', 'later'])
+        it(`${one.isShared ? 'gives' : 'does not give'} a ${when} request an admission with ${name}`, async () => {
+          const {
+            key,
+            first,
+            second = first,
+            identity = ['x-user', 'alice'],
+            responseHeaders = ['X-User'],
+          } = one;
+          const guard = guardOf({ responseHeaders, memory: { key, durations: new Map([[200, 1_000]]) } });
+          const [firstService, other] = [service, new FakeExchange(second)];
+          const admitted = run(new FakeExchange(first), guard);
+          service = new PlayedService();
+          if (when === 'waiting') guard.admit(other);
+          firstService.sendResponse(200, identity);
+          expect((await admitted).proceeded).to.equal(1);
+          if (when === 'later') guard.admit(other);
+          await nextTurn();
+          expect([other.proceeded, service.requests !== undefined]).to.deep.equal(
+            one.isShared ? [1, false] : [0, true],
+          );
+        });
   });
 });

@@ -15,7 +15,7 @@ describe('a cookie next to unusual white space', () => {
 
   it('has its own key in the cache of an authentication service', () => {
     const keys = ['a=1', 'a=1; id=2', 'a=1; \xa0id=2'].map((line) => cookieKeyOf([line], 'id'));
-    expect(keys).to.eql([undefined, '2', ['\xa0id=2']]);
+    expect(keys).to.eql([[], ['id=2'], ['\xa0id=2']]);
     for (const pair of ['id =2', 'id= 2']) expect(cookieKeyOf([pair], 'id')).to.eql([pair]);
   });
 });
