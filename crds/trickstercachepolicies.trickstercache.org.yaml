@@ -443,8 +443,8 @@ spec:
                         type: string
                     requestCookies:
                       description: "Whether the response to a request with cookies is stored: like any other (Allow, the default),
-                        or only if it says public (RequirePublic). With RequirePublic, the request gets a hit
-                        only within a lifetime from the backend."
+                        or only if it says public (RequirePublic). RequirePublic also covers Authorization.
+                        Such requests get hits only within a lifetime from the backend."
                       type: string
                       enum:
                         - Allow

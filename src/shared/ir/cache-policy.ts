@@ -88,7 +88,7 @@ export interface CachePolicy {
   /** The query parameters and cookies that are removed from requests that do not bypass the cache. */
   readonly stripQuery?: readonly string[];
   readonly stripCookies?: readonly string[];
-  /** The response to a request with cookies is stored only if it says `public`. The request may still get a hit. */
+  /** The response to a request with cookies or `Authorization` is stored only if it says `public`. The request may still get a hit. */
   readonly cookiesRequirePublic?: boolean;
   /** Stores responses that set a cookie, without the cookie. By default they are not stored. */
   readonly storesWithoutCookies?: boolean;

@@ -39,7 +39,9 @@ function lostSafeguards(before: CachePolicy, after: CachePolicy): readonly strin
       (before.bypassCookies?.includes('*') === true || before.cookiesRequirePublic === true) &&
       !covers([...(before.bypassExceptCookies ?? []), ...stripCookies, ...keyCookies], bypassExceptCookies),
     'bypass.headers': !covers(headers, before.bypassHeaders),
-    'bypass.requestCookies': isOnlyIn(before, after, 'cookiesRequirePublic') && !cookies.includes('*'),
+    'bypass.requestCookies':
+      isOnlyIn(before, after, 'cookiesRequirePublic') &&
+      !(cookies.includes('*') && headers.includes('authorization')),
     'bypass.setCookie': isOnlyIn(after, before, 'storesWithoutCookies'),
     'key.cookies': !covers(cookies, before.keyCookies),
     'key.headers': !covers(headers, before.keyHeaders),

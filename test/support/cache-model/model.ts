@@ -170,14 +170,20 @@ const TABLE = {
   'cookie or unknown header': { marks: undefined },
   authorization: { marks: ['public', 's-maxage', 'must-revalidate'] },
   login: { marks: ['public', 's-maxage'] },
-  'cookie under RequirePublic': { marks: ['public'] },
+  'under RequirePublic': { marks: ['public'] },
 } as const;
 
 function rowOf(resource: Resource, request: Request): keyof typeof TABLE {
-  const { route, carrier } = resource;
   if (request.user === '') return 'anonymous';
-  if (route.identities === 'require-public' && hasCookie(resource, request))
-    return 'cookie under RequirePublic';
+  const row = defaultRowOf(resource);
+  const hasAuthorization =
+    row === 'authorization' || (row === 'login' && resource.carrier === 'authorization');
+  return resource.route.identities === 'require-public' && (hasAuthorization || hasCookie(resource, request))
+    ? 'under RequirePublic'
+    : row;
+}
+
+function defaultRowOf({ route, carrier }: Resource): keyof typeof TABLE {
   const shared = hasOriginTokens(route) ? 'authorization' : 'cookie or unknown header';
   if (route.authenticator !== 'none')
     return ({ Private: 'login', PerUser: 'anonymous', Shared: shared } as const)[route.authenticated];

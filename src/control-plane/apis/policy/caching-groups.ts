@@ -152,7 +152,7 @@ const bypass = Type.Optional(
       headers: headerNames('Requests with any of these headers bypass the cache.'),
       requestCookies: choice(
         ['Allow', 'RequirePublic'],
-        'Whether the response to a request with cookies is stored: like any other (Allow, the default), or only if it says public (RequirePublic). With RequirePublic, the request gets a hit only within a lifetime from the backend.',
+        'Whether the response to a request with cookies is stored: like any other (Allow, the default), or only if it says public (RequirePublic). RequirePublic also covers Authorization. Such requests get hits only within a lifetime from the backend.',
       ),
       setCookie: choice(
         ['Honor', 'Ignore'],

@@ -95,6 +95,8 @@ export function isForOneUser({ requester }: Pick<Sender, 'requester'>, reason: C
   return requester.credential !== undefined && PRIVATE_REASONS.has(reason);
 }
 
+const LACKS_AUTHORIZATION = { lacksAuthorization: true } as const;
+
 /** Returns the terms on which a response is stored, or why it is not. */
 export function permitStoring(
   request: StoringRequest,
@@ -112,6 +114,7 @@ export function permitStoring(
     ...assessed,
     isAnonymous: false,
     isCookieless: requester.credential !== 'cookie',
+    ...(!requester.hasAuthorization && LACKS_AUTHORIZATION),
     ...(version && { version }),
     ...(plan.scope.text && { scope: plan.scope.text }),
   };
@@ -392,10 +395,7 @@ function admissionOf(
 ): StalePolicy | undefined {
   const { requester, plan } = request;
   const { terms } = response;
-  if (!plan.scope.includes(terms)) return undefined;
-  // A release before 0.7.0 may have stored it before the policy was tightened.
-  if (!terms.isCookieless && excludesCookies(plan.policy) && !parsed(response).directives.has('public'))
-    return undefined;
+  if (!plan.scope.includes(terms) || needsPublic(plan.policy, response)) return undefined;
   // A page that was stored for anonymous clients is not what the backend sends to a user, unless it is marked as shared.
   if (requester.isIdentified && !isShared(parsed(response).directives)) return undefined;
   const policy = limitsOf(request, response, requester.consent);
@@ -422,6 +422,15 @@ function admissionWithoutLifetime(
 /** The backend's own `stale-if-error` also covers other versions of a page. A part never stands for anything else. */
 function mayReplaceError({ fragment = 0, staleIfErrorMs }: ResponseTerms, requester: Requester): boolean {
   return fragment === 0 || fragment === requester.fragment || (fragment > 0 && (staleIfErrorMs ?? 0) > 0);
+}
+
+/** Whether an earlier release or policy may have stored the response for credentials that now need `public`, which it lacks. */
+function needsPublic(policy: CachePolicy, response: Description): boolean {
+  const { isCookieless, isAnonymous, lacksAuthorization } = response.terms;
+  if (!isCookieless && excludesCookies(policy)) return !parsed(response).directives.has('public');
+  if (!policy.cookiesRequirePublic || lacksAuthorization || isAnonymous) return false;
+  const { directives } = parsed(response);
+  return !directives.has('public') && consentRefusal(directives, 'authorization') === undefined;
 }
 
 function excludesCookies(policy: CachePolicy): boolean {

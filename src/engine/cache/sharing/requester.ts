@@ -5,6 +5,7 @@ import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { fnv1a } from '../../../shared/util/hash.js';
 import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hiddenValuesOf } from '../keys/hidden-fields.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import { roleOf, selectsPart } from './known-headers.js';
@@ -24,8 +25,11 @@ export function privateKeyOf({ caller, request }: Exchange, key: CacheKey, polic
   return cacheKeyOf(`${key.text}u${user}`);
 }
 
-/** A request's credentials, if its response is shared only with the backend's consent. `cookie` is under `RequirePublic`. */
-export type Consent = 'authorization' | 'identity' | 'cookie';
+/**
+ * A request's credentials, if its response is shared only with the backend's consent. `cookie` and `strict-authorization` are
+ * under `RequirePublic`.
+ */
+export type Consent = 'authorization' | 'strict-authorization' | 'identity' | 'cookie';
 
 /** The sender of a request, as the request was received and as it is sent. Create it after `strip` has been applied. */
 export class Requester {
@@ -34,6 +38,8 @@ export class Requester {
   readonly isIdentified: boolean;
   /** The only `Authorization` is a constant of the configuration, which names no user. */
   readonly hasGatewayCredential: boolean = false;
+  /** The client has sent an `Authorization` that the key does not account for. */
+  readonly hasAuthorization: boolean = false;
   readonly #rules: RequesterRules;
   /** Undefined once the cookies and the other headers have been read. A fresh hit does not need them. */
   #unread: Exchange | undefined;
@@ -47,13 +53,12 @@ export class Requester {
     const { policy } = rules;
     const isKeyed = hasOwnKey(caller, policy);
     this.isIdentified = !isKeyed && isIdentified(exchange);
-    if (policy.cookiesRequirePublic && rules.hasCookies(request.fields)) this.consent = 'cookie';
-    else if (this.isIdentified) this.consent = 'identity';
-    else if (!isKeyed && rules.hasUnkeyed(request.fields, 'authorization')) {
-      this.hasGatewayCredential = rules.hasOnlyConstant(request.fields, 'authorization');
-      if (!this.hasGatewayCredential) this.consent = 'authorization';
-    } else if (sharesKey(caller, policy) && rules.hasBackendAuthorization(exchange, caller))
-      this.consent = 'authorization';
+    if (!isKeyed && rules.hasUnkeyed(request.fields, 'authorization')) {
+      this.hasAuthorization = !rules.hasOnlyConstant(request.fields, 'authorization');
+      this.hasGatewayCredential = !this.hasAuthorization;
+    } else if (sharesKey(caller, policy))
+      this.hasAuthorization = rules.hasBackendAuthorization(exchange, caller);
+    this.consent = consentOf(this, request.fields, rules);
     this.#unread = exchange;
     this.#rules = rules;
   }
@@ -98,4 +103,14 @@ export class Requester {
       } else if (role === undefined && !rules.isHarmless(exchange, name)) this.#header ??= name;
     });
   }
+}
+
+/** The strictest rule that applies. */
+function consentOf(requester: Requester, fields: Fields, rules: RequesterRules): Consent | undefined {
+  if (rules.policy.cookiesRequirePublic) {
+    if (rules.hasCookies(fields)) return 'cookie';
+    if (requester.hasAuthorization) return 'strict-authorization';
+  }
+  if (requester.isIdentified) return 'identity';
+  return requester.hasAuthorization ? 'authorization' : undefined;
 }

@@ -162,6 +162,7 @@ export function consentRefusal(
   if (consent === undefined || directives.has('public')) return undefined;
   // Next.js sends `s-maxage` for pages behind a login.
   if (consent === 'cookie') return 'cookie';
+  if (consent === 'strict-authorization') return 'authorization';
   return isShared(directives) || (consent === 'authorization' && directives.has('must-revalidate'))
     ? undefined
     : 'authorization';

@@ -34,6 +34,8 @@ export interface ResponseTerms {
   readonly isDeclared?: true;
   /** The response is known to have been fetched without cookies that make a request personal. */
   readonly isCookieless: boolean;
+  /** The response is known to have been fetched without `Requester.hasAuthorization`. */
+  readonly lacksAuthorization?: true;
   /** The settings that decided whose responses were stored: see `storingScopeOf`. */
   readonly scope?: string;
   /** The version of the application that sent the body, if the policy follows rollouts and the version is known. */

@@ -55,6 +55,7 @@ const VERSIONED = 64;
 const PURGED = 128;
 const DECLARED = 256;
 const SCOPED = 512;
+const LACKS_AUTHORIZATION = 1024;
 
 /** The length of what follows a name and a value in a field line. */
 const SEPARATOR_LENGTH = 2;
@@ -157,6 +158,7 @@ function writeNumbers(floats: Float64Array, at: number, response: StoredResponse
     (terms.isAnonymous ? ANONYMOUS : 0) |
     (terms.isCookieless ? COOKIELESS : 0) |
     (Number(terms.isDeclared === true) * DECLARED) |
+    (Number(terms.lacksAuthorization === true) * LACKS_AUTHORIZATION) |
     (terms.isPurged ? PURGED : 0) |
     (terms.version === undefined ? 0 : VERSIONED) |
     (Number(terms.scope !== undefined) * SCOPED) |
@@ -261,6 +263,7 @@ export class DescriptionReader {
       staleWhileRevalidateMs: this.#optionalNumber(WHILE_REVALIDATE),
       staleIfErrorMs: this.#optionalNumber(IF_ERROR),
     };
+    if ((flags & LACKS_AUTHORIZATION) !== 0) terms.lacksAuthorization = true;
     if ((flags & DECLARED) !== 0) terms.isDeclared = true;
     if (version !== undefined) terms.version = version;
     if (scope !== undefined) terms.scope = scope;

@@ -116,6 +116,33 @@ describe('a policy under which cookies require public', () => {
     ]).to.deep.equal([true, false]);
   });
 
+  const MEMBER = { headers: { authorization: 'Basic YW5uOg==' } };
+
+  for (const control of ['s-maxage=60', 'max-age=60, must-revalidate', 'public, max-age=60']) {
+    const isPublic = control.includes('public');
+
+    it(`${isPublic ? 'shares' : 'does not share'} "${control}" for Authorization with a waiting or later request`, () => {
+      const harness = new CacheHarness({ policy });
+      harness.send(MEMBER);
+      const waiting = harness.send();
+      harness.reply(page(control, 'member'));
+      expect(harness.send().ended).to.equal(isPublic);
+      while (harness.pending.length > 0) harness.reply({ status: 401 });
+      if (!isPublic) expect(waiting.status).to.equal(401);
+    });
+
+    // Like the records of 0.9.1, these are in the policy's scope and do not rule out Authorization.
+    it(`${isPublic ? 'serves' : 'does not serve'} "${control}" that was stored for Authorization before it applied`, () => {
+      const served = [MEMBER, {}].map((first) => {
+        const harness = new CacheHarness({ policy: { bypassCookies: ['*'] } });
+        harness.sendRequest(first, page(control));
+        expect(harness.send().ended).to.equal(true);
+        return harness.send({}, backendOf({ cookiesRequirePublic: true })).ended;
+      });
+      expect(served).to.deep.equal([isPublic, true]);
+    });
+  }
+
   it('makes no user wait for another request', () => {
     const harness = new CacheHarness({ policy });
     harness.send();
