@@ -88,7 +88,11 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ['ReferencePolicy', 'ReferenceGrant'],
 ]);
 
+/** Gateway API kinds that the gateway does not use. */
+const UNUSED = ['XMesh', 'BackendLBPolicy'];
+
 function unknownKind(group: string, kind: string, ofGroup: readonly KindDescription[]): Identity {
+  if (UNUSED.includes(kind)) return { foreign: kind };
   const renamed = KINDS.find((description) => description.kind === RENAMED.get(kind));
   if (renamed) {
     const [version = ''] = apiVersions(renamed);

@@ -92,11 +92,23 @@ function isEmpty(contents: Document.Parsed['contents']): boolean {
 }
 
 function contentOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDocument, 'value' | 'errors'> {
-  const errors = document.errors.map(({ pos, message }) => ({
+  const errors = syntaxErrorsOf(document).map(({ pos, message }) => ({
     line: lines.linePos(pos[0]).line,
     message: withoutSource(message),
   }));
   return errors.length > 0 ? { value: undefined, errors } : valueOf(document, lines);
+}
+
+/** `stringKeys` also rejects an alias of a string as a key (`*name :`), which is valid YAML. */
+function syntaxErrorsOf(document: Document.Parsed): Document.Parsed['errors'] {
+  if (document.errors.length === 0) return [];
+  const aliasKeys = new Set<number | undefined>();
+  visit(document, {
+    Pair: (_index, { key }) => {
+      if (isAlias(key) && isScalar(key.resolve(document))) aliasKeys.add(startOf(key));
+    },
+  });
+  return document.errors.filter(({ code, pos }) => code !== 'NON_STRING_KEY' || !aliasKeys.has(pos[0]));
 }
 
 /** The library quotes the unexpected text, which may belong to a Secret. */
@@ -178,7 +190,7 @@ function hasRange(node: unknown): node is Pick<Node, 'range'> {
 }
 
 /** `spec.rules[0]["a/b"]` → spec, rules, 0, a/b. */
-function segmentsOf(path: string): readonly (string | number)[] {
+export function segmentsOf(path: string): readonly (string | number)[] {
   const parts = path.matchAll(/([A-Za-z_$][\w$]*)|\[(\d+)\]|\[("(?:[^"\\]|\\.)*")\]/g);
   return [...parts].map(([, name, index, quoted]) => {
     if (name !== undefined) return name;

@@ -6,10 +6,11 @@ import type { KubernetesObject } from '../apis/meta.js';
 import type { AnyObject } from '../apis/objects.js';
 import { parseObject } from '../apis/validate.js';
 import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js';
+import { textAt } from '../kube/client/json.js';
 import { type FileProblem, problemNameOf } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
-import { type ParsedDocument, parseDocuments } from './parse-document.js';
+import { type ParsedDocument, parseDocuments, segmentsOf } from './parse-document.js';
 import {
   emptyRestrictions,
   hasUnclearTarget,
@@ -21,6 +22,7 @@ import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import { endpointProblems } from './service-endpoints.js';
 import { misspelledAnnotations } from './misspelled-annotations.js';
+import { unrelatedKindOf } from './unrelated-document.js';
 import type { ReadObject } from './read-object.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
@@ -96,8 +98,14 @@ class ReadingBuilder {
   }
 
   unreadable(text: string, errors: ParsedDocument['errors']): void {
-    this.unclear = true;
     const cause = knownCause(text, errors);
+    // A Helm template can expand to further objects.
+    const kind = cause?.template && text.includes('{{') ? undefined : unrelatedKindOf(text);
+    if (kind !== undefined) {
+      this.foreign.push({ kind, line: 1 });
+      return;
+    }
+    this.unclear = true;
     const named = errors.map(({ line, message }) => ({
       severity: 'error' as const,
       line,
@@ -118,7 +126,7 @@ function isOtherFormat(text: string): boolean {
 const LOST = '\uFFFD';
 
 function readDocumentValue(text: string, { value, lineOf }: ParsedDocument, builder: ReadingBuilder): void {
-  if (text.includes(LOST) && JSON.stringify(value).includes(LOST)) {
+  if (text.includes(LOST) && JSON.stringify(value).includes(LOST) && unrelatedKindOf(text) === undefined) {
     const before = text.slice(0, text.search(/^[^#\n\r\u2028\u2029]*\uFFFD/m));
     builder.unclear = true;
     builder.problems.push({
@@ -169,10 +177,11 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   const report = ({ path, message }: FieldProblem, standIn?: AnyObject): void => {
     // The status of a policy's substitute states the effect, unless the mistake has changed its identity.
     const remedy = standIn && !path.startsWith('metadata') ? {} : remedyOf('ManifestRejected');
-    const problem = isTemplate(message)
+    const isPlaceholder = isTemplate(message) || isSecretPlaceholder(raw, path);
+    const problem = isPlaceholder
       ? { path, message: TEMPLATE_VALUE, template: 'value' as const }
       : { path, message, ...remedy };
-    const severity = isTemplate(message) ? 'warning' : 'error';
+    const severity = isPlaceholder ? 'warning' : 'error';
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
   const markLost = (meant: readonly KindDescription[] = []): void => {
@@ -211,6 +220,12 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     return;
   }
   accept(raw, { key: keyOf(parsed.object), object: parsed.object, lineOf }, builder);
+}
+
+/** The problems of a Secret quote none of its values, so their messages show no placeholder. */
+function isSecretPlaceholder(raw: RawObject, path: string): boolean {
+  if (raw['kind'] !== 'Secret') return false;
+  return isTemplate(textAt(raw, ...segmentsOf(path).map(String)) ?? '');
 }
 
 /** A Service with an invalid endpoint keeps its last valid version. If it has none, its other endpoints are served. */
