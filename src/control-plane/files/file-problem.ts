@@ -19,6 +19,8 @@ export interface FileProblem extends Partial<Pick<ProblemRecord, 'id' | 'field' 
   readonly mayRestrict?: true;
   /** The file is a template as a whole, or the object has an unexpanded placeholder. */
   readonly template?: 'file' | 'value';
+  /** Another definition of the same object applies instead of this one. */
+  readonly isDuplicate?: true;
 }
 
 /** `shop/route.yaml:12: HTTPRoute shop/cart: spec.rules[0].name must be …` */

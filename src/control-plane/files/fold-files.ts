@@ -117,6 +117,7 @@ function duplicate(found: Found, { found: earlier }: TrackedObject): FileProblem
   return {
     // Folders of a repository may be for different clusters.
     severity: 'warning',
+    isDuplicate: true,
     file: found.file,
     line: lineOf(found),
     object: problemNameOf(found.read.object),

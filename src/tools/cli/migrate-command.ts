@@ -11,6 +11,7 @@ import type { ReadIngresses } from '../../app/environment/read-ingresses.js';
 import { ingressSettings, servingControllers } from '../../app/translation/translation-settings.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
+import { omittedObjects } from '../../control-plane/files/omitted-objects.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import type { Finding } from '../../control-plane/ingress/migrate/finding.js';
 import {
@@ -212,11 +213,12 @@ async function fromCluster(
   return { ...read, exitCode: read.problems.length === 0 ? EXIT.fine : EXIT.input };
 }
 
-function fromFiles({ cluster, problems }: FilesState): ReadIngresses & { readonly exitCode: number } {
+function fromFiles(state: FilesState): ReadIngresses & { readonly exitCode: number } {
+  const { cluster, problems } = state;
   const errors = problems.filter(({ severity }) => severity === 'error');
   return {
     cluster,
-    problems: errors.map(formatProblem),
+    problems: omittedObjects(state).map(formatProblem),
     // Many users keep them elsewhere. If the input has none, a missing one is not reported.
     knowsSecrets: cluster.Secret.size > 0,
     exitCode: errors.length === 0 ? EXIT.fine : EXIT.input,

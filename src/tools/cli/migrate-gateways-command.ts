@@ -4,8 +4,9 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { loadClientOf } from '../../app/environment/client-library.js';
 import { translationSettings } from '../../app/translation/translation-settings.js';
-import { formatProblem } from '../../control-plane/files/file-problem.js';
+import { type FileProblem, formatProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
+import { omittedObjects } from '../../control-plane/files/omitted-objects.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import type { Options } from '../../options/options.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
@@ -68,8 +69,10 @@ export function describeLostDefaults(implementation: Implementation): string {
 export function convertGateways(state: FilesState, options: Options, flags: GatewayFlags): ConvertedGateways {
   const sources = sourcesOf(state);
   const isUnclear = [...state.files.values()].some(({ unclear }) => unclear);
+  const omitted = omittedObjects(state);
+  const blocking = isUnclear ? state.problems : omitted.filter(preventsConversion);
   const problems = [
-    ...state.problems.filter(({ severity }) => severity === 'error' || isUnclear).map(formatProblem),
+    ...blocking.map(formatProblem),
     ...[...groupBy(sources, (source) => `${describe(source)} of ${source.apiVersion}`)]
       .filter(([, [first, ...others]]) => others.some(({ spec }) => !isDeepStrictEqual(spec, first?.spec)))
       .map(([name]) => `${name} is defined twice: pass the files of one cluster`),
@@ -86,11 +89,18 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
   );
   const findings = [...faults, ...migration.findings];
   const report = [
+    ...omitted.map((problem) => `${formatProblem(problem)}\n`),
     ...findings.map(describeFinding),
     ...migration.implementations.map(describeLostDefaults),
     summarize({ ...migration, findings }),
   ].join('');
   return { objects: migration.objects, report, exitCode: EXIT.fine };
+}
+
+/** A broader route or listener would take the requests of one that is left out, without its access policies. */
+function preventsConversion({ severity, template, object }: FileProblem): boolean {
+  if (severity === 'error') return true;
+  return template !== undefined && /(?:Gateway|ListenerSet|Route|Policy)$/.test(object?.kind ?? '');
 }
 
 /** An object that cannot be read or written may be an access policy, so no route is printed without it. */
