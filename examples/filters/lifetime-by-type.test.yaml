@@ -8,6 +8,10 @@ cases:
     backendResponse:
       headers: { content-type: text/html; charset=utf-8 }
     expect: { ttl: 60, tags: [] }
+  - name: bypasses the cache for a request with a cookie
+    request:
+      headers: { cookie: session=1 }
+    expect: { bypass: true }
   - name: leaves a private page private
     backendResponse:
       headers: { content-type: text/html, cache-control: private }

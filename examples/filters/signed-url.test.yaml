@@ -9,6 +9,10 @@ cases:
     request:
       url: /b.pdf?expires=4102444800&signature=52rtSjGNu1g74BWdbtPUVy32eT__DoDDN9xhs-pCqKE
     expect: { status: 403 }
+  - name: rejects an unsigned parameter
+    request:
+      url: /a.pdf?expires=4102444800&signature=52rtSjGNu1g74BWdbtPUVy32eT__DoDDN9xhs-pCqKE&version=1
+    expect: { status: 403 }
   - name: rejects an expired URL
     request:
       url: /a.pdf?expires=1000&signature=v6rb7LM5BYxeux7DQgkJwdRgT3QNapouDEEJQvjT-Lk

@@ -1,7 +1,8 @@
 export function onRequest({ url }: FilterRequest): Response | undefined {
   const expires = url.searchParams.get('expires') ?? '';
   const expected = crypto.hmacSha256(secrets.key, `${url.pathname}\n${expires}`, 'base64url');
-  if (!crypto.timingSafeEqual(url.searchParams.get('signature') ?? '', expected))
+  const signature = url.searchParams.get('signature') ?? '';
+  if (url.searchParams.size !== 2 || !crypto.timingSafeEqual(signature, expected))
     return new Response('The signature is invalid.\n', { status: 403 });
   if (!(Number(expires) * 1000 > Date.now())) return new Response('The link has expired.\n', { status: 410 });
   return undefined;

@@ -57,6 +57,17 @@ async function checkLogin(run: TestRun, site: Site): Promise<void> {
     const bytes = cookies.reduce((sum, { name, value }) => sum + name.length + value.length, 0);
     assert.ok(bytes < 2_000, `the cookies have ${bytes} bytes`);
   });
+  await run.check('two users and a stranger each get their own response at once', async () => {
+    const users = [await site.signIn('ann'), await site.signIn('bob')];
+    const stranger = await site.signIn('eve');
+    const [status, ...seen] = await Promise.all([
+      statusOf(stranger),
+      ...users.map((page) => fetchAll(page, 8)),
+    ]);
+    assert.ok(status === 401 || status === 403, `the stranger got ${status}`);
+    const emails = seen.map((all) => [...new Set(all.map((headers) => headers['x-email']))]);
+    assert.deepEqual(emails, [['ann@example.com'], ['bob@example.com']]);
+  });
   await run.check('the 403 page names the missing claim', async () => {
     assert.match(await (await site.signIn('eve')).innerText('body'), /403[^]*the claim groups is missing/);
   });
@@ -180,7 +191,7 @@ async function checkBearerTokens(run: TestRun, site: Site): Promise<void> {
   };
   await site.gateway.apply(site.setup(policy()));
   await run.check("the JWT guide's policy accepts an access token of its client and role only", async () => {
-    assert.match(await send((await tokensOf('bob')).access_token), /^200 .*bob@example/);
+    assert.match(await send((await tokensOf('bob')).access_token), /^200 (?!.*bob@example).*x-user/);
     assert.match(await send((await tokensOf('eve')).access_token), /^403 .*realm_access\.roles/);
     assert.match(await send((await tokensOf('bob', 'public')).access_token), /^403 .*azp/);
   });
@@ -240,7 +251,9 @@ class Site {
       'https://login.example.com': this.provider,
     });
     const backendRef = { name: 'keycloak', port: 80 };
-    const change = { spec: { authentication: { oidc: { backendRef, ...oidc } } } };
+    const change = {
+      spec: { authentication: { oidc: { backendRef, claimHeaders: { email: 'X-Email' }, ...oidc } } },
+    };
     return objects.map((object) =>
       object.kind === 'Secret' ? object : (merged(object, change) as Manifest),
     );

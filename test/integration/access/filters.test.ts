@@ -85,7 +85,12 @@ describeOverProtocols('TricksterFilter', function (protocol) {
     fixture.filter('split', example('ab-split'), { parameters: { percent: '100' } });
     for (const name of ['device', 'lifetime', 'signed', 'share', 'refresh', 'stale', 'fail']) {
       fixture.route(name, [{ filters: [using(name)] }]);
-      fixture.cache(name, name === 'signed' ? { strip: { query: ['expires', 'signature'] } } : {});
+      fixture.cache(
+        name,
+        name === 'signed'
+          ? { strip: { query: ['expires', 'signature'] }, freshness: { defaultTTL: '1m' } }
+          : {},
+      );
     }
     const backendRefs = [
       { name: 'shop', port: 80 },
@@ -229,11 +234,11 @@ describeOverProtocols('TricksterFilter', function (protocol) {
 
       it('checks a signature before the cache, which shares the file between links', async () => {
         const link = (expires: number): string =>
-          `/a?h.cache-control=max-age=60&expires=${expires}&signature=${createHmac('sha256', 'k').update(`/a\n${expires}`).digest('base64url')}`;
-        expect((await echoed('signed', link(5e9))).serial).to.equal(
-          (await echoed('signed', link(6e9))).serial,
-        );
-        expect((await send('signed', '/a?h.cache-control=max-age=60')).status).to.equal(403);
+          `/a?expires=${expires}&signature=${createHmac('sha256', 'k').update(`/a\n${expires}`).digest('base64url')}`;
+        const get = (path: string) => fixture.send({ host: 'signed.test', path, isHttp2 });
+        expect((await get(link(5e9))).status).to.equal(200);
+        expect((await get(link(6e9))).headers['cache-status']).to.contain('; hit');
+        expect((await get('/a')).status).to.equal(403);
       });
 
       it('chooses a backend, also one with weight 0', async () => {
