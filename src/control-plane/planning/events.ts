@@ -18,7 +18,7 @@ export const EVENT_REASONS = {
   CacheInvalidated:
     'A version has left the Service, so its cached responses are [stale](../guides/rollouts.md).',
   CacheNotBypassed:
-    "`bypass.cookies: ['*']` does not match the route's OpenID Connect cookies, so users share public responses.",
+    "Users may share personal pages: `bypass.cookies: ['*']` misses OpenID Connect cookies, or a filter sets a lifetime.",
   Conflicted: 'An older policy has the same target, so this one is not applied there.',
   EndpointsFailing:
     'All endpoints of a Service are failing health checks or requests. They still receive requests.',

@@ -43,7 +43,7 @@ import { CertificateWriter } from './certificate-writer.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayFeatureTable } from './gateway-features.js';
 import { HttpsOnlyHosts } from './https-only-hosts.js';
-import { CachedLogins } from './cached-logins.js';
+import { CacheWarnings } from './cache-warnings.js';
 import { OrderConditions } from './implicit-order.js';
 import { ListenerWriter } from './listeners.js';
 import type { ReplicaIdentity } from './locality.js';
@@ -145,7 +145,7 @@ class TranslatorState {
   readonly #upstreams: UpstreamWriter;
   readonly #outside = new OutsideUpstreams();
   readonly #events = new EventSet();
-  readonly #cachedLogins = new CachedLogins();
+  readonly #cacheWarnings = new CacheWarnings();
   readonly #noEndpoints = new NoEndpointsEvents();
   readonly #certificates: CertificateWriter;
   readonly #defaultServers: DefaultServers;
@@ -190,8 +190,8 @@ class TranslatorState {
     const services = this.#upstreams.write(requests, input.cluster, graph.policies.backendTls.winners);
     const upstreams = withElements(services, this.#outside.of(accessControls));
     this.#events.set(
-      'logins',
-      this.#cachedLogins.eventsOf({ routes, policies, accessControls }, this.#routes),
+      'caching',
+      this.#cacheWarnings.eventsOf({ routes, policies, accessControls }, this.#routes),
     );
     this.#events.follow('endpoints', this.#noEndpoints.of(upstreams, this.#routes));
     return {

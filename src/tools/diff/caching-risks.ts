@@ -1,7 +1,12 @@
 /** Cache settings that the manual warns about, because they can give one client's response to another. */
 import { isDeepStrictEqual } from 'node:util';
 
-import type { CacheSettings } from '../../control-plane/graph/policies/cache-settings.js';
+import {
+  ADD_BYPASS,
+  type CacheSettings,
+  isSafeWithCookies,
+  LIFETIME_RISK,
+} from '../../control-plane/graph/policies/cache-settings.js';
 import type { HeaderEdit } from '../../control-plane/graph/policies/header-edits.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import { anyNameTest } from '../../shared/util/text/name-test.js';
@@ -14,7 +19,6 @@ interface Risk {
   readonly message: string;
 }
 
-const ADD_BYPASS = "add bypass.cookies: ['*'], and list the headers that identify a client in bypass.headers";
 const LIFETIMES = [
   ['defaultTtlMs', 'freshness.defaultTTL'],
   ['minTtlMs', 'freshness.minTTL'],
@@ -38,7 +42,7 @@ function riskOf(settings: CacheSettings, setting: keyof CacheSettings, field: st
 }
 
 function* cookieRisks(settings: CacheSettings): Generator<Risk> {
-  const message = `also caches personal pages that are not marked private; ${ADD_BYPASS}`;
+  const message = LIFETIME_RISK;
   for (const [setting, field] of LIFETIMES)
     if ((settings[setting] ?? 0) > 0) yield riskOf(settings, setting, field, message);
   if (settings.heuristicPercent !== 0 && settings.heuristicMaxMs !== undefined)
@@ -91,17 +95,6 @@ function* otherRisks(settings: CacheSettings, rule: HttpRule | undefined): Gener
 
 function letsAllPurge({ purgeRequests }: CacheSettings): boolean {
   return purgeRequests?.allowFrom.some((network) => network.endsWith('/0')) === true;
-}
-
-/** Whether no unknown cookie can shape a response that is stored for other clients. */
-function isSafeWithCookies(settings: CacheSettings): boolean {
-  const { bypassCookies = [], bypassExceptCookies = [], stripCookies = [] } = settings;
-  return (
-    (bypassCookies.includes('*') && !bypassExceptCookies.includes('*')) ||
-    stripCookies.includes('*') ||
-    (settings.cookiesRequirePublic === true && !bypassExceptCookies.includes('*')) ||
-    [...(settings.bypassHeaders ?? []), ...(settings.keyHeaders ?? [])].includes('cookie')
-  );
 }
 
 function matchesEveryPath({ path }: HttpRule['matches'][number]): boolean {

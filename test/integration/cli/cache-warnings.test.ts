@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 import { expect } from 'chai';
 
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
@@ -123,6 +125,53 @@ spec: {ingressClassName: trickster, defaultBackend: {service: {name: web, port: 
     expect(warningsOf(SITE.split('---')[2] ?? '', ingress)).to.include(
       'blog metadata.annotations["trickstercache.org/response-headers"]',
     );
+  });
+
+  describe('and filters', function () {
+    this.timeout(60_000);
+    const onBackend = (code: string): string => `export function onBackendResponse(r) { ${code} }\n`;
+    const bypassIf = (test: string): string =>
+      `export function onRequest(r) { if (${test}) r.cache.bypass(); }`;
+    const TTL = onBackend('r.cache.setTtl(60);');
+    const filtered = (source: string): string => `
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterFilter
+metadata: {name: lifetime}
+spec: {source: ${JSON.stringify(source)}}
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: {name: lifetime}
+spec: {targetRefs: [{${ROUTE}, sectionName: pages}], phase: Early, filters: [{name: lifetime}]}
+`;
+
+    for (const [name, source, cachePolicy, isWarned] of [
+      ['setTtl', TTL, cached(''), true],
+      ['a lifetime in a header', onBackend("r.headers.set('Cache-Control', 'max-age=9');"), cached(''), true],
+      ['a bypass for one cookie', TTL + bypassIf("r.cookies.has('sid')"), cached(''), true],
+      ['a bypass without cookies', TTL + bypassIf("!r.headers.has('cookie')"), cached(''), true],
+      [
+        'a bypass in a comment',
+        `${TTL}export function onRequest() {} // ${bypassIf("r.headers.has('cookie')")}`,
+        cached(''),
+        true,
+      ],
+      ["the guide's filter", readFileSync('examples/filters/lifetime-by-type.ts', 'utf8'), cached(''), false],
+      [
+        'a filter that forbids storing',
+        onBackend("r.cache.setTtl(0); r.headers.set('cache-control', 'private');"),
+        cached(''),
+        false,
+      ],
+      ['setTtl with bypass.cookies', TTL, cached("bypass: {cookies: ['*']}"), false],
+      ['setTtl with RequirePublic', TTL, cached('bypass: {requestCookies: RequirePublic}'), false],
+      ['setTtl on a rule that is not cached', TTL, cached('', `${ROUTE}, sectionName: assets`), false],
+    ] as const)
+      it(`${isWarned ? 'warns of' : 'accepts'} ${name}`, () => {
+        // Without a class, filters count as enabled.
+        const warnings = warningsOf(...SITE.split('---').slice(2), cachePolicy, filtered(source));
+        expect(warnings.includes('shop rules[1]'), warnings.join()).to.equal(isWarned);
+      });
   });
 
   it('fails with --strict', () => {

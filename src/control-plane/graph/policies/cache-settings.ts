@@ -9,6 +9,21 @@ export function handlerOf({ handler, cacheName, provider }: CacheSettings): 'pro
   return handler ?? (cacheName === undefined && provider === undefined ? 'proxy' : 'proxycache');
 }
 
+export const ADD_BYPASS =
+  "add bypass.cookies: ['*'], and list the headers that identify a client in bypass.headers";
+export const LIFETIME_RISK = `also caches personal pages that are not marked private; ${ADD_BYPASS}`;
+
+/** Whether no unknown cookie can shape a response that is stored for other clients. */
+export function isSafeWithCookies(settings: CacheSettings): boolean {
+  const { bypassCookies = [], bypassExceptCookies = [], stripCookies = [] } = settings;
+  return (
+    (bypassCookies.includes('*') && !bypassExceptCookies.includes('*')) ||
+    stripCookies.includes('*') ||
+    (settings.cookiesRequirePublic === true && !bypassExceptCookies.includes('*')) ||
+    [...(settings.bypassHeaders ?? []), ...(settings.keyHeaders ?? [])].includes('cookie')
+  );
+}
+
 /** Settings that are combined instead of overridden: see {@link mergeEdits}. */
 export const FOLDED = ['requestHeaders', 'responseHeaders', 'corsHeaders'] as const;
 
