@@ -43,5 +43,7 @@ describe('metrics of time series', function () {
       const lines = (await registry.metrics()).split('\n');
       return expected.every((line) => lines.includes(line));
     });
+    // The second fetch is the cache's own.
+    await until(async () => /^trickster_backend_requests_total\{.*2xx"\} 2$/m.test(await registry.metrics()));
   });
 });

@@ -80,6 +80,11 @@ export type Termination = keyof typeof TERMINATIONS;
 /** Metrics and access log. Must not throw and must not keep the record. */
 export interface ExchangeObserver {
   onExchangeEnd(record: ExchangeRecord): void;
+  /**
+   * Called once for each fetch, whatever its number of attempts. `ownStatus` is set if the fetch does not end with a client's
+   * request. It is 0 if the fetch was cancelled.
+   */
+  onFetchEnd?(record: ExchangeRecord, ownStatus: number | undefined): void;
   /** An attempt at `record.endpoint` got no response. The exchange may go on with a retry or a stale response. */
   onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
   /** The configuration makes a request fail. */

@@ -554,6 +554,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     }
     this.#onEnd?.();
     this.#record(termination, detail, now === 0 ? performance.now() : now);
+    this.#fetch?.count();
     this.stream.release();
   }
 
@@ -564,6 +565,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.detail = detail;
     this.endedAt = now;
     this.credentials?.hideInUrl();
+    this.#fetch?.count(true);
     this.services.observer.onExchangeEnd(this);
   }
 

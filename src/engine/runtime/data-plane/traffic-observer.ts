@@ -22,10 +22,14 @@ export interface AccessLog {
 /** The row of a name that the main thread assigned none. Nothing is counted for it. */
 const NO_ROW = -1;
 
+/** No metric has the bytes of a backend. */
+const NO_BYTES = { received: 0, sent: 0 };
 /** 499 is what many proxies log if the client has disconnected before a response. */
+const CLIENT_CLOSED = 499;
+
 function countedStatusOf({ grpc, status }: ExchangeRecord): number {
   if (grpc && status === 200) return grpc.httpStatus;
-  return status === 0 ? 499 : status;
+  return status === 0 ? CLIENT_CLOSED : status;
 }
 
 /** Counts every exchange in shared memory, and hands it to the access log when there is one. */
@@ -137,7 +141,6 @@ export class TrafficObserver implements ExchangeObserver {
     else this.#counters.countCause(cause);
   }
 
-  /** Counts by route, and by backend if one was used. */
   #countRoute(record: ExchangeRecord, route: string, status: number): void {
     if (route !== this.#lastRoute) {
       this.#lastRoute = route;
@@ -149,10 +152,14 @@ export class TrafficObserver implements ExchangeObserver {
       if (record.cacheResult !== '') counters.countRouteCacheResult(this.#lastRouteRow, record.cacheResult);
       if (record.grpc) counters.countGrpcStatus(this.#lastRouteRow, record.grpc.code);
     }
-    const upstream = record.attempts > 0 ? record.backend?.upstream : undefined;
-    const backendRow = upstream && this.#rows.get(upstream.key);
-    if (backendRow === undefined) return;
-    const respondedAt = record.upstreamHeadAt === 0 ? record.endedAt : record.upstreamHeadAt;
-    counters.countRequest(backendRow, status, respondedAt - record.upstreamStartedAt, this.#bytes);
+  }
+
+  onFetchEnd(record: ExchangeRecord, ownStatus: number | undefined): void {
+    const { backend, upstreamStartedAt, upstreamHeadAt } = record;
+    const row = backend?.upstream && this.#rows.get(backend.upstream.key);
+    if (row === undefined) return;
+    const status = ownStatus === undefined ? countedStatusOf(record) : ownStatus || CLIENT_CLOSED;
+    const respondedAt = upstreamHeadAt < upstreamStartedAt ? performance.now() : upstreamHeadAt;
+    this.#counters.countRequest(row, status, respondedAt - upstreamStartedAt, NO_BYTES);
   }
 }

@@ -65,6 +65,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   stream: UpstreamStream | undefined = undefined;
   /** Set if the backend's queue has turned the request away. */
   shed: Unavailable | undefined = undefined;
+  /** The status of a fetch that the observer has yet to count. 0 before its outcome is known. */
+  #uncountedStatus: number | undefined = undefined;
   readonly #exchange: ExchangeState;
   readonly #response: ClientResponse;
   readonly #attempts: Attempts<EndpointConnector>;
@@ -114,6 +116,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   begin(): void {
     if (this.stream || this.#attempts.isWaiting) return;
     const exchange = this.#exchange;
+    this.count();
     this.#state = 'unsent';
     if (this.#search) [exchange.backend, this.#search] = [this.#search.backend, undefined];
     if (exchange.body.wasCollected) followBackendEdit(exchange);
@@ -202,8 +205,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     const now = exchange.now();
     reachability?.requested(now);
-    if (this.#state === 'unsent') this.#state = 'sent';
-    else exchange.count(UPSTREAM_RETRIES_TOTAL, 1);
+    if (this.#state === 'unsent') {
+      this.#state = 'sent';
+      this.#uncountedStatus = 0;
+    } else exchange.count(UPSTREAM_RETRIES_TOTAL, 1);
     if (exchange.attempts++ === 0) exchange.backend?.retryBudget?.recordRequest();
     exchange.endpoint = endpoint;
     exchange.upstreamStartedAt = now;
@@ -349,6 +354,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     const { tap } = exchange;
     this.release();
+    this.#noteStatus(failure.status);
     exchange.tap = undefined;
     const isResponded = tap?.onFailure(exchange, failure.status, failure.cause) ?? false;
     tap?.onAbort();
@@ -366,6 +372,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (exchange.closed) return this.#discardLate(head, chunk.last);
     const { status } = head;
     exchange.upstreamHeadAt = performance.now();
+    this.#noteStatus(status);
     if (exchange.trace) exchange.trace.backendStatus = status;
     exchange.clock.headReceived();
     this.#attempts.current?.reachability?.responded(status, exchange.upstreamHeadAt);
@@ -472,6 +479,18 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   // — ends —
+
+  #noteStatus(status: number): void {
+    if (this.#uncountedStatus !== undefined) this.#uncountedStatus = status;
+  }
+
+  /** Reports the latest fetch to the observer, once. */
+  count(isForClient = false): void {
+    const status = this.#uncountedStatus;
+    if (status === undefined) return;
+    this.#uncountedStatus = undefined;
+    this.#exchange.services.observer.onFetchEnd?.(this.#exchange, isForClient ? undefined : status);
+  }
 
   #endStream(): void {
     this.stream = undefined;
