@@ -1,7 +1,7 @@
 import { messageText } from '../../shared/causes/problem-message.js';
 import type { RequestTrace } from '../../shared/ir/http-filter.js';
 import type * as ir from '../../shared/ir/http.js';
-import type { RetryPolicy } from '../../shared/ir/upstream.js';
+import type { BackendSettings as UpstreamSettings, RetryPolicy } from '../../shared/ir/upstream.js';
 import { fnv1a } from '../../shared/util/hash.js';
 import { parseDuration } from '../../shared/util/text/duration.js';
 import { type SessionPersistence, sessionSettingsOf } from '../apis/gateway/session-persistence.js';
@@ -71,7 +71,10 @@ function toHttpRule(
     backends: rule.backends.map((backend, index) =>
       toBackend(
         backend,
-        (target) => upstreams.http(target, settingsAt(settings, index), followsRollouts(caching, index)),
+        (target) => {
+          const own = settingsAt(settings, index);
+          return upstreams.http(target, own, addedByCache(caching, index, own));
+        },
         upstreams,
       ),
     ),
@@ -157,9 +160,18 @@ function settingsAt(settings: RuleBackendSettings | undefined, index: number): B
   return sendTimeout === settings.rule.sendTimeout ? others : merged;
 }
 
-function followsRollouts(caching: RuleCacheSettings | undefined, backend: number): boolean {
+function addedByCache(
+  caching: RuleCacheSettings | undefined,
+  backend: number,
+  own: BackendSettings | undefined,
+): UpstreamSettings | undefined {
   const settings = caching?.backends.find(({ index }) => index === backend)?.settings ?? caching?.rule;
-  return settings?.followsRollouts === true && handlerOf(settings) === 'proxycache';
+  if (!settings || handlerOf(settings) !== 'proxycache') return undefined;
+  const rollouts = settings.followsRollouts === true ? ({ followsRollouts: true } as const) : undefined;
+  // Round-robin is otherwise omitted as the default, but range queries have another default.
+  return settings.provider && own?.balancing === 'rr'
+    ? { ...rollouts, balancing: { method: 'rr' } }
+    : rollouts;
 }
 
 function withSendTimeout(

@@ -70,8 +70,8 @@ export class UpstreamNames {
   }
 
   /** For HTTPRoutes: appProtocol decides (GEP-1911), unless a policy does. */
-  http(target: BackendTarget, settings?: MergedSettings, followsRollouts = false): string {
-    return this.#http(target, settings, followsRollouts ? { followsRollouts } : undefined);
+  http(target: BackendTarget, settings?: MergedSettings, added?: BackendSettings): string {
+    return this.#http(target, settings, added);
   }
 
   /** For authentication services, mirrors and trace collectors, with the settings of their Service. */

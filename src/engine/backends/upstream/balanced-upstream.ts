@@ -8,7 +8,7 @@ import type {
   Unavailable,
 } from '../../pipeline/exchange/contracts/upstream.js';
 import type { ClientTlsOptions } from '../../transport/transport.js';
-import { chooseEndpoint, type Pickers } from './choose-endpoint.js';
+import { chooseEndpoint, defaultPickers, type Pickers } from './choose-endpoint.js';
 import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { RoundRobin } from './endpoint-picker.js';
 import { EndpointReport } from './endpoint-report.js';
@@ -141,7 +141,8 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
       const connector = this.#byAddress.get(preferred);
       if (connector) return connector;
     }
-    return chooseEndpoint(this.#pickers, tried, subject, slots) ?? NO_ENDPOINT;
+    const pickers = this.#state.upstream.balancing ? this.#pickers : defaultPickers(this.#pickers, subject);
+    return chooseEndpoint(pickers, tried, subject, slots) ?? NO_ENDPOINT;
   }
 
   /**

@@ -1,10 +1,12 @@
 /** The order of preference among the endpoints of an upstream, whatever the balancing algorithm. */
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { hashText } from '../../../shared/util/hash.js';
 import { isIdempotent } from '../../pipeline/exchange/attempts/retry-rules.js';
 import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/contracts/upstream.js';
-import { isSameEndpoint } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import { addressOf, isSameEndpoint } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { EndpointHealth } from '../../pipeline/exchange/attempts/reachability.js';
 import type { Picker } from './endpoint-picker.js';
+import { highest } from './rendezvous.js';
 
 /** An endpoint with more requests than this since its last response takes none over from a silent endpoint. */
 const MAX_BACKLOG = 4;
@@ -48,6 +50,28 @@ function rankOfState(state: EndpointHealth, isRetry: boolean, isSentOnce: boolea
   if (state === 'avoided') return AVOIDED;
   if (state === 'suspect') return isRetry || isSentOnce ? SUSPECT : 0;
   return state === 'recovering' && isRetry ? RECOVERING : 0;
+}
+
+/**
+ * The pickers for an upstream without a configured algorithm. Replicas of a database have slightly different samples, so a
+ * range query stays on one endpoint. Otherwise its graph would be joined from all of them.
+ */
+export function defaultPickers<M extends Reachable>(
+  rotations: Pickers<M>,
+  subject: BalancingSubject | undefined,
+): Pickers<M> {
+  const hash = subject && 'request' in subject ? subject.queryHash : undefined;
+  if (hash === undefined) return rotations;
+  const { near, far } = rotations;
+  return { ...rotations, near: near && byHash(near, hash), far: far && byHash(far, hash) };
+}
+
+function byHash<M extends Reachable>({ members = [] }: Picker<M>, hash: number): Picker<M> {
+  const ranked = members.map((member) => ({ member, hash: hashText(addressOf(member.endpoint)) }));
+  return {
+    isKeyed: true,
+    pick: (isExcluded) => highest(ranked, hash, ({ member }) => isExcluded(member))?.member,
+  };
 }
 
 /** The balancing algorithm picks among the endpoints of the best rank. Returns undefined only if there is no endpoint. */

@@ -22,6 +22,8 @@ export type Exclusion<M> = (member: M) => boolean;
 export interface Picker<M> {
   /** A request belongs to the member that its key selects. */
   readonly isKeyed?: boolean;
+  /** Only the default algorithm, round-robin, exposes them. */
+  readonly members?: readonly M[];
   /** Returns undefined if all members are excluded. */
   pick(isExcluded: Exclusion<M>, subject: BalancingSubject | undefined): M | undefined;
 }
@@ -124,18 +126,18 @@ type Load<M> = (member: M) => number;
 export class RoundRobin<M> implements Picker<M> {
   /** The index of the next member. */
   turn: number;
-  readonly #members: readonly M[];
+  readonly members: readonly M[];
   readonly #takesTurn: ((member: M) => boolean) | undefined;
 
   /** A member for which `takesTurn` returns false is picked only if there is no other. */
   constructor(members: readonly M[], turn: number, takesTurn?: (member: M) => boolean) {
-    this.#members = members;
+    this.members = members;
     this.turn = turn % Math.max(members.length, 1);
     this.#takesTurn = takesTurn;
   }
 
   pick(isExcluded: Exclusion<M>): M | undefined {
-    const members = this.#members;
+    const { members } = this;
     let last: M | undefined;
     for (let left = members.length; left > 0; left--) {
       const member = members[this.turn];

@@ -1,6 +1,6 @@
 import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/contracts/upstream.js';
-import { chooseEndpoint, type Pickers } from './choose-endpoint.js';
+import { chooseEndpoint, defaultPickers, type Pickers } from './choose-endpoint.js';
 import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';
@@ -81,7 +81,8 @@ export class WatchedEndpoints<C extends Reachable> {
       const kept = this.#byName.get(preferred);
       if (kept && this.#usable.has(kept)) return kept.connector;
     }
-    return chooseEndpoint(this.#pickers, tried, subject, slots)?.connector;
+    const pickers = this.#options.settings.balancing ? this.#pickers : defaultPickers(this.#pickers, subject);
+    return chooseEndpoint(pickers, tried, subject, slots)?.connector;
   }
 
   /** Called when an endpoint has exceeded its allowed number of failures. */

@@ -177,6 +177,8 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
   readonly isHeldUp: boolean;
   /** Set by the cache. */
   cacheResult: string;
+  /** Identifies a range query whose response is joined from several fetches. They should all go to one endpoint. */
+  queryHash?: number | undefined;
   /** Sees the backend's response before the client does. The cache sets it before the attempt. */
   tap: ResponseTap | undefined;
 

@@ -74,6 +74,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   responseHeadAt = 0;
   endedAt = 0;
   cacheResult = '';
+  queryHash: number | undefined = undefined;
   cacheDirectives: CacheDirectives | undefined = undefined;
   urlDerivedAuthority: string | undefined = undefined;
   filterEffects: Exchange['filterEffects'] = undefined;
@@ -150,6 +151,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.route = like.route;
     this.rule = like.rule;
     this.backend = like.backend;
+    this.queryHash = like.queryHash;
+    if (like.queryHash !== undefined && like instanceof HttpExchange) this.preferred = like.preferred;
     this.filterEffects = like.filterEffects;
     // Filters decide by the caller whether a response is private.
     if (like.filterEffects) this.caller = like.caller;

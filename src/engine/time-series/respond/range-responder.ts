@@ -1,5 +1,6 @@
 import { refuseAfter } from '../fetch/recording-tap.js';
 import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../shared/telemetry/engine-counters.js';
+import { hashText } from '../../../shared/util/hash.js';
 import type { SeriesFindings } from '../../cache/admin/series-findings.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
 import type { LowerTier } from '../../cache/tiers/lower-tier.js';
@@ -118,6 +119,8 @@ export class RangeResponder {
     const { policy } = client.plan;
     const settledMs = settledBefore(query, policy, requestedAtMs);
     const identity = (known.identity ??= identityOf(client, query.key));
+    // The text of a query can contain its window, which the key leaves out.
+    client.exchange.queryHash = hashText(query.key);
     const isDrawn = this.#services.selfCheck.draws({
       plan: client.plan,
       seriesQuery: query,

@@ -172,7 +172,8 @@ export interface UpstreamFailure {
  * address is known.
  */
 export type BalancingSubject =
-  { readonly client: Client; readonly request: RequestHead } | { readonly address: string };
+  | { readonly client: Client; readonly request: RequestHead; readonly queryHash?: number | undefined }
+  | { readonly address: string };
 
 /** How the slots of a concurrency limit are spread over the endpoints. */
 export interface SlotUsage {
