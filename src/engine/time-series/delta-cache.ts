@@ -20,7 +20,6 @@ import {
   type BackgroundFetcher,
   type CacheVerdict,
 } from '../pipeline/exchange/contracts/response-cache.js';
-import { FetchDelays } from './fetch/fetch-delays.js';
 import { RecentRefusals } from './fetch/recent-refusals.js';
 import type { RecordingServices } from './fetch/recording-tap.js';
 import { HeaderMisses } from './query/header-misses.js';
@@ -78,7 +77,6 @@ export class DeltaCache {
     const services = {
       sharedTable,
       now,
-      delays: new FetchDelays(),
       refusals: new RecentRefusals(now),
       watchProgress,
     };

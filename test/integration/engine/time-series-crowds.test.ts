@@ -2,10 +2,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { expect } from 'chai';
 
-import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { serveModel } from '../../support/engine/model-databases.js';
 import { MODEL_GRAPHITE } from '../../support/engine/model-graphite.js';
-import { until } from '../../support/until.js';
 
 const THEN = 1_700_000_000;
 const CROWD = 60;
@@ -48,34 +47,6 @@ describe('many clients with the same query', function () {
   const responseAfter = (ms: number) => (request: IncomingMessage, response: ServerResponse) => {
     setTimeout(() => response.setHeader('content-type', 'application/json').end(matrix(request)), ms);
   };
-  const bodiesOf = (responses: readonly Response[]): number =>
-    new Set(responses.map(({ body }) => body)).size;
-
-  it('cause one more request if the first one is late', async () => {
-    reply = responseAfter(3_000);
-    const [series, labels] = await Promise.all([
-      pool.requestAll(CROWD, rangeTo(THEN)),
-      pool.requestAll(CROWD, '/api/v1/labels'),
-    ]);
-    expect([bodiesOf(series), bodiesOf(labels)]).to.deep.equal([1, 1]);
-    expect(requests.length).to.be.within(2, 4);
-  });
-
-  it('do not wait for a request that hangs', async () => {
-    for (const path of [rangeTo(THEN), '/api/v1/labels']) {
-      const before = requests.length;
-      reply = () => undefined;
-      pool.sendRequest(path).catch(() => undefined);
-      await until(() => requests.length > before);
-    }
-    reply = responseAfter(0);
-    const responses = await Promise.all(
-      [rangeTo(THEN), '/api/v1/labels'].map((path) => pool.requestAll(CROWD, path)),
-    );
-    expect(responses.flat().every(({ status }) => status === 200)).to.equal(true);
-    expect(responses.map(bodiesOf)).to.deep.equal([1, 1]);
-    expect(requests.length).to.be.within(4, 6);
-  });
 
   it('cause one request of each worker for points that are never stored', async () => {
     reply = responseAfter(300);

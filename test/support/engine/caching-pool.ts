@@ -35,6 +35,8 @@ interface RequestSpec {
   /** The first bytes of a body are here. */
   readonly onBeginning?: () => void;
   readonly body?: string;
+  /** Makes the client disconnect. */
+  readonly signal?: AbortSignal;
   /** The port of another gateway. */
   readonly port?: number;
 }
@@ -139,7 +141,7 @@ export class CachingPool {
   /** On a connection of its own, so that the kernel chooses the worker anew. */
   sendRequest(
     path: string,
-    { method = 'GET', headers = {}, body, onBeginning, port = this.port }: RequestSpec = {},
+    { method = 'GET', headers = {}, body, onBeginning, signal, port = this.port }: RequestSpec = {},
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       const requests = request(
@@ -150,6 +152,7 @@ export class CachingPool {
           method,
           headers: { host: 'a.test', ...headers },
           agent: false,
+          signal,
         },
         (response) => {
           let received = '';

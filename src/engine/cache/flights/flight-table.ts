@@ -28,6 +28,8 @@ export const MAX_FAILURES = 3;
 export interface FlightTable {
   /** Returns undefined if another thread is fetching the key. `ended` is then called when that fetch ends. */
   claim(key: CacheKey, ended: (outcome: FlightOutcome) => void): FlightClaim | undefined;
+  /** This thread no longer needs the fetch for which `claim` has returned undefined. `ended` is still called. */
+  leave?(key: CacheKey): void;
 }
 
 export interface FlightClaim {

@@ -24,8 +24,10 @@ const OWNER = 0;
 const HASH = 1;
 /** Changes when a fetch ends. It holds the number of completed fetches, with the last outcome in the lower bits. */
 const TURN = 2;
+/** Whether any thread must be woken, and how many of them still need the response. */
 const AWAITED = 3;
-const CELLS = 4;
+const WAITERS = 4;
+const CELLS = 5;
 const OUTCOMES = 8;
 
 const NONE = -1;
@@ -49,11 +51,13 @@ export class SharedFlightTable implements FlightTable {
 
   claim({ hash }: CacheKey, ended: (outcome: FlightOutcome) => void): FlightClaim | undefined {
     this.#lock.take();
-    const taken = this.#find(hash, (at) => this.#get(at + OWNER) > 0 && this.#get(at + HASH) === (hash | 0));
+    const taken = this.#findRunning(hash);
     const at = taken === NONE ? this.#find(hash, (position) => this.#get(position + OWNER) === 0) : taken;
     const turn = this.#get(at + TURN);
-    if (taken !== NONE) Atomics.store(this.#cells, at + AWAITED, 1);
-    else if (at !== NONE) this.#occupy(at, hash);
+    if (taken !== NONE) {
+      Atomics.store(this.#cells, at + AWAITED, 1);
+      Atomics.add(this.#cells, at + WAITERS, 1);
+    } else if (at !== NONE) this.#occupy(at, hash);
     this.#lock.give();
     if (taken !== NONE) {
       void this.#wait(at, turn).then(ended);
@@ -61,6 +65,13 @@ export class SharedFlightTable implements FlightTable {
     }
     // The table is full, so requests for this key in other threads are not collapsed with this one.
     return at === NONE ? OWN_CLAIM : new TableClaim(this.#cells, at, this.#release);
+  }
+
+  leave({ hash }: CacheKey): void {
+    this.#lock.take();
+    const at = this.#findRunning(hash);
+    if (at !== NONE && this.#get(at + WAITERS) > 0) Atomics.sub(this.#cells, at + WAITERS, 1);
+    this.#lock.give();
   }
 
   /**
@@ -85,6 +96,7 @@ export class SharedFlightTable implements FlightTable {
   #occupy(at: number, hash: number): void {
     this.#cells[at + HASH] = hash;
     this.#cells[at + AWAITED] = 0;
+    this.#cells[at + WAITERS] = 0;
     this.#cells[at + OWNER] = this.#owner;
   }
 
@@ -102,6 +114,10 @@ export class SharedFlightTable implements FlightTable {
     const latest = outcomeOf(now);
     // A later fetch in this slot may be another key's, so only the store shows the outcome. Taking over is safe for any key.
     return isNext || latest === FAILED ? latest : STORED;
+  }
+
+  #findRunning(hash: number): number {
+    return this.#find(hash, (at) => this.#get(at + OWNER) > 0 && this.#get(at + HASH) === (hash | 0));
   }
 
   #find(hash: number, test: (at: number) => boolean): number {
@@ -125,7 +141,7 @@ class TableClaim implements FlightClaim {
   ) {}
 
   get isAwaited(): boolean {
-    return Atomics.load(this.cells, this.at + AWAITED) === 1;
+    return Atomics.load(this.cells, this.at + WAITERS) > 0;
   }
 
   end(outcome: FlightOutcome): void {

@@ -394,4 +394,6 @@ export interface ResponseTap {
   readonly hasFallback?: boolean;
   /** Called when the client disconnects. Returns true to continue the fetch for the store. */
   wantsRest(): boolean;
+  /** The fetch has no client from now on. `cancel` acts like a client that disconnects, and is for later use. */
+  onDetached?(cancel: () => void): void;
 }

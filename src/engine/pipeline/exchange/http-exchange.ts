@@ -158,6 +158,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     if (like.filterEffects) this.caller = like.caller;
     this.tap = tap;
     this.recorded = true;
+    this.#offerCancellation();
     this.checks = like.checks;
     if (tap.isOutsideQuota !== true) this.quota = like.quota;
     if (this.quota && this.#refusesOverQuota(this.quota)) return;
@@ -511,6 +512,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.request = PlainRequestHead.of(this.request);
     response.responded = true;
     this.stream = new DetachedStream(this.context);
+    this.#offerCancellation();
     if (fetch.isSeparate) this.stopClock();
     stream.release();
     // A source that waits for the client would never release its body.
@@ -519,6 +521,12 @@ export class HttpExchange implements ExchangeState, InboundExchange {
       source?.cancel();
     } else if (response.isHeldUp) source?.resume();
     fetch.stream?.resume();
+  }
+
+  #offerCancellation(): void {
+    this.tap?.onDetached?.(() => {
+      this.onRequestAbort('no request waits for the fetch');
+    });
   }
 
   atEnd(callback: () => void): void {

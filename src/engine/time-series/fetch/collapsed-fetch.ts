@@ -7,39 +7,47 @@ import {
   NO_RESPONSE,
   OWN_CLAIM,
 } from '../../cache/flights/flight-table.js';
-import { cacheKeyOf } from '../../cache/stores/cache-key.js';
+import { type CacheKey, cacheKeyOf } from '../../cache/stores/cache-key.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
-import { type FetchDelays, MAX_BACKOFF_MS } from './fetch-delays.js';
 
 export interface FetchServices {
   /** The table in which workers agree on which of them fetches. */
   readonly sharedTable: FlightTable;
-  readonly delays: FetchDelays;
   readonly now: () => number;
 }
 
+/** Who needs the response of a running fetch. */
+export interface FetchDemand {
+  /** A request other than the one that started the fetch waits for it, in any worker. */
+  readonly isAwaited: boolean;
+  /** The client that was receiving the response has left. Returns whether the fetch continues. */
+  onClientLeft(): boolean;
+  /** Registers a fetch without a client. It is cancelled when nobody can use its result. */
+  adopt(cancel: () => void): void;
+}
+
 interface FetchJob<T> {
-  /** Identifies the query regardless of its window. Fetches with the same key take about equally long. */
-  readonly queryKey: string;
   /** Identical in every worker that needs the same response. */
   readonly fetchKey: string;
   /** Sends the request in the background, to the backend of an exchange. */
-  readonly start: (like: Exchange, done: (outcome: T) => void) => void;
-  /** Whether the backend failed. Another fetch that is still running may do better. */
+  readonly start: (like: Exchange, done: (outcome: T) => void, demand: FetchDemand) => void;
+  /** Whether the backend failed. */
   readonly isFailure: (outcome: T) => boolean;
   /** Whether the outcome would be an error for the client. Only the request that caused the fetch has to accept it. */
   readonly isError: (outcome: T) => boolean;
   /** Convert an outcome to and from the form that is shared with other workers. */
   readonly toWorkers: (outcome: T) => FlightOutcome;
   readonly fromWorker: (outcome: FlightOutcome) => T;
-  /** The query may be slow and expensive, so it is repeated rarely, and never sent more often than it was requested. */
-  readonly isCostly?: boolean;
+  /** Later requests can use the result, so the fetch continues after every client has left. */
+  readonly outlivesClients: boolean;
   /** Called before the waiting requests get the outcome. */
   readonly onEnd: () => void;
 }
 
-/** After this long, a failed fetch ends the wait although later ones are still running. Otherwise it might never end. */
+/** A fetch that takes this long may hang, so it is repeated. */
 const MAX_RETRY_MS = 30_000;
+/** Other workers do not announce that their clients have left, so the demand is checked at this interval. */
+const DEMAND_CHECK_MS = 200;
 
 /** How many fetches of other requests have failed for each request. */
 const failures = new WeakMap<Exchange, number>();
@@ -57,67 +65,71 @@ interface Follower<T> {
 }
 
 interface EndedFetch {
-  readonly startMs: number;
   readonly isFirst: boolean;
   readonly isFailure: boolean;
 }
 
 /**
- * One fetch for all requests that need the same response. If it is late while others wait, one of them starts another fetch, in one
- * worker, and the first response serves all. The delay grows with each fetch, so a slow backend gets only a few.
+ * One fetch for all requests that need the same response. A query may be slow and expensive, so it is repeated only after
+ * {@link MAX_RETRY_MS}, and never sent more often than it was requested. The first response serves all.
  */
-export class CollapsedFetch<T> {
+export class CollapsedFetch<T> implements FetchDemand {
   readonly #services: FetchServices;
   readonly #job: FetchJob<T>;
   readonly #callbacks: ((outcome: T) => void)[] = [];
   /** The requests that wait for another request's fetch. A request without followers is never sent twice. */
   readonly #followers: Follower<T>[] = [];
   readonly #claims = new Set<FlightClaim>();
-  readonly #firstStartMs: number;
-  #fetches = 0;
+  /** The keys of the fetches that other workers have sent, while this worker waits for them. */
+  readonly #joined = new Set<CacheKey>();
+  readonly #cancellations: (() => void)[] = [];
+  /** The request that started the first fetch, until that fetch ends or the client leaves. */
+  #leader: Exchange | undefined;
+  #repeats = 0;
   #running = 0;
   #lastStartMs = 0;
   #timer: NodeJS.Timeout | undefined;
-  /** The request that started the fetch has not received its own outcome yet. */
-  #isOwnRunning = false;
+  #demandCheck: NodeJS.Timeout | undefined;
   #isOver = false;
 
   constructor(services: FetchServices, job: FetchJob<T>) {
     this.#services = services;
     this.#job = job;
-    this.#firstStartMs = services.now();
   }
 
   /**
-   * Begins a fetch. Returns the callback for its outcome if the caller has to send it, or undefined if another worker does.
+   * Begins the first fetch. Returns the callback for its outcome if the caller has to send it, or undefined if another worker does.
    * @param isAlone does not wait for other workers.
    */
-  begin(isAlone: boolean): ((outcome: T) => void) | undefined {
+  begin(exchange: Exchange, isAlone: boolean): ((outcome: T) => void) | undefined {
+    const done = this.#claim(0, isAlone);
+    if (done) this.#leader = exchange;
+    else this.#watchDemand();
+    return done;
+  }
+
+  #claim(round: number, isAlone: boolean): ((outcome: T) => void) | undefined {
     const { sharedTable, now } = this.#services;
     const { fetchKey, fromWorker, toWorkers } = this.#job;
-    const startMs = now();
-    // Later fetches are numbered by the clock, so a worker that joins late does not wait for each one that has hung.
-    const round = this.#fetches < 2 ? this.#fetches : 2 + Math.floor(startMs / MAX_BACKOFF_MS);
     const key = cacheKeyOf(`${String(round)}:${fetchKey}`);
-    const isFirst = this.#fetches++ === 0;
-    this.#lastStartMs = startMs;
+    const isFirst = round === 0;
+    this.#lastStartMs = now();
     this.#running++;
     const claim = isAlone
       ? OWN_CLAIM
       : sharedTable.claim(key, (outcome) => {
-          this.#settle(fromWorker(outcome), { startMs, isFirst, isFailure: outcome === NO_RESPONSE });
+          this.#joined.delete(key);
+          this.#settle(fromWorker(outcome), { isFirst, isFailure: outcome === NO_RESPONSE });
         });
-    if (!claim) return undefined;
+    if (!claim) {
+      this.#joined.add(key);
+      return undefined;
+    }
     this.#claims.add(claim);
-    if (isFirst) this.#isOwnRunning = true;
     return (outcome) => {
       if (this.#claims.delete(claim)) claim.end(toWorkers(outcome));
-      this.#settle(outcome, { startMs, isFirst, isFailure: this.#job.isFailure(outcome) });
+      this.#settle(outcome, { isFirst, isFailure: this.#job.isFailure(outcome) });
     };
-  }
-
-  get hasFollowers(): boolean {
-    return this.#followers.some(({ exchange }) => !exchange.closed);
   }
 
   /** Waits on behalf of the request that started the fetch. */
@@ -131,16 +143,49 @@ export class CollapsedFetch<T> {
     if (!this.#timer) this.#schedule();
   }
 
+  get isAwaited(): boolean {
+    return (
+      this.#followers.some(({ exchange }) => !exchange.closed) ||
+      [...this.#claims].some(({ isAwaited }) => isAwaited)
+    );
+  }
+
+  get #isWanted(): boolean {
+    return this.#leader?.closed === false || (this.#job.outlivesClients && !this.#isOver) || this.isAwaited;
+  }
+
+  onClientLeft(): boolean {
+    this.#leader = undefined;
+    return this.#isWanted;
+  }
+
+  adopt(cancel: () => void): void {
+    this.#cancellations.push(cancel);
+    this.#watchDemand();
+  }
+
+  #watchDemand(): void {
+    this.#demandCheck ??= setInterval(() => {
+      if (!this.#isWanted) this.#cancel();
+    }, DEMAND_CHECK_MS).unref();
+  }
+
+  #cancel(): void {
+    clearInterval(this.#demandCheck);
+    this.#end();
+    for (const cancel of this.#cancellations.splice(0)) cancel();
+    // Requests that have left still hold memory until they get an outcome.
+    const outcome = this.#job.fromWorker(FAILED);
+    for (const done of this.#callbacks.splice(0)) done(outcome);
+    for (const { done } of this.#followers.splice(0)) done(outcome);
+  }
+
   #schedule(): void {
-    const { delays, now } = this.#services;
-    const dueMs =
-      this.#lastStartMs +
-      (this.#job.isCostly ? MAX_RETRY_MS : delays.delayMs(this.#job.queryKey, this.#fetches));
     this.#timer = setTimeout(
       () => {
         this.#fetchAgain();
       },
-      Math.max(0, dueMs - now()),
+      Math.max(0, this.#lastStartMs + MAX_RETRY_MS - this.#services.now()),
     );
   }
 
@@ -149,34 +194,31 @@ export class CollapsedFetch<T> {
     const follower = this.#followers.findLast(
       ({ exchange }) => !exchange.closed && exchange.quota?.isExhausted !== true,
     )?.exchange;
-    if (!follower || (this.#job.isCostly && this.#fetches > this.#followers.length)) return;
-    const done = this.begin(false);
+    if (!follower || this.#repeats >= this.#followers.length) return;
+    // Repeats are numbered by the clock, so a worker that joins late does not wait for each one that has hung.
+    const done = this.#claim(1 + Math.floor(this.#services.now() / MAX_RETRY_MS), false);
     this.#schedule();
-    if (done) this.#job.start(follower, done);
+    if (!done) return;
+    this.#repeats++;
+    this.#job.start(follower, done, this);
   }
 
-  #settle(outcome: T, ended: EndedFetch): void {
-    const { isFirst, isFailure } = ended;
+  #settle(outcome: T, { isFirst, isFailure }: EndedFetch): void {
     const { now } = this.#services;
     const isError = this.#job.isError(outcome);
-    if (isFirst) this.#isOwnRunning = false;
-    this.#running--;
-    if ((isFailure || (isError && !isFirst)) && this.#mayRecover()) return;
-    if (!this.#isOver) this.#end(ended);
-    if (!isError || !this.#isOwnRunning) for (const done of this.#callbacks.splice(0)) done(outcome);
+    if (isFirst) this.#leader = undefined;
+    if (--this.#running === 0) clearInterval(this.#demandCheck);
+    this.#end();
+    if (!isError || !this.#leader) for (const done of this.#callbacks.splice(0)) done(outcome);
     for (const follower of this.#followers.splice(0))
       follower.done(outcome, isError ? retryOf(follower, isFailure, now()) : undefined);
   }
 
-  #mayRecover(): boolean {
-    return !this.#isOver && this.#running > 0 && this.#services.now() - this.#firstStartMs < MAX_RETRY_MS;
-  }
-
-  #end({ startMs, isFailure }: EndedFetch): void {
-    const { delays, now } = this.#services;
+  #end(): void {
+    if (this.#isOver) return;
     this.#isOver = true;
     clearTimeout(this.#timer);
-    if (!isFailure) delays.record(this.#job.queryKey, now() - startMs);
+    for (const key of this.#joined) this.#services.sharedTable.leave?.(key);
     // Workers that are waiting for a fetch that still hangs check the store again.
     for (const claim of this.#claims) claim.end(FAILED);
     this.#claims.clear();

@@ -11,7 +11,7 @@ import { RELAY, type TapVerdict } from '../../pipeline/exchange/contracts/step-o
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { ClientQuery } from '../query/client-query.js';
 import { type BackendResponse, decodeBody } from './backend-response.js';
-import type { FetchServices } from './collapsed-fetch.js';
+import type { FetchDemand, FetchServices } from './collapsed-fetch.js';
 import type { RecentRefusals } from './recent-refusals.js';
 
 /** How a request to the backend has ended. */
@@ -52,17 +52,15 @@ export interface RecordingOptions {
   readonly services: Pick<RecordingServices, 'refusals' | 'watchProgress'>;
   /** Called once. The copies count towards the memory budget until it returns. */
   readonly done: (recorded: Recorded) => void;
-  /** Whether the fetch continues after its client has left. Default: it does. */
-  readonly isWanted?: (() => boolean) | undefined;
-  /** Ends the recording if the client does not keep up, so that the waiting requests go to the backend. */
-  readonly stopsForSlowClient?: boolean;
+  /** Absent if no other request can wait for the fetch. It then ends with its client. */
+  readonly demand?: FetchDemand | undefined;
   /** Changes the head that the client gets, if the request is its own. The backend's own head is recorded. */
   readonly onHead?: ((head: ResponseHead, refusal: CacheReason | undefined) => void) | undefined;
 }
 
 /** A body exists as chunks, in one buffer, and as the blocks that are stored. */
 const COPIES = 3;
-/** How often `stopsForSlowClient` checks whether the client holds up the response. */
+/** How often the tap checks whether its client holds up a response that other requests wait for. */
 const CLIENT_CHECK_MS = 1000;
 
 /** Records a response while it is forwarded, as far as the memory budget allows, and decodes it. */
@@ -115,7 +113,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
     for (const name of ['content-encoding', 'content-length', 'etag']) shared.fields.remove(name);
     this.#shared = shared;
     this.#failure = { type: 'failed', status: 502 };
-    if (onHead && this.#options.stopsForSlowClient) this.#watchClient();
+    if (onHead && this.#options.demand) this.#watchClient();
     onHead?.(head, undefined);
     // With a known length, a response that cannot be kept is not copied at all.
     if (!this.#reserve(head.contentLength)) this.#finish(this.#failure);
@@ -155,7 +153,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
   }
 
   onStall(): void {
-    // The requests that wait for this fetch have started another one by now: see `CollapsedFetch`.
+    // `CollapsedFetch` decides when the waiting requests start another fetch.
   }
 
   /** The waiting requests go to the backend themselves. The fetch's own client decides how long it waits. */
@@ -164,15 +162,23 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
     if (!this.#hasClient) this.#exchange?.abandonFetch();
   }
 
-  /** The client has disconnected. Other requests may wait for the response, and it is worth storing. */
+  /** The client has disconnected. A database cancels a query whose connection closes. */
   wantsRest(): boolean {
     this.#hasClient = false;
-    return !this.#isOver && this.#options.isWanted?.() !== false;
+    return !this.#isOver && this.#options.demand?.onClientLeft() === true;
+  }
+
+  onDetached(cancel: () => void): void {
+    this.#options.demand?.adopt(() => {
+      this.#finish({ type: 'lost' });
+      cancel();
+    });
   }
 
   #watchClient(): void {
     this.#clientCheck ??= setInterval(() => {
-      if (this.isPaused) this.#finish({ type: 'refused', reason: 'stalled', status: this.#status });
+      if (this.isPaused && this.#options.demand?.isAwaited === true)
+        this.#finish({ type: 'refused', reason: 'stalled', status: this.#status });
     }, CLIENT_CHECK_MS).unref();
   }
 

@@ -15,7 +15,7 @@ import { commonSteps, lengthOf, overlapOf, type StepRange, timeOf } from '../ste
 import { cropPart, type SeriesPart } from '../store/series-part.js';
 import type { StoredSeries } from '../store/stored-series.js';
 import type { BackendResponse } from './backend-response.js';
-import { CollapsedFetch, type FollowerCallback } from './collapsed-fetch.js';
+import { CollapsedFetch, type FetchDemand, type FollowerCallback } from './collapsed-fetch.js';
 import {
   failureForWorkers,
   type Recorded,
@@ -68,6 +68,7 @@ interface FetcherOptions extends RecordingServices {
 }
 
 type OutcomeCallback = (outcome: FlightOutcome) => void;
+type StartFetch = (like: Exchange, done: OutcomeCallback, demand?: FetchDemand) => void;
 
 /** The steps that one request to the backend is for. */
 interface Subrange {
@@ -99,13 +100,13 @@ export class SeriesFetcher {
   fetch(requested: RequestedRangeQuery, range: StepRange, { isAlone, neighbours, done }: FetchTerms): void {
     const start = this.#requestFor(requested, subrangeOf(requested, range, neighbours));
     const { fetch } = this.#add(requested, range, start);
-    const settle = fetch.begin(isAlone);
+    const settle = fetch.begin(requested.exchange, isAlone);
     if (!settle) {
       fetch.follow(requested.exchange, done);
       return;
     }
     fetch.await(done);
-    start(requested.exchange, settle);
+    start(requested.exchange, settle, fetch);
   }
 
   /**
@@ -119,13 +120,13 @@ export class SeriesFetcher {
   ): SeriesFlight | undefined {
     const whole = subrangeOf(requested);
     const flight = this.#add(requested, whole.range, this.#requestFor(requested, whole));
-    const settle = flight.fetch.begin(false);
+    const settle = flight.fetch.begin(requested.exchange, false);
     if (!settle) return flight;
     const done: OutcomeCallback = (outcome) => {
       onEnd(outcome);
       settle(outcome);
     };
-    requested.exchange.tap = this.#tap(requested, whole, done, onHead);
+    requested.exchange.tap = this.#tap(requested, whole, done, { onHead, demand: flight.fetch });
     return undefined;
   }
 
@@ -149,28 +150,25 @@ export class SeriesFetcher {
     );
   }
 
-  #requestFor(
-    requested: RequestedRangeQuery,
-    subrange: Subrange,
-  ): (like: Exchange, done: OutcomeCallback) => void {
-    return (like, done) => {
+  #requestFor(requested: RequestedRangeQuery, subrange: Subrange): StartFetch {
+    return (like, done, demand) => {
       this.#options.background.fetch(
         like,
         PlainRequestHead.of(subrange.head),
-        this.#tap(requested, subrange, done),
+        this.#tap(requested, subrange, done, { demand }),
         subrange.body,
       );
     };
   }
 
   #add(
-    { identity: { key, store }, seriesQuery: query }: RequestedRangeQuery,
+    { identity: { key, store }, seriesQuery: query, storable }: RequestedRangeQuery,
     { from, to }: StepRange,
-    start: (like: Exchange, done: OutcomeCallback) => void,
+    start: StartFetch,
   ): SeriesFlight {
     const window = windowOf(query);
     const fetch = new CollapsedFetch<FlightOutcome>(this.#options, {
-      queryKey: key,
+      outlivesClients: commonSteps({ from, to }, storable) !== undefined,
       fetchKey: `${key}:${String(from)}-${String(to)}${window}`,
       start,
       isFailure: (outcome) => outcome.type === 'lost' || isOutage(outcome),
@@ -192,7 +190,7 @@ export class SeriesFetcher {
     requested: RequestedRangeQuery,
     subrange: Subrange,
     done: OutcomeCallback,
-    onHead?: RecordingOptions['onHead'],
+    { onHead, demand }: Pick<RecordingOptions, 'onHead' | 'demand'>,
   ): RecordingTap {
     const { store, key } = requested.identity;
     const since = store.moment;
@@ -203,6 +201,7 @@ export class SeriesFetcher {
       key,
       services: this.#options,
       onHead,
+      demand,
       done: (recorded) => {
         done(this.#outcomeOf(recorded, { requested, subrange, since }));
       },
@@ -212,6 +211,9 @@ export class SeriesFetcher {
   #outcomeOf(recorded: Recorded, { requested, subrange, since }: Fetched): FlightOutcome {
     if (recorded.type === 'too-large')
       return { type: 'uncacheable', reason: recorded.reason, response: undefined };
+    // A slow client holds up a good response. One background fetch can serve all requests that wait behind it.
+    if (recorded.type === 'refused' && recorded.reason === 'stalled' && recorded.status === 200)
+      return { type: 'lost' };
     if (recorded.type !== 'response') return recorded;
     const { response } = recorded;
     const { seriesQuery, identity, requestedAtMs, storable, plan } = requested;

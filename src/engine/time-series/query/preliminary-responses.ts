@@ -125,7 +125,7 @@ export class PreliminaryResponses {
       this.#background.fetch(like, PlainRequestHead.of(head), tap, query.body);
     };
     const fetch = new CollapsedFetch<Recorded>(this.#services, {
-      queryKey: identity,
+      outlivesClients: true,
       fetchKey: identity,
       start,
       isFailure,
@@ -136,7 +136,7 @@ export class PreliminaryResponses {
     });
     this.#fetches.set(identity, fetch);
     fetch.await(settle);
-    const done = fetch.begin(true);
+    const done = fetch.begin(exchange, true);
     if (done) start(exchange, done);
   }
 

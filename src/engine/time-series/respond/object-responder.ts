@@ -17,7 +17,7 @@ import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { recentLifetimeMs } from '../check/self-check.js';
 import { describeStored, storedFields } from '../describe-stored.js';
 import type { BackendResponse } from '../fetch/backend-response.js';
-import { CollapsedFetch, type Retry } from '../fetch/collapsed-fetch.js';
+import { CollapsedFetch, type FetchDemand, type Retry } from '../fetch/collapsed-fetch.js';
 import {
   refuseAfter,
   failureForWorkers,
@@ -159,7 +159,7 @@ export class ObjectResponder {
     const { exchange, identity } = requested;
     const known = this.#fetches.get(identity.key);
     const fetch = known ?? this.#create(requested);
-    const done = known ? undefined : fetch.begin(isAlone);
+    const done = known ? undefined : fetch.begin(exchange, isAlone);
     if (!done) {
       fetch.follow(exchange, (outcome, retry) => {
         if (retry) this.#retry(requested, retry);
@@ -167,7 +167,7 @@ export class ObjectResponder {
       });
       return TAKEN;
     }
-    return this.#prepare(requested, done);
+    return this.#prepare(requested, done, fetch);
   }
 
   /** After another request's fetch has ended with an error. */
@@ -180,17 +180,21 @@ export class ObjectResponder {
   }
 
   /** Prepares the client's own request for the backend. */
-  #prepare(requested: RequestedObject, done: (outcome: Recorded) => void): CacheVerdict {
+  #prepare(
+    requested: RequestedObject,
+    done: (outcome: Recorded) => void,
+    demand?: FetchDemand,
+  ): CacheVerdict {
     const { exchange, plan, passedFor } = requested;
     stripConditionalHeaders(exchange.request);
     if (passedFor !== undefined) {
       plan.record.recordRefusal(passedFor);
       const bypass = new BypassTap(plan, `bypass; detail=${passedFor}`);
-      exchange.tap = this.#tap(requested, done, (head) => bypass.onHead(exchange, head));
+      exchange.tap = this.#tap(requested, done, demand, (head) => bypass.onHead(exchange, head));
       return FETCH;
     }
     this.#options.headerMisses.record(requested, requested.seriesQuery.key, this.#options.now());
-    exchange.tap = this.#tap(requested, done, ({ status, fields }, refusal) => {
+    exchange.tap = this.#tap(requested, done, demand, ({ status, fields }, refusal) => {
       plan.responseOperations?.apply(fields);
       const result = status === 200 ? 'kmiss' : 'proxy-error';
       const detail = refusal === undefined ? '' : `; detail=${refusal}`;
@@ -203,17 +207,21 @@ export class ObjectResponder {
     const { exchange, body, identity } = requested;
     const head = subRequestHead(exchange, { path: exchange.request.path, body }, true);
     const fetch = new CollapsedFetch<Recorded>(this.#options, {
-      queryKey: identity.key,
+      outlivesClients: false,
       fetchKey: identity.key,
-      start: (like, done) => {
-        this.#options.background.fetch(like, PlainRequestHead.of(head), this.#tap(requested, done), body);
+      start: (like, done, demand) => {
+        this.#options.background.fetch(
+          like,
+          PlainRequestHead.of(head),
+          this.#tap(requested, done, demand),
+          body,
+        );
       },
       isFailure,
       isError,
       toWorkers: (outcome) =>
         outcome.type === 'failed' ? failureForWorkers(outcome) : CLAIM_ENDS[outcome.type],
       fromWorker,
-      isCostly: requested.passedFor !== undefined,
       onEnd: () => this.#fetches.delete(identity.key),
     });
     this.#fetches.set(identity.key, fetch);
@@ -234,6 +242,7 @@ export class ObjectResponder {
   #tap(
     requested: RequestedObject,
     done: (outcome: Recorded) => void,
+    demand: FetchDemand | undefined,
     onHead?: RecordingOptions['onHead'],
   ): RecordingTap {
     const { store, identity, seriesQuery, passedFor, plan } = requested;
@@ -244,10 +253,7 @@ export class ObjectResponder {
       key: identity.key,
       services: this.#options,
       onHead,
-      // A costly fetch is repeated too late to help those that wait for a slow client.
-      stopsForSlowClient: passedFor !== undefined,
-      // A database cancels a query whose connection closes.
-      isWanted: () => passedFor === undefined || this.#fetches.get(identity.key)?.hasFollowers === true,
+      demand,
       done: (recorded) => {
         const response = recorded.type === 'response' ? recorded.response : undefined;
         if (passedFor !== undefined && recorded.type === 'too-large')

@@ -199,9 +199,8 @@ export class RangeResponse {
 
   /** After another request's fetch has ended with an error. */
   #retry(range: StepRange, retry: Retry): void {
-    const { exchange, permit } = this.#requested;
-    if (exchange.closed) this.#end({ type: 'failed', status: 502 });
-    else this.#lookAgain(range, retry === 'alone' ? 'none' : 'thread', permit.isReload ? [] : undefined);
+    const { isReload } = this.#requested.permit;
+    this.#lookAgain(range, retry === 'alone' ? 'none' : 'thread', isReload ? [] : undefined);
   }
 
   /** @param isMeant a response that cannot be used as a part also applies to this query. */
@@ -228,7 +227,8 @@ export class RangeResponse {
   #lookAgain(range: StepRange, collapseScope: CollapseScope, stored = this.#findStored(range)): void {
     const at = this.#fetched.indexOf(range);
     if (at >= 0) this.#fetched.splice(at, 1);
-    this.#cover(range, stored, collapseScope);
+    if (this.#requested.exchange.closed) this.#end({ type: 'failed', status: 502 });
+    else this.#cover(range, stored, collapseScope);
   }
 
   #close(): void {

@@ -11,7 +11,6 @@ import {
 } from '../../../../../src/engine/cache/flights/flight-table.js';
 import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { CollapsedFetch, type Retry } from '../../../../../src/engine/time-series/fetch/collapsed-fetch.js';
-import { FetchDelays } from '../../../../../src/engine/time-series/fetch/fetch-delays.js';
 
 type Outcome = 'ok' | 'failed' | 'look again' | 'rejected';
 
@@ -20,7 +19,7 @@ class Bench {
   readonly requests: { readonly atMs: number; readonly respond: (outcome: Outcome) => void }[] = [];
   readonly outcomes: (Outcome | Retry)[] = [];
   readonly claims = new Map<string, ((outcome: FlightOutcome) => void)[]>();
-  readonly #delays = new FetchDelays();
+  cancelled = 0;
   readonly #sharedTable: FlightTable = {
     claim: ({ text }, ended) => {
       const waiting = this.claims.get(text);
@@ -36,12 +35,15 @@ class Bench {
   };
 
   /** Begins the fetch of one worker. */
-  begin(): CollapsedFetch<Outcome> {
-    const services = { sharedTable: this.#sharedTable, delays: this.#delays, now: () => Date.now() };
+  begin(leader = { closed: false }): CollapsedFetch<Outcome> {
+    const services = { sharedTable: this.#sharedTable, now: () => Date.now() };
     const fetch = new CollapsedFetch<Outcome>(services, {
-      queryKey: 'query',
+      outlivesClients: false,
       fetchKey: 'fetch',
-      start: (_like, respond) => this.requests.push({ atMs: Date.now(), respond }),
+      start: (_like, respond, demand) => {
+        this.requests.push({ atMs: Date.now(), respond });
+        demand.adopt(() => this.cancelled++);
+      },
       isFailure: (outcome) => outcome === 'failed',
       isError: (outcome) => outcome === 'failed' || outcome === 'rejected',
       toWorkers: (outcome) =>
@@ -51,7 +53,7 @@ class Bench {
       fromWorker: (outcome) => (outcome === NO_RESPONSE ? 'failed' : 'look again'),
       onEnd: () => undefined,
     });
-    const respond = fetch.begin(false);
+    const respond = fetch.begin(leader as Exchange, false);
     if (respond) this.requests.push({ atMs: Date.now(), respond });
     return fetch;
   }
@@ -74,7 +76,7 @@ describe('CollapsedFetch', () => {
   let bench: Bench;
 
   beforeEach(() => {
-    mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+    mock.timers.enable({ apis: ['setTimeout', 'setInterval', 'Date'] });
     bench = new Bench();
   });
 
@@ -84,8 +86,8 @@ describe('CollapsedFetch', () => {
 
   it('serves those behind a fetch that hangs with a second one, in all workers', () => {
     for (const fetch of [bench.begin(), bench.begin()]) bench.follow(fetch);
-    advance(2_000);
-    expect(bench.times).to.deep.equal([0, 2_000]);
+    advance(30_000);
+    expect(bench.times).to.deep.equal([0, 30_000]);
     bench.requests[1]?.respond('ok');
     expect(bench.outcomes).to.have.members(['ok', 'look again']);
     expect(bench.claims.size, 'nobody waits for the first one any more').to.equal(0);
@@ -93,69 +95,54 @@ describe('CollapsedFetch', () => {
     expect(bench.outcomes).to.have.length(2);
   });
 
-  it('sends a slow backend a few requests for 1,000 clients in four workers, and takes the first response', () => {
+  it('sends a slow backend one request for 1,000 clients in four workers', () => {
     for (let worker = 0; worker < 4; worker++) bench.follow(bench.begin(), { count: 250 });
-    advance(15_000);
-    expect(bench.times).to.deep.equal([0, 2_000, 7_000, 12_000]);
+    advance(29_000);
+    expect(bench.times).to.deep.equal([0]);
     bench.requests[0]?.respond('ok');
     advance(60_000);
-    expect([bench.outcomes.length, bench.requests.length]).to.deep.equal([1_000, 4]);
+    expect([bench.outcomes.length, bench.requests.length]).to.deep.equal([1_000, 1]);
   });
 
   it('never repeats a request that nobody else waits for, until somebody comes', () => {
     const fetch = bench.begin();
     bench.follow(fetch, { closed: true });
-    advance(20_000);
+    advance(40_000);
     expect(bench.times).to.deep.equal([0]);
     bench.follow(fetch);
     advance(100);
     expect(bench.requests).to.have.length(2);
   });
 
-  for (const [usualMs, delayMs] of [
-    [100, 1_000],
-    [5_000, 15_000],
-  ] as const) {
-    it(`waits ${delayMs} ms for a query that usually takes ${usualMs} ms`, () => {
-      bench.begin();
-      advance(usualMs);
-      bench.requests[0]?.respond('ok');
-      bench.follow(bench.begin());
-      advance(delayMs);
-      expect(bench.times).to.deep.equal([0, usualMs, usualMs + delayMs]);
+  it('sends a query no more often than it was requested, and cancels the copies after the first response', () => {
+    bench.follow(bench.begin(), { count: 2 });
+    advance(200_000);
+    expect([bench.times, bench.cancelled]).to.deep.equal([[0, 30_000, 60_000], 0]);
+    bench.requests[0]?.respond('ok');
+    advance(200);
+    expect(bench.cancelled).to.equal(2);
+  });
+
+  it('recovers within 30 s in a worker that joins after several fetches have hung', () => {
+    bench.follow(bench.begin(), { count: 2 });
+    advance(70_000);
+    bench.follow(bench.begin());
+    advance(30_000);
+    bench.requests[3]?.respond('ok');
+    expect(bench.outcomes).to.deep.equal(['ok']);
+  });
+
+  it('cancels a background fetch when its last client has left', () => {
+    const [leader, follower] = [{ closed: false }, { closed: false }];
+    const fetch = bench.begin(leader);
+    fetch.adopt(() => bench.cancelled++);
+    fetch.follow(follower as Exchange, () => undefined);
+    const counts = [leader, follower].map((client) => {
+      client.closed = true;
+      advance(200);
+      return bench.cancelled;
     });
-  }
-
-  it('tries again within 5 s, however long the backend has hung', () => {
-    bench.follow(bench.begin());
-    advance(120_000);
-    const before = bench.requests.length;
-    advance(5_000);
-    bench.requests[before]?.respond('ok');
-    expect(bench.outcomes).to.deep.equal(['ok']);
-  });
-
-  it('recovers within 7 s in a worker that joins after the clients of another worker have left', () => {
-    const client = { closed: false };
-    bench.begin().follow(client as Exchange, () => undefined);
-    advance(28_000);
-    client.closed = true;
-    const before = bench.requests.length;
-    bench.follow(bench.begin());
-    advance(7_000);
-    bench.requests[before]?.respond('ok');
-    expect(bench.outcomes).to.deep.equal(['ok']);
-  });
-
-  it('does not take one fetch that has hung for the usual duration', () => {
-    for (const [index, durationMs] of [100, 60_000].entries()) {
-      bench.begin();
-      advance(durationMs);
-      bench.requests[index]?.respond('ok');
-    }
-    bench.follow(bench.begin());
-    advance(3_000);
-    expect(bench.requests).to.have.length(4);
+    expect([counts, bench.claims.size]).to.deep.equal([[0, 1], 0]);
   });
 
   it('passes on the timeout of a backend that stays hung', () => {
@@ -168,8 +155,6 @@ describe('CollapsedFetch', () => {
   it('lets the waiting requests try again when no fetch is left', () => {
     for (const fetch of [bench.begin(), bench.begin()]) bench.follow(fetch);
     advance(2_000);
-    bench.requests[1]?.respond('failed');
-    expect(bench.outcomes).to.deep.equal([]);
     bench.requests[0]?.respond('failed');
     expect(bench.outcomes).to.deep.equal(['collapsed', 'collapsed']);
   });
@@ -183,14 +168,6 @@ describe('CollapsedFetch', () => {
     bench.follow(bench.begin());
     bench.requests.at(-1)?.respond('rejected');
     expect(bench.outcomes).to.deep.equal(['collapsed', 'collapsed', 'alone', 'alone']);
-  });
-
-  it('ignores the rejection of a second fetch while the first one runs', () => {
-    bench.follow(bench.begin());
-    advance(2_000);
-    bench.requests[1]?.respond('rejected');
-    bench.requests[0]?.respond('ok');
-    expect(bench.outcomes).to.deep.equal(['ok']);
   });
 
   it('keeps a late failure from the request whose own fetch still runs, and from one that has just come', () => {
