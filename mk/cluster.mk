@@ -32,4 +32,5 @@ e2e: build cluster helm ## deploy and test the product in a test cluster; CASES=
 
 .PHONY: test-traefik
 test-traefik: install cluster ## compare converted routes with Traefik in a test cluster; needs micromamba; STRESS_{SITES,SEED}=n
+	@TRAEFIK="$$(hack/install-tool.sh traefik)" npx --no-install mocha test/integration/cli/compare-peers.test.ts
 	@$(NODE) --import ./hack/register-typescript.mjs test/traefik/compare.ts "$$(hack/install-tool.sh traefik)"

@@ -1,7 +1,7 @@
 import { catchError, EMPTY, firstValueFrom } from 'rxjs';
 
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
-import { EMPTY_CLUSTER, type ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { clusterOf, EMPTY_CLUSTER, type ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { DEFINITIONS, type Kind } from '../../control-plane/apis/kinds.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import type { ObjectsByKind } from '../../control-plane/apis/objects.js';
@@ -44,8 +44,7 @@ export async function readIngresses(
   location: KubeConfigLocation,
   nginxConfigMaps: readonly string[],
 ): Promise<ReadIngresses> {
-  const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
-  const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
+  const client = connect(location);
   try {
     const [ingresses, classes, services, cachePolicies, trafficPolicies, grants] = await Promise.all([
       readKind(client, 'Ingress'),
@@ -90,6 +89,26 @@ export async function readIngresses(
   }
 }
 
+/** The objects of some kinds. A kind that is not installed has none. Rejects if the user may not list one. */
+export async function readKinds(
+  location: KubeConfigLocation,
+  kinds: readonly Kind[],
+): Promise<ClusterSnapshot> {
+  const client = connect(location);
+  try {
+    const items = new Map<Kind, readonly unknown[]>();
+    for (const kind of kinds) items.set(kind, await listKind(client, kind));
+    return clusterOf((kind) => decodeAll(kind, items.get(kind) ?? []).objects);
+  } finally {
+    await client.close();
+  }
+}
+
+function connect(location: KubeConfigLocation): HttpKubeClient {
+  const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
+  return new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
+}
+
 interface ReadObjects<K extends Kind> {
   readonly objects: ReadonlyMap<string, ObjectsByKind[K]>;
   readonly problems: readonly string[];
@@ -98,8 +117,16 @@ interface ReadObjects<K extends Kind> {
 async function readKind<K extends Kind>(
   client: KubeClient,
   kind: K,
-  emptyOn = [404],
+  emptyOn?: readonly number[],
 ): Promise<ReadObjects<K>> {
+  return decodeAll(kind, await listKind(client, kind, emptyOn));
+}
+
+async function listKind(
+  client: KubeClient,
+  kind: Kind,
+  emptyOn: readonly number[] = [404],
+): Promise<readonly unknown[]> {
   const path = collectionPath(servedKind(kind));
   const { items } = await firstValueFrom(
     new KubeListWatch(client, { path }).list().pipe(
@@ -111,7 +138,7 @@ async function readKind<K extends Kind>(
     ),
     { defaultValue: { items: [] } },
   );
-  return decodeAll(kind, items);
+  return items;
 }
 
 /** Reads the objects with these keys, if they exist. No other objects are requested. */

@@ -73,6 +73,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   advise: 'shop/web --for 5m',
   'tune-waf': 'shop/firewall --since 24h',
   cache: 'https://shop.example.com/products',
+  compare: '192.0.2.10 localhost:8080,8443 ./objects',
   'demo-origin': '--port 3000',
   diff: 'old/ new/ --fail-on unprotected,shared,unreachable',
   explain: 'POST https://shop.example.com/cart',

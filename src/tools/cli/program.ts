@@ -26,6 +26,7 @@ import {
   withClusterOptions,
   withExamples,
 } from './command-line.js';
+import { addCompare } from './compare/definition.js';
 import { EXIT } from './exit-codes.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
 import { readToken } from './query-management.js';
@@ -87,6 +88,13 @@ export function createProgram(exit: Exit): Command {
   addOffline(program, exit);
   addDiff(program, exit);
   addMigrate(program, exit);
+  addCompare(program, exit, async (flags, kinds) => {
+    const { loadClientOf } = await import('../../app/environment/client-library.js');
+    const { readKinds } = await loadClientOf(() => import('../../app/environment/read-ingresses.js'));
+    return readKinds(flags, kinds);
+  })
+    .addOption(config())
+    .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to read'));
   addFilterCommands(program, exit);
   addOperatorCommands(program);
   addDemoOrigin(program);

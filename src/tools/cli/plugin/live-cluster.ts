@@ -64,6 +64,24 @@ export async function readLiveCluster(kubectl: Pick<Kubectl, 'json'>): Promise<L
   };
 }
 
+/** Lists only some kinds, none of them in the core group. Rejects if the user may not list one. */
+export async function readLiveKinds(
+  kubectl: Pick<Kubectl, 'json'>,
+  kinds: readonly Kind[],
+): Promise<ClusterSnapshot> {
+  const items = new Map<Kind, readonly unknown[]>();
+  for (const { kind, plural, group } of KINDS.filter((one) => kinds.includes(one.kind))) {
+    const listed = await list(kubectl, `${plural}.${group}`);
+    if (listed === 'forbidden')
+      throw new OperatorError(
+        'ERR_ENVIRONMENT',
+        `You may not list ${plural} in all namespaces. Pass the manifests as files instead.`,
+      );
+    items.set(kind, listed);
+  }
+  return clusterOf((kind) => decodeAll(kind, items.get(kind) ?? []));
+}
+
 async function list(
   kubectl: Pick<Kubectl, 'json'>,
   resource: string,

@@ -9,6 +9,7 @@ import { DASHBOARD_PATH } from '../../management/dashboard-files.js';
 import { tolerateLostOutput } from '../../../shared/telemetry/standard-output.js';
 import { productVersion } from '../../../shared/util/version.js';
 import { clusterOptions, runCommandLine, toPort, withClusterOptions } from '../command-line.js';
+import { addCompare } from '../compare/definition.js';
 import type { DiffOptions } from '../diff-command.js';
 import { withDiffFlags } from '../diff-flags.js';
 import { addQueryCommands, purgeDefinition } from '../operator-commands.js';
@@ -65,6 +66,12 @@ export function createPlugin(exit: (code: number) => void = () => undefined): Co
       }),
     );
   addDiff(program, exit);
+  addCompare(program, exit, async (flags, kinds) =>
+    (await import('./live-cluster.js')).readLiveKinds(new Kubectl(flags), kinds),
+  )
+    .option('--config <file>', "the gateway's configuration file")
+    .option('--kubeconfig <file>', 'the kubeconfig file to use')
+    .option('--context <name>', 'the kubeconfig context to use');
   return program;
 }
 

@@ -1,0 +1,117 @@
+/** One of the two compared addresses. Tells a failure of the address from the failure of a single request. */
+import { isIPv6 } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { OperatorError } from '../../shared/util/errors.js';
+import type { ProbeRequest } from './requests.js';
+import { type ProbeFailure, type ProbeResponse, sendRequest } from './send-request.js';
+
+export interface Pacing {
+  /** The pause before each request. */
+  readonly intervalMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** The pauses after successive 429 responses, unless `Retry-After` asks for more. */
+const BACKOFF_MS = [1000, 2000, 4000];
+const MAX_RETRY_AFTER_MS = 10_000;
+
+export class Address {
+  requests = 0;
+  /** Default ports that accept no connection, although another port does. */
+  readonly closedPorts = new Map<number, ProbeFailure>();
+  readonly title: string;
+  readonly #host: string;
+  /** By URL protocol. Empty if the address names no port. */
+  readonly #ports = new Map<string, number>();
+  readonly #pacing: Pacing;
+  /** For each port, the last URL that got a response. */
+  readonly #served = new Map<number, URL>();
+  /** Hosts whose rate limit outlasted the backoff, so that waiting for each further path would take minutes. */
+  readonly #exhausted = new Set<string>();
+
+  /** @param text `HOST` or `HOST:HTTP_PORT,HTTPS_PORT`. Either port may be omitted. */
+  constructor(side: 'old' | 'new', text: string, pacing: Pacing) {
+    const [, host, http, https] =
+      /^([\w.-]+|\[[\w:.%]+\])(?::(\d+)?(?:,(\d+))?)?$/.exec(isIPv6(text) ? `[${text}]` : text) ?? [];
+    if (http !== undefined) this.#ports.set('http:', Number(http));
+    if (https !== undefined) this.#ports.set('https:', Number(https));
+    this.title = `The ${side} address ${text}`;
+    if (host === undefined || [...this.#ports.values()].some((port) => port < 1 || port > 65_535))
+      throw new OperatorError(
+        'ERR_USAGE',
+        `${this.title} must be an IP address or a name, optionally with its HTTP and HTTPS ports, as in localhost:8080,8443`,
+      );
+    this.#host = host.replace(/^\[(.*)\]$/, '$1');
+    this.#pacing = pacing;
+  }
+
+  hasPortFor({ protocol }: URL): boolean {
+    return this.#ports.size === 0 || this.#ports.has(protocol);
+  }
+
+  /** Waits out a rate limit if it can. Rejects if the address is wrong or has stopped responding. */
+  async send(request: ProbeRequest): Promise<ProbeResponse | ProbeFailure> {
+    const { hostname } = request.url;
+    const pauses = this.#exhausted.has(hostname) ? [] : [...BACKOFF_MS];
+    for (;;) {
+      const result = await this.#send(request);
+      if ('error' in result) await this.#checkAlive(request.url, result);
+      if ('error' in result || result.status !== 429) return result;
+      const pause = Math.max(pauses.shift() ?? Infinity, Number(result.headers['retry-after']) * 1000 || 0);
+      if (pause > MAX_RETRY_AFTER_MS) {
+        this.#exhausted.add(hostname);
+        return result;
+      }
+      await sleep(pause, undefined, { signal: this.#pacing.signal });
+    }
+  }
+
+  #portOf({ protocol, port }: URL): number {
+    return this.#ports.get(protocol) ?? (Number(port) || (protocol === 'https:' ? 443 : 80));
+  }
+
+  async #send(request: ProbeRequest, path?: string): Promise<ProbeResponse | ProbeFailure> {
+    const port = this.#portOf(request.url);
+    const closed = this.closedPorts.get(port);
+    if (closed) return closed;
+    const { intervalMs, signal } = this.#pacing;
+    await sleep(intervalMs, undefined, { signal });
+    this.requests++;
+    const result = await sendRequest({ host: this.#host, port }, request, signal, path);
+    if ('status' in result) this.#served.set(port, request.url);
+    return result;
+  }
+
+  /** A dropped request may be a rule's doing (nginx's `return 444`), and a proxy without TLS hosts may not listen on 443. */
+  async #checkAlive(url: URL, failure: ProbeFailure): Promise<void> {
+    const port = this.#portOf(url);
+    if (this.closedPorts.has(port)) return;
+    const served = this.#served.get(port);
+    if (await this.#responds(served ?? url)) return;
+    const where = `on port ${port} (${failure.error})`;
+    if (served) throw new OperatorError('ERR_ENVIRONMENT', `${this.title} stopped responding ${where}.`);
+    if (this.#isWrongPort(failure) || !(await this.#responds(withOtherScheme(url))))
+      throw new OperatorError(
+        'ERR_ENVIRONMENT',
+        `${this.title} does not respond ${where}. Check the address and its ports. If it expects the PROXY protocol, use the address of its load balancer.`,
+      );
+    if (!failure.isConnected) this.closedPorts.set(port, failure);
+  }
+
+  /** A port that the user has named must be open, and speak its protocol. */
+  #isWrongPort({ isConnected, error }: ProbeFailure): boolean {
+    return this.#ports.size > 0 && (!isConnected || /^(?:ERR_SSL_|HPE_|EPROTO)/.test(error));
+  }
+
+  /** `OPTIONS *` names no resource (RFC 9110 §9.3.7), so it has no effect. A TLS alert shows a live server too. */
+  async #responds(url: URL): Promise<boolean> {
+    if (!this.hasPortFor(url)) return false;
+    const result = await this.#send({ method: 'OPTIONS', url }, '*');
+    return 'status' in result || /ALERT|UNRECOGNIZED_NAME/.test(result.error);
+  }
+}
+
+function withOtherScheme({ protocol, hostname }: URL): URL {
+  return new URL(`${protocol === 'http:' ? 'https' : 'http'}://${hostname}`);
+}

@@ -1,0 +1,119 @@
+/** Reduces a response to the fields that a client acts on, in a form that does not depend on the proxy. */
+import { hash } from 'node:crypto';
+import { unescape } from 'node:querystring';
+
+import type { ProbeFailure, ProbeResponse } from './send-request.js';
+
+export interface Observation {
+  /** A status code below 500, `5xx` or `no response`. */
+  readonly status: string;
+  /** By name, including the status. */
+  readonly fields: Readonly<Record<string, string | undefined>>;
+  /** `Proxy-Status` says that the proxy generated the response. */
+  readonly isFromProxy: boolean;
+  /** A redirect to the same URL over HTTPS. */
+  readonly isHttpsRedirect: boolean;
+}
+
+const CORS_HEADERS = ['origin', 'credentials', 'methods', 'headers'].map(
+  (name) => `access-control-allow-${name}`,
+);
+const SECURITY_HEADERS = [
+  'content-security-policy',
+  'cross-origin-embedder-policy',
+  'cross-origin-opener-policy',
+  'cross-origin-resource-policy',
+  'permissions-policy',
+  'referrer-policy',
+  'x-content-type-options',
+  'x-frame-options',
+];
+/** Each proxy has short error pages of its own. A longer one is a custom page. */
+const MAX_DEFAULT_PAGE_BYTES = 1000;
+
+export function observe(url: URL, response: ProbeResponse | ProbeFailure): Observation {
+  if ('error' in response)
+    return {
+      status: 'no response',
+      fields: { status: 'no response' },
+      isFromProxy: true,
+      isHttpsRedirect: false,
+    };
+  const { headers, certificate } = response;
+  const status = response.status >= 500 ? '5xx' : String(response.status);
+  const target = headers.location === undefined ? null : URL.parse(headers.location, url.href);
+  const isHttpsRedirect =
+    url.protocol === 'http:' && target?.protocol === 'https:' && resourceOf(target) === resourceOf(url);
+  return {
+    status,
+    fields: {
+      status,
+      certificate,
+      // The query is a field of its own, so that a random `state` does not hide a changed target.
+      ...(target && {
+        location: target.origin + unescape((isHttpsRedirect ? url : target).pathname),
+        'location query': unescape(target.search),
+      }),
+      ...headerFields(url, response),
+      ...bodyFields(response),
+    },
+    isFromProxy: String(headers['proxy-status']).includes('error='),
+    isHttpsRedirect,
+  };
+}
+
+/** The host and path. ingress-nginx drops a trailing slash when it redirects to HTTPS. */
+export function resourceOf({ hostname, pathname }: URL): string {
+  return hostname + unescape(pathname).replace(/\/$/, '');
+}
+
+function headerFields(url: URL, { status, headers }: ProbeResponse): Observation['fields'] {
+  const listOf = (name: string): string | undefined =>
+    headers[name]
+      ?.toString()
+      .toLowerCase()
+      .split(/[\s,;]+/)
+      .sort()
+      .join(',');
+  return {
+    challenge: headers['www-authenticate']?.replace(/, ?charset="?utf-8"?/i, ''),
+    cookies: headers['set-cookie']?.map(withoutValue).sort().join(' | '),
+    ...Object.fromEntries(SECURITY_HEADERS.map((name) => [name, headers[name]?.toString()])),
+    ...Object.fromEntries(CORS_HEADERS.map((name) => [name, listOf(name)])),
+    // Browsers ignore this header beside a wildcard origin.
+    ...(headers['access-control-allow-origin'] === '*' && { 'access-control-allow-credentials': undefined }),
+    // Browsers ignore HSTS over HTTP, and learn it from any one response of a host.
+    ...(status < 300 &&
+      url.protocol === 'https:' && { 'strict-transport-security': listOf('strict-transport-security') }),
+  };
+}
+
+/** A cookie's name and attributes. Dates and the browser's defaults are left out. */
+function withoutValue(setCookie: string): string {
+  const [pair = '', ...rest] = setCookie.split(';');
+  const attributes = rest
+    .map((text) =>
+      text
+        .trim()
+        .toLowerCase()
+        .replace(/^domain=\./, 'domain='),
+    )
+    .map((text) => (/^(?:expires|max-age)=/.test(text) ? 'persistent' : text))
+    .filter((text) =>
+      /^(?:persistent$|secure$|httponly$|partitioned$|domain=|path=|samesite=(?!lax))/.test(text),
+    );
+  return [pair.slice(0, Math.max(0, pair.indexOf('='))), ...new Set(attributes.sort())].join('; ');
+}
+
+function bodyFields({ status, headers, body }: ProbeResponse): Observation['fields'] {
+  if (status >= 400)
+    return { 'error page': (body?.length ?? 0) > MAX_DEFAULT_PAGE_BYTES ? 'custom' : undefined };
+  if (status >= 300 || status === 204) return {};
+  return {
+    'content-type': headers['content-type']?.split(';', 1).join().trim().toLowerCase(),
+    ...(body !== undefined && {
+      title: /<title[^<>]{0,200}>([^<]{0,200})/i.exec(body)?.[1],
+      body: hash('sha256', body),
+    }),
+  };
+}

@@ -1,0 +1,115 @@
+/** Sends one anonymous request on a connection of its own. Redirects are not followed. */
+import { once } from 'node:events';
+import { type IncomingHttpHeaders, type IncomingMessage, request as httpRequest } from 'node:http';
+import { connect, isIP, type Socket } from 'node:net';
+import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
+
+import type { ProbeRequest } from './requests.js';
+
+export interface ProbeResponse {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  /** In Latin-1. Undefined for a stream, whose length depends on when reading stops. */
+  readonly body: string | undefined;
+  readonly certificate?: string | undefined;
+}
+
+export interface ProbeFailure {
+  /** A code such as `ECONNREFUSED`, which has no text of the peer. */
+  readonly error: string;
+  readonly isConnected: boolean;
+}
+
+const TIMEOUT_MS = 5000;
+const MAX_BODY_BYTES = 64 * 1024;
+const MAX_HEADER_BYTES = 128 * 1024;
+const HEADERS = { Accept: 'text/html,*/*', 'User-Agent': 'trickster-gateway-compare' };
+const PREFLIGHT = { Origin: 'https://other.invalid', 'Access-Control-Request-Method': 'PUT' };
+
+/** Connects to `peer`. The URL's host is used only for SNI and `Host`. Rejects only if `interruption` is aborted. */
+export async function sendRequest(
+  peer: { readonly host: string; readonly port: number },
+  { method, url }: ProbeRequest,
+  interruption: AbortSignal,
+  path = url.pathname + url.search,
+): Promise<ProbeResponse | ProbeFailure> {
+  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = AbortSignal.any([interruption, timeout]);
+  let socket: Socket = connect({ ...peer, noDelay: true }).on('error', () => undefined);
+  let isConnected = false;
+  let certificate: string | undefined;
+  try {
+    await once(socket, 'connect', { signal });
+    isConnected = true;
+    if (url.protocol === 'https:') {
+      const name = url.hostname.replace(/^\[(.*)\]$/, '$1');
+      const secure = connectTls({
+        socket,
+        host: name,
+        ...(isIP(name) === 0 && { servername: name }),
+        rejectUnauthorized: false,
+        ALPNProtocols: ['http/1.1'],
+      });
+      socket = secure.on('error', () => undefined);
+      await once(secure, 'secureConnect', { signal });
+      certificate = validityOf(secure, name);
+    }
+    const headers = { Host: url.host, ...HEADERS, ...(method === 'OPTIONS' && PREFLIGHT) };
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      httpRequest({
+        createConnection: () => socket,
+        method,
+        path,
+        headers,
+        signal,
+        maxHeaderSize: MAX_HEADER_BYTES,
+      })
+        .on('response', resolve)
+        .on('upgrade', resolve)
+        .on('error', reject)
+        .end();
+    });
+    const body = await readBody(response);
+    interruption.throwIfAborted();
+    return {
+      status: response.statusCode ?? 0,
+      headers: response.headers,
+      body: timeout.aborted ? undefined : body,
+      certificate,
+    };
+  } catch (error) {
+    interruption.throwIfAborted();
+    return {
+      error: timeout.aborted ? `no response within ${TIMEOUT_MS / 1000} s` : codeOf(error),
+      isConnected,
+    };
+  } finally {
+    socket.destroy();
+  }
+}
+
+function codeOf(error: unknown): string {
+  return error instanceof Error && 'code' in error ? String(error.code) : 'connection failed';
+}
+
+/** A certificate of a private CA cannot be verified here, so its fingerprint is compared. */
+function validityOf(socket: TLSSocket, name: string): string {
+  const certificate = socket.getPeerCertificate();
+  if (checkServerIdentity(name, certificate)) return 'not for this name';
+  return socket.authorized ? 'valid' : `untrusted ${certificate.fingerprint256.slice(0, 11)}`;
+}
+
+async function readBody(response: IncomingMessage): Promise<string | undefined> {
+  if (response.statusCode === 101 || response.headers['content-type']?.startsWith('text/event-stream'))
+    return undefined;
+  let body = '';
+  try {
+    for await (const chunk of response.setEncoding('latin1')) {
+      body += String(chunk);
+      if (body.length >= MAX_BODY_BYTES) break;
+    }
+  } catch {
+    // A truncated body is compared as far as it arrived.
+  }
+  return body.slice(0, MAX_BODY_BYTES);
+}
