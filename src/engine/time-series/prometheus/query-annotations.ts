@@ -6,6 +6,10 @@ import { type SeriesFrame, UncacheableResponse } from '../series.js';
 import { JsonReader, OPEN_ARRAY } from '../syntax/json-reader.js';
 
 const LISTS = ['infos', 'warnings'];
+/** Unlike other warnings, the one about `sort` follows from the text of the query, and says nothing about the data. */
+const HARMLESS = /^"PromQL (?:info: |warning: sort is ineffective )/;
+/** The part of the notice about `histogram_quantile` that describes the requested window. */
+const WINDOW_DETAILS = /, from buckets [^()"]+/;
 
 /** The notes by list name, each as JSON. */
 type Annotations = Map<string, readonly string[]>;
@@ -19,20 +23,25 @@ export function readAnnotations(reader: JsonReader): readonly string[] {
   const annotations: string[] = [];
   if (reader.peek() === OPEN_ARRAY) reader.items(() => annotations.push(reader.raw().toString()));
   else if (reader.raw().toString() !== 'null') throw new UncacheableResponse('more-than-a-matrix');
-  if (!annotations.every((record) => record.startsWith('"PromQL info: ')))
+  if (!annotations.every((record) => HARMLESS.test(record)))
     throw new UncacheableResponse('more-than-a-matrix');
   return annotations;
 }
 
-/** The frame of neighbouring windows, with each remark once. */
+/** The frame of neighbouring windows, with the latest notice of each kind. */
 export function joinFrames(frames: readonly SeriesFrame[]): SeriesFrame {
   const last = frames.at(-1) ?? { head: '', tail: '' };
-  if (frames.every(({ tail }) => tail === last.tail)) return last;
+  // One frame that an earlier release has stored can have many notices of a kind.
+  if (frames.every(({ tail }) => tail === last.tail) && !WINDOW_DETAILS.test(last.tail)) return last;
   const all: Annotations = new Map();
   for (const tail of new Set(frames.map((frame) => frame.tail)))
     for (const [name, annotations] of annotationsOf(tail))
-      all.set(name, [...new Set([...(all.get(name) ?? []), ...annotations])]);
+      all.set(name, oneOfEachKind([...(all.get(name) ?? []), ...annotations]));
   return withAnnotations(last, all);
+}
+
+function oneOfEachKind(notices: readonly string[]): readonly string[] {
+  return [...new Map(notices.map((notice) => [notice.replace(WINDOW_DETAILS, ''), notice])).values()];
 }
 
 /** The frame of an incomplete response. */
