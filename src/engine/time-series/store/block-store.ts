@@ -9,6 +9,9 @@ import type { JoinedPart, SeriesPart } from './series-part.js';
 
 /** The maximum size of the decoded blocks that a thread caches beside the store, whose memory is slow to read. */
 const NEAR_BYTES = 32 * 1024 * 1024;
+/** What a decoded part, and each of its series, take on the heap beside their stored bytes. */
+const PART_BYTES = 1500;
+const SERIES_BYTES = 200;
 /** The maximum number of objects for one block. A block that needs more is not stored. */
 const MAX_CHUNKS = 64;
 /** The header of a chunk holds the number of chunks and identifies the write that they belong to. */
@@ -26,6 +29,8 @@ interface WrittenBlock {
 }
 
 interface NearBlock {
+  /** The version that was decoded. The store returns the same object as long as nothing has changed. */
+  readonly stored: StoredObject;
   readonly block: SeriesBlock;
   readonly bytes: number;
 }
@@ -36,8 +41,8 @@ interface NearBlock {
  */
 export class BlockStore {
   readonly #now: () => number;
-  /** Ordered from least to most recently used. The store returns the same object as long as nothing has changed. */
-  readonly #near = new Map<StoredObject, NearBlock>();
+  /** One version of each block by its key, ordered from least to most recently used. */
+  readonly #near = new Map<string, NearBlock>();
   #nearBytes = 0;
   #writes = 0;
 
@@ -56,9 +61,13 @@ export class BlockStore {
 
   /** Also returns the parts that have expired. */
   findAll({ store, key }: SeriesIdentity, name: string): SeriesBlock {
-    const [stored] = store.lookup(blockKey(key, name));
+    const address = blockKey(key, name);
+    const [stored] = store.lookup(address);
+    const near = this.#takeNear(address.text);
     if (!stored) return NOTHING;
-    return this.#nearby(stored) ?? this.#read({ store, key }, name, stored);
+    return near?.stored === stored
+      ? this.#keepNear(address.text, near)
+      : this.#read({ store, key }, name, stored);
   }
 
   /** Brings a block from the second tier into memory, with all its chunks. Resolves with whether anything has changed. */
@@ -66,7 +75,8 @@ export class BlockStore {
     const { store, key } = identity;
     const isNew = await loadFromTier(identity, blockKey(key, name));
     const [first] = store.lookup(blockKey(key, name));
-    const others = first && !this.#near.has(first) ? Math.min(chunkCount(store, first), MAX_CHUNKS) - 1 : 0;
+    const isDecoded = this.#near.get(blockKey(key, name).text)?.stored === first;
+    const others = first && !isDecoded ? Math.min(chunkCount(store, first), MAX_CHUNKS) - 1 : 0;
     const tierLoads = Array.from({ length: others }, (_, index) =>
       loadFromTier(identity, chunkKey(key, name, index + 1)),
     );
@@ -81,6 +91,7 @@ export class BlockStore {
   remove({ store, key }: SeriesIdentity, name: string): void {
     const [stored] = store.lookup(blockKey(key, name));
     if (stored) store.remove(stored);
+    this.#takeNear(blockKey(key, name).text);
   }
 
   keep(
@@ -108,16 +119,8 @@ export class BlockStore {
       if (!writer?.write(head) || !writer.write(body)) return;
       const stored = writer.commit(describeStored(identity, { ...record, length }));
       if (!stored) return;
-      if (chunk === 0) this.#keepNear(stored, decodeBlock(bytes), bytes.length);
+      if (chunk === 0) this.#keepNear(blockKey(key, name).text, decoded(stored, bytes));
     }
-  }
-
-  #nearby(stored: StoredObject): SeriesBlock | undefined {
-    const near = this.#near.get(stored);
-    if (!near) return undefined;
-    this.#near.delete(stored);
-    this.#near.set(stored, near);
-    return near.block;
   }
 
   #read(
@@ -138,20 +141,36 @@ export class BlockStore {
     }
     const [only, ...others] = chunks.map((chunk) => chunk.subarray(CHUNK_HEAD_BYTES));
     const bytes = others.length === 0 && only ? only : Buffer.concat([...(only ? [only] : []), ...others]);
-    const block = decodeBlock(bytes);
-    this.#keepNear(first, block, bytes.length);
-    return block;
+    return this.#keepNear(blockKey(key, name).text, decoded(first, bytes));
   }
 
-  #keepNear(stored: StoredObject, block: SeriesBlock, bytes: number): void {
-    this.#near.set(stored, { block, bytes });
-    this.#nearBytes += bytes;
-    for (const [oldest, { bytes: freed }] of this.#near) {
+  #keepNear(key: string, near: NearBlock): SeriesBlock {
+    this.#takeNear(key);
+    this.#near.set(key, near);
+    this.#nearBytes += near.bytes;
+    for (const oldest of this.#near.keys()) {
       if (this.#nearBytes <= NEAR_BYTES) break;
-      this.#near.delete(oldest);
-      this.#nearBytes -= freed;
+      this.#takeNear(oldest);
     }
+    return near.block;
   }
+
+  #takeNear(key: string): NearBlock | undefined {
+    const near = this.#near.get(key);
+    if (!near) return undefined;
+    this.#near.delete(key);
+    this.#nearBytes -= near.bytes;
+    return near;
+  }
+}
+
+function decoded(stored: StoredObject, encoded: Buffer): NearBlock {
+  const block = decodeBlock(encoded);
+  const bytes = block.reduce(
+    (sum, { series }) => sum + PART_BYTES + SERIES_BYTES * series.length,
+    encoded.length,
+  );
+  return { stored, block, bytes };
 }
 
 const NOTHING: SeriesBlock = [];
