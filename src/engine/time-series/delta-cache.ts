@@ -25,8 +25,9 @@ import type { RecordingServices } from './fetch/recording-tap.js';
 import { HeaderMisses } from './query/header-misses.js';
 import { PreliminaryResponses } from './query/preliminary-responses.js';
 import { type ClientQuery, identityOf, pass, passUnchanged } from './query/client-query.js';
+import { isOneOff } from './query/instant-queries.js';
 import { KnownQueries, type KnownQuery } from './query/known-queries.js';
-import type { Provider, Reading } from './provider.js';
+import type { ObjectQuery, Provider, Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
 import { ObjectResponder } from './respond/object-responder.js';
 import { exceededLimit, hasLimits } from './query/query-limits.js';
@@ -157,14 +158,25 @@ export class DeltaCache {
     if (refused !== undefined) return refused;
     if (reading.type === 'ahead') return this.#sendPreliminary(client, known, reading, body);
     if (reading.type === 'backend') return this.#passThrough(client, reading.reason, body);
-    if (reading.type === 'object') {
-      client.plan.queries.whole += 1;
-      return this.#objects.sendResponse(client, reading.seriesQuery, body);
-    }
+    if (reading.type === 'object') return this.#sendWhole(client, known, reading.seriesQuery, body);
     const reason = this.#ranges.reasonToPass(client, known, reading.seriesQuery);
     return reason === undefined
       ? this.#ranges.sendResponse(client, known, reading.seriesQuery)
       : this.#passThrough(client, reason, body);
+  }
+
+  #sendWhole(
+    client: ClientQuery,
+    known: KnownQuery,
+    query: ObjectQuery,
+    body: Buffer | undefined,
+  ): CacheVerdict {
+    const { policy, queries } = client.plan;
+    const nowMs = this.#now();
+    queries.whole += 1;
+    return known.times === 1 && isOneOff(query, policy, nowMs)
+      ? this.#objects.relay(client, query)
+      : this.#objects.sendResponse(client, query, body);
   }
 
   /**

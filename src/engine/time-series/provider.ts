@@ -136,6 +136,15 @@ export interface ObjectQuery extends WholeQuery {
    * long as stored points.
    */
   readonly settledAtMs?: number | undefined;
+  /** Set for a query at one point in time. */
+  readonly instant?: InstantQuery | undefined;
+}
+
+interface InstantQuery {
+  /** In ms since the Unix epoch. Undefined if the database uses its own clock. */
+  readonly timeMs: number | undefined;
+  /** The key of the query without its time. */
+  readonly key: () => string;
 }
 
 export interface SubQuery {

@@ -51,7 +51,8 @@ const SERIES_REASONS = {
   'series-vary':
     'Vary names a header that is not in the key of series; add it to key.headers, or set key.vary: Ignore if it never changes a result',
   'not-shared': 'the request waited for a response that was private or too large to share',
-  volatile: 'all points of the range may still change; see timeSeries.volatileWindow in the policy',
+  volatile:
+    'all requested points may still change; see timeSeries.volatileWindow and maxStaleness in the policy',
   retention: 'all points of the range are older than timeSeries.retention in the policy',
   parameters: 'the query, its start, end or step is missing or invalid',
   window: 'the range ends before it starts, or has too many steps',

@@ -1,3 +1,4 @@
+import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { RELAY, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
@@ -29,7 +30,7 @@ export class BypassTap implements ResponseTap {
     return RELAY;
   }
 
-  onData(): void {
+  onData(_chunk: BodyChunk): void {
     // Nothing is stored.
   }
 

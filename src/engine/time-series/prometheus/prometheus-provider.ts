@@ -29,19 +29,23 @@ const IRRELEVANT = new Set(['timeout', '_']);
 function objectQuery(endpoint: string, parameters: URLSearchParams): ObjectQuery {
   const relevant = [...parameters].filter(([name]) => !IRRELEVANT.has(name));
   relevant.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  const timeMs = readTime(parameters.get('time') ?? '');
+  const isInstant = endpoint === 'query' && (timeMs !== undefined || !parameters.has('time'));
   return {
     key: JSON.stringify([endpoint, relevant]),
     text: parameters.get('query') ?? parameters.getAll('match[]').join(', '),
     ttlMs: endpoint === 'query' ? NOW_MS : NAMES_MS,
-    settledAtMs: endpoint === 'query' ? lastRead(parameters) : undefined,
+    settledAtMs: endpoint === 'query' ? lastRead(parameters, timeMs) : undefined,
+    instant: isInstant
+      ? { timeMs, key: () => JSON.stringify(relevant.filter(([name]) => name !== 'time')) }
+      : undefined,
     isWhole,
   };
 }
 
 /** The latest data that an instant query reads, in ms since 1970; undefined when that is not certain. */
-function lastRead(parameters: URLSearchParams): number | undefined {
-  const timeMs = readTime(parameters.get('time') ?? '');
-  const dependence = windowDependence(parameters.get('query') ?? '');
+function lastRead(parameters: URLSearchParams, timeMs: number | undefined): number | undefined {
+  const dependence = dependences.get(parameters.get('query') ?? '', windowDependence);
   if (!dependence.splittable && dependence.reason === TOO_COMPLEX) throw new NotSplittable(TOO_COMPLEX);
   if (timeMs === undefined || !dependence.splittable) return undefined;
   return Math.max(timeMs + dependence.lookaheadMs, dependence.pinnedMs ?? timeMs);

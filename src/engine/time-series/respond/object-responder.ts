@@ -29,6 +29,7 @@ import {
   type RecordingServices,
 } from '../fetch/recording-tap.js';
 import { relayResponse } from '../fetch/relay-response.js';
+import { MeasuringTap, ResponseSizes } from '../fetch/response-sizes.js';
 import type { ObjectQuery } from '../provider.js';
 import { acceptedCodings } from '../query/accepted-codings.js';
 import {
@@ -69,9 +70,16 @@ const MAX_COLLAPSED_BYTES = 8 * 1024 * 1024;
 export class ObjectResponder {
   readonly #options: ObjectResponderOptions;
   readonly #fetches = new Map<string, CollapsedFetch<Recorded>>();
+  readonly #sizes = new ResponseSizes();
 
   constructor(options: ObjectResponderOptions) {
     this.#options = options;
+  }
+
+  /** Sends a query whose response is for this client alone. */
+  relay(client: ClientQuery, query: ObjectQuery): CacheVerdict {
+    client.exchange.tap = new MeasuringTap(client, this.#sizes.chooseCoding(client, query));
+    return FETCH;
   }
 
   sendResponse(
@@ -194,7 +202,15 @@ export class ObjectResponder {
       return FETCH;
     }
     this.#options.headerMisses.record(requested, requested.seriesQuery.key, this.#options.now());
-    exchange.tap = this.#tap(requested, done, demand, ({ status, fields }, refusal) => {
+    const size = this.#sizes.chooseCoding(requested, requested.seriesQuery);
+    const measure = (outcome: Recorded): void => {
+      if (outcome.type === 'too-large' || outcome.type === 'refused') size.onSize(Infinity);
+      else if (outcome.type === 'response' && outcome.response.status === 200)
+        size.onSize(outcome.response.body.length);
+      done(outcome);
+    };
+    exchange.tap = this.#tap(requested, measure, demand, ({ status, fields }, refusal) => {
+      size.onHead(exchange);
       plan.responseOperations?.apply(fields);
       const result = status === 200 ? 'kmiss' : 'proxy-error';
       const detail = refusal === undefined ? '' : `; detail=${refusal}`;
