@@ -25,7 +25,7 @@ import type { RecordingServices } from './fetch/recording-tap.js';
 import { HeaderMisses } from './query/header-misses.js';
 import { PreliminaryResponses } from './query/preliminary-responses.js';
 import { type ClientQuery, identityOf, pass, passUnchanged } from './query/client-query.js';
-import { isOneOff } from './query/instant-queries.js';
+import { isOneOff, sharedInstant } from './query/instant-queries.js';
 import { KnownQueries, type KnownQuery } from './query/known-queries.js';
 import type { ObjectQuery, Provider, Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
@@ -35,6 +35,7 @@ import { queryRequestOf } from './query/query-request.js';
 import { measureQuery, measureTruncated, wholeQuery } from './query/read-query.js';
 import { hasCredentialParameter } from './query/confirmed-access.js';
 import { RangeResponder } from './respond/range-responder.js';
+import { ExpiringObjects } from './store/expiring-objects.js';
 
 /** The maximum size of a form that is read. A longer query is passed to the backend uncached. */
 const MAX_FORM_BYTES = 64 * 1024;
@@ -78,6 +79,7 @@ export class DeltaCache {
     const services = {
       sharedTable,
       now,
+      expiring: new ExpiringObjects(now),
       refusals: new RecentRefusals(now),
       watchProgress,
     };
@@ -160,9 +162,12 @@ export class DeltaCache {
     if (reading.type === 'backend') return this.#passThrough(client, reading.reason, body);
     if (reading.type === 'object') return this.#sendWhole(client, known, reading.seriesQuery, body);
     const reason = this.#ranges.reasonToPass(client, known, reading.seriesQuery);
-    return reason === undefined
-      ? this.#ranges.sendResponse(client, known, reading.seriesQuery)
-      : this.#passThrough(client, reason, body);
+    if (reason !== undefined) return this.#passThrough(client, reason, body);
+    const { exchange, plan, provider } = client;
+    const whole = plan.policy.maxStalenessMs
+      ? wholeQuery(provider, queryRequestOf(exchange, body, this.#now()))
+      : undefined;
+    return this.#ranges.sendResponse(client, known, reading.seriesQuery, whole);
   }
 
   #sendWhole(
@@ -174,6 +179,8 @@ export class DeltaCache {
     const { policy, queries } = client.plan;
     const nowMs = this.#now();
     queries.whole += 1;
+    const shared = sharedInstant(query, policy, nowMs);
+    if (shared) return this.#objects.sendResponse(client, shared, body);
     return known.times === 1 && isOneOff(query, policy, nowMs)
       ? this.#objects.relay(client, query)
       : this.#objects.sendResponse(client, query, body);

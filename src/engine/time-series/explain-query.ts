@@ -2,7 +2,7 @@ import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { RequestHead } from '../pipeline/exchange/message/heads.js';
 import type { Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
-import { isOneOff } from './query/instant-queries.js';
+import { isOneOff, sharedInstant } from './query/instant-queries.js';
 import { measureQuery, readQuery } from './query/read-query.js';
 import { exceededLimit } from './query/query-limits.js';
 import { isUnsettled, settledBefore } from './store/volatile-window.js';
@@ -45,7 +45,12 @@ export function explainQuery(
 
 function reasonToPass(reading: Reading, policy: CachePolicy, requestedAtMs: number): string | undefined {
   if (reading.type === 'backend') return reading.reason;
-  if (reading.type === 'object' && isOneOff(reading.seriesQuery, policy, requestedAtMs)) return 'volatile';
+  if (
+    reading.type === 'object' &&
+    !sharedInstant(reading.seriesQuery, policy, requestedAtMs) &&
+    isOneOff(reading.seriesQuery, policy, requestedAtMs)
+  )
+    return 'volatile';
   if (reading.type !== 'range') return undefined;
   const { seriesQuery: query } = reading;
   return isUnsettled(query, settledBefore(query, policy, requestedAtMs)) ? 'at-modifier' : undefined;

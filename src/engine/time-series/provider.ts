@@ -138,6 +138,8 @@ export interface ObjectQuery extends WholeQuery {
   readonly settledAtMs?: number | undefined;
   /** Set for a query at one point in time. */
   readonly instant?: InstantQuery | undefined;
+  /** The requested time, if the key is shared with other times. The result for an earlier one may be served. */
+  readonly sharedAtMs?: number;
 }
 
 interface InstantQuery {

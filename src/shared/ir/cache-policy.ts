@@ -43,6 +43,8 @@ export interface CachePolicy {
   readonly reauthorizeMs?: number;
   /** How long the response to a read query that cannot be split is cached, in ms. Default: 0. */
   readonly passThroughTtlMs?: number;
+  /** How long a response with data that may still change is repeated, in ms. Default: 0, which turns this off. */
+  readonly maxStalenessMs?: number;
   /** Whether the start and end of a range query are aligned to the step. Default: `off`. */
   readonly stepAlignment?: StepAlignment;
   /** Name of a cache of the configuration file. */

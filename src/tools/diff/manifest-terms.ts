@@ -21,6 +21,7 @@ const CACHE_POLICY: Readonly<Record<Exclude<keyof CachePolicy, 'key'>, Term>> = 
   selfCheck: 'timeSeries.selfCheck',
   selfCheckPercent: 'timeSeries.selfCheckPercent',
   reauthorizeMs: 'timeSeries.reauthorizeAfter',
+  maxStalenessMs: 'timeSeries.maxStaleness',
   passThroughTtlMs: 'timeSeries.passThroughTTL',
   stepAlignment: 'stepAlignment',
   cacheName: 'cacheName',

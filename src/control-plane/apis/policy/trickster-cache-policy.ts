@@ -48,6 +48,9 @@ export const cachePolicySettings = {
         reauthorizeAfter: tricksterDuration(
           'How long a client with credentials gets cached results after the backend has last accepted them. Defaults to 1m.',
         ),
+        maxStaleness: tricksterDuration(
+          'How long viewers share a result that includes the newest points. Off if 0s or omitted.',
+        ),
         passThroughTTL: tricksterDuration(
           'How long the response to a read query that cannot be split is cached. Concurrent requests share it too. Defaults to 0s: each request goes to the backend.',
         ),

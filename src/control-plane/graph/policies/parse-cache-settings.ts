@@ -40,6 +40,10 @@ const TIME_SERIES_FIELDS: readonly SettingField[] = [
     'timeSeries.passThroughTTL',
     duration((passThroughTtlMs) => ({ passThroughTtlMs })),
   ),
+  field(
+    'timeSeries.maxStaleness',
+    duration((maxStalenessMs) => ({ maxStalenessMs })),
+  ),
   field('stepAlignment', (stepAlignment) => ({ stepAlignment })),
 ];
 

@@ -108,6 +108,8 @@ export interface ExpectedBody {
   readonly placement?: Placement;
   /** The request that loads the object does not count as a use, so that a scan of the second tier evicts little. */
   readonly isCold?: boolean;
+  /** The object is not written to the second tier. */
+  readonly isMemoryOnly?: boolean;
 }
 
 /** A writer must be ended with exactly one call of either `commit` or `discard`. */

@@ -74,7 +74,7 @@ export class TieredStore extends SharedStore {
 
   override begin(key: CacheKey, body: ExpectedBody): BodyWriter | undefined {
     const writer = super.begin(key, body);
-    if (!writer) return undefined;
+    if (!writer || body.isMemoryOnly === true) return writer;
     return {
       write: (bytes) => writer.write(bytes),
       written: () => writer.written(),

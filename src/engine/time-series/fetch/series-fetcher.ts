@@ -242,7 +242,7 @@ export class SeriesFetcher {
         });
         plan.record.recordStored();
       }
-      return { type: 'part', part };
+      return { type: 'part', part, result: response };
     } catch (error) {
       return {
         type: 'uncacheable',

@@ -3,6 +3,19 @@ import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { ObjectQuery } from '../provider.js';
 import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
 
+/** With `maxStaleness`, queries for the present share one result in each period of that length. Undefined for other queries. */
+export function sharedInstant(
+  query: ObjectQuery,
+  { maxStalenessMs = 0 }: CachePolicy,
+  nowMs: number,
+): ObjectQuery | undefined {
+  const { instant } = query;
+  const timeMs = instant?.timeMs ?? nowMs;
+  if (!instant || Math.abs(nowMs - timeMs) >= Math.min(maxStalenessMs, DEFAULT_VOLATILE_MS)) return undefined;
+  const key = `period:${String(Math.floor(timeMs / maxStalenessMs))}:${instant.key()}`;
+  return { ...query, key, ttlMs: maxStalenessMs, settledAtMs: undefined, sharedAtMs: timeMs };
+}
+
 /** Whether the time is recent and has milliseconds. Storing such a result costs more than it saves. */
 export function isOneOff(
   { instant }: ObjectQuery,

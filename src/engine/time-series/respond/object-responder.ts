@@ -42,7 +42,8 @@ import {
 import { accessLifetimeMs } from '../query/confirmed-access.js';
 import type { HeaderMisses } from '../query/header-misses.js';
 import { stripConditionalHeaders, subRequestHead } from '../query/query-request.js';
-import { blockKey } from '../store/block-store.js';
+import { blockKey, copyOf } from '../store/block-store.js';
+import type { ExpiringObjects } from '../store/expiring-objects.js';
 import { loadFromTier } from '../store/load-from-tier.js';
 import { DEFAULT_VOLATILE_MS } from '../store/volatile-window.js';
 import { describingFields } from './describing-fields.js';
@@ -52,6 +53,7 @@ interface RequestedObject extends ClientQuery {
   readonly seriesQuery: ObjectQuery;
   readonly identity: SeriesIdentity;
   readonly key: CacheKey;
+  readonly requestedAtMs: number;
   /** The body of the client's request. */
   readonly body: Buffer | undefined;
   /** Why the query is not split, if it is one that would otherwise be passed through. */
@@ -61,6 +63,7 @@ interface RequestedObject extends ClientQuery {
 interface ObjectResponderOptions extends RecordingServices {
   readonly background: BackgroundFetcher;
   readonly headerMisses: HeaderMisses;
+  readonly expiring: ExpiringObjects;
 }
 
 /** The size limit for a response that is shared with waiting requests, but may be too large to store. */
@@ -69,7 +72,8 @@ const MAX_COLLAPSED_BYTES = 8 * 1024 * 1024;
 /** Responds to queries whose responses are shared whole: with concurrent requests, and for a short time after them. */
 export class ObjectResponder {
   readonly #options: ObjectResponderOptions;
-  readonly #fetches = new Map<string, CollapsedFetch<Recorded>>();
+  /** `since` is the value of `CacheStore.moment` when the fetch began. */
+  readonly #fetches = new Map<string, { readonly fetch: CollapsedFetch<Recorded>; readonly since: number }>();
   readonly #sizes = new ResponseSizes();
 
   constructor(options: ObjectResponderOptions) {
@@ -96,6 +100,7 @@ export class ObjectResponder {
       seriesQuery: query,
       identity,
       key: blockKey(identity.key, 'object'),
+      requestedAtMs: this.#options.now(),
       body,
       passedFor,
     };
@@ -120,7 +125,7 @@ export class ObjectResponder {
     const end = mustFetch ? await below.claim({ key: key.text, uri: identity.uri }, check) : undefined;
     this.#resume(requested, false, isFound || end === 'found' ? below.name : undefined);
     if (end === undefined || end === 'found') return;
-    const fetch = this.#fetches.get(identity.key);
+    const fetch = this.#fetches.get(identity.key)?.fetch;
     if (!fetch) end(false);
     fetch?.await(({ type }) => {
       end(type !== 'lost' && !isStored());
@@ -131,7 +136,10 @@ export class ObjectResponder {
     const [stored] = requested.store.lookup(requested.key);
     if (!stored) return undefined;
     const { arrivedAtMs } = stored.response;
-    return this.#options.now() - arrivedAtMs < lifetimeOf(requested, arrivedAtMs) ? stored : undefined;
+    if (arrivedAtMs > (requested.seriesQuery.sharedAtMs ?? Infinity)) return undefined;
+    // The wait for another worker's slow fetch must not make its result too old, or the query would run twice.
+    const ageMs = Math.max(0, requested.requestedAtMs - arrivedAtMs);
+    return ageMs < lifetimeOf(requested, arrivedAtMs) ? stored : undefined;
   }
 
   /** After waiting for the second tier or for another worker. */
@@ -146,13 +154,11 @@ export class ObjectResponder {
   #respondStored(requested: RequestedObject, tier?: string): boolean {
     const { store } = requested;
     const stored = this.#fresh(requested);
-    const leased = stored && store.lease(stored);
-    if (!leased) return false;
-    const { length, arrivedAtMs } = stored.response;
+    const body = stored && copyOf(store, stored);
+    if (!body) return false;
+    const { arrivedAtMs } = stored.response;
     const ageMs = this.#options.now() - arrivedAtMs;
     const leftMs = Math.max(0, lifetimeOf(requested, arrivedAtMs) - ageMs);
-    const body = Buffer.from(leased.subarray(0, length));
-    store.release(stored, leased);
     const head = new FieldList(storedFields(stored.response));
     head.set('age', String(Math.max(0, Math.floor(ageMs / 1000))));
     requested.plan.responseOperations?.apply(head);
@@ -166,7 +172,10 @@ export class ObjectResponder {
   #fetch(requested: RequestedObject, isAlone: boolean): CacheVerdict {
     const { exchange, identity } = requested;
     const known = this.#fetches.get(identity.key);
-    const fetch = known ?? this.#create(requested);
+    // A fetch that started before a purge may return purged data.
+    if (known && identity.store.hasPurged({ tags: [], ...identity }, known.since))
+      return this.#prepare(requested, () => undefined);
+    const fetch = known?.fetch ?? this.#create(requested);
     const done = known ? undefined : fetch.begin(exchange, isAlone);
     if (!done) {
       fetch.follow(exchange, (outcome, retry) => {
@@ -240,7 +249,7 @@ export class ObjectResponder {
       fromWorker,
       onEnd: () => this.#fetches.delete(identity.key),
     });
-    this.#fetches.set(identity.key, fetch);
+    this.#fetches.set(identity.key, { fetch, since: identity.store.moment });
     return fetch;
   }
 
@@ -283,33 +292,54 @@ export class ObjectResponder {
 
   #keep(requested: RequestedObject, response: BackendResponse, since: number): void {
     const { fields, body } = response;
-    const { store, key, identity, plan, seriesQuery } = requested;
+    const { store, key, identity, plan, seriesQuery, requestedAtMs } = requested;
     const writer = store.begin(key, { length: body.length, since });
     if (!writer?.write(body)) return;
     const nowMs = this.#options.now();
+    // `maxStaleness` limits the age of the data, which includes the duration of the query.
+    const arrivedAtMs = plan.policy.maxStalenessMs
+      ? Math.min(requestedAtMs, seriesQuery.sharedAtMs ?? Infinity)
+      : nowMs;
+    const lifetimeMs = lifetimeOf(requested, arrivedAtMs);
     const description = describeStored(identity, {
       length: body.length,
-      arrivedAtMs: nowMs,
+      arrivedAtMs,
       dateMs: nowMs,
-      terms: resultTerms(response, lifetimeOf(requested, nowMs)),
+      terms: resultTerms(response, lifetimeMs),
       query: seriesQuery.text,
       fields: ['content-type', fields.get('content-type') ?? 'application/json', ...describingFields(fields)],
     });
-    if (writer.commit(description)) plan.record.recordStored();
+    const stored = writer.commit(description);
+    if (!stored) return;
+    plan.record.recordStored();
+    this.#options.expiring.add(store, stored, lifetimeMs);
   }
 }
 
 /** A response that was fetched after its data had become final lasts as long as stored points. */
 function lifetimeOf(requested: RequestedObject, arrivedAtMs: number): number {
-  const { seriesQuery: query, identity, plan, passedFor } = requested;
-  const { volatileMs = DEFAULT_VOLATILE_MS, maxTtlMs = Infinity, defaultTtlMs } = plan.policy;
+  const { seriesQuery: query, identity, plan } = requested;
+  const { volatileMs = DEFAULT_VOLATILE_MS, maxTtlMs = Infinity } = plan.policy;
   const finalAtMs = (query.settledAtMs ?? Infinity) + volatileMs;
-  const ownMs = passedFor === undefined ? (defaultTtlMs ?? query.ttlMs) : query.ttlMs;
   const finalMs = Math.min(
     identity.ttlMs,
     recentLifetimeMs(plan, arrivedAtMs - (query.settledAtMs ?? 0)) ?? Infinity,
   );
-  return Math.min(arrivedAtMs >= finalAtMs ? finalMs : ownMs, maxTtlMs, accessLifetimeMs(requested));
+  return Math.min(
+    arrivedAtMs >= finalAtMs ? finalMs : volatileLifetimeOf(requested),
+    maxTtlMs,
+    accessLifetimeMs(requested),
+  );
+}
+
+function volatileLifetimeOf({
+  seriesQuery: { ttlMs, sharedAtMs },
+  plan,
+  passedFor,
+}: RequestedObject): number {
+  const { defaultTtlMs = ttlMs, maxStalenessMs = 0 } = plan.policy;
+  const ownMs = passedFor === undefined && sharedAtMs === undefined ? defaultTtlMs : ttlMs;
+  return maxStalenessMs > 0 ? Math.min(ownMs, maxStalenessMs) : ownMs;
 }
 
 const CLAIM_ENDS = {

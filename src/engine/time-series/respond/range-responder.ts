@@ -18,7 +18,7 @@ import type { RecentRefusals } from '../fetch/recent-refusals.js';
 import type { RecordingServices } from '../fetch/recording-tap.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import { type RequestedRangeQuery, SeriesFetcher } from '../fetch/series-fetcher.js';
-import type { RangeQuery } from '../provider.js';
+import type { RangeQuery, WholeQuery } from '../provider.js';
 import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
 import { addOwnCookies, type ClientQuery, forwardUncached, identityOf } from '../query/client-query.js';
 import { ConfirmedAccess } from '../query/confirmed-access.js';
@@ -36,9 +36,11 @@ import {
 } from '../series.js';
 import { commonSteps, lengthOf, missingRanges, type StepRange } from '../step-grid.js';
 import { BlockStore } from '../store/block-store.js';
+import type { ExpiringObjects } from '../store/expiring-objects.js';
 import { mergeSeries } from '../store/merge-series.js';
 import { RecentResponses } from '../store/recent-responses.js';
 import { frameOf } from '../store/series-part.js';
+import { StaleEntry } from '../store/stale-entry.js';
 import { type Stamp, StoredSeries } from '../store/stored-series.js';
 import { isUnsettled, settledBefore, storableSteps } from '../store/volatile-window.js';
 import { type RangeOutcome, type RangeReport, RangeResponse, type RangeServices } from './range-response.js';
@@ -56,6 +58,8 @@ interface RequestedRange extends RequestedRangeQuery {
   /** The coding that the client accepts. */
   readonly accepted: Coding | undefined;
   readonly servePartial: boolean;
+  /** Set if the policy has `maxStaleness`. */
+  readonly stale: StaleEntry | undefined;
   /** The response may be compared with the backend's own. */
   readonly isDrawn: boolean;
   /** The second tier that some steps came from. */
@@ -64,7 +68,7 @@ interface RequestedRange extends RequestedRangeQuery {
 
 type RepeatedRange = Pick<
   RequestedRange,
-  'known' | 'seriesQuery' | 'identity' | 'accepted' | 'requestedAtMs'
+  'known' | 'seriesQuery' | 'identity' | 'accepted' | 'requestedAtMs' | 'stale' | 'isDrawn'
 >;
 
 interface RangeResponderOptions extends RecordingServices {
@@ -72,6 +76,7 @@ interface RangeResponderOptions extends RecordingServices {
   readonly counters: Counters;
   readonly headerMisses: HeaderMisses;
   readonly findings: SeriesFindings;
+  readonly expiring: ExpiringObjects;
 }
 
 type SeriesOutcome = Extract<RangeOutcome, { type: 'response' }>;
@@ -90,10 +95,12 @@ export class RangeResponder {
   readonly #counters: Counters;
   readonly #refusals: RecentRefusals;
   readonly #headerMisses: HeaderMisses;
+  readonly #expiring: ExpiringObjects;
 
   constructor(options: RangeResponderOptions) {
     const { now, counters } = options;
     this.#counters = counters;
+    this.#expiring = options.expiring;
     this.#refusals = options.refusals;
     this.#headerMisses = options.headerMisses;
     const stored = new StoredSeries(new BlockStore(now));
@@ -114,7 +121,8 @@ export class RangeResponder {
     return this.#uncacheable.find(identity.key, requestedAtMs) ?? this.#refusals.find(identity.key);
   }
 
-  sendResponse(client: ClientQuery, known: KnownQuery, query: RangeQuery): CacheVerdict {
+  /** @param whole the request as a whole, if its response may be repeated for `maxStaleness`. */
+  sendResponse(client: ClientQuery, known: KnownQuery, query: RangeQuery, whole?: WholeQuery): CacheVerdict {
     const requestedAtMs = this.#now();
     const { policy } = client.plan;
     const settledMs = settledBefore(query, policy, requestedAtMs);
@@ -128,17 +136,12 @@ export class RangeResponder {
       requestedAtMs,
     });
     const [accepted] = acceptedCodings(client.exchange.request.fields.get('accept-encoding'));
-    const isAgain = known.times > 1 && !client.permit.isReload && !isDrawn;
-    if (isAgain && this.#repeat(client, { known, seriesQuery: query, identity, accepted, requestedAtMs }))
-      return TAKEN;
+    const stale = whole && new StaleEntry(client, { identity, query: whole, accepted }, this.#expiring);
+    const range = { known, seriesQuery: query, identity, accepted, requestedAtMs, isDrawn, stale };
+    if (!client.permit.isReload && this.#repeat(client, range)) return TAKEN;
     const requested = {
       ...client,
-      known,
-      seriesQuery: query,
-      identity,
-      accepted,
-      requestedAtMs,
-      isDrawn,
+      ...range,
       storable: storableSteps(query, policy, { requestedAtMs, settledMs }),
       servePartial: policy.servePartial === true && query.warn !== undefined,
     };
@@ -211,6 +214,7 @@ export class RangeResponder {
       },
       (outcome) => {
         this.#onRelayed(requested, outcome);
+        if (outcome.type === 'part') keepRelayed(requested, outcome);
       },
     );
     if (!flight) {
@@ -236,14 +240,21 @@ export class RangeResponder {
   }
 
   /** Repeats the previous response if it is still valid. */
-  #repeat(
-    client: ClientQuery,
-    { known, seriesQuery: query, identity, accepted, requestedAtMs }: RepeatedRange,
-  ): boolean {
-    const recent = this.#recent.find(known, identity, accepted, requestedAtMs);
-    if (!recent || !this.#services.access.isConfirmed(client, identity, requestedAtMs)) return false;
-    const fields = fieldsOf(client, { seriesQuery: query, identity, backendFields: recent.fields }, HIT);
-    if (!sendBody(client, { status: 200, fields }, recent.body)) return false;
+  #repeat(client: ClientQuery, range: RepeatedRange): boolean {
+    const { known, seriesQuery: query, identity, accepted, requestedAtMs, isDrawn, stale } = range;
+    const mayBeRecent =
+      known.times > 1 && !isDrawn && this.#services.access.isConfirmed(client, identity, requestedAtMs);
+    const recent = mayBeRecent ? this.#recent.find(known, identity, accepted, requestedAtMs) : undefined;
+    const previous = recent ?? stale?.find(requestedAtMs);
+    if (!previous) return false;
+    const { body, fields: backendFields } = previous;
+    const fields = fieldsOf(client, { seriesQuery: query, identity, backendFields }, HIT);
+    // A relayed response was stored decoded.
+    const isSent =
+      body.coding === accepted
+        ? sendBody(client, { status: 200, fields }, body)
+        : sendChunks(client, fields, [body.bytes], { accepted });
+    if (!isSent) return false;
     this.#count({ held: lengthOf(query.steps), fetched: [] });
     client.plan.queries.accelerated += 1;
     return true;
@@ -252,7 +263,7 @@ export class RangeResponder {
   /** Returns an outcome instead of responding if the parts do not determine the whole response. */
   #respond(
     requested: RequestedRange,
-    { parts, report }: SeriesOutcome,
+    { parts, report, oldestFetch }: SeriesOutcome,
     stamp: Stamp | undefined,
   ): OtherOutcome | undefined {
     const { seriesQuery: query, accepted, known, identity, storable, tier } = requested;
@@ -270,7 +281,7 @@ export class RangeResponder {
         ? (body: SentBody): void => {
             this.#recent.keep(known, stamp, { accepted, body, bestBeforeMs, fields: backendFields });
           }
-        : undefined;
+        : staleKeeper(requested, { report, oldestFetch }, backendFields);
     const fields = fieldsOf(
       requested,
       { seriesQuery: query, identity, backendFields, storable },
@@ -289,6 +300,27 @@ export class RangeResponder {
       fetcher.fetchBehind(requested, done);
     });
   }
+}
+
+function staleKeeper(
+  { stale }: RequestedRange,
+  { report, oldestFetch }: Pick<SeriesOutcome, 'report' | 'oldestFetch'>,
+  fields: readonly string[],
+): ((body: SentBody) => void) | undefined {
+  if (!stale || !oldestFetch || report.failed.length > 0) return undefined;
+  return (body) => {
+    stale.keep({ body, fields }, oldestFetch);
+  };
+}
+
+function keepRelayed(
+  { stale }: RequestedRange,
+  { part, result }: Extract<FlightOutcome, { type: 'part' }>,
+): void {
+  stale?.keep(
+    { body: { bytes: result.body, coding: undefined }, fields: part.frame.fields ?? [] },
+    { startMs: part.fetchedAtMs, result },
+  );
 }
 
 /** Returns the reason instead if the parts do not fit together, or the provider fails on them. */

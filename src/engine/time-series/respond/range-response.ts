@@ -9,6 +9,7 @@ import { pinBuffers } from '../store/pinned-buffers.js';
 import { cropPart, type SeriesPart, withoutSteps } from '../store/series-part.js';
 import { fewerRanges, lengthOf, missingRanges, commonSteps, type StepRange } from '../step-grid.js';
 import type { RangeQuery } from '../provider.js';
+import type { OldestFetch } from '../store/stale-entry.js';
 import type { StoredSeries } from '../store/stored-series.js';
 import type { FailedFetch } from '../fetch/recording-tap.js';
 
@@ -51,6 +52,8 @@ export type RangeOutcome =
       /** Adjacent parts, earliest first. */
       readonly parts: readonly SeriesPart[];
       readonly report: RangeReport;
+      /** Undefined if all parts were stored. */
+      readonly oldestFetch: OldestFetch | undefined;
     }
   /** The backend's own response, which contains more than its series. */
   | { readonly type: 'words'; readonly reason: string; readonly response: BackendResponse }
@@ -72,6 +75,7 @@ export class RangeResponse {
   #refusal: RangeOutcome | undefined;
   /** End the pins of the stored parts, which count towards the memory budget while the rest is fetched. */
   readonly #releases: (() => void)[] = [];
+  #oldestFetch: OldestFetch | undefined;
   #held = 0;
   #open = 0;
   #lostFetches = 0;
@@ -205,7 +209,7 @@ export class RangeResponse {
 
   /** @param isMeant a response that cannot be used as a part also applies to this query. */
   #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
-    if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#requested.seriesQuery));
+    if (outcome.type === 'part') this.#addFetched(range, outcome);
     else if (outcome.type === 'lost') this.#replaceLost(range);
     else if (outcome.type === 'uncacheable' && outcome.response && !isMeant) this.#lookAgain(range, 'none');
     else {
@@ -213,6 +217,12 @@ export class RangeResponse {
       if (this.#requested.servePartial && isOutage(outcome)) this.#failed.push(range);
       else this.#end(this.#refusal);
     }
+  }
+
+  #addFetched(range: StepRange, { part, result }: Extract<FlightOutcome, { type: 'part' }>): void {
+    this.#parts.push(cropPart(part, range, this.#requested.seriesQuery));
+    if (part.fetchedAtMs < (this.#oldestFetch?.startMs ?? Infinity))
+      this.#oldestFetch = { startMs: part.fetchedAtMs, result };
   }
 
   /** All waiting requests check again now, and one of them fetches for the others. */
@@ -241,6 +251,7 @@ export class RangeResponse {
     this.#end({
       type: 'response',
       parts: this.#parts.sort((a, b) => a.from - b.from),
+      oldestFetch: this.#oldestFetch,
       report: {
         fetched: this.#fetched.filter((range) => !this.#failed.includes(range)),
         failed: this.#failed,
@@ -258,6 +269,7 @@ export class RangeResponse {
     // A fetch that is still running keeps this object alive.
     this.#parts.length = 0;
     this.#neighbours.length = 0;
+    this.#oldestFetch = undefined;
   }
 }
 

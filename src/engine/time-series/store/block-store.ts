@@ -192,7 +192,8 @@ function chunkCount(store: CacheStore, first: StoredObject): number {
   return count;
 }
 
-function copyOf(store: CacheStore, stored: StoredObject): Buffer | undefined {
+/** The body of an object, or undefined if it is gone. */
+export function copyOf(store: CacheStore, stored: StoredObject): Buffer | undefined {
   const leased = store.lease(stored);
   if (!leased) return undefined;
   const bytes = Buffer.from(leased.subarray(0, stored.response.length));

@@ -143,6 +143,17 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     sees: 'kmiss phit',
     otherwise: 'kmiss hit',
   },
+  'timeSeries.maxStaleness': {
+    policy: 'provider: prometheus, timeSeries: {maxStaleness: 1m}',
+    instead: 'provider: prometheus',
+    backend: prometheus,
+    look: (visitor) => {
+      const now = Math.floor(Date.now() / 1000);
+      return sendTwice(visitor, now - 600, now);
+    },
+    sees: 'kmiss hit',
+    otherwise: 'kmiss phit',
+  },
   'timeSeries.passThroughTTL': {
     policy: 'provider: prometheus, timeSeries: {passThroughTTL: 1m}',
     instead: 'provider: prometheus',
