@@ -32,9 +32,12 @@ export interface ProductExtras {
   readonly configuration?: object;
   /** Further environment variables. */
   readonly environment?: NodeJS.ProcessEnv;
+  /** The `dist` directory of another build. */
+  readonly dist?: string | undefined;
 }
 
 export interface Product {
+  readonly pid: number;
   readonly http: number;
   readonly https: number;
   readonly management: number;
@@ -80,10 +83,11 @@ export async function startProduct(
   );
   const child = await launchGateway(['run', '--config', configFile, '--source', source], management, {
     cwd: directory,
+    dist: extras.dist,
     env: extras.environment,
     printsErrors: true,
   });
-  return { http, https, management, caFile, stop: () => stop(child) };
+  return { pid: child.pid, http, https, management, caFile, stop: () => stop(child) };
 }
 
 async function stop(child: GatewayProcess): Promise<void> {

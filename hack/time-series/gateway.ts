@@ -9,6 +9,8 @@ interface Route {
   readonly name: string;
   readonly provider: string;
   readonly port: number;
+  /** Further fields of the policy. */
+  readonly settings?: object;
 }
 
 /** Starts the built gateway with one route and one default policy for each server. */
@@ -47,12 +49,16 @@ export async function printShares(product: Product): Promise<void> {
   }
 }
 
-function policyFor({ name, provider }: Route): object {
+export function policyFor({ name, provider, settings }: Route): object {
   return {
     apiVersion: 'trickstercache.org/v1alpha1',
     kind: 'TricksterCachePolicy',
     metadata: { name, namespace: 'default' },
-    spec: { targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name }], provider },
+    spec: {
+      targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name }],
+      provider,
+      ...settings,
+    },
   };
 }
 

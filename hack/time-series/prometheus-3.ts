@@ -44,13 +44,17 @@ function insert(port: number, metrics: readonly object[]): Promise<void> {
   return post(port, '/api/v1/otlp/v1/metrics', body, 'application/json');
 }
 
-async function startPrometheus(directory: string): Promise<Server> {
-  const program = await goProgram({
+export function currentPrometheus(): Promise<string> {
+  return goProgram({
     name: 'github.com/prometheus/prometheus/cmd/prometheus',
     version: 'v0.316.0',
     variable: 'PROMETHEUS_3',
     tags: 'remove_all_sd',
   });
+}
+
+async function startPrometheus(directory: string): Promise<Server> {
+  const program = await currentPrometheus();
   const [end, port] = [dataEnd(), await freePort()];
   const base = `http://127.0.0.1:${String(port)}`;
   const [, ...parameters] = preparePrometheus(directory, port, openMetrics(end));

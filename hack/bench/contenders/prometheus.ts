@@ -8,8 +8,8 @@ import type { Contender, Setup } from './contender.js';
 
 /** When the samples end, in seconds since 1970. */
 export const SERIES_END = dataEnd();
-export const SERIES_STEP = 15;
-export const SERIES_HOURS = 24;
+const SERIES_STEP = 15;
+const SERIES_HOURS = 24;
 const SERIES = 50;
 const GROUPS = 8;
 
