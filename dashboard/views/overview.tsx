@@ -75,7 +75,7 @@ const FIGURES: readonly Figure[] = [
   {
     title: 'Backend requests saved',
     headline: ({ savedRequests }) => numberText(savedRequests),
-    hint: 'served from the cache',
+    hint: 'served as full hits',
     format: rateText,
     minTop: 4,
     series: [
@@ -86,7 +86,7 @@ const FIGURES: readonly Figure[] = [
   {
     title: 'Backend bytes saved',
     headline: ({ savedBytes }) => sizeText(savedBytes),
-    hint: 'served from the cache',
+    hint: 'served as full hits',
     format: (bytes) => `${sizeText(bytes)}/s`,
     minTop: 1000,
     series: [
@@ -95,6 +95,19 @@ const FIGURES: readonly Figure[] = [
     ],
   },
 ];
+
+/** A refreshed graph is a partial hit, which saves neither a request nor a whole body. */
+const POINTS: Figure = {
+  title: 'Time-series points',
+  headline: ({ cachedPoints = 0 }) => numberText(cachedPoints),
+  hint: 'served from the cache',
+  format: rateText,
+  minTop: 4,
+  series: [
+    ['from the cache', 'ok', ({ cachedPoints = 0 }, seconds) => cachedPoints / seconds],
+    ['fetched', 'muted', ({ fetchedPoints = 0 }, seconds) => fetchedPoints / seconds],
+  ],
+};
 
 export function OverviewView({
   overview,
@@ -149,7 +162,8 @@ function chartsOf(all: readonly TrafficSample[], minutes: number) {
   const totals = samples.reduce<TrafficTotals>((sum, sample) => combineTotals(sample, sum, plus), NOTHING);
   const seconds = SAMPLE_MS / 1000;
   const times = samples.map(({ atMs }) => atMs / 1000);
-  return FIGURES.map(({ headline, series, ...figure }) => ({
+  const hasPoints = all.some(({ cachedPoints = 0, fetchedPoints = 0 }) => cachedPoints + fetchedPoints > 0);
+  return (hasPoints ? FIGURES.toSpliced(-2, 0, POINTS) : FIGURES).map(({ headline, series, ...figure }) => ({
     ...figure,
     value: headline(totals, samples.length * seconds),
     times,

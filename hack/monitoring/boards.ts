@@ -97,10 +97,16 @@ const CACHE: Board = {
       ratio: ratio('cache_requests_total', HITS),
     }),
     panel('Backend requests saved', 'reqps', 'Requests served without contacting a backend.', {
-      saved: rate('cache_requests_total', '', NO_REQUEST),
+      saved: `${rate('cache_requests_total', '', NO_REQUEST)} or vector(0)`,
     }),
     panel('Backend bytes saved', 'Bps', 'Response bodies that no backend had to send.', {
       saved: rate('cache_served_bytes_total', '', NO_BODY),
+    }),
+    panel('Points from the cache', 'ops', 'Steps of time-series queries that no database had to compute.', {
+      cached: rate('proxy_points_total', '', 'cache_status="hit"'),
+    }),
+    panel('Share of points cached', 'percentunit', 'Of the steps of accelerated time-series queries.', {
+      ratio: ratio('proxy_points_total', 'cache_status="hit"'),
     }),
     panel('Second tiers down', 'short', 'Redis or disk tiers that are unavailable, counted per replica.', {
       down: sum(`1 - ${gauge('cache_tier_up')}`),

@@ -38,6 +38,8 @@ export function trafficTotals(source: TrafficSource): TrafficTotals {
     savedRequests: results(WITHOUT_REQUEST),
     savedBytes: sumOver(blocks, WITHOUT_BODY, (block, status) => block.readCacheBytes(status)),
     sentBytes: sum(rows, ({ bytesSent }) => bytesSent),
+    cachedPoints: sum(blocks, (block) => block.read('stepsStored')),
+    fetchedPoints: sum(blocks, (block) => block.read('stepsFetched')),
     durationBuckets: [...DURATION_BUCKETS, Infinity].map((_, i) =>
       sum(rows, ({ durationBuckets }) => durationBuckets[i] ?? 0),
     ),

@@ -24,6 +24,9 @@ export interface TrafficTotals extends TrafficCounts {
   readonly savedRequests: number;
   readonly savedBytes: number;
   readonly sentBytes: number;
+  /** The steps of range queries that came from the cache, and from a backend. Absent in the report of an older replica. */
+  readonly cachedPoints?: number;
+  readonly fetchedPoints?: number;
   /** One for each of `DURATION_BUCKETS`, and one for slower requests. Not cumulative. */
   readonly durationBuckets: readonly number[];
 }
@@ -100,6 +103,8 @@ export function combineTotals(a: TrafficTotals, b: TrafficTotals, operation: Ope
     savedRequests: operation(a.savedRequests, b.savedRequests),
     savedBytes: operation(a.savedBytes, b.savedBytes),
     sentBytes: operation(a.sentBytes, b.sentBytes),
+    cachedPoints: operation(a.cachedPoints ?? 0, b.cachedPoints ?? 0),
+    fetchedPoints: operation(a.fetchedPoints ?? 0, b.fetchedPoints ?? 0),
     durationBuckets: a.durationBuckets.map((count, i) => operation(count, b.durationBuckets[i] ?? 0)),
   };
 }
