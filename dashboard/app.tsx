@@ -93,7 +93,9 @@ function View({
 }): VNode {
   const { view, id, query } = location;
   if (isObjectKind(view))
-    return <ObjectsView kind={view} location={location} overview={overview} traffic={traffic} />;
+    return (
+      <ObjectsView kind={view} location={location} theme={theme} overview={overview} traffic={traffic} />
+    );
   switch (view) {
     case '':
       return <OverviewView overview={overview} theme={theme} query={query} />;

@@ -1,5 +1,5 @@
 /** The lists of Gateways, backends and policies, and the page of one such object. */
-import type { VNode } from 'preact';
+import { Fragment, type VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 
 import { labelOf } from '../../src/tools/management/api/format.js';
@@ -9,7 +9,9 @@ import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../component
 import { Card, type Column, Empty, Failure, ObjectNames, Settings } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
 import { QueueTable } from '../components/queue-table.js';
+import { TrafficCharts } from '../components/traffic-charts.js';
 import type { Location } from '../data/location.js';
+import type { Theme } from '../data/theme.js';
 import { useJson } from '../data/use-polling.js';
 import type { TrafficById } from '../data/use-traffic.js';
 
@@ -26,10 +28,17 @@ interface ObjectsProps {
   readonly kind: keyof RelatedObjects;
   readonly location: Location;
   readonly overview: Overview;
+  readonly theme: Theme;
   readonly traffic: TrafficById | undefined;
 }
 
-export function ObjectsView({ kind, location: { id, query }, overview, traffic }: ObjectsProps): VNode {
+export function ObjectsView({
+  kind,
+  location: { id, query },
+  overview,
+  traffic,
+  theme,
+}: ObjectsProps): VNode {
   const { data, error } = useJson<Partial<RelatedObjects>>(
     'routes?view=objects',
     REFRESH_MS,
@@ -66,7 +75,10 @@ export function ObjectsView({ kind, location: { id, query }, overview, traffic }
       {data && id && selected.length === 0 && <Empty>The gateway does not use this {noun[0]}.</Empty>}
       {kind === 'backends' && <QueueTable traffic={traffic} id={id} />}
       {selected.map((item) => (
-        <Details key={item.id} item={item} kind={kind} id={id} />
+        <Fragment key={item.id}>
+          <Details item={item} kind={kind} id={id} />
+          {kind === 'backends' && <TrafficCharts id={item.id} traffic={traffic} theme={theme} />}
+        </Fragment>
       ))}
       {data && !id && (
         <ObjectList

@@ -1,0 +1,90 @@
+import type { VNode } from 'preact';
+
+import { latencyText, percentText } from '../../src/tools/management/api/format.js';
+import { NO_TRAFFIC, type TrafficCounts } from '../../src/tools/management/api/traffic.js';
+import { numberText, orDash, rateText, ratio } from '../data/numbers.js';
+import type { Theme } from '../data/theme.js';
+import { RECENT_SECONDS, type TrafficById } from '../data/use-traffic.js';
+import { Chart } from './chart.js';
+import { isRoute } from './parts.js';
+
+export interface TrafficProps {
+  /** The id of a route or backend. */
+  readonly id: string;
+  readonly traffic: TrafficById | undefined;
+  readonly theme: Theme;
+}
+
+type Read = (counts: TrafficCounts, seconds: number) => number | undefined;
+
+const FIGURES = [
+  {
+    title: 'Requests',
+    label: 'requests',
+    color: 'accent',
+    format: rateText,
+    minTop: 4,
+    read: ((counts, seconds) => ratio(counts.requests, seconds)) satisfies Read,
+  },
+  {
+    title: 'Errors',
+    label: '5xx',
+    color: 'error',
+    format: percentText,
+    minTop: 0.04,
+    read: ((counts) => ratio(counts.serverErrors, counts.requests)) satisfies Read,
+  },
+  {
+    title: 'Latency',
+    label: 'mean',
+    color: 'accent',
+    format: latencyText,
+    minTop: 1,
+    read: ((counts) => ratio(1000 * counts.durationSum, counts.requests)) satisfies Read,
+  },
+] as const;
+
+const HIT_RATIO = {
+  title: 'Cache hit ratio',
+  label: 'hits',
+  color: 'ok',
+  format: percentText,
+  minTop: 1,
+  read: ((counts) => ratio(counts.cacheHits, counts.cacheRequests)) satisfies Read,
+} as const;
+
+export function TrafficCharts({ id, traffic, theme }: TrafficProps): VNode {
+  const figures = isRoute(id) ? [...FIGURES, HIT_RATIO] : FIGURES;
+  const intervals = traffic?.intervals ?? [];
+  const { recent = NO_TRAFFIC, total = NO_TRAFFIC } = traffic?.byId.get(id) ?? {};
+  const seconds = intervals.reduce((sum, interval) => sum + interval.seconds, 0);
+  const times = intervals.map(({ atMs }) => atMs / 1000);
+  return (
+    <>
+      <div class="charts narrow">
+        {figures.map(({ label, color, read, ...figure }) => (
+          <Chart
+            key={figure.title}
+            {...figure}
+            value={orDash(read(recent, seconds), figure.format)}
+            hint={`in the last ${Math.min(RECENT_SECONDS, Math.round(seconds))} s`}
+            times={times}
+            series={[
+              {
+                label,
+                color,
+                values: intervals.map((each) => read(each.counts.get(id) ?? NO_TRAFFIC, each.seconds)),
+              },
+            ]}
+            windowSeconds={RECENT_SECONDS}
+            theme={theme}
+          />
+        ))}
+      </div>
+      <p class="muted">
+        Since the gateway started: {numberText(total.requests)} requests, {numberText(total.serverErrors)}{' '}
+        with 5xx{isRoute(id) && `, ${numberText(total.cacheHits)} cache hits`}.
+      </p>
+    </>
+  );
+}
