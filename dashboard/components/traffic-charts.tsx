@@ -27,7 +27,15 @@ const FIGURES = [
     read: ((counts, seconds) => ratio(counts.requests, seconds)) satisfies Read,
   },
   {
-    title: 'Errors',
+    title: 'Client errors',
+    label: '4xx',
+    color: 'warning',
+    format: percentText,
+    minTop: 0.04,
+    read: ((counts) => ratio(counts.clientErrors, counts.requests)) satisfies Read,
+  },
+  {
+    title: 'Server errors',
     label: '5xx',
     color: 'error',
     format: percentText,
@@ -82,8 +90,9 @@ export function TrafficCharts({ id, traffic, theme }: TrafficProps): VNode {
         ))}
       </div>
       <p class="muted">
-        Since the gateway started: {numberText(total.requests)} requests, {numberText(total.serverErrors)}{' '}
-        with 5xx{isRoute(id) && `, ${numberText(total.cacheHits)} cache hits`}.
+        Since the gateway started: {numberText(total.requests)} requests, {numberText(total.clientErrors)}{' '}
+        with 4xx, {numberText(total.serverErrors)} with 5xx
+        {isRoute(id) && `, ${numberText(total.cacheHits)} cache hits`}.
       </p>
     </>
   );

@@ -141,7 +141,8 @@ export async function checkViews(session: Session): Promise<void> {
     await shows(page, '.flow', 'listener https', 'shop.localhost', '10% of requests', /\d\/s/);
     await shows(page, '.rule', '/reviews/*', 'default/shop-content', 'down-on-purpose', 'failing');
     await shows(page, '.rule .settings', 'handler: proxycache');
-    await shows(page, '.chart[aria-label=Errors]', /[1-9][\d.]*% in the last/);
+    await shows(page, '.chart[aria-label="Server errors"]', /[1-9][\d.]*% in the last/);
+    await shows(page, '.chart[aria-label="Client errors"]', /% in the last/);
     await screenshot('route');
   });
   await check('the cache view shows hit ratios, remedies, objects and tiers', async () => {
