@@ -154,6 +154,10 @@ export function CacheView(): VNode {
           {data.series && data.series.length > 0 && (
             <Card title="Time series" hint="since the start">
               <Table columns={SERIES} rows={data.series} empty="No queries yet." />
+              <p class="muted">
+                Checked and Differed count comparisons of cached points with the database. Lateness is how
+                long after its timestamp data has been seen to arrive.
+              </p>
             </Card>
           )}
           {data.restricted === undefined ? (

@@ -62,7 +62,7 @@ export function FirewallTuning(): VNode {
           <input name="since" placeholder="Since the start, or a duration such as 24h" />
         </label>
         <label>
-          Clients for a change
+          Clients that must trigger a rule before it is relaxed
           <input name="clients" type="number" min={1} required defaultValue={String(DEFAULT_MIN_CLIENTS)} />
         </label>
         <button>Propose a policy</button>

@@ -19,6 +19,18 @@ const FILTERS = [
   ['status', 'Status', '5xx or 404'],
 ] as const;
 
+const CACHE_RESULTS = Object.entries({
+  hit: 'served from the cache',
+  phit: 'partial hit, the rest was fetched',
+  rhit: 'hit after revalidation',
+  nchit: 'cached error',
+  kmiss: 'not in the cache',
+  rmiss: 'range not in the cache',
+  'proxy-hit': "shared another request's fetch",
+  'proxy-only': 'not cacheable',
+  'proxy-error': 'the backend failed',
+});
+
 const COLUMNS: readonly Column<TailRow>[] = [
   { title: 'Time', cell: ({ atMs }) => <span class="muted">{CLOCK.format(atMs)}</span> },
   {
@@ -116,6 +128,13 @@ function Requests({ parameters, isPaused, columns, onToken }: RequestsProps): VN
         Newest first. Query values and headers are never shown.
         {dropped > 0 &&
           ` ${countText(dropped, 'request')} skipped by the rate limit; a filter narrows the stream.`}
+      </p>
+      <p class="muted">
+        {CACHE_RESULTS.filter(([name]) => rows.some(({ cache }) => cache === name)).map(([name, meaning]) => (
+          <small key={name}>
+            <code>{name}</code>: {meaning}.{' '}
+          </small>
+        ))}
       </p>
       <Table
         columns={columns}

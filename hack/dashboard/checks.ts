@@ -97,7 +97,7 @@ export async function checkFirewallTuning({ page, gateway, check, screenshot }: 
     const route = httpRoute('guarded', 'guarded.localhost', [rule('all', '/', ['web'])]);
     const policy = object('trickstercache.org/v1alpha1', 'TricksterTrafficPolicy', 'firewall', { spec });
     gateway.writeObjects('firewall.yaml', toYaml([route, policy]));
-    await page.getByLabel('Clients for a change').fill('1');
+    await page.getByLabel('Clients that must trigger a rule').fill('1');
     const path = "/pages/17?text=canary'+or+'1'='1";
     const request = {
       host: '127.0.0.1',
