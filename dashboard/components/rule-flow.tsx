@@ -80,7 +80,7 @@ function Policies({ policies }: { policies: readonly PolicyView[] }): VNode {
   return (
     <>
       {policies.map(({ id, attachedTo, settings }) => (
-        <div key={id + attachedTo}>
+        <div key={id + attachedTo} class="policy">
           <ObjectName id={id} /> <small class="block">attached to the {attachedTo}</small>
           <Settings settings={settings} />
         </div>
