@@ -112,7 +112,7 @@ export const METRICS = {
     'counter',
     'backend_requests_total',
     ['backend', 'http_status'],
-    'Requests sent to a backend, by the status class that the client received',
+    "Requests sent to a backend, including the cache's own but not retries, by status class",
   ),
   backendDuration: {
     ...metric(
