@@ -12,7 +12,7 @@ export interface Pacing {
   readonly signal: AbortSignal;
 }
 
-/** The pauses after successive 429 responses, unless `Retry-After` asks for more. */
+/** The pauses after successive refusals by a rate limit, unless `Retry-After` asks for more. */
 const BACKOFF_MS = [1000, 2000, 4000];
 const MAX_RETRY_AFTER_MS = 10_000;
 
@@ -27,8 +27,10 @@ export class Address {
   readonly #pacing: Pacing;
   /** For each port, the last URL that got a response. */
   readonly #served = new Map<number, URL>();
-  /** Hosts whose rate limit outlasted the backoff, so that waiting for each further path would take minutes. */
-  readonly #exhausted = new Set<string>();
+  /** For each host, the last request that no rate limit refused. */
+  readonly #admitted = new Map<string, ProbeRequest>();
+  /** Hosts that outlasted the backoff, and whether this command caused that. Their other paths do not wait again. */
+  readonly #exhausted = new Map<string, boolean>();
 
   /** @param text `HOST` or `HOST:HTTP_PORT,HTTPS_PORT`. Either port may be omitted. */
   constructor(side: 'old' | 'new', text: string, pacing: Pacing) {
@@ -50,21 +52,55 @@ export class Address {
     return this.#ports.size === 0 || this.#ports.has(protocol);
   }
 
-  /** Waits out a rate limit if it can. Rejects if the address is wrong or has stopped responding. */
-  async send(request: ProbeRequest): Promise<ProbeResponse | ProbeFailure> {
+  /**
+   * Waits out a rate limit if it can, and returns undefined for a 429 that this command has caused. Rejects if the address
+   * is wrong or has stopped responding.
+   */
+  async send(request: ProbeRequest): Promise<ProbeResponse | ProbeFailure | undefined> {
     const { hostname } = request.url;
     const pauses = this.#exhausted.has(hostname) ? [] : [...BACKOFF_MS];
     for (;;) {
-      const result = await this.#send(request);
-      if ('error' in result) await this.#checkAlive(request.url, result);
-      if ('error' in result || result.status !== 429) return result;
-      const pause = Math.max(pauses.shift() ?? Infinity, Number(result.headers['retry-after']) * 1000 || 0);
-      if (pause > MAX_RETRY_AFTER_MS) {
-        this.#exhausted.add(hostname);
+      const result = await this.#sendChecked(request);
+      if ('error' in result) return result;
+      // nginx's rate limits respond with 503 by default.
+      if (result.status !== 429 && (result.status !== 503 || !this.#admitted.has(hostname))) {
+        if (result.status !== 503) this.#admitted.set(hostname, request);
         return result;
       }
+      const pause = pauseAfter(result, pauses.shift());
+      if (pause > MAX_RETRY_AFTER_MS)
+        return (await this.#hasUsedQuota(hostname)) && result.status === 429 ? undefined : result;
       await sleep(pause, undefined, { signal: this.#pacing.signal });
     }
+  }
+
+  /** A host that refuses even its first request may share its limit with the previous host, which then refuses too. */
+  async #hasUsedQuota(hostname: string): Promise<boolean> {
+    const previous = [...this.#admitted.values()].at(-1);
+    const hasUsed =
+      this.#admitted.has(hostname) ||
+      (this.#exhausted.get(hostname) ??
+        (previous !== undefined && statusOf(await this.#send(previous)) === 429));
+    this.#exhausted.set(hostname, hasUsed);
+    return hasUsed;
+  }
+
+  async #sendChecked(request: ProbeRequest): Promise<ProbeResponse | ProbeFailure> {
+    const { url } = request;
+    const port = this.#portOf(url);
+    const isFirst = !this.#served.has(port);
+    const result = await this.#send(request);
+    if ('error' in result) await this.#checkAlive(url, result);
+    else if (isFirst && url.protocol === 'http:' && result.status === 400) {
+      // nginx and Go respond to plain HTTP on a TLS port with 400, which would look like a refusal.
+      const secure = { method: 'OPTIONS', url: withOtherScheme(url) } as const;
+      if ('status' in (await sendRequest({ host: this.#host, port }, secure, this.#pacing.signal, '*')))
+        throw new OperatorError(
+          'ERR_ENVIRONMENT',
+          `${this.title} expects HTTPS on port ${port}. Name that port after a comma, as in localhost:,${port}`,
+        );
+    }
+    return result;
   }
 
   #portOf({ protocol, port }: URL): number {
@@ -111,6 +147,12 @@ export class Address {
     return 'status' in result || /ALERT|UNRECOGNIZED_NAME/.test(result.error);
   }
 }
+
+function pauseAfter({ headers }: ProbeResponse, backoffMs = Infinity): number {
+  return Math.max(backoffMs, Number(headers['retry-after']) * 1000 || 0);
+}
+
+const statusOf = (result: ProbeResponse | ProbeFailure): number => ('status' in result ? result.status : 0);
 
 function withOtherScheme({ protocol, hostname }: URL): URL {
   return new URL(`${protocol === 'http:' ? 'https' : 'http'}://${hostname}`);

@@ -20,54 +20,64 @@ export interface Comparison {
   readonly difference: Difference | undefined;
   /** Both addresses served a page. Two refusals prove nothing about what is behind them. */
   readonly isServed: boolean;
-  /** A 429 ended the comparison. */
+  /** A 429 that this command caused ended the comparison. */
   readonly isRateLimited: boolean;
-  readonly oldStatus: string;
+  readonly oldStatus: string | undefined;
 }
 
-type Samples = [Observation, ...Observation[]];
+type Samples = readonly Observation[];
 
-const MAX_TURNS = 5;
+/**
+ * The old address is first and last, in case the backend changes meanwhile. The turns do not strictly alternate, because
+ * a round-robin over two pods would then give each address its own pod.
+ */
+const TURNS = ['old', 'new', 'old', 'old', 'new', 'new', 'old', 'new', 'old', 'new', 'old'] as const;
 
-/** Repeats a request in turns while it differs. The old address is also last, in case the backend changed meanwhile. */
+/** Repeats a request while it differs. `sample` returns undefined once the repetitions have used up a rate limit. */
 export async function compareRequest(
   request: ProbeRequest,
-  sample: (side: 'old' | 'new') => Promise<Observation>,
+  sample: (side: 'old' | 'new') => Promise<Observation | undefined>,
 ): Promise<Comparison> {
-  const olds: Samples = [await sample('old')];
-  const news: Samples = [await sample('new')];
-  const isRateLimited = (): boolean => [...olds, ...news].some(({ status }) => status === '429');
-  const difference = (): Difference | undefined =>
-    isRateLimited() ? undefined : (openedAccess(olds, news) ?? changedFields(olds, news));
-  while (olds.length <= MAX_TURNS && difference()) {
-    if (olds.length === news.length) olds.push(await sample('old'));
-    else news.push(await sample('new'));
+  const olds: Observation[] = [];
+  const news: Observation[] = [];
+  let difference: Difference | undefined;
+  let isRateLimited = false;
+  for (const side of TURNS) {
+    const observation = await sample(side);
+    if (observation) (side === 'old' ? olds : news).push(observation);
+    isRateLimited = !observation;
+    // Fewer samples cannot rule out a dynamic page, but opened access is too important to drop.
+    difference = openedAccess(olds, news) ?? (isRateLimited ? undefined : changedFields(olds, news));
+    if (isRateLimited || (news.length > 0 && !difference)) break;
   }
-  return {
-    request,
-    difference: difference(),
-    isServed: request.method === 'GET' && olds.some(isSuccess) && news.some(isSuccess),
-    isRateLimited: isRateLimited(),
-    oldStatus: olds[0].status,
-  };
+  const isServed = request.method === 'GET' && [olds, news].every((all) => all.some(isSuccess));
+  return { request, difference, isServed, isRateLimited, oldStatus: olds[0]?.status };
 }
 
 const isSuccess = ({ status }: Observation): boolean => status.startsWith('2');
 const isMissing = ({ status }: Observation): boolean => status === '404' || status === '405';
 const works = ({ status }: Observation): boolean => /^[23]/.test(status);
 
-/** Most APIs have nothing at a derived path, so a backend's own 404 shows opened access too. */
+/** A 5xx says nothing about access: it can be an outage, or nginx's rate limit. */
 function openedAccess(olds: Samples, news: Samples): Difference | undefined {
-  if (olds.some((one) => isSuccess(one) || one.status === '5xx' || one.isHttpsRedirect)) return undefined;
+  const refusals = olds.filter(({ status }) => status !== '5xx');
+  const [before] = refusals;
+  if (!before || refusals.some((one) => isSuccess(one) || one.isHttpsRedirect)) return undefined;
+  const isDenied = refusals.every(({ status }) => status === '401' || status === '403');
+  // Most applications have no page at a derived path, so their own 404 or redirect shows opened access too.
   const after = news.find(
-    (one) => isSuccess(one) || (isMissing(one) && !one.isFromProxy && !olds.some(isMissing)),
+    (one) =>
+      isSuccess(one) ||
+      (isDenied && one.isLocalRedirect === true) ||
+      (isMissing(one) && !one.isFromProxy && !refusals.some(isMissing)),
   );
-  return after && { level: 'opened', fields: ['status'], before: olds[0], after };
+  return after && { level: 'opened', fields: ['status'], before, after };
 }
 
 function changedFields(olds: Samples, news: Samples): Difference | undefined {
   const [before] = olds;
   const [after] = news;
+  if (!before || !after) return undefined;
   const all = [...olds, ...news];
   // Another status changes every field but the certificate.
   const names = all.every(({ status }) => status === before.status)

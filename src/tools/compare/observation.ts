@@ -12,7 +12,9 @@ export interface Observation {
   /** `Proxy-Status` says that the proxy generated the response. */
   readonly isFromProxy: boolean;
   /** A redirect to the same URL over HTTPS. */
-  readonly isHttpsRedirect: boolean;
+  readonly isHttpsRedirect?: boolean;
+  /** A redirect to another path of the same host. */
+  readonly isLocalRedirect?: boolean;
 }
 
 const CORS_HEADERS = ['origin', 'credentials', 'methods', 'headers'].map(
@@ -37,7 +39,6 @@ export function observe(url: URL, response: ProbeResponse | ProbeFailure): Obser
       status: 'no response',
       fields: { status: 'no response' },
       isFromProxy: true,
-      isHttpsRedirect: false,
     };
   const { headers, certificate } = response;
   const status = response.status >= 500 ? '5xx' : String(response.status);
@@ -59,6 +60,7 @@ export function observe(url: URL, response: ProbeResponse | ProbeFailure): Obser
     },
     isFromProxy: String(headers['proxy-status']).includes('error='),
     isHttpsRedirect,
+    isLocalRedirect: !isHttpsRedirect && target?.hostname === url.hostname,
   };
 }
 
@@ -106,8 +108,11 @@ function withoutValue(setCookie: string): string {
 }
 
 function bodyFields({ status, headers, body }: ProbeResponse): Observation['fields'] {
+  // Go adds `nosniff` to the default error pages of Traefik.
   if (status >= 400)
-    return { 'error page': (body?.length ?? 0) > MAX_DEFAULT_PAGE_BYTES ? 'custom' : undefined };
+    return (body?.length ?? 0) > MAX_DEFAULT_PAGE_BYTES
+      ? { 'error page': 'custom' }
+      : { 'x-content-type-options': undefined };
   if (status >= 300 || status === 204) return {};
   return {
     'content-type': headers['content-type']?.split(';', 1).join().trim().toLowerCase(),

@@ -14,7 +14,7 @@ export interface ProbeRequest {
 type HostPaths = readonly [hostname: string, paths: readonly PathMatch[]];
 
 /**
- * For each host and scheme: a GET for each class of paths, and one CORS preflight. The translation adds what annotations
+ * For each host and scheme: a GET for each class of paths and each sample of a pattern, and one CORS preflight. The translation adds what annotations
  * imply, such as aliases. The objects add the routes that the translation rejects or leaves to another controller.
  */
 export function deriveRequests(
@@ -33,14 +33,12 @@ export function deriveRequests(
 
 function requestsFor(host: string, matches: readonly PathMatch[]): readonly ProbeRequest[] {
   const probes = pathProbes(matches.map((path) => ({ path, headers: [], queryParams: [] })));
-  const classes = Map.groupBy(probes, ({ label }) => label);
-  const paths = [...classes.values()].flatMap(([first]) => first?.path ?? []);
   const preflighted = probes.find(({ label }) => label !== '/' && label !== '/*')?.path ?? '/';
   const origins = [`https://${host}`, `http://${host}`].filter((origin) => URL.canParse(origin));
   return origins.flatMap((origin): readonly ProbeRequest[] => {
     const at = (pathname: string): URL => Object.assign(new URL(origin), { pathname });
     return [
-      ...paths.map((path) => ({ method: 'GET' as const, url: at(path) })),
+      ...probes.map(({ path }) => ({ method: 'GET' as const, url: at(path) })),
       { method: 'OPTIONS', url: at(preflighted) },
     ];
   });

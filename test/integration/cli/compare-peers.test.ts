@@ -127,6 +127,15 @@ describeNeeding('nginx', () => spawnSync('nginx', ['-v']).status === 0)(
         '--output=json',
       ]);
       expect(status, stderr).to.equal(1);
+      if (program === 'nginx') {
+        const swapped = await runCommand([
+          'compare',
+          `127.0.0.1:${https}`,
+          gatewayAddress,
+          directory.at('objects.yaml'),
+        ]);
+        expect(swapped.stderr).to.include(`expects HTTPS on port ${https}`);
+      }
       const { findings, hosts } = JSON.parse(stdout) as CompareReport;
       expect([
         ...new Set(

@@ -59,7 +59,7 @@ describe('trickster-gateway compare', () => {
       }),
       manifest('HTTPRoute', 'shop/api', {
         parentRefs: [{ name: 'old' }],
-        rules: [{ matches: [{ path: { type: 'RegularExpression', value: '/v[0-9]+' } }] }],
+        rules: [{ matches: [{ path: { type: 'RegularExpression', value: '/(v[0-9]+|admin)' } }] }],
       }),
     ];
     const { stdout } = await runCommand([
@@ -75,6 +75,7 @@ describe('trickster-gateway compare', () => {
       'OPTIONS https://shop.test/admin/other',
       'GET https://alias.test/admin/other',
       'GET https://other.api.test/v1',
+      'GET https://other.api.test/admin',
     ]);
   });
 
@@ -138,6 +139,19 @@ describe('trickster-gateway compare', () => {
     const { status, stdout } = await runCommand(words(await serve(page), limited, 'short', 'long'));
     expect(stdout).to.include('UNSEEN   long.test').and.include('0 differ, 1 the same');
     expect(status).to.equal(0);
+  });
+
+  it('waits for a limit that responds with 503, and reports a 429 that it has not caused', async () => {
+    let requests = 0;
+    const limited = await serve((request, response) => {
+      if (request.headers.host === 'closed.test') response.writeHead(429, { 'retry-after': '3600' }).end();
+      else if (++requests === 2) response.writeHead(503).end();
+      else page(request, response);
+    });
+    const { stdout } = await runCommand(words(await serve(page), limited, 'a', 'a', 'closed'));
+    expect(stdout).to.equal(
+      'FAILS    GET http://closed.test/  200 -> 429\n2 hosts: 1 differs, 1 the same, 0 unseen; 17 requests\n',
+    );
   });
 
   it('follows no redirect, sends no cookie, and fails if it has seen no page', async () => {

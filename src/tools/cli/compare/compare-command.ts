@@ -86,9 +86,10 @@ async function compareAll(
   try {
     for (const request of requests)
       done.push(
-        await compareRequest(request, async (side) =>
-          observe(request.url, await addresses[side].send(request)),
-        ),
+        await compareRequest(request, async (side) => {
+          const response = await addresses[side].send(request);
+          return response && observe(request.url, response);
+        }),
       );
   } finally {
     endProgress();

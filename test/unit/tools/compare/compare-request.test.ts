@@ -14,12 +14,15 @@ async function compare(before: Server, after: Server, url = 'http://a.test/x/?ke
   return compareRequest(request, (side) => {
     const server = side === 'old' ? before : after;
     const response = typeof server === 'function' ? server(turns[side]++) : server;
+    if (response.status === 429) return Promise.resolve(undefined);
     return Promise.resolve(observe(request.url, { status: 200, headers: {}, body: '', ...response }));
   });
 }
 
 const redirect = (location: string) => ({ status: 302, headers: { location } });
 const cookie = (text: string) => ({ headers: { 'set-cookie': [text] } });
+let requests = 0;
+const nextPod = () => ({ body: `pod ${requests++ % 2}` });
 const LOGIN = { status: 401, headers: { 'www-authenticate': 'Digest nonce="SECRET"' } };
 
 describe('the rule of compare', () => {
@@ -49,6 +52,20 @@ describe('the rule of compare', () => {
     ['two server errors', { status: 502 }, { status: 503 }],
     ['a failure', {}, { status: 503 }, 'FAILS 200 -> 5xx'],
     ['a rate limit', {}, { status: 429 }],
+    ['a lost login before a 429', (n) => (n < 2 ? LOGIN : { status: 429 }), {}, 'OPENED 401 Digest -> 200'],
+    ['a lost login before a 503', (n) => (n < 2 ? LOGIN : { status: 503 }), {}, 'OPENED 401 Digest -> 200'],
+    [
+      "an application's redirect behind a lost login",
+      LOGIN,
+      redirect('/home'),
+      'OPENED 401 Digest -> 302 http://a.test',
+    ],
+    [
+      "the header of Traefik's 404",
+      { status: 404, headers: { 'x-content-type-options': 'nosniff' } },
+      { status: 404 },
+    ],
+    ['a round-robin over two pods', nextPod, nextPod],
     [
       'a lost certificate',
       { certificate: 'valid' },
