@@ -98,14 +98,13 @@ class ReadingBuilder {
   }
 
   unreadable(text: string, errors: ParsedDocument['errors']): void {
-    const cause = knownCause(text, errors);
-    // A Helm template can expand to further objects.
-    const kind = cause?.template && text.includes('{{') ? undefined : unrelatedKindOf(text);
+    const kind = unrelatedKindOf(text);
     if (kind !== undefined) {
       this.foreign.push({ kind, line: 1 });
       return;
     }
     this.unclear = true;
+    const cause = knownCause(text, errors);
     const named = errors.map(({ line, message }) => ({
       severity: 'error' as const,
       line,

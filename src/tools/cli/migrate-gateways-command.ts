@@ -98,9 +98,9 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
 }
 
 /** A broader route or listener would take the requests of one that is left out, without its access policies. */
-function preventsConversion({ severity, template, object }: FileProblem): boolean {
+function preventsConversion({ severity, isDuplicate, object }: FileProblem): boolean {
   if (severity === 'error') return true;
-  return template !== undefined && /(?:Gateway|ListenerSet|Route|Policy)$/.test(object?.kind ?? '');
+  return !isDuplicate && /(?:Gateway|ListenerSet|Route|Policy)$/.test(object?.kind ?? '');
 }
 
 /** An object that cannot be read or written may be an access policy, so no route is printed without it. */

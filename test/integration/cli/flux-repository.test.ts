@@ -20,6 +20,10 @@ describe('the files of a Flux repository', () => {
     'an alias as a key, without a space': release('*app: ${REPLICAS}'),
     'an unindented flow sequence': release('a: [\n1\n]'),
     'an unindented continuation of a string': release('a: "x\ny"'),
+    'a template of another program in a string': release('a: "{{ $labels.x }}\n  y"'),
+    'an embedded manifest': release(
+      '*app:\n    - apiVersion: networking.k8s.io/v1\n      kind: NetworkPolicy',
+    ),
     'hundreds of aliases': release(`a: [${'*app, '.repeat(300)}]`),
     'a replacement character': release('a: "\uFFFD"'),
     'an alias as a key of a ConfigMap': document('v1', 'ConfigMap', 'data:\n  *app : x'),
@@ -40,6 +44,11 @@ describe('the files of a Flux repository', () => {
     "another product's policy": document('gateway.envoyproxy.io/v1alpha1', 'SecurityPolicy', 'spec: ['),
     'a policy after a lost separator': `${release('a: 1')}\n${policy}`,
     'a policy after an indented separator': `${release('a: 1')}\n ---\n${policy.replaceAll(/^/gm, ' ')}`,
+    "an unknown product's policy": document(
+      'other.test/v1',
+      'Login',
+      'spec: { targetRefs: [{ kind: HTTPRoute',
+    ),
     'a List': document('v1', 'List', 'items: ['),
   };
   for (const [title, text] of Object.entries(refused))
@@ -52,6 +61,16 @@ describe('the files of a Flux repository', () => {
     const { text, report, exitCode } = await migrate([...SITE, route], undefined, { gateways: true });
     expect(report).to.include('HTTPRoute shop/wiki: spec.hostnames[0] is a template placeholder');
     expect([text, exitCode]).to.deep.equal(['', 1]);
+  });
+
+  it("are not converted while an access policy's target is a placeholder", async () => {
+    const login = manifest('SecurityPolicy gateway.envoyproxy.io/v1alpha1', 'shop/login', {
+      targetRefs: [{ kind: 'HTTPRoute', name: '${APP}' }],
+      basicAuth: {},
+    });
+    const { report, exitCode } = await migrate([...SITE, login], undefined, { gateways: true });
+    expect(report).to.include('SecurityPolicy shop/login: is a template');
+    expect(exitCode).to.equal(1);
   });
 
   const omitted = {
