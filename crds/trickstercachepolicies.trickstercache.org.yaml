@@ -578,6 +578,11 @@ spec:
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
+                    maxStaleness:
+                      description: How long viewers share a result that includes the newest points. Off if 0s or omitted.
+                      maxLength: 64
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                      type: string
                     passThroughTTL:
                       description: "How long the response to a read query that cannot be split is cached. Concurrent requests share
                         it too. Defaults to 0s: each request goes to the backend."
