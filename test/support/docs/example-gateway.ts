@@ -5,6 +5,7 @@ import { isSeq, stringify, type Document } from 'yaml';
 import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import { freePort } from '../free-port.js';
+import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
 import { until } from '../until.js';
 import { manifestOf, merged, type ExampleState } from './example-state.js';
@@ -39,6 +40,10 @@ export class ExampleGateway {
       management: await freePort(),
       origin: await freePort(),
     });
+  }
+
+  get ports(): Ports {
+    return this.#ports;
   }
 
   /** The variables that the manual's commands use. */
@@ -95,7 +100,7 @@ export class ExampleGateway {
       mgmt: { listen_address: '127.0.0.1', listen_port: management },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'silent' },
-      engine: { workers: 1 },
+      engine: { workers: 1, ...NO_LOAD_SHEDDING },
       demo_origin: { listen_ports: [origin] },
     };
   }

@@ -11,7 +11,7 @@ const FOREIGN_YAML = /^# (kustomize patch|kustomization\.yaml|Helm values|Promet
 
 /** The contents of the files that configuration examples name, by key. Any other file holds a secret. */
 const FILES: Readonly<Record<string, string>> = {
-  users_file: 'alice:wonderland',
+  users_file: 'alice:wonderland\nbob:wonderland',
   allow_file: '198.51.100.0/24',
   deny_file: '198.51.100.0/24',
 };
@@ -37,7 +37,7 @@ export class ExampleState {
     return [...this.#objects.values()];
   }
 
-  addYaml({ text }: CodeBlock): void {
+  addYaml({ text }: Pick<CodeBlock, 'text'>): void {
     if (FOREIGN_YAML.test(text)) parse(text);
     else if (/^apiVersion:/m.test(text)) this.#apply(text);
     else this.#configuration = merged(this.#configuration, parse(this.#withFiles(text)));

@@ -5,6 +5,8 @@ export interface CodeBlock {
   readonly text: string;
   /** `page:line` of the opening fence. */
   readonly location: string;
+  /** The nearest heading above the block. */
+  readonly heading: string;
 }
 
 const FENCED = /^( *)```(\w*)\n([\s\S]*?)^\1```$/gm;
@@ -18,6 +20,12 @@ export function codeBlocks(page: string): readonly CodeBlock[] {
     language,
     text: body.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
     location: `${page}:${String(text.slice(0, index).split('\n').length)}`,
+    heading:
+      text
+        .slice(0, index)
+        .replaceAll(FENCED, '')
+        .match(/(?<=^#+ ).*/gm)
+        ?.at(-1) ?? '',
   }));
 }
 
