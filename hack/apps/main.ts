@@ -13,6 +13,9 @@ import { type Application, TestRun } from './support/test-run.js';
 import { uploads } from './uploads.js';
 import { mediawiki } from './mediawiki.js';
 import { nextjs } from './nextjs.js';
+import { limits } from './limits.js';
+import { oauth2Proxy } from './oauth2-proxy.js';
+import { prometheus } from './prometheus.js';
 import { registry } from './registry.js';
 import { wordpress } from './wordpress.js';
 import { webdav } from './webdav.js';
@@ -30,6 +33,9 @@ const APPLICATIONS: readonly Application[] = [
   nextjs,
   registry,
   keycloak,
+  oauth2Proxy,
+  prometheus,
+  limits,
   containerRegistry,
   s3,
   webdav,
