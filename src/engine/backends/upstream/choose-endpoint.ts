@@ -5,8 +5,9 @@ import { isIdempotent } from '../../pipeline/exchange/attempts/retry-rules.js';
 import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/contracts/upstream.js';
 import { addressOf, isSameEndpoint } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { EndpointHealth } from '../../pipeline/exchange/attempts/reachability.js';
+import type { ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { Picker } from './endpoint-picker.js';
-import { highest } from './rendezvous.js';
+import { highestOnes } from './rendezvous.js';
 
 /** An endpoint with more requests than this since its last response takes none over from a silent endpoint. */
 const MAX_BACKLOG = 4;
@@ -58,20 +59,24 @@ function rankOfState(state: EndpointHealth, isRetry: boolean, isSentOnce: boolea
  */
 export function defaultPickers<M extends Reachable>(
   rotations: Pickers<M>,
-  subject: BalancingSubject | undefined,
+  subject: (BalancingSubject & { readonly tap?: Pick<ResponseTap, 'isRepeat'> | undefined }) | undefined,
 ): Pickers<M> {
-  const hash = subject && 'request' in subject ? subject.queryHash : undefined;
-  if (hash === undefined) return rotations;
-  const { near, far } = rotations;
-  return { ...rotations, near: near && byHash(near, hash), far: far && byHash(far, hash) };
+  if (!subject || !('request' in subject) || subject.queryHash === undefined) return rotations;
+  const { queryHash, tap } = subject;
+  const keyed = (picker: Picker<M> | undefined): Picker<M> | undefined =>
+    picker && byHash(picker, queryHash, tap?.isRepeat === true);
+  return { ...rotations, near: keyed(rotations.near), far: keyed(rotations.far) };
 }
 
-function byHash<M extends Reachable>({ members = [] }: Picker<M>, hash: number): Picker<M> {
-  const ranked = members.map((member) => ({ member, hash: hashText(addressOf(member.endpoint)) }));
-  return {
-    isKeyed: true,
-    pick: (isExcluded) => highest(ranked, hash, ({ member }) => isExcluded(member))?.member,
-  };
+function byHash<M extends Reachable>(
+  { members = [] }: Picker<M>,
+  hash: number,
+  isRepeat: boolean,
+): Picker<M> {
+  const hashed = members.map((member) => ({ member, hash: hashText(addressOf(member.endpoint)) }));
+  const ranked = highestOnes(hashed, hash, Infinity).map(({ member }) => member);
+  if (isRepeat) ranked.reverse();
+  return { isKeyed: true, pick: (isExcluded) => ranked.find((member) => !isExcluded(member)) };
 }
 
 /** The balancing algorithm picks among the endpoints of the best rank. Returns undefined only if there is no endpoint. */

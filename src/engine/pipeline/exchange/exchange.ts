@@ -390,6 +390,8 @@ export interface ResponseTap {
   onOverQuota?(): boolean;
   /** The client's quota neither counts nor refuses this background fetch. */
   readonly isOutsideQuota?: boolean;
+  /** The same query is still running and may hang, so this fetch should go to another endpoint. */
+  readonly isRepeat?: boolean;
   /** Whether `onFailure` would serve a stale response now. */
   readonly hasFallback?: boolean;
   /** Called when the client disconnects. Returns true to continue the fetch for the store. */

@@ -20,6 +20,8 @@ export interface FetchServices {
 export interface FetchDemand {
   /** A request other than the one that started the fetch waits for it, in any worker. */
   readonly isAwaited: boolean;
+  /** The first fetch is overdue, so a fetch that starts now repeats it. */
+  readonly isOverdue: boolean;
   /** The client that was receiving the response has left. Returns whether the fetch continues. */
   onClientLeft(): boolean;
   /** Registers a fetch without a client. It is cancelled when nobody can use its result. */
@@ -148,6 +150,10 @@ export class CollapsedFetch<T> implements FetchDemand {
       this.#followers.some(({ exchange }) => !exchange.closed) ||
       [...this.#claims].some(({ isAwaited }) => isAwaited)
     );
+  }
+
+  get isOverdue(): boolean {
+    return this.#repeats > 0;
   }
 
   get #isWanted(): boolean {

@@ -65,6 +65,7 @@ const CLIENT_CHECK_MS = 1000;
 
 /** Records a response while it is forwarded, as far as the memory budget allows, and decodes it. */
 export class RecordingTap implements ResponseTap, ProgressHandler {
+  readonly isRepeat: boolean;
   readonly #options: RecordingOptions;
   readonly #lease: MemoryLease;
   readonly #watch: ProgressWatch;
@@ -82,6 +83,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
 
   constructor(options: RecordingOptions) {
     this.#options = options;
+    this.isRepeat = options.demand?.isOverdue === true;
     this.#lease = new MemoryLease('time-series', options.client.plan.namespace);
     this.#watch = options.services.watchProgress(this, options.client.plan.policy.collapseWaitMs);
     this.#hasClient = options.onHead !== undefined;
