@@ -12,6 +12,8 @@ import { numberText, orDash, quantileMs, rateText, ratio } from '../data/numbers
 import type { Theme } from '../data/theme.js';
 
 const WINDOWS = [1, 5, 15];
+/** The charts of the cache follow in a row of their own. */
+const TRAFFIC_CHARTS = 3;
 const NOTHING: TrafficTotals = {
   ...NO_TRAFFIC,
   savedRequests: 0,
@@ -147,11 +149,13 @@ export function OverviewView({
           {samples.every(({ requests }) => requests === 0) && 'No requests in the last 15 minutes.'}
         </p>
       )}
-      <div class="charts">
-        {charts.map((chart) => (
-          <Chart key={chart.title} {...chart} windowSeconds={minutes * 60} theme={theme} />
-        ))}
-      </div>
+      {[charts.slice(0, TRAFFIC_CHARTS), charts.slice(TRAFFIC_CHARTS)].map((row, i) => (
+        <div key={i} class="charts">
+          {row.map((chart) => (
+            <Chart key={chart.title} {...chart} windowSeconds={minutes * 60} theme={theme} />
+          ))}
+        </div>
+      ))}
     </>
   );
 }

@@ -126,7 +126,8 @@ export async function checkViews(session: Session): Promise<void> {
   await check('the overview puts a failing backend first, and its charts are live', async () => {
     await page.goto(new URL('/', gateway.dashboardUrl).href);
     await shows(page, '.problems li', 'down-on-purpose', 'refused', 'Fix:');
-    assert.equal(await page.locator('.chart canvas').count(), 6);
+    await shows(page, '.chart[aria-label="Time-series points"]', /[1-9][\d.]*K? served from the cache/);
+    await until(async () => (await page.locator('.chart canvas').count()) === 7);
     const saved = page.getByRole('region', { name: 'Backend bytes saved' });
     await saved.filter({ hasText: /[\d.] [MG]iB served/ }).waitFor();
     const before = await saved.innerText();

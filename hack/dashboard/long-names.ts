@@ -53,7 +53,7 @@ export async function checkLongNames({ page, gateway, check, open, screenshot }:
     await shows(page, '.problems li', 'No certificate', 'similar messages');
     await page.locator(`.problems a[href="#/backends/Service/default/${NAME}-0/80"]`).click();
     await shows(page, '[aria-label=Routes]', `default/${NAME}-0`);
-    await shows(page, '.chart[aria-label=Latency]', 'in the last');
+    await shows(page, '.chart[aria-label=Latency]', 'no requests');
   });
   await check('lists are filtered by health and namespace', async () => {
     await open(`backends?search=${NAME}`);
