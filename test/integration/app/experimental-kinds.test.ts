@@ -202,4 +202,11 @@ describeWithLoopbackRange('XBackend, XTelemetryPolicy and zones', function () {
       'checkout',
     ]);
   });
+
+  it('the last spans are exported at shutdown, with UTF-8 in their attributes', async () => {
+    const dataPlane = await gateway.moveToThisThread();
+    await get('json', { 'x-tenant': Buffer.from('münchen').toString('latin1') });
+    await dataPlane.close();
+    expect(String(exported.get('/v1/traces secret'))).to.contain('"münchen"');
+  });
 });

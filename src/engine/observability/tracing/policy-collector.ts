@@ -17,6 +17,7 @@ import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { ProtoWriter } from '../../../shared/formats/protobuf.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
+import { fieldText } from '../../../shared/formats/http/field-text.js';
 
 export interface CollectorServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
@@ -42,7 +43,7 @@ export class PolicyCollector {
   policy: TracePolicy;
   readonly #tracer: string;
   readonly #services: CollectorServices;
-  #exports = 0;
+  readonly #exports = new Set<Promise<unknown>>();
   #isFailing = false;
 
   constructor(tracer: string, policy: TracePolicy, services: CollectorServices) {
@@ -60,7 +61,7 @@ export class PolicyCollector {
         source === 'literal'
           ? from
           : source === 'header'
-            ? fields.get(from)
+            ? fields.getAll(from).map(fieldText)[0]
             : Object.hasOwn(standard, from)
               ? standard[from]
               : undefined;
@@ -75,20 +76,27 @@ export class PolicyCollector {
   }
 
   export(spans: readonly Span[]): void {
-    if (this.#exports >= MAX_EXPORTS) {
+    if (this.#exports.size >= MAX_EXPORTS) {
       this.#report('the collector is too slow');
       return;
     }
     const { isGrpc, serviceName } = this.policy;
     const resource = { 'service.name': serviceName };
     const body = isGrpc ? toOtlpGrpc(spans, resource) : Buffer.from(toOtlpJson(spans, resource));
-    this.#exports++;
     const attempt = async (): Promise<ExportOutcome> => {
       const outcome = await this.#post(body);
       this.#report(outcome.problem);
       return outcome;
     };
-    void exportWithRetries(attempt, MAX_ATTEMPTS).then(() => this.#exports--);
+    const done: Promise<unknown> = exportWithRetries(attempt, MAX_ATTEMPTS).then(() =>
+      this.#exports.delete(done),
+    );
+    this.#exports.add(done);
+  }
+
+  /** Resolves when the exports in progress have ended. */
+  async drain(): Promise<void> {
+    await Promise.all(this.#exports);
   }
 
   #post(body: Buffer): Promise<ExportOutcome> {

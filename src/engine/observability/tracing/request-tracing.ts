@@ -8,6 +8,7 @@ import type { TraceContext } from '../../pipeline/exchange/message/trace-context
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { type CollectorServices, PolicyCollector } from './policy-collector.js';
 import { spansOf } from './spans-of-record.js';
+import { waitAtMost } from '../../../shared/util/async/wait-at-most.js';
 
 export interface SpanBatch {
   readonly tracer: string;
@@ -24,6 +25,8 @@ export interface Sampling {
 
 const INTERVAL_MS = 500;
 const BATCH = 256;
+/** How long a collector that does not respond can delay the shutdown. */
+const CLOSE_MS = 2_000;
 
 /** Traces the requests of rules that have a tracer. Other requests never reach this class. */
 export class RequestTracing {
@@ -124,6 +127,12 @@ export class RequestTracing {
       else this.#bus.publish(SPANS, { tracer, spans });
     }
     this.#finished.clear();
+  }
+
+  /** Exports the last spans. The collectors of policies are upstreams, which must stay open until this resolves. */
+  async close(): Promise<void> {
+    this.flush();
+    await waitAtMost(Promise.all([...this.#collectors.values()].map((one) => one.drain())), CLOSE_MS);
   }
 }
 

@@ -6,6 +6,7 @@ import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js'
 import type { TraceContext } from '../../pipeline/exchange/message/trace-context.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { shortVersion } from '../../pipeline/exchange/message/short-version.js';
+import { fieldText } from '../../../shared/formats/http/field-text.js';
 
 /** Clients choose the method, so any other one must not become part of a span name. */
 const KNOWN_METHODS: ReadonlySet<string> = new Set([
@@ -46,7 +47,7 @@ function serverSpan(record: ExchangeRecord, trace: TraceContext): Span {
       'client.address': client.address,
       'network.peer.address': context.remoteAddress,
       'network.protocol.version': shortVersion(request.protocol),
-      ...(userAgent !== undefined && { 'user_agent.original': userAgent }),
+      ...(userAgent !== undefined && { 'user_agent.original': fieldText(userAgent) }),
       ...(status !== 0 && { 'http.response.status_code': status }),
       ...(errorType !== undefined && { 'error.type': errorType }),
       'router.path': rule?.route ?? '',
@@ -124,7 +125,7 @@ function methodOf(method: string): Span['attributes'] {
 
 function withoutQuery(target: string): string {
   const queryAt = target.indexOf('?');
-  return queryAt < 0 ? target : target.slice(0, queryAt);
+  return fieldText(queryAt < 0 ? target : target.slice(0, queryAt));
 }
 
 function timesOf(startedAt: number, endedAt: number): Pick<Span, 'startMs' | 'endMs'> {

@@ -128,8 +128,8 @@ export class HttpPlane {
 
   async close(): Promise<void> {
     this.protocols.close();
+    await this.#services.tracing.close();
     this.#upstreams.close();
-    this.#services.tracing.flush();
     this.#controls.close();
     await this.#controlRuntime.close();
   }
