@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:tls';
 
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
@@ -104,7 +105,8 @@ describeWithRedis('replicas share a cache by Redis', () => {
     await expectShared({ client: 'sentinel', endpoints, sentinelMaster: 'mymaster' });
   });
 
-  it('as a cluster with TLS, whose nodes announce a host name', async () => {
+  /** Its certificate names `localhost`. */
+  async function startTlsCluster(...announcement: readonly string[]): Promise<Partial<RedisOptions>> {
     const authority = new TestAuthority();
     const { certificate, privateKey } = authority.server(['localhost']);
     const caFile = folder.write('cluster-ca.pem', authority.certificate);
@@ -119,16 +121,55 @@ describeWithRedis('replicas share a cache by Redis', () => {
         '--cluster-port',
         String(bus),
         '--cluster-config-file',
-        folder.at('tls.conf'),
+        folder.at(`${bus}.conf`),
       ],
-      ...['--cluster-announce-hostname', 'localhost', '--cluster-preferred-endpoint-type', 'hostname'],
+      ...announcement,
     );
     const node = new Redis(server.port, '127.0.0.1');
     await node.cluster('ADDSLOTSRANGE', 0, 16_383);
     await until(async () => (await node.cluster('INFO')).includes('cluster_state:ok'));
     node.disconnect();
     const endpoints = [{ host: 'localhost', port }];
-    await expectShared({ client: 'cluster', endpoints, tls: { caFile, isVerified: true } });
+    return { client: 'cluster', endpoints, tls: { caFile, isVerified: true } };
+  }
+
+  it('as a cluster with TLS, whose nodes announce a host name', async () => {
+    await expectShared(
+      await startTlsCluster(
+        '--cluster-announce-hostname',
+        'localhost',
+        '--cluster-preferred-endpoint-type',
+        'hostname',
+      ),
+    );
+  });
+
+  it("as a cluster with TLS, whose nodes announce an address and have the endpoint's certificate", async () => {
+    await expectShared(await startTlsCluster('--cluster-announce-ip', '127.0.0.1'));
+  });
+
+  it('unless the certificate of a node has neither name, which is reported', async () => {
+    const authority = new TestAuthority();
+    const { certificate: cert, privateKey: key } = authority.server(['other.test']);
+    const port = await freePort();
+    const node = createServer({ cert, key }, (socket) => socket.on('error', () => undefined)).listen(
+      port,
+      '127.0.0.1',
+    );
+    const options = await startTlsCluster(
+      '--cluster-announce-ip',
+      '127.0.0.1',
+      '--cluster-announce-tls-port',
+      String(port),
+    );
+    appendFileSync(folder.at('cluster-ca.pem'), authority.certificate);
+    const tier = tierOf(options);
+    try {
+      await until(() => tier.problem?.includes('check tls.server_name') === true);
+    } finally {
+      await tier.close();
+      node.close();
+    }
   });
 
   async function startCluster(): Promise<RedisServer> {

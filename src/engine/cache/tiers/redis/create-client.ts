@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import type { ConnectionOptions } from 'node:tls';
+import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
 import { Cluster, Redis, type RedisOptions as ClientOptions } from 'ioredis';
 
 import { doubledMs } from '../../../../shared/util/async/backoff.js';
@@ -84,9 +84,10 @@ function createSingle(options: RedisOptions): Redis {
 
 function createCluster(options: RedisOptions): Cluster {
   const { tls, password } = options;
+  const hosts = addressesOf(options).map(({ host }) => host);
   const nodeOf = (address: Address): Address => ({
     ...address,
-    ...(tls && { tls: tlsOf(tls, address.host) }),
+    ...(tls && { tls: nodeTlsOf(tls, address.host, hosts) }),
   });
   const cluster = new Cluster(addressesOf(options).map(nodeOf), {
     redisOptions: commonSettings(options),
@@ -109,7 +110,34 @@ function createCluster(options: RedisOptions): Cluster {
       get: () => (text = reread(password) ?? text),
     });
   });
+  reportNodeErrors(cluster);
   return cluster;
+}
+
+/** If an endpoint responds but the nodes that it announces fail, the client starts over without an error event. */
+function reportNodeErrors(cluster: Cluster): void {
+  let last: unknown;
+  cluster.on('node error', (error: unknown) => (last = error));
+  cluster.on('ready', () => (last = undefined));
+  cluster.on('reconnecting', () => {
+    if (last !== undefined) cluster.emit('error', last);
+  });
+}
+
+/** The nodes of a managed cluster announce addresses, and present the certificate of its endpoint. Others have their own. */
+function nodeTlsOf(tls: RedisTls, node: string, endpoints: readonly string[]): ConnectionOptions {
+  if (tls.serverName !== undefined) return tlsOf(tls);
+  const names = [node, ...endpoints];
+  return {
+    ...tlsOf(
+      tls,
+      names.find((name) => isIP(name) === 0),
+    ),
+    checkServerIdentity: (_, certificate) => {
+      const errors = names.map((name) => checkServerIdentity(name, certificate));
+      return errors.includes(undefined) ? undefined : errors[0];
+    },
+  };
 }
 
 function commonSettings(options: RedisOptions): ConnectionSettings {

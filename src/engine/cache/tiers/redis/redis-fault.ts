@@ -14,7 +14,12 @@ export function describeFault(error: unknown): string {
   // A cluster client says only that it has found no node.
   const cause: unknown = error instanceof Error && 'lastNodeError' in error ? error.lastNodeError : undefined;
   const message = messageOf(cause ?? error);
+  if (isCertificateFault(cause ?? error)) return `${message}; check tls.server_name and tls.ca_file`;
   return message.startsWith('MOVED ')
     ? `${message}; the server is part of a cluster, so set client_type: cluster`
     : message;
+}
+
+export function isCertificateFault(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && /CERT(?:_|$)|LEAF_SIGNATURE/.test(String(error.code));
 }

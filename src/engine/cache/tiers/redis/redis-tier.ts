@@ -14,7 +14,7 @@ import { createClient, describeEndpoints, dropConnection, type RedisClient } fro
 import { FetchLocks } from './fetch-locks.js';
 import { PurgeSync } from './purge-sync.js';
 import { RecordSweep } from './record-sweep.js';
-import { describeFault, redisFault } from './redis-fault.js';
+import { describeFault, isCertificateFault, redisFault } from './redis-fault.js';
 import { RedisKeys } from './redis-keys.js';
 import { RedisRecords } from './redis-records.js';
 
@@ -57,6 +57,10 @@ export class RedisTier implements TierBacking {
     this.#client = createClient(options);
     this.#client.on('error', (error: unknown) => {
       this.#report(UNREACHABLE, error);
+    });
+    // The commands for one such node of a cluster fail only with "Connection is closed".
+    this.#client.on('node error', (error: unknown) => {
+      if (isCertificateFault(error)) this.#fail(error);
     });
     this.locks = new FetchLocks(this.#client, keys);
     this.#records = new RedisRecords(this.#client, keys);
