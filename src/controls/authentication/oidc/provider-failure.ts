@@ -59,6 +59,9 @@ export class ProviderFailure extends Error {
   }
 }
 
+/** The policy does not list the origin of an endpoint, so it was not called. */
+export class UnlistedOrigin extends ProviderFailure {}
+
 /** The library wraps what its `fetch` throws. */
 function ownFailureIn(error: unknown): ProviderFailure | undefined {
   if (error instanceof ProviderFailure) return error;

@@ -7,7 +7,7 @@ import { PlainRequestHead } from '../../../engine/pipeline/exchange/message/head
 import { PSEUDONYM } from '../../../engine/pipeline/exchange/message/own-fields.js';
 import type { TimerWheel } from '../../../engine/base/time/timer-wheel.js';
 import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
-import { ProviderFailure } from './provider-failure.js';
+import { ProviderFailure, UnlistedOrigin } from './provider-failure.js';
 
 export interface ProviderServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
@@ -35,7 +35,7 @@ export function providerFetch(
     const url = new URL(address);
     const service = origins.find(({ origin }) => origin === url.origin)?.service;
     if (!service)
-      throw new ProviderFailure(
+      throw new UnlistedOrigin(
         502,
         `The ${setting} endpoint is not on the issuer's host. Set the ${setting} origin to ${url.origin}.`,
       );

@@ -1,7 +1,7 @@
 import type { JWTPayload } from 'jose';
 
 import { claimText, exactClaimsOf, parseClaims } from '../jwt/claims.js';
-import { ProviderFailure } from './provider-failure.js';
+import { ProviderFailure, UnlistedOrigin } from './provider-failure.js';
 import type { Provider, Tokens } from './provider.js';
 import type { SessionClaims } from './session-claims.js';
 import { randomId, type Session } from './session.js';
@@ -97,7 +97,8 @@ export class SessionIssuer {
         `The ID token lacks ${names}, and UserInfo failed. ${message}`,
       );
       if (absent.length > 0) onWarning(failure.message);
-      return failure;
+      // Without the origin of UserInfo, the ID token alone decides. An account that lacks a claim is no outage.
+      return error instanceof UnlistedOrigin ? {} : failure;
     }
   }
 

@@ -6,7 +6,10 @@ import {
   createPolicyMemory,
   PolicyMemory,
 } from '../../../../../src/controls/authentication/oidc/policy-memory.js';
-import { ProviderFailure } from '../../../../../src/controls/authentication/oidc/provider-failure.js';
+import {
+  ProviderFailure,
+  UnlistedOrigin,
+} from '../../../../../src/controls/authentication/oidc/provider-failure.js';
 import type { Tokens } from '../../../../../src/controls/authentication/oidc/provider.js';
 import { RefreshOwnership } from '../../../../../src/controls/authentication/oidc/refresh-ownership.js';
 import { SessionClaims } from '../../../../../src/controls/authentication/oidc/session-claims.js';
@@ -275,6 +278,15 @@ describe('the life of an OpenID Connect session', () => {
         'the claim groups is missing',
       ]);
     });
+
+  it('denies an account without a required claim alike if the origin of UserInfo is not listed', async () => {
+    const policy = replica(requiring('groups', 'staff'));
+    const denied = await visit(await signIn(policy));
+    provider.userInfo = new UnlistedOrigin(502, 'elsewhere');
+    expect(await visit(await signIn(policy)))
+      .to.equal(denied)
+      .and.not.equal('ann');
+  });
 
   it('begins despite a UserInfo failure only if no required claim depends on it', async () => {
     provider.userInfo = new ProviderFailure(503, 'down');
