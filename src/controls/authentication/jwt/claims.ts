@@ -39,15 +39,22 @@ export function parseClaims(json: string): JWTPayload {
   return isRecord(claims) ? claims : {};
 }
 
-/** A claim name may itself contain dots, as in `https://a.test/roles`. */
+/**
+ * The name of a claim or member may itself contain dots, as in `https://a.test/roles` and `kubernetes.io.namespace`. A claim
+ * with the whole name wins, and then the path with the shortest names.
+ */
 export function claimOf(claims: JWTPayload, name: ClaimName): unknown {
-  if (Object.hasOwn(claims, name)) return claims[name];
-  let value: unknown = claims;
-  for (const part of name.split('.')) {
-    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, part)) return undefined;
-    value = Reflect.get(value, part);
+  return Object.hasOwn(claims, name) ? claims[name] : memberAt(claims, name);
+}
+
+function memberAt(value: unknown, path: string): unknown {
+  if (typeof value !== 'object' || value === null) return undefined;
+  const own = (name: string): unknown => (Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined);
+  for (let dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+    const found = memberAt(own(path.slice(0, dot)), path.slice(dot + 1));
+    if (found !== undefined) return found;
   }
-  return value;
+  return own(path);
 }
 
 /** Says which required claim is not met, without revealing the accepted values. Undefined if all are met. */
