@@ -38,6 +38,7 @@ import type {
   ControlRuntime,
   DataPlaneInit,
 } from '../engine/runtime/data-plane/data-plane-init.js';
+import { KnownKeySets } from './authentication/jwt/known-key-sets.js';
 
 /** This does not compile if a configuration type has no step. */
 export const STEPS: { readonly [T in AccessControl['type']]: ControlStep<AccessControlTypes[T]> } = {
@@ -81,6 +82,7 @@ function startControls({ bus, logger, options, share }: DataPlaneInit): ControlR
     services: {
       passwords,
       refreshes: new SharedRefreshes(bus),
+      keySets: new KnownKeySets(bus),
       oidcPolicies: new Map(),
       inspectors,
       wafReporter: new WafReporter(bus, logger, share?.thread ?? 0),

@@ -7,6 +7,7 @@ import { Signer } from '../../../src/engine/pipeline/filters/signer.js';
 import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { SandboxPool } from '../../../src/engine/scripting/sandbox/sandbox-pool.js';
+import { KnownKeySets } from '../../../src/controls/authentication/jwt/known-key-sets.js';
 
 /** A list that allows only the addresses that it names. */
 export function ipAclOf(rest: Partial<IpAcl> = {}): IpAcl {
@@ -32,6 +33,7 @@ export function controlServices(rest: Partial<ControlServices> = {}): ControlSer
     wheel: new TimerWheel(),
     signer: new Signer(),
     refreshes: new SharedRefreshes(new BusNode()),
+    keySets: new KnownKeySets(new BusNode()),
     oidcPolicies: new Map(),
     passwords: { verify: (password, stored) => Promise.resolve(verifyPassword(password, stored)) },
     inspectors: {

@@ -102,6 +102,10 @@ export class JwtAuthenticator implements Authenticator {
     return denial(401, 'the token is missing', this.#challenge);
   }
 
+  close(): void {
+    for (const keys of this.#keySets) keys.close?.();
+  }
+
   #refreshKeys(): void {
     let revision = 0;
     for (const keys of this.#keySets) {

@@ -2,6 +2,8 @@ import type { JWTVerifyGetKey } from 'jose';
 import { jose } from './jose.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { publicKeysOf, type PublicKey } from '../../../shared/formats/credentials/public-keys.js';
+import { waitAtMost } from '../../../shared/util/async/wait-at-most.js';
+import type { KeySetShare } from './known-key-sets.js';
 
 /** The keys that tokens are signed with. */
 export interface SigningKeys {
@@ -11,6 +13,7 @@ export interface SigningKeys {
   refresh(): void;
   /** Throws {@link KeysUnavailable} when there are no keys. */
   readonly find: JWTVerifyGetKey;
+  close?(): void;
 }
 
 /** The keys are unavailable, so no signature can be verified. */
@@ -34,7 +37,18 @@ function finderOf(keys: readonly PublicKey[]): JWTVerifyGetKey {
 }
 
 function keySetOf(keys: readonly PublicKey[]): JWTVerifyGetKey {
-  return jose().createLocalJWKSet({ keys: keys.map(forBothNames) });
+  return jose().createLocalJWKSet({ keys: keys.map(forBothNames).map(forVerifying) });
+}
+
+/**
+ * RFC 7517 section 4.3 allows `sign` beside `verify`, but WebCrypto rejects that for a public key. Some serializers write an
+ * unset `key_ops` as empty or null, so `use` decides then.
+ */
+function forVerifying({ use, key_ops: operations, ...key }: PublicKey): PublicKey {
+  const listed: unknown = operations ?? [];
+  const isUnset = operations === undefined || use !== undefined;
+  const verifies = Array.isArray(listed) && (listed.length === 0 ? isUnset : listed.includes('verify'));
+  return { ...key, key_ops: verifies ? ['verify'] : [] };
 }
 
 /** `EdDSA` and `Ed25519` (RFC 9864) are one algorithm on this curve, and a key may carry either name. */
@@ -45,6 +59,8 @@ function forBothNames(key: PublicKey): PublicKey {
 export interface RemoteKeysOptions {
   /** Gets the text of the key set. */
   readonly load: () => Promise<string>;
+  /** Supplies the keys that other workers and policies have fetched, if `load` fails. */
+  readonly share?: KeySetShare;
   readonly onFault: (problem: string) => void;
   readonly now: () => number;
 }
@@ -58,6 +74,8 @@ const REFRESH_MS = 5 * 60_000;
 const PAUSE_MS = 10_000;
 /** The minimum time between fetches after a failure. */
 const RETRY_MS = 1_000;
+/** How long a request waits for the issuer before it uses the keys of the share. */
+const PATIENCE_MS = 1_000;
 
 /** The keys that an issuer publishes. While the issuer is unreachable, the known keys stay in use. */
 export class RemoteKeys implements SigningKeys {
@@ -73,7 +91,7 @@ export class RemoteKeys implements SigningKeys {
   constructor(options: RemoteKeysOptions) {
     this.#options = options;
     this.find = async (header, token) => {
-      if (!this.#known) await this.#load();
+      if (!this.#known) await this.#awaitKeys();
       try {
         return await this.#finder()(header, token);
       } catch (error) {
@@ -87,6 +105,28 @@ export class RemoteKeys implements SigningKeys {
 
   refresh(): void {
     if (this.#options.now() >= this.#refreshAt) void this.#load();
+  }
+
+  close(): void {
+    this.#options.share?.release();
+  }
+
+  /** The issuer comes first, because it may have withdrawn a shared key. */
+  async #awaitKeys(): Promise<void> {
+    const loading = this.#load();
+    await waitAtMost(loading, PATIENCE_MS);
+    if (!this.#known) this.#use(this.#options.share?.latest());
+    if (!this.#known) await loading;
+  }
+
+  /** Throws if the text has no keys. */
+  #use(text: string | undefined): void {
+    if (text === undefined || (this.#known && text === this.#text)) return;
+    const keys = publicKeysOf(text);
+    if (typeof keys === 'string') throw new Error(keys);
+    this.#known = finderOf(keys);
+    this.#text = text;
+    this.revision++;
   }
 
   #finder(): JWTVerifyGetKey {
@@ -104,20 +144,16 @@ export class RemoteKeys implements SigningKeys {
   }
 
   async #fetch(): Promise<void> {
-    const { load, now, onFault } = this.#options;
+    const { load, now, onFault, share } = this.#options;
     let pauseMs = RETRY_MS;
     try {
-      const text = await load();
-      const keys = publicKeysOf(text);
-      if (typeof keys === 'string') throw new Error(keys);
-      if (text !== this.#text) {
-        this.#known = finderOf(keys);
-        this.#text = text;
-        this.revision++;
-      }
+      const publish = share?.beginFetch();
+      this.#use(await load());
+      publish?.(this.#text);
       pauseMs = PAUSE_MS;
     } catch (error) {
       onFault(messageOf(error));
+      this.#use(share?.latest());
     }
     this.#refetchAt = now() + pauseMs;
     this.#refreshAt = now() + (pauseMs === RETRY_MS ? PAUSE_MS : REFRESH_MS);

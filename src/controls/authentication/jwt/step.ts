@@ -8,6 +8,13 @@ import { callService } from '../../../engine/pipeline/exchange/attempts/call-ser
 import type { JwtAuth } from './config.js';
 import { JwtAuthenticator } from './jwt-authenticator.js';
 import { fixedKeys, RemoteKeys, type SigningKeys } from './signing-keys.js';
+import type { KnownKeySets } from './known-key-sets.js';
+
+declare module '../../../engine/pipeline/access/compiled-control.js' {
+  interface ControlServices {
+    readonly keySets: KnownKeySets;
+  }
+}
 
 export const jwtStep: MethodStep<JwtAuth> = { isSelfContained: true, compile: jwtAuthenticatorOf };
 
@@ -37,8 +44,12 @@ function keysOf(keys: Jwt['keys'], services: MethodServices): SigningKeys {
     if (typeof found === 'string') throw new Error(`invalid keys: ${found}`);
     return fixedKeys(found);
   }
-  const { upstream, scheme, authority = '', path } = keys;
+  const { upstream, scheme, authority = '', path, outside } = keys;
+  // The key of a policy's control is `authentication/namespace/name`.
+  const owner = services.key.split('/', 2);
+  const source = JSON.stringify([owner, scheme, authority, path, outside ?? upstream]);
   return new RemoteKeys({
+    share: services.keySets.share(source, () => JSON.stringify([services.upstream(upstream)?.tls])),
     load: async () => {
       // Firewalls in front of issuers reject requests without these.
       const fields = new FieldList([

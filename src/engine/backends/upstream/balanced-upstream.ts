@@ -99,6 +99,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return this.#state.upstream.concurrency !== undefined;
   }
 
+  get tls(): Upstream['tls'] {
+    return this.#state.upstream.tls;
+  }
+
   get callRetry(): Upstream['callRetry'] {
     return this.#state.upstream.callRetry;
   }

@@ -5,6 +5,8 @@ import { messageOf } from '../../util/errors.js';
 export type PublicKey = Readonly<Record<string, unknown>>;
 
 const ASYMMETRIC: ReadonlySet<unknown> = new Set(['RSA', 'EC', 'OKP']);
+/** RFC 7517 section 4.2 allows further values. SPIFFE bundles mark their token keys with `jwt-svid`. */
+const SIGNING_USES: ReadonlySet<unknown> = new Set([undefined, 'sig', 'jwt-svid']);
 /** RFC 7518 section 6: any of these members would allow signing. */
 const PRIVATE_PARTS: ReadonlySet<string> = new Set(['d', 'p', 'q', 'dp', 'dq', 'qi', 'oth', 'k', 'priv']);
 
@@ -29,7 +31,7 @@ function keysOfSet(text: string): readonly PublicKey[] | string {
   if (!Array.isArray(keys)) return 'the key set has no "keys" list';
   return keys
     .filter(isRecord)
-    .filter(({ kty, use }) => ASYMMETRIC.has(kty) && (use === undefined || use === 'sig'))
+    .filter(({ kty, use }) => ASYMMETRIC.has(kty) && SIGNING_USES.has(use))
     .map((key) => Object.fromEntries(Object.entries(key).filter(([name]) => !PRIVATE_PARTS.has(name))));
 }
 

@@ -8,6 +8,7 @@ import type { Fields } from '../message/fields.js';
 import type { RequestHead, ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from '../body/body-chunk.js';
 import type { TunnelEnd } from '../tunnel.js';
+import type { UpstreamTls } from '../../../../shared/ir/tls.js';
 
 /** The way to one endpoint, in any protocol. */
 export interface Reachable {
@@ -207,6 +208,8 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly isRemoved?: boolean;
   /** The value from the backend's `BackendSettings`. */
   readonly sendTimeoutMs?: number | undefined;
+  /** How its endpoints are verified. */
+  readonly tls?: UpstreamTls | undefined;
   /** See `BackendSettings.callRetry`. */
   readonly callRetry?: RetryPolicy | undefined;
   /** Whether its endpoints speak HTTP/2, as gRPC requires. */

@@ -13,6 +13,10 @@ import {
   type SigningKeys,
 } from '../../../../../src/controls/authentication/jwt/signing-keys.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+import { KnownKeySets } from '../../../../../src/controls/authentication/jwt/known-key-sets.js';
+import { claimOf } from '../../../../../src/controls/authentication/jwt/claims.js';
+import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
+import { workerBusOf } from '../../../../support/linked-buses.js';
 
 const NOW_MS = 1_800_000_000_000;
 const NOW = NOW_MS / 1000;
@@ -227,6 +231,50 @@ describe('bearer tokens', () => {
     expect(byQuery.request.path).to.equal('/a?b=1&c=2');
     expect(byQuery.originalPath).to.equal('/a?b=1&c=2');
   });
+
+  for (const [form, allowed] of [
+    [{ key_ops: ['sign', 'verify'] }, true],
+    [{ use: 'jwt-svid' }, true],
+    [{ use: 'sig', key_ops: [] }, true],
+    [{ use: 'sig', key_ops: null }, true],
+    [{ key_ops: [] }, false],
+    [{ use: 'sig', key_ops: ['encrypt'] }, false],
+    [{ use: 'x509-svid' }, false],
+  ] as const)
+    it(`are ${allowed ? '' : 'not '}verified by a key with ${JSON.stringify(form)}`, async () => {
+      const keys = remoteKeys(() => Promise.resolve(JSON.stringify({ keys: [{ ...first.jwk, ...form }] })));
+      expect(await sendRequest(authenticator({ keys }), await first.sign({}))).to.include({ allowed });
+    });
+
+  it('have claims whose names contain dots at any level', () => {
+    const nested = { 'a.b': { c: 1, 'd.e': 2 }, a: { b: { c: 3 }, 'b.c': 4 } };
+    expect(['a.b.c', 'a.b.d.e', 'a.b.x', 'a.constructor'].map((name) => claimOf(nested, name))).to.deep.equal(
+      [3, 2, undefined, undefined],
+    );
+    expect(claimOf({ ...nested, 'a.b.c': 5 }, 'a.b.c')).to.equal(5);
+  });
+
+  function remoteKeys(load: () => Promise<string>, share?: ReturnType<KnownKeySets['share']>): RemoteKeys {
+    return new RemoteKeys({ load, onFault: () => undefined, now: () => nowMs, ...(share && { share }) });
+  }
+
+  it('are verified by the newest keys of another worker, only during an outage and with equal trust', async () => {
+    const main = new BusNode();
+    const shareOf = (trust: string) => new KnownKeySets(workerBusOf(main)).share('issuer', () => trust);
+    const setOf = ({ jwk }: Signer) => JSON.stringify({ keys: [jwk] });
+    const slowFetch = shareOf('ca').beginFetch();
+    shareOf('ca').beginFetch()(setOf(first));
+    slowFetch(setOf(second));
+    const token = await first.sign({});
+    const verdictWith = (load: () => Promise<string>, trust = 'ca') =>
+      sendRequest(authenticator({ keys: remoteKeys(load, shareOf(trust)) }), token);
+    const refused = () => Promise.reject(new Error('ECONNREFUSED'));
+    expect(await verdictWith(refused)).to.include({ allowed: true });
+    expect(await verdictWith(() => new Promise(() => undefined))).to.include({ allowed: true });
+    expect(await verdictWith(refused, 'another ca')).to.include({ status: 503 });
+    expect(await verdictWith(() => Promise.resolve(setOf(second)))).to.include({ status: 401 });
+    expect(await verdictWith(refused)).to.include({ status: 401 });
+  }).timeout(15_000);
 
   describe('of an issuer that publishes its keys', () => {
     let published: readonly Signer[];
