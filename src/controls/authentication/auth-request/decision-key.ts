@@ -17,7 +17,7 @@ export function isCredential({ type }: RequestPart): boolean {
  * A request without any of the key's credentials has no key. The service may know its user by something else, as
  * oauth2-proxy does after it has split a large session into cookies with other names.
  *
- * @param claims the client's values of the headers that the service returns.
+ * @param claims the client's `Proxy-Authorization`, and its values of the headers that the service returns.
  */
 export function decisionKeyOf(
   parts: readonly RequestPart[],

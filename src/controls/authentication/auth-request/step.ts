@@ -38,6 +38,8 @@ import {
   stripperOf,
 } from '../../../engine/pipeline/exchange/authentication/auth-service.js';
 import { isVerifiedHeader } from '../../../engine/pipeline/exchange/client/caller.js';
+import { PROXY_AUTHORIZATION } from '../../../engine/base/http/known-fields.js';
+import { fieldsForService } from '../../../engine/pipeline/exchange/client/credentials.js';
 
 export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
@@ -275,11 +277,13 @@ export class ServiceAuthenticator implements Authenticator {
     for (const { name, value } of this.#options.setHeaders) fields.set(name.toLowerCase(), value);
   }
 
-  /** The client's values of the headers that this service returns. They were removed from the request for all other steps. */
-  #claimsOf({ history }: SnippetExchange): FieldList | undefined {
-    if (!history?.claims) return undefined;
-    const claims = new FieldList();
-    history.claims.forEach((name, value) => {
+  /** The client's `Proxy-Authorization`, and its values of the headers that this service returns. Other steps see neither. */
+  #claimsOf({ history, request, credentials }: SnippetExchange): FieldList | undefined {
+    if (!history?.claims && !request.proxyAuthorization) return undefined;
+    const claims = new FieldList([
+      ...selectHeaders(fieldsForService(request, credentials), [PROXY_AUTHORIZATION]),
+    ]);
+    history?.claims?.forEach((name, value) => {
       if (this.#responseFields.has(name)) claims.add(name, value);
     });
     return claims;

@@ -111,6 +111,8 @@ export function mayBeProxyClaim(view: DataView, start: number, length: number): 
   return length > 4 && CLAIM_STARTS.includes(view.getInt32(start, true) | 0x20202020);
 }
 
+export const PROXY_AUTHORIZATION = 'proxy-authorization';
+
 /**
  * Connection-specific fields (RFC 9110 section 7.6.1), those of the next hop only, and results that only the gateway
  * may report.
@@ -118,7 +120,7 @@ export function mayBeProxyClaim(view: DataView, start: number, length: number): 
 export const NEVER_FORWARDED_NAMES: ReadonlySet<string> = new Set([
   'proxy-connection',
   'proxy-authenticate',
-  'proxy-authorization',
+  PROXY_AUTHORIZATION,
   'proxy-authentication-info',
   'trailer',
   'http2-settings',

@@ -49,6 +49,7 @@ export class FieldParser {
   acceptsTrailers = false;
   expectsContinue = false;
   keepAliveSeconds = 0;
+  proxyAuthorization: string[] | undefined = undefined;
   /** Valid after `parse` has returned {@link REFUSED}. */
   problem: FieldFault = 'header-name-invalid';
   readonly #section: Section;
@@ -129,6 +130,7 @@ export class FieldParser {
     this.acceptsTrailers = false;
     this.expectsContinue = false;
     this.keepAliveSeconds = 0;
+    this.proxyAuthorization = undefined;
     this.#nominated = undefined;
     this.#upgrades = 0;
   }
@@ -203,6 +205,8 @@ export class FieldParser {
         this.keepAliveSeconds = keepAliveSecondsOf(buffer.toString('latin1', start, end));
         return;
       case known.NEVER_FORWARDED:
+        if (fields.has(known.PROXY_AUTHORIZATION))
+          (this.proxyAuthorization ??= []).push(buffer.toString('latin1', start, end));
         fields.dropLast();
         return;
       case known.RESULT:

@@ -151,6 +151,7 @@ function parseRegularRequest(buffer: Buffer, start: number, end: number, head: R
 /** Applies the parsed headers to the head. */
 function takeRequestFields(head: RawRequestHead, marks: number): RequestFault | undefined {
   const summary = requestFields;
+  head.proxyAuthorization = summary.proxyAuthorization;
   head.chunked = summary.chunked;
   head.contentLength = summary.chunked ? -1 : Math.max(summary.contentLength, 0);
   head.close = summary.close || (head.minor === 0 && !summary.keepAlive);

@@ -65,6 +65,7 @@ export class RawRequestHead implements RequestHead, Pooled {
   upgrade = '';
   expectContinue = false;
   acceptsTrailers = false;
+  proxyAuthorization: readonly string[] | undefined = undefined;
   /** Set before parsing: the peer is a trusted proxy. */
   trusted = false;
   /** The head was rewritten into regular form, and `buffer` holds that form. */
@@ -100,6 +101,7 @@ export class RawRequestHead implements RequestHead, Pooled {
     this.upgrade = '';
     this.expectContinue = false;
     this.acceptsTrailers = false;
+    this.proxyAuthorization = undefined;
     this.irregular = false;
     this.fields.reset(buffer);
     this.#path = undefined;

@@ -234,6 +234,7 @@ export class Http2DownstreamConnection extends Http2Connection<
       hostname: template.hostname,
       path: template.path,
       fields: block.list(template.fields),
+      proxyAuthorization: template.proxyAuthorization,
       contentLength: ends || isTunnel ? 0 : contentLength,
       protocol: '2.0',
       upgrade,

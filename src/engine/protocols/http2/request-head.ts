@@ -3,7 +3,12 @@ import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { isAuthority } from '../../base/http/authority.js';
 import { TARGET, TOKEN } from '../../base/http/characters.js';
-import { NEVER_FORWARDED_NAMES, RESULT_NAMES, isForged } from '../../base/http/known-fields.js';
+import {
+  NEVER_FORWARDED_NAMES,
+  PROXY_AUTHORIZATION,
+  RESULT_NAMES,
+  isForged,
+} from '../../base/http/known-fields.js';
 import { needsNormalising, normalisePath } from '../../base/http/normalise-path.js';
 import { isConnectionSpecific, parseContentLength } from './field-rules.js';
 
@@ -24,6 +29,7 @@ export interface RequestTemplate {
   readonly expectContinue: boolean;
   readonly acceptsTrailers: boolean;
   readonly bytes: number;
+  readonly proxyAuthorization: readonly string[] | undefined;
   /** The forwarded fields, as alternating names and values. */
   readonly fields: string[];
 }
@@ -39,6 +45,7 @@ interface Draft {
   expectContinue: boolean;
   acceptsTrailers: boolean;
   cookies: string;
+  proxyAuthorization: string[] | undefined;
   readonly fields: string[];
 }
 
@@ -60,6 +67,7 @@ export function readRequest(fields: readonly string[], trusted: boolean): Reques
     expectContinue: false,
     acceptsTrailers: false,
     cookies: '',
+    proxyAuthorization: undefined,
     fields: [],
   };
   let at = 0;
@@ -144,6 +152,7 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
       if (ordinaryNames.has(name)) break;
       // Pseudo-header fields after others are malformed (RFC 9113 §8.3).
       if (name.charCodeAt(0) === 0x3a || isConnectionSpecific(name)) return false;
+      if (name === PROXY_AUTHORIZATION) (draft.proxyAuthorization ??= []).push(value);
       if (NEVER_FORWARDED_NAMES.has(name) || RESULT_NAMES.has(name)) return true;
       if (isForged(name, trusted)) return true;
       if (name.length <= LONGEST_KEPT_NAME && !isForged(name, false)) ordinaryNames.set(name, true);
@@ -192,6 +201,7 @@ function finish(draft: Draft, bytes: number): RequestTemplate | RequestFault {
     expectContinue: draft.expectContinue,
     acceptsTrailers: draft.acceptsTrailers,
     bytes,
+    proxyAuthorization: draft.proxyAuthorization,
     fields: draft.fields,
   };
 }

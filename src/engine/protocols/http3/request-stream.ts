@@ -353,6 +353,7 @@ export class Http3RequestStream implements DownstreamStream {
       hostname: request.hostname,
       path: request.path,
       fields: section.list(request.fields),
+      proxyAuthorization: request.proxyAuthorization,
       contentLength: body.last && body.length === 0 ? 0 : request.contentLength,
       protocol: '3.0',
       upgrade: request.upgrade,

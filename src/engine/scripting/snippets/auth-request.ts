@@ -35,6 +35,9 @@ import {
 import { expandIdentity, exportVariables } from './auth-snippet.js';
 import type { SnippetIdentity } from '../../../shared/ir/access-control.js';
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
+import { fieldsForService } from '../../pipeline/exchange/client/credentials.js';
+import { PROXY_AUTHORIZATION } from '../../base/http/known-fields.js';
+import { copyHeaders } from '../../pipeline/exchange/client/request-edits.js';
 
 export class SnippetAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
@@ -139,13 +142,19 @@ export class SnippetAuthenticator implements Authenticator {
   /** Runs the location of a path or name. Its variables are those of the request, as in nginx. */
   #subrequest(location: string, selection: Selection, isPage: boolean): Promise<AuthOutcome> {
     const { state } = selection;
-    const { uri, args } = state;
+    const { uri, args, requestFields, exchange } = state;
+    if (!isPage && exchange.request.proxyAuthorization) {
+      state.requestFields = requestFields.toList();
+      copyHeaders(fieldsForService(exchange.request, exchange.credentials), state.requestFields, [
+        PROXY_AUTHORIZATION,
+      ]);
+    }
     try {
       return cpuMeter.run(state.exchange, () =>
         Promise.resolve(this.#runLocation(location, selection, isPage)),
       );
     } finally {
-      Object.assign(state, { uri, args });
+      Object.assign(state, { uri, args, requestFields });
     }
   }
 
@@ -176,7 +185,7 @@ export class SnippetAuthenticator implements Authenticator {
     const path = pass && passedTarget(pass, target, state);
     if (!upstream || path === undefined)
       return { status: 503, detail: 'its location has no usable proxy_pass' };
-    const head = toSubrequest(path, selection);
+    const head = toSubrequest(path, selection, isPage);
     setAuthority(head, passedAuthority(pass, selection) ?? '');
     const { wheel } = this.#services;
     return callAuthService(state.exchange, { upstream, wheel, head, needsBody: () => isPage });
@@ -201,10 +210,11 @@ function decides(
 }
 
 /** A GET with the headers of the client's request, and without its body. */
-function toSubrequest(path: string, { settings, state }: Selection): PlainRequestHead {
-  const { request } = state.exchange;
+function toSubrequest(path: string, { settings, state }: Selection, isPage: boolean): PlainRequestHead {
+  const { request, credentials } = state.exchange;
   const fields = new FieldList();
-  request.fields.forEach((name, value) => {
+  const given = isPage ? request.fields : fieldsForService(request, credentials);
+  given.forEach((name, value) => {
     if (isForwardable(name) && !isAboutContent(name)) fields.add(name, value);
   });
   const scheme = settings.proxyPass?.origin.startsWith('https:') === true ? 'https' : 'http';

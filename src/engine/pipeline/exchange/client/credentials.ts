@@ -5,8 +5,10 @@
  * are moved out of the request, and they are put back for a step that may see them.
  */
 import { TRUST_LEVELS, type TrustLevel } from '../../../../shared/ir/request-order.js';
-import type { RequestHead } from '../message/heads.js';
+import type { Fields } from '../message/fields.js';
+import { PlainRequestHead, type RequestHead } from '../message/heads.js';
 import { difference, restore, type Snapshot, snapshotOf, type Withheld } from './request-edits.js';
+import { PROXY_AUTHORIZATION } from '../../../base/http/known-fields.js';
 
 /** Where an authenticator finds its credentials. */
 export interface CredentialSource {
@@ -82,6 +84,12 @@ export class Credentials {
     if (before) this.#withheld = difference(before, request);
   }
 
+  /** Removes from a copy of the request the credentials that the running step must not see. */
+  withholdFrom(copy: RequestHead): void {
+    for (const [{ strip }, owner] of this.#sources)
+      if (this.#isSealed || rankOf(owner) > rankOf(this.#level)) strip?.(copy);
+  }
+
   /** Shows all credentials until the result is called. Only for built-in verifiers, which pass nothing on. */
   showAll(): (() => void) | undefined {
     if (!this.#withheld) return undefined;
@@ -132,4 +140,18 @@ export class Credentials {
     strip(exchange.request);
     if (hideInUrl) exchange.redactUrl(hideInUrl);
   }
+}
+
+/**
+ * The headers that an authentication service may get: those of the request, and the client's `Proxy-Authorization` unless a
+ * more trusted authenticator claims it. A value that a step has set replaces the client's.
+ */
+export function fieldsForService(request: RequestHead, credentials: Credentials | undefined): Fields {
+  const { fields, proxyAuthorization } = request;
+  if (!proxyAuthorization || fields.has(PROXY_AUTHORIZATION)) return fields;
+  const copy = PlainRequestHead.of(request);
+  for (const value of proxyAuthorization) copy.fields.add(PROXY_AUTHORIZATION, value);
+  const complete = copy.fields.toList();
+  credentials?.withholdFrom(copy);
+  return copy.fields.has(PROXY_AUTHORIZATION) ? complete : fields;
 }

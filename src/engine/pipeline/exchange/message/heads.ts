@@ -27,6 +27,11 @@ export interface RequestHead {
   /** `authority` without port, in lower case, without a trailing dot; IPv6 in brackets. */
   readonly hostname: string;
   readonly fields: Fields;
+  /**
+   * The client's `Proxy-Authorization` values, for authenticators. They are not among `fields`, so no backend, mirror,
+   * filter or log can get them.
+   */
+  readonly proxyAuthorization?: readonly string[] | undefined;
   /** The length of the body in bytes: 0 if there is none, and -1 if it is unknown until the body ends. */
   readonly contentLength: number;
   /** The client's HTTP version. */
@@ -66,6 +71,7 @@ export interface RequestHeadInit {
   readonly hostname?: string;
   readonly path: string;
   readonly fields?: Fields;
+  readonly proxyAuthorization?: readonly string[] | undefined;
   readonly contentLength?: number;
   readonly protocol?: HttpVersion;
   readonly upgrade?: string;
@@ -80,6 +86,7 @@ export class PlainRequestHead implements RequestHead {
   scheme: 'http' | 'https';
   path: string;
   readonly fields: Fields;
+  readonly proxyAuthorization: readonly string[] | undefined;
   contentLength: number;
   readonly protocol: HttpVersion;
   readonly upgrade: string;
@@ -94,6 +101,7 @@ export class PlainRequestHead implements RequestHead {
     this.scheme = init.scheme;
     this.path = init.path;
     this.fields = init.fields ?? new FieldList();
+    this.proxyAuthorization = init.proxyAuthorization;
     this.contentLength = init.contentLength ?? 0;
     this.protocol = init.protocol ?? '1.1';
     this.upgrade = init.upgrade ?? '';
@@ -112,6 +120,7 @@ export class PlainRequestHead implements RequestHead {
       authority: head.authority,
       path: head.path,
       fields: head.fields.toList(),
+      proxyAuthorization: head.proxyAuthorization,
       contentLength: head.contentLength,
       protocol: head.protocol,
       upgrade: head.upgrade,

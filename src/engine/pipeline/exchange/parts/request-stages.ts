@@ -14,6 +14,7 @@ import { CONTINUE, SUSPENDED, type StepOutcome } from '../contracts/step-outcome
 import { isLooping, readCdnLoop, writeCdnLoop } from '../message/cdn-loop.js';
 import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js';
 import { type MirrorCopy, MirrorQueue, type QueuedMirror } from '../mirror-queue.js';
+import { PROXY_AUTHORIZATION } from '../../../base/http/known-fields.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
@@ -160,7 +161,9 @@ export class RequestStages {
     if (isFirst) exchange.cdnLoop = readCdnLoop(exchange.request.fields);
     else this.#leaveRule();
     // The cache must know what steps have hidden from it.
-    exchange.request.fields.recordRemovals();
+    const { fields, proxyAuthorization } = exchange.request;
+    fields.recordRemovals();
+    if (proxyAuthorization) fields.setRemovedValues(PROXY_AUTHORIZATION, proxyAuthorization);
     rule.claimCredentials?.(exchange);
     if (!this.#isAdmitted(route)) return;
     exchange.startClock(rule);

@@ -10,6 +10,7 @@ import { forwardableNames } from './forwardable-fields.js';
 import { callAuthService } from '../../exchange/authentication/auth-service.js';
 import type { Authenticator, Verdict } from '../../exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../exchange/message/identity-fields.js';
+import { fieldsForService } from '../../exchange/client/credentials.js';
 
 /** Calls an HTTP service. 200 allows the request, and any other response goes to the client. */
 export class HttpAuthorization implements Authenticator {
@@ -45,7 +46,7 @@ export class HttpAuthorization implements Authenticator {
       scheme: request.scheme,
       authority: request.authority,
       path: this.#filter.path.replace(/\/$/, '') + request.path,
-      fields: this.#fieldsFor(request.fields, body),
+      fields: this.#fieldsFor(fieldsForService(request, exchange.credentials), body),
       contentLength: body?.length ?? 0,
     });
     const outcome = await callAuthService(exchange, {
