@@ -5,14 +5,16 @@ const DEFINITION = `
   syntax = "proto3";
   message SocketAddress { string address = 2; uint32 port_value = 3; }
   message Address { SocketAddress socket_address = 1; }
-  message Peer { Address address = 1; string service = 2; }
+  message Peer { Address address = 1; string service = 2; string principal = 4; string certificate = 5; }
   message HttpRequest {
     string id = 1; string method = 2; map<string, string> headers = 3; string path = 4; string host = 5;
     string scheme = 6; string query = 7; string fragment = 8; int64 size = 9; string protocol = 10;
     string body = 11; bytes raw_body = 12;
   }
-  message Request { HttpRequest http = 2; }
-  message AttributeContext { Peer source = 1; Peer destination = 2; Request request = 4; }
+  message Timestamp { int64 seconds = 1; int32 nanos = 2; }
+  message TlsSession { string sni = 1; }
+  message Request { Timestamp time = 1; HttpRequest http = 2; }
+  message AttributeContext { Peer source = 1; Peer destination = 2; Request request = 4; TlsSession tls_session = 12; }
   message CheckRequest { AttributeContext attributes = 1; }
 
   message Status { int32 code = 1; string message = 2; }
@@ -35,9 +37,16 @@ const responses = root.lookupType('CheckResponse');
 
 export interface SeenCheck {
   readonly attributes: {
-    readonly source: { readonly address: { readonly socketAddress: { address: string; portValue: number } } };
+    readonly tlsSession: { readonly sni: string } | null;
+    readonly source: {
+      readonly principal: string;
+      readonly certificate: string;
+      readonly address: { readonly socketAddress: { address: string; portValue: number } };
+    };
     readonly request: {
+      readonly time: { readonly seconds: number };
       readonly http: {
+        readonly id: string;
         readonly method: string;
         readonly headers: Readonly<Record<string, string>>;
         readonly path: string;

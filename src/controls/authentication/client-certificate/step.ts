@@ -17,7 +17,12 @@ import {
 import type { MethodStep } from '../authenticator.js';
 import { fieldValueOf, IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { ClientCertificateAuth } from './config.js';
-import { chainProblem, type Trust } from './verify-chain.js';
+import {
+  certificatesOf,
+  chainProblem,
+  distinguishedName,
+  type Trust,
+} from '../../../shared/formats/tls/verify-chain.js';
 
 /** A part of the client certificate that can be passed to a backend. */
 export type CertificatePart =
@@ -190,18 +195,3 @@ export const clientCertificateStep: MethodStep<ClientCertificateAuth> = {
       now: Date.now,
     }),
 };
-
-/** A distinguished name as RFC 4514 writes it, last part first, from the lines that Node gives. Node gives undefined for an empty name. */
-function distinguishedName(lines = ''): string {
-  return lines
-    .split('\n')
-    .toReversed()
-    .map((part) => part.replaceAll(' + ', '+'))
-    .join(',');
-}
-
-/** The certificates of a PEM bundle. Throws when one cannot be read. */
-function certificatesOf(bundle: string): readonly X509Certificate[] {
-  const blocks = bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  return blocks.map((block) => new X509Certificate(block));
-}

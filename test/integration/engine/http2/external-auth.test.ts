@@ -115,7 +115,16 @@ describe('external authorization over gRPC', () => {
       host: 'a.test:80',
       scheme: 'http',
       protocol: 'HTTP/1.1',
-      headers: { authorization: 'Bearer x', 'x-name': 'Jürgen', 'x-list': '1,2' },
+      headers: {
+        ':authority': 'a.test:80',
+        ':method': 'PUT',
+        ':path': '/a?b=1',
+        ':scheme': 'http',
+        'x-envoy-external-address': '192.0.2.7',
+        authorization: 'Bearer x',
+        'x-name': 'Jürgen',
+        'x-list': '1,2',
+      },
     });
     expect(seen?.attributes.source.address.socketAddress).to.deep.equal({
       address: '192.0.2.7',
@@ -126,7 +135,13 @@ describe('external authorization over gRPC', () => {
   it('tells only the allowed headers', async () => {
     const exchange = new FakeExchange({ headers: { authorization: 'x', cookie: 'secret', 'x-token': 't' } });
     await run(exchange, { allowedRequestHeaders: ['X-Token'] });
-    expect(seen?.attributes.request.http.headers).to.deep.equal({ 'x-token': 't' });
+    expect(seen?.attributes.request.http.headers).to.have.keys(
+      ':authority',
+      ':method',
+      ':path',
+      ':scheme',
+      'x-token',
+    );
   });
 
   it('changes the request and the response as the service instructs', async () => {
@@ -253,7 +268,12 @@ describe('external authorization over gRPC', () => {
 
   for (const [title, bytes, limit, want] of [
     ['whole', Buffer.from('hello'), 100, { body: 'hello', rawBody: '' }],
-    ['as bytes when it is no text', Buffer.from([0xff, 0xfe]), 100, { body: '', rawBody: '//4=' }],
+    [
+      'as bytes when it is no text',
+      Buffer.from([0xff, 0xfe]),
+      100,
+      { body: '\ufffd\ufffd', rawBody: '//4=' },
+    ],
   ] as const) {
     it(`tells the body, ${title}`, async () => {
       const exchange = new FakeExchange({ method: 'POST' });

@@ -4,11 +4,14 @@ import { escapeHighBytes } from '../../../../shared/formats/http/paths.js';
 import type { AuthExchange } from '../../exchange/exchange.js';
 import { lastOf, ProtoWriter, readMessage, type ProtoField } from '../../../../shared/formats/protobuf.js';
 import { shortVersion } from '../../exchange/message/short-version.js';
+import { fieldText } from '../../../../shared/formats/http/field-text.js';
+import { peerIdentityOf } from './peer-identity.js';
+import { newRequestId } from '../../exchange/message/request-id.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
 
 /**
  * The messages of `envoy.service.auth.v3.Authorization/Check`, which GEP-1494 uses for authorization over
- * gRPC. Only the few fields that are needed are implemented. The field numbers come from the protocol
- * definition.
+ * gRPC. The field numbers come from the protocol definition.
  */
 
 /** A header that the service adds to the request or the response. */
@@ -36,39 +39,68 @@ export interface Denial {
   readonly body: Buffer;
 }
 
+/** All checks of a request have one ID. `X-Request-ID` is not used, because a client can choose it. */
+const requestIds = new WeakMap<object, string>();
+
 /** Encodes a `service.auth.v3.CheckRequest` for a request, with the headers that may be forwarded. */
 export function encodeCheckRequest(
-  exchange: Pick<AuthExchange, 'client' | 'context' | 'request'>,
+  exchange: Pick<AuthExchange, 'client' | 'context' | 'request' | 'startedAt'>,
   headers: Iterable<readonly [string, string]>,
   body: Buffer | undefined,
+  request = exchange.request,
 ): Buffer {
-  const { client, context, request } = exchange;
-  const http = new ProtoWriter().text(2, request.method);
-  for (const [name, value] of headers) {
-    http.message(3, new ProtoWriter().text(1, name).bytes(2, utf8Of(value)));
-  }
-  http.text(4, escapeHighBytes(request.path)).text(5, request.authority).text(6, request.scheme);
-  // -1 if unknown, as the protocol requires.
-  http.number(9, request.contentLength).text(10, `HTTP/${shortVersion(request.protocol)}`);
-  // A protobuf string must be UTF-8. Any other body goes in a separate field.
-  if (body) http.bytes(isUtf8(body) ? 11 : 12, body);
+  const { client, context, startedAt } = exchange;
+  const id = requestIds.get(exchange) ?? newRequestId();
+  requestIds.set(exchange, id);
+  const { principal, certificate } = peerIdentityOf(context);
+  const source = peer(client.address, client.address === context.remoteAddress ? context.remotePort : 0);
+  const time = timestamp(performance.now() - startedAt);
   const attributes = new ProtoWriter()
-    .message(1, peer(client.address, client.address === context.remoteAddress ? context.remotePort : 0))
+    .message(1, source.text(4, principal).text(5, certificate))
     .message(2, peer(context.localAddress, client.port))
-    .message(4, new ProtoWriter().message(2, http));
+    .message(
+      4,
+      new ProtoWriter().message(1, time).message(2, httpRequest(request, headers, body).text(1, id)),
+    );
+  if (context.handshake) attributes.message(12, new ProtoWriter().text(1, context.handshake.serverName));
   return new ProtoWriter().message(1, attributes).finish();
+}
+
+/** `AttributeContext.HttpRequest`. Policies read the pseudo-headers as often as the fields, so no allow list omits them. */
+function httpRequest(
+  request: RequestHead,
+  headers: Iterable<readonly [string, string]>,
+  body: Buffer | undefined,
+): ProtoWriter {
+  const { method, authority, scheme } = request;
+  const path = escapeHighBytes(request.path);
+  const http = new ProtoWriter().text(2, method).text(4, path).text(5, authority).text(6, scheme);
+  const own = Object.entries({
+    ':authority': authority,
+    ':method': method,
+    ':path': path,
+    ':scheme': scheme,
+    ...(body && { 'x-envoy-auth-partial-body': 'false' }),
+  });
+  for (const [name, value] of [...own, ...headers])
+    http.message(3, new ProtoWriter().text(1, name).bytes(2, Buffer.from(fieldText(value))));
+  // -1 if unknown, as the protocol requires.
+  http.number(9, body?.length ?? request.contentLength).text(10, `HTTP/${shortVersion(request.protocol)}`);
+  if (!body) return http;
+  // A protobuf string must be UTF-8. One invalid byte must not hide the body from a policy that reads only the string.
+  return isUtf8(body) ? http.bytes(11, body) : http.text(11, body.toString()).bytes(12, body);
+}
+
+/** `google.protobuf.Timestamp`. */
+function timestamp(agoMs: number): ProtoWriter {
+  const ms = Date.now() - Math.floor(agoMs);
+  return new ProtoWriter().number(1, Math.floor(ms / 1000)).number(2, (ms % 1000) * 1e6);
 }
 
 /** `AttributeContext.Peer` with a `core.v3.SocketAddress`. */
 function peer(address: string, port: number): ProtoWriter {
   const socket = new ProtoWriter().text(2, address).number(3, port);
   return new ProtoWriter().message(1, new ProtoWriter().message(1, socket));
-}
-
-/** Header values are latin-1 text, but most non-ASCII values were originally UTF-8. */
-function utf8Of(value: string): Buffer {
-  const bytes = Buffer.from(value, 'latin1');
-  return isUtf8(bytes) ? bytes : Buffer.from(value, 'utf8');
 }
 
 /**
@@ -83,7 +115,8 @@ export function decodeCheckResponse(bytes: Buffer): AuthorizedChanges | Denial |
   const ok = messageIn(fields, 3);
   if (status === 'broken' || denied === 'broken' || ok === 'broken') return undefined;
   const isOkStatus = status ? numberIn(status, 1) === 0 : ok !== undefined;
-  return isOkStatus && !denied ? allowance(ok ?? []) : denial(denied ?? []);
+  const hasErrorResponse = lastOf(fields, 5) !== undefined;
+  return isOkStatus && !denied && !hasErrorResponse ? allowance(ok ?? []) : denial(denied ?? []);
 }
 
 function allowance(ok: readonly ProtoField[]): AuthorizedChanges | undefined {
@@ -100,14 +133,15 @@ function allowance(ok: readonly ProtoField[]): AuthorizedChanges | undefined {
 
 function denial(denied: readonly ProtoField[]): Denial | undefined {
   const status = messageIn(denied, 1);
-  const headers = changesIn(denied, 2, 'overwrite');
+  const headers = changesIn(denied, 2, 'append');
   if (status === 'broken' || !headers) return undefined;
   const code = numberIn(status ?? [], 1);
   return {
     allowed: false,
     // A denial must not look like a successful response.
     status: code >= 300 && code <= 599 && code !== 304 ? code : 403,
-    headers,
+    // Envoy keeps every header of a denial, whatever its action.
+    headers: headers.map((header) => ({ ...header, action: 'append' })),
     body: bytesIn(denied, 3) ?? EMPTY,
   };
 }

@@ -29,6 +29,7 @@ import {
   type Verdict,
 } from '../../exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../exchange/message/identity-fields.js';
+import { fieldsForService } from '../../exchange/client/credentials.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** The length of the flag and size prefix before each gRPC message. */
@@ -63,9 +64,9 @@ export class GrpcAuthorization implements Authenticator {
     request: RequestHead,
     body: Buffer | undefined,
   ): Promise<Verdict> {
-    const { client, context, cdnLoop, rule } = exchange;
+    const { cdnLoop, rule } = exchange;
     const message = framed(
-      encodeCheckRequest({ client, context, request }, this.#allowedHeaders(request.fields), body),
+      encodeCheckRequest(exchange, this.#allowedHeaders(envoyFields(exchange, request)), body, request),
     );
     const headFor = (endpoint: UpstreamEndpoint): PlainRequestHead => checkHead(endpoint, cdnLoop);
     const result = await new Promise<AuthorizedChanges | Denial>((done) => {
@@ -90,6 +91,21 @@ export class GrpcAuthorization implements Authenticator {
     });
     return headers;
   }
+}
+
+/** Envoy never takes these from its peer, and a trusted load balancer passes on the values of its clients. */
+const SET_BY_ENVOY = /^x-envoy-(?:internal|external-address|auth-partial-body)$/;
+
+/** The headers as Envoy would report them: with those that the codecs consume, and without a client's `x-envoy-*`. */
+function envoyFields({ client, context, credentials }: AuthExchange, request: RequestHead): Fields {
+  const flat = ['x-envoy-external-address', client.address];
+  if (request.upgrade !== '') flat.push('connection', 'Upgrade', 'upgrade', request.upgrade);
+  if (request.acceptsTrailers) flat.push('te', 'trailers');
+  fieldsForService(request, credentials).forEach((name, value) => {
+    const isForged = context.trusted ? SET_BY_ENVOY.test(name) : name.startsWith('x-envoy-');
+    if (!isForged) flat.push(name, value);
+  });
+  return new FieldList(flat);
 }
 
 function checkHead(endpoint: UpstreamEndpoint, cdnLoop: string): PlainRequestHead {

@@ -28,7 +28,13 @@ describe('messages of ext_authz', () => {
           const seen = decodeCheck(encodeCheckRequest(exchange, Object.entries(headers), undefined));
           expect(seen.attributes.request.http.path).to.equal(path);
           expect(seen.attributes.request.http.size).to.equal(size);
-          expect(Object.keys(seen.attributes.request.http.headers)).to.have.members(Object.keys(headers));
+          expect(Object.keys(seen.attributes.request.http.headers)).to.have.members([
+            ':authority',
+            ':method',
+            ':path',
+            ':scheme',
+            ...Object.keys(headers),
+          ]);
         },
       ),
     );
@@ -50,7 +56,7 @@ describe('messages of ext_authz', () => {
         expect(decodeCheckResponse(bytes)).to.deep.equal({
           allowed: false,
           status: code === 304 ? 403 : code,
-          headers: headers.map((one) => ({ ...one, action: 'overwrite' })),
+          headers: headers.map((one) => ({ ...one, action: 'append' })),
           body: Buffer.from(body),
         });
       }),
@@ -110,14 +116,14 @@ describe('requests that ext_authz is queried about', () => {
 
   it('tell values as text, whatever their bytes', () => {
     const exchange = new FakeExchange();
-    expect(http(exchange, Buffer.from('é').toString('latin1')).headers).to.deep.equal({ x: 'é' });
-    expect(http(exchange, '\xff').headers).to.deep.equal({ x: 'ÿ' });
+    expect(http(exchange, Buffer.from('é').toString('latin1')).headers).to.include({ x: 'é' });
+    expect(http(exchange, '\xff').headers).to.include({ x: 'ÿ' });
   });
 
-  it('have bodies that are no text in a field of their own', () => {
+  it('have bodies that are no text also in a field of their own', () => {
     const exchange = new FakeExchange();
     expect(http(exchange, '', Buffer.from('text'))).to.include({ body: 'text', rawBody: '' });
-    expect(http(exchange, '', Buffer.of(0xff))).to.include({ body: '', rawBody: '/w==' });
+    expect(http(exchange, '', Buffer.of(0xff))).to.include({ body: '\ufffd', rawBody: '/w==' });
     expect(http(exchange)).to.include({ body: '', rawBody: '' });
   });
 });

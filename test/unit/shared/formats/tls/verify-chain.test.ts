@@ -4,7 +4,7 @@ import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as x509 from '@peculiar/asn1-x509';
 import { expect } from 'chai';
 
-import { chainProblem } from '../../../../../src/controls/authentication/client-certificate/verify-chain.js';
+import { chainProblem } from '../../../../../src/shared/formats/tls/verify-chain.js';
 import { issueCertificate } from '../../../../../src/shared/formats/tls/issue-certificate.js';
 import { revocationListsOf } from '../../../../../src/shared/formats/tls/x509-details.js';
 import { expired, forge, type IssuedCertificate, TestAuthority } from '../../../../support/certificates.js';

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 
-import { detailsOf, type RevocationList } from '../../../shared/formats/tls/x509-details.js';
+import { detailsOf, type RevocationList } from './x509-details.js';
 
 /** The settings that determine which certificates are trusted. */
 export interface Trust {
@@ -90,4 +90,19 @@ function constraintProblem(issuers: readonly X509Certificate[]): string | undefi
   const details = issuers.map(({ raw }) => detailsOf(raw));
   if (details.some(({ pathLength }, below) => below > pathLength)) return 'path length constraint exceeded';
   return details.some((one) => one.hasOtherConstraints) ? 'unhandled critical extension' : undefined;
+}
+
+/** A distinguished name as RFC 4514 writes it, last part first, from the lines that Node gives. Node gives undefined for an empty name. */
+export function distinguishedName(lines = ''): string {
+  return lines
+    .split('\n')
+    .toReversed()
+    .map((part) => part.replaceAll(' + ', '+'))
+    .join(',');
+}
+
+/** The certificates of a PEM bundle. Throws when one cannot be read. */
+export function certificatesOf(bundle: string): readonly X509Certificate[] {
+  const blocks = bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  return blocks.map((block) => new X509Certificate(block));
 }
