@@ -39,7 +39,11 @@ export function toListenerNodes(
     const { filters, refused, unresolved: problem } = resolveListenerFilters(check.listener, owner, scope);
     const unsupported = check.unsupported ?? refused;
     const node = toListenerNode({ ...check, unsupported }, owner, scope);
-    if (unsupported) return { ...node, isClosed: true };
+    // A catch-all listener would serve the host without the versions and ciphers that the options were to require.
+    const hasInvalidOptions =
+      Object.keys(check.listener.tls?.options ?? {}).length > 0 &&
+      (check.invalidTls ?? automaticCertificateProblem(check.listener, scope.settings)) !== undefined;
+    if (unsupported !== undefined || hasInvalidOptions) return { ...node, isClosed: true };
     return filters.length === 0 ? node : { ...node, filters, ...unresolved(node.unresolved ?? problem) };
   });
 }

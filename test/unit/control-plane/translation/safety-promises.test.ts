@@ -59,6 +59,13 @@ describe('a translation', () => {
       expect(translate({ listeners }, app).serverOf('https://shop.test/')).to.equal(
         isServed ? 'shop/web' : 'none',
       );
+      const withCatchAll = listeners.flatMap((one) => [
+        { ...one, hostname: 'shop.test' },
+        { ...one, name: 'any', tls: { ...one.tls, options: {} } },
+      ]);
+      expect(translate({ listeners: withCatchAll }, app).serverOf('https://shop.test/')).to.equal(
+        isServed ? 'shop/web' : 'none',
+      );
       expect(upstreamsOf(translate({}, app, backendTls(options))).some(({ refusal }) => !refusal)).to.equal(
         isServed,
       );
