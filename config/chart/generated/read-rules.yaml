@@ -137,6 +137,15 @@ rules:
       - networking.gke.io
     resources:
       - gcpgatewaypolicies
+      - gcpbackendpolicies
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - configuration.konghq.com
+    resources:
+      - kongplugins
+      - kongclusterplugins
     verbs:
       - list
       - watch

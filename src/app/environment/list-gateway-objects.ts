@@ -12,6 +12,7 @@ import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
 import { systemClock } from '../../shared/util/async/clock.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { productVersion } from '../../shared/util/version.js';
+import { KONG_GROUP } from '../../control-plane/apis/kong.js';
 
 const OWN_KINDS: readonly Kind[] = [
   'GatewayClass',
@@ -68,12 +69,12 @@ export async function listGatewayObjects(
   }
 }
 
-/** Their ports tell which backends need TLS. They restrict nothing, so a user may lack the permission. */
+/** Their ports tell which backends need TLS. Unless Kong is installed, they restrict nothing, so a user may lack the permission. */
 async function listServices(client: KubeClient): Promise<readonly JsonObject[]> {
   try {
     return await list(client, 'v1', 'Service', 'services');
   } catch (error) {
-    if (isStatus(error, 403)) return [];
+    if (isStatus(error, 403) && (await ifFound(client.get(`/apis/${KONG_GROUP}`))) === undefined) return [];
     throw error;
   }
 }

@@ -8,8 +8,8 @@ import { shareStructure } from '../../shared/util/collections/share-structure.js
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import { someField } from '../../shared/util/some-field.js';
-import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
-import { describeForeignPolicy, type ForeignPolicy } from '../apis/foreign-policy.js';
+import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
+import { describeForeignPolicy, isOfKong, type ForeignPolicy } from '../apis/foreign-policy.js';
 import { cutOffHosts, dependsOn } from '../apis/gap-scope.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
@@ -179,7 +179,7 @@ function withoutBlocked(
     if (objects !== observed[kind]) cluster = { ...cluster, [kind]: objects };
   }
   const foreign = admitForeign(before.foreignPolicies ?? [], observed.foreignPolicies ?? [], isBlocked);
-  return foreign ? withForeignPolicies(cluster, foreign) : cluster;
+  return foreign ? { ...cluster, foreignPolicies: foreign } : cluster;
 }
 
 function admitKind(kind: Kind, before: ClusterSnapshot, observed: Objects, isBlocked: IsBlocked): Objects {
@@ -237,15 +237,27 @@ function isRequired({ metadata: { namespace, name } }: KubernetesObject, served:
   );
 }
 
-/** A foreign policy can only close routes, so a new one applies. Edits and deletions wait. Undefined if none does. */
+/**
+ * A new foreign policy applies, unless it could open a route by making an annotation of Kong harmless. Edits and deletions
+ * wait. Undefined if nothing does.
+ */
 function admitForeign(
   served: readonly ForeignPolicy[],
   observed: readonly ForeignPolicy[],
   isBlocked: IsBlocked,
 ): readonly ForeignPolicy[] | undefined {
   const present = new Set(observed);
-  const kept = served.filter((policy) => policy.restriction && !present.has(policy) && isBlocked(policy));
-  if (kept.length === 0) return undefined;
+  const known = new Set(served);
+  const opens = (policy: ForeignPolicy): boolean => isOfKong(policy) && !policy.restriction;
+  const admitted = observed.filter((policy) => known.has(policy) || !opens(policy) || !isBlocked(policy));
+  const stillHarmless = new Set(observed.filter(opens).map(describeForeignPolicy));
+  const kept = served.filter(
+    (policy) =>
+      !present.has(policy) &&
+      (policy.restriction ?? stillHarmless.has(describeForeignPolicy(policy))) &&
+      isBlocked(policy),
+  );
+  if (kept.length === 0 && admitted.length === observed.length) return undefined;
   const names = new Set(kept.map(describeForeignPolicy));
-  return [...observed.filter((policy) => !names.has(describeForeignPolicy(policy))), ...kept];
+  return [...admitted.filter((policy) => !names.has(describeForeignPolicy(policy))), ...kept];
 }

@@ -4,13 +4,16 @@ import { isRecord, recordsOf } from '../../shared/util/is-record.js';
 import { GATEWAY_GROUP } from './groups.js';
 import type { LabelSelector } from './label-selector.js';
 import type { KubernetesObject } from './meta.js';
+import { isHarmlessPlugin, isKongPluginKind, KONG_GROUP, KONG_PLURALS } from './kong.js';
 
 export interface ForeignPolicy extends KubernetesObject {
   readonly metadata: { readonly namespace: string; readonly name: string };
-  /** Set if the policy is an annotation of the Ingress that `metadata` names. */
+  /** Set if the policy is an annotation of the Ingress or route that `metadata` names. */
   readonly annotation?: string;
-  /** Set if that annotation is on a Service of the Ingress. */
+  /** Set if that annotation is on one of its Services. */
   readonly service?: string;
+  /** The plugins of Kong that the annotation lists. */
+  readonly plugins?: readonly string[];
   /** In the namespace of the policy. */
   readonly targetRefs: readonly ForeignTargetRef[];
   readonly targetSelectors: readonly ForeignTargetSelector[];
@@ -48,9 +51,24 @@ export const FOREIGN_POLICY_RESOURCES: readonly string[] = Object.entries({
   'kuadrant.io': ['authpolicies', 'ratelimitpolicies', 'tokenratelimitpolicies'],
   'gateway.nginx.org': ['clientsettingspolicies', 'ratelimitpolicies', 'snippetspolicies'],
   'gateway.kgateway.dev': ['trafficpolicies'],
-  'networking.gke.io': ['gcpgatewaypolicies'],
+  'networking.gke.io': ['gcpgatewaypolicies', 'gcpbackendpolicies'],
+  [KONG_GROUP]: KONG_PLURALS,
   'application-networking.k8s.aws': ['iamauthpolicies'],
 }).flatMap(([group, plurals]) => plurals.map((plural) => `${plural}.${group}`));
+
+/** Listed among the policies of a cluster that is known to lack Kong's CRDs, so that no annotation can name a plugin. */
+export const WITHOUT_KONG: ForeignPolicy = {
+  apiVersion: `${KONG_GROUP}/v1`,
+  kind: 'NotInstalled',
+  metadata: { namespace: '', name: '' },
+  targetRefs: [],
+  targetSelectors: [],
+};
+
+/** These have no targets. They only tell what Kong's annotations mean. */
+export function isOfKong({ apiVersion }: Pick<ForeignPolicy, 'apiVersion'>): boolean {
+  return groupOfVersion(apiVersion) === KONG_GROUP;
+}
 
 /** The fields of a SecurityPolicy that restrict nothing. Any other may, including those of future versions. */
 const UNRESTRICTING = new Set(['targetRef', 'targetRefs', 'targetSelectors', 'mergeType', 'cors']);
@@ -93,20 +111,31 @@ const RESTRICTIONS = new Map<string, Classify>([
         ? 'allow-list'
         : undefined,
   ],
+  [
+    'GCPBackendPolicy.networking.gke.io',
+    (spec) => {
+      const { iap, securityPolicy } = recordOf(spec['default']);
+      const hasLogin = isRecord(iap) && iap['enabled'] !== false;
+      return hasLogin || (securityPolicy ?? '') !== '' ? 'allow-list' : undefined;
+    },
+  ],
   ['AuthPolicy.kuadrant.io', () => 'allow-list'],
   ['IAMAuthPolicy.application-networking.k8s.aws', () => 'allow-list'],
 ]);
 
 /** Whether objects of a kind can close a route. */
 export function canRestrict(kind: string, group: string): boolean {
-  return RESTRICTIONS.has(`${kind}.${group}`);
+  return isKongPluginKind(kind, group) || RESTRICTIONS.has(`${kind}.${group}`);
 }
 
 export function hasRestrictingKind(group: string): boolean {
-  return [...RESTRICTIONS.keys()].some((type) => type.slice(type.indexOf('.') + 1) === group);
+  return (
+    group === KONG_GROUP ||
+    [...RESTRICTIONS.keys()].some((type) => type.slice(type.indexOf('.') + 1) === group)
+  );
 }
 
-/** Undefined for an object that targets nothing of the Gateway API. */
+/** Undefined for an object that targets nothing of the Gateway API, unless it is a plugin of Kong. */
 export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
   const { apiVersion, kind, metadata, spec: given } = recordOf(raw);
   const { name, namespace = 'default' } = recordOf(metadata);
@@ -117,10 +146,23 @@ export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
     typeof namespace !== 'string'
   )
     return undefined;
-  const spec = recordOf(given);
+  const object = {
+    apiVersion,
+    kind,
+    metadata: { namespace: kind === 'KongClusterPlugin' ? '' : namespace, name },
+  };
+  if (!isKongPluginKind(kind, groupOfVersion(apiVersion))) return withTargets(object, recordOf(given));
+  const plugin = { ...object, targetRefs: [], targetSelectors: [] };
+  return isHarmlessPlugin(recordOf(raw)) ? plugin : { ...plugin, restriction: 'allow-list' };
+}
+
+function withTargets(
+  { apiVersion, kind, metadata }: Pick<ForeignPolicy, 'apiVersion' | 'kind' | 'metadata'>,
+  spec: Fields,
+): ForeignPolicy | undefined {
   const type = `${kind}.${groupOfVersion(apiVersion)}`;
   const refs = recordsOf([spec['targetRef'], spec['targetRefs']].flat());
-  const targetRefs = refs.flatMap((ref) => toTargetRef(ref, namespace));
+  const targetRefs = refs.flatMap((ref) => toTargetRef(ref, metadata.namespace));
   const targetSelectors = recordsOf(spec['targetSelectors']).flatMap(toTargetSelector);
   const selectsPods = type === ISTIO_AUTHORIZATION && refs.length === 0;
   if (targetRefs.length + targetSelectors.length === 0 && !selectsPods) return undefined;
@@ -128,7 +170,7 @@ export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
   return {
     apiVersion,
     kind,
-    metadata: { namespace, name },
+    metadata,
     targetRefs,
     targetSelectors,
     ...(selectsPods && { workloadLabels: textsOf(recordOf(spec['selector'])['matchLabels']) }),
@@ -146,16 +188,17 @@ export function groupOfVersion(apiVersion: string): string {
 }
 
 /** Such as `SecurityPolicy shop/login of gateway.envoyproxy.io`. It is unique, so it is also the key of the policy. */
-export function describeForeignPolicy({
-  apiVersion,
-  kind,
-  metadata,
-  annotation,
-  service,
-}: ForeignPolicy): string {
+export function describeForeignPolicy(policy: ForeignPolicy): string {
+  const { apiVersion, kind, metadata, annotation } = policy;
   if (annotation !== undefined)
-    return `The annotation ${annotation}${service === undefined ? '' : ` on Service ${service}`} of ${kind} ${metadata.namespace}/${metadata.name}`;
+    return `The ${describeAnnotation(policy)} of ${kind} ${metadata.namespace}/${metadata.name}`;
   return `${kind} ${metadata.namespace}/${metadata.name} of ${groupOfVersion(apiVersion)}`;
+}
+
+/** Such as `annotation konghq.com/plugins (login) on Service cart`. */
+export function describeAnnotation({ annotation = '', plugins, service }: ForeignPolicy): string {
+  const place = service === undefined ? '' : ` on Service ${service}`;
+  return `annotation ${annotation}${plugins ? ` (${plugins.join(', ')})` : ''}${place}`;
 }
 
 /** A reference to another namespace is ignored. It would let one team close the routes of another. */

@@ -1,6 +1,7 @@
 import { Type, type Static, type TProperties, type TSchema, type TUnsafe } from '@sinclair/typebox';
 
 import type { UnsupportedValue } from './unsupported-value.js';
+import { KONG_ROUTE_ANNOTATIONS } from './kong.js';
 
 /**
  * The building blocks of the schemas of all kinds: words of the Gateway API (Hostname, SectionName, …) with the
@@ -221,6 +222,8 @@ interface Kept {
   readonly unread?: readonly string[];
   readonly keepAnnotations?: readonly string[];
 }
+
+export const KEPT_OF_ROUTES: Kept = { keepAnnotations: [...OUR_ANNOTATIONS, ...KONG_ROUTE_ANNOTATIONS] };
 
 /** The resource version changes with each status write, so it is no part of what was read. */
 const unreadMetadata = {

@@ -9,6 +9,7 @@ import { overlay, withDefaultAge } from '../diff/apply-objects.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
 import { plannedProblems } from '../../control-plane/planning/planned-problems.js';
+import { isOfKong } from '../../control-plane/apis/foreign-policy.js';
 
 export interface ConvertedFault {
   /** `Kind namespace/name` of a printed object. */
@@ -19,7 +20,15 @@ export interface ConvertedFault {
 /** An object that is not in the input may be in the cluster, so a reference to one is no fault. */
 export function findConvertedFaults(
   objects: readonly object[],
-  { Service, Secret, ConfigMap, Namespace, ReferenceGrant, BackendTLSPolicy }: ClusterSnapshot,
+  {
+    Service,
+    Secret,
+    ConfigMap,
+    Namespace,
+    ReferenceGrant,
+    BackendTLSPolicy,
+    foreignPolicies = [],
+  }: ClusterSnapshot,
   options: Options,
 ): readonly ConvertedFault[] {
   if (objects.length === 0) return [];
@@ -35,6 +44,7 @@ export function findConvertedFaults(
     Namespace,
     ReferenceGrant,
     BackendTLSPolicy,
+    foreignPolicies: foreignPolicies.filter(isOfKong),
   };
   const cluster = addMissingParents(
     overlay(referenced, { ...state.cluster, Namespace: new Map([...state.cluster.Namespace, ...Namespace]) }),

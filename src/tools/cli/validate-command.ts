@@ -1,7 +1,7 @@
 import { describeObjectKey } from '../../shared/formats/object-keys.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { ingressSettings, servingControllers } from '../../app/translation/translation-settings.js';
-import { describeForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
+import { describeAnnotation, describeForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
 import { externalAuthWarnings } from '../../control-plane/files/external-auth-warnings.js';
 import { type FileProblem, formatProblem, sortProblems } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
@@ -38,6 +38,8 @@ import { absentTargets, plannedProblems } from '../../control-plane/planning/pla
 import { remedyText } from '../../shared/causes/object-problems.js';
 import { strictProblems, strictDifferences } from './strict-differences.js';
 import { listenerWarnings } from '../../options/sections/listeners.js';
+import { RouteGuards } from '../../control-plane/graph/policies/foreign/route-guards.js';
+import { locate } from '../../control-plane/files/tracked-object.js';
 
 export interface ValidateOptions {
   readonly config?: string;
@@ -78,6 +80,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...authenticatorWarnings(loaded, options.config),
     ...externalAuthWarnings(state),
     ...inertPolicies(state),
+    ...inertAnnotations(state),
     ...optionWarnings(loaded, options.config),
     ...firewallProblems(state, configuration, loaded.engine.waf, options.config),
     ...likelyMistakes(state),
@@ -146,6 +149,15 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
       });
     }),
   );
+}
+
+function inertAnnotations({ objects, cluster }: FilesState): readonly FileProblem[] {
+  return new RouteGuards(cluster).all().flatMap(([route, policy]) => {
+    const tracked = objects.get(route);
+    if (!tracked || policy.restriction) return [];
+    const message = `the ${describeAnnotation(policy)} is not supported by trickster-gateway: the route is served without it`;
+    return [{ ...locate(tracked, 'metadata'), severity: 'warning' as const, message }];
+  });
 }
 
 function optionWarnings(options: Options, file = ''): readonly FileProblem[] {

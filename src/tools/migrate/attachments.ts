@@ -22,6 +22,7 @@ import {
   type Workspace,
 } from './conversion.js';
 import type { Candidates } from './envoy-gateway/effective-policies.js';
+import { RouteGuards } from '../../control-plane/graph/policies/foreign/route-guards.js';
 
 export const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
 
@@ -54,12 +55,14 @@ export function copyName({ metadata }: NamespacedObject): string {
 export class Attachments {
   readonly gateways: readonly Gateway[];
   readonly listeners: readonly OwnedListener[];
+  readonly guards: RouteGuards;
   readonly #workspace: Workspace;
   readonly #policies: ReturnType<typeof foreignAttachments>;
 
   constructor(workspace: Workspace) {
     const { cluster, settings } = workspace;
     this.#workspace = workspace;
+    this.guards = new RouteGuards(cluster);
     this.#policies = foreignAttachments(cluster);
     this.gateways = sortedBy(cluster.Gateway.values(), keyOf).filter(
       (gateway) =>

@@ -1,6 +1,10 @@
 /** Converts one rule of a route as it is served on one listener: its policies, its extension filters and its backends. */
 
-import { type ForeignPolicy, groupOfVersion } from '../../control-plane/apis/foreign-policy.js';
+import {
+  describeAnnotation,
+  type ForeignPolicy,
+  groupOfVersion,
+} from '../../control-plane/apis/foreign-policy.js';
 import type { HttpRouteRule } from '../../control-plane/apis/gateway/http-route.js';
 import type { LocalObjectReference } from '../../control-plane/apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../control-plane/apis/groups.js';
@@ -246,6 +250,14 @@ function closeForOtherPolicies(rule: Rule, conversion: Conversion, environment: 
   };
   for (const policy of [...attachments.ofRule(route, rule.name), ...ofParents])
     if (!isConverted(policy)) handle(policy, 'is not converted');
+  // The converter of Ingresses has assessed their Services itself.
+  const guards = environment.middlewares ? [] : attachments.guards.of(route);
+  for (const { policy, ruleIndex } of guards)
+    if (ruleIndex === undefined || route.spec.rules?.[ruleIndex] === rule)
+      handle(
+        policy,
+        `${policy.annotation === undefined ? '' : `the ${describeAnnotation(policy)} `}is not converted`,
+      );
   for (const policy of attachments.misdirected(route))
     handle(policy, `names a rule that ${describe(route)} does not have`);
 }

@@ -44,6 +44,8 @@ import { addRulePolicies } from './rule-policies.js';
 import { keepPrecedence, type Match, type RankedRule } from './traefik/precedence.js';
 import { defaultPriorityOf, MIDDLEWARES, readRouter, type Router } from './traefik/router-annotations.js';
 import { findLostRouters, type OtherRouter, otherRouters } from './traefik/other-routers.js';
+import { RouteGuards } from '../../control-plane/graph/policies/foreign/route-guards.js';
+import { IGNORE_POLICIES, referenceTo } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 
 /** An Ingress while it is converted. */
 interface Draft {
@@ -104,6 +106,12 @@ export function convertForeignIngresses(
       routes.map((route) => [route.printed, printRoute(route, workspace)] as const),
     ),
   );
+  const guards = new RouteGuards(cluster);
+  for (const { served } of drafts.filter((draft) =>
+    draft.findings.every(({ effect }) => effect !== 'closed'),
+  ))
+    for (const route of served.routes)
+      replaced.set(route, ignoringGuards(replaced.get(route) ?? route, guards));
   const added = [...workspace.objects].flatMap(([name, object]) =>
     known.has(name) ? [] : [{ ...object, spec: compact(object)['spec'] }],
   );
@@ -118,6 +126,19 @@ export function convertForeignIngresses(
       ({ source }) => source !== 'own' && source !== 'missing' && !isNginx(source),
     ),
   };
+}
+
+/** What Kong or GKE attach to a Service would close the route, although it does not apply to this Ingress. */
+function ignoringGuards(printed: PlainObject, guards: RouteGuards): PlainObject {
+  const parsed = parseObject('HTTPRoute', printed);
+  const { metadata } = printed;
+  const names = guards
+    .unacknowledged('object' in parsed ? parsed.object : undefined)
+    .filter(({ restriction }) => restriction)
+    .map((policy) => referenceTo(policy, metadata.namespace));
+  if (names.length === 0) return printed;
+  const annotations = { ...metadata.annotations, [IGNORE_POLICIES]: [...new Set(names)].join(', ') };
+  return { ...printed, metadata: { ...metadata, annotations } };
 }
 
 /** The converter of rules needs a listener. All listeners of an Ingress class treat a rule alike. */

@@ -10,7 +10,11 @@ import { isConvertedGroup } from '../../control-plane/apis/foreign-policy.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import { parseObject } from '../../control-plane/apis/validate.js';
-import { IGNORE_POLICIES, referenceTo } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
+import {
+  IGNORE_POLICIES,
+  ignoresPolicy,
+  referenceTo,
+} from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { groupBy, sortedBy } from '../../shared/util/collections/collections.js';
 import { Attachments, copyName, type Route, ROUTE_KINDS, type RouteAttachment } from './attachments.js';
 import {
@@ -203,17 +207,23 @@ function parentRefsOf(own: readonly RouteAttachment[], all: readonly RouteAttach
 
 /**
  * A copy keeps its labels, so selectors of the old policies match it too. Those policies are converted or close the copy's
- * rules, and must not close it a second time.
+ * rules, and must not close it a second time. It also keeps its Services, so it must ignore what the original ignores of them.
  */
 function ignoredPolicies(
   own: readonly RouteAttachment[],
   { attachments, route }: RouteEnvironment,
 ): Pick<NamespacedObject['metadata'], 'annotations'> {
+  const ofServices = attachments.guards
+    .of(route)
+    .flatMap(({ policy, ruleIndex }) =>
+      ruleIndex !== undefined && ignoresPolicy(route, policy) ? [policy] : [],
+    );
   const names = [
     ...attachments.policiesAt(route),
     ...own.flatMap((listener) => attachments.ofListener(listener)),
   ]
     .filter(({ apiVersion, targetSelectors }) => isConvertedGroup(apiVersion) && targetSelectors.length > 0)
+    .concat(ofServices)
     .map((policy) => referenceTo(policy, route.metadata.namespace));
   return names.length > 0 ? { annotations: { [IGNORE_POLICIES]: [...new Set(names)].join(', ') } } : {};
 }

@@ -7,6 +7,7 @@ import { FakeApiServer } from '../../support/fake-api-server.js';
 import { connect } from '../../support/kube/connect.js';
 import { silentLogger } from '../../support/kube/objects.js';
 import { until } from '../../support/until.js';
+import { WITHOUT_KONG } from '../../../src/control-plane/apis/foreign-policy.js';
 
 const REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews';
 const VERSION = 'gateway.envoyproxy.io/v1alpha1';
@@ -22,6 +23,7 @@ const policy = (targetRefs: readonly object[]) => ({
   kind: 'SecurityPolicy',
   spec: { targetRefs, jwt: {} },
 });
+const KONG = 'configuration.konghq.com';
 const ROUTE = { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'x' };
 
 describe('policies of other implementations in a cluster', () => {
@@ -29,6 +31,7 @@ describe('policies of other implementations in a cluster', () => {
   let client: HttpKubeClient;
   let subscription: Subscription;
   let found: string[];
+  let lacksKong: boolean;
   let groupVersions: string[];
 
   function announce(served: readonly string[]): void {
@@ -48,7 +51,15 @@ describe('policies of other implementations in a cluster', () => {
       logger: silentLogger,
       intervalMs: 20,
     }).subscribe({
-      next: (policies) => found.push(policies.map(({ metadata }) => metadata.name).join()),
+      next: (policies) => {
+        lacksKong = policies.includes(WITHOUT_KONG);
+        found.push(
+          policies
+            .filter((one) => one !== WITHOUT_KONG)
+            .map(({ metadata }) => metadata.name)
+            .join(),
+        );
+      },
       error: () => found.push('error'),
     });
   }
@@ -61,6 +72,7 @@ describe('policies of other implementations in a cluster', () => {
     const resourceRules = [
       rule('gateway.envoyproxy.io', 'securitypolicies'),
       rule('kuadrant.io', 'authpolicies'),
+      rule(KONG, 'kongclusterplugins'),
       rule('', 'secrets'),
       rule('*', '*'),
       rule('coordination.k8s.io', 'leases', 'get'),
@@ -110,6 +122,34 @@ describe('policies of other implementations in a cluster', () => {
     expect(found).not.to.include('');
   });
 
+  it("include Kong's plugins, and tell whether its CRDs are gone", async () => {
+    let isInstalled = false;
+    const apiVersion = `${KONG}/v1`;
+    const body = JSON.stringify({ versions: [{ groupVersion: apiVersion }] });
+    api.plan(({ path }) => isInstalled && path === `/apis/${KONG}`, { body }, ALWAYS);
+    api.served.set(apiVersion, ['kongclusterplugins']);
+    api.put(`/apis/${apiVersion}/kongclusterplugins/keys`, {
+      apiVersion,
+      kind: 'KongClusterPlugin',
+      plugin: 'key-auth',
+    });
+    watch();
+    await until(() => found.length > 0);
+    expect(lacksKong).to.equal(true);
+    isInstalled = true;
+    await until(() => found.at(-1) === 'login,keys');
+    expect(lacksKong).to.equal(false);
+    isInstalled = false;
+    await until(() => lacksKong);
+  });
+
+  it("do not take Kong's CRDs for gone if discovery is forbidden", async () => {
+    api.plan(({ path }) => path === `/apis/${KONG}`, { status: 403 }, ALWAYS);
+    watch();
+    await until(() => found.length > 0);
+    expect(lacksKong).to.equal(false);
+  });
+
   it('are requested only where a role names them', async () => {
     watch();
     await until(() => found.length > 0);
@@ -120,6 +160,7 @@ describe('policies of other implementations in a cluster', () => {
         `/apis/${VERSION}`,
         `/apis/${VERSION}/securitypolicies`,
         '/apis/kuadrant.io',
+        `/apis/${KONG}`,
       ]),
     );
   });

@@ -5,6 +5,7 @@ import {
   headerName,
   hostname,
   mapList,
+  KEPT_OF_ROUTES,
   namespaced,
   openOneOf,
   subdomain,
@@ -60,11 +61,16 @@ export const GrpcRouteRuleSchema = Type.Object({
 });
 export type GrpcRouteRule = Described<typeof GrpcRouteRuleSchema>;
 
-export const GrpcRouteSchema = namespaced('GRPCRoute', 'gateway.networking.k8s.io/v1', {
-  spec: Type.Object({
-    ...commonRouteSpec,
-    hostnames: Type.Optional(atomicList(hostname(), { maxItems: 16 })),
-    rules: Type.Optional(atomicList(GrpcRouteRuleSchema, { maxItems: 16 })),
-  }),
-});
+export const GrpcRouteSchema = namespaced(
+  'GRPCRoute',
+  'gateway.networking.k8s.io/v1',
+  {
+    spec: Type.Object({
+      ...commonRouteSpec,
+      hostnames: Type.Optional(atomicList(hostname(), { maxItems: 16 })),
+      rules: Type.Optional(atomicList(GrpcRouteRuleSchema, { maxItems: 16 })),
+    }),
+  },
+  KEPT_OF_ROUTES,
+);
 export type GrpcRoute = Described<typeof GrpcRouteSchema>;

@@ -7,6 +7,7 @@ import {
   headerValue,
   hostname,
   mapList,
+  KEPT_OF_ROUTES,
   namespaced,
   openOneOf,
   setList,
@@ -80,15 +81,20 @@ export const HttpRouteRuleSchema = Type.Object({
 });
 export type HttpRouteRule = Described<typeof HttpRouteRuleSchema>;
 
-export const HttpRouteSchema = namespaced('HTTPRoute', 'gateway.networking.k8s.io/v1', {
-  spec: Type.Object({
-    ...commonRouteSpec,
-    hostnames: Type.Optional(atomicList(hostname(), { maxItems: 16 })),
-    rules: atomicList(HttpRouteRuleSchema, {
-      minItems: 1,
-      maxItems: 16,
-      default: [{ matches: [{ path: everyPath }] }],
+export const HttpRouteSchema = namespaced(
+  'HTTPRoute',
+  'gateway.networking.k8s.io/v1',
+  {
+    spec: Type.Object({
+      ...commonRouteSpec,
+      hostnames: Type.Optional(atomicList(hostname(), { maxItems: 16 })),
+      rules: atomicList(HttpRouteRuleSchema, {
+        minItems: 1,
+        maxItems: 16,
+        default: [{ matches: [{ path: everyPath }] }],
+      }),
     }),
-  }),
-});
+  },
+  KEPT_OF_ROUTES,
+);
 export type HttpRoute = Described<typeof HttpRouteSchema>;

@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { atomicList, type Described, hostname, namespaced, subdomain } from '../schema.js';
+import { atomicList, type Described, hostname, KEPT_OF_ROUTES, namespaced, subdomain } from '../schema.js';
 import { BackendRefSchema, commonRouteSpec } from './references.js';
 
 /** The rule of TLSRoute, TCPRoute and UDPRoute. */
@@ -12,22 +12,37 @@ export type StreamRouteRule = Described<typeof StreamRouteRuleSchema>;
 
 const streamRouteRules = () => atomicList(StreamRouteRuleSchema, { minItems: 1, maxItems: 1 });
 
-export const UdpRouteSchema = namespaced('UDPRoute', 'gateway.networking.k8s.io/v1', {
-  spec: Type.Object({ ...commonRouteSpec, rules: streamRouteRules() }),
-});
+export const UdpRouteSchema = namespaced(
+  'UDPRoute',
+  'gateway.networking.k8s.io/v1',
+  {
+    spec: Type.Object({ ...commonRouteSpec, rules: streamRouteRules() }),
+  },
+  KEPT_OF_ROUTES,
+);
 export type UdpRoute = Described<typeof UdpRouteSchema>;
 
 /** Before it was v1 host names were optional: none at all may come, for all those of the listener. */
-export const TlsRouteSchema = namespaced('TLSRoute', 'gateway.networking.k8s.io/v1', {
-  spec: Type.Object({
-    ...commonRouteSpec,
-    hostnames: atomicList(hostname(), { minItems: 1, maxItems: 1024, absent: [], requiredSince: 'v1' }),
-    rules: streamRouteRules(),
-  }),
-});
+export const TlsRouteSchema = namespaced(
+  'TLSRoute',
+  'gateway.networking.k8s.io/v1',
+  {
+    spec: Type.Object({
+      ...commonRouteSpec,
+      hostnames: atomicList(hostname(), { minItems: 1, maxItems: 1024, absent: [], requiredSince: 'v1' }),
+      rules: streamRouteRules(),
+    }),
+  },
+  KEPT_OF_ROUTES,
+);
 export type TlsRoute = Described<typeof TlsRouteSchema>;
 
-export const TcpRouteSchema = namespaced('TCPRoute', 'gateway.networking.k8s.io/v1', {
-  spec: Type.Object({ ...commonRouteSpec, rules: streamRouteRules() }),
-});
+export const TcpRouteSchema = namespaced(
+  'TCPRoute',
+  'gateway.networking.k8s.io/v1',
+  {
+    spec: Type.Object({ ...commonRouteSpec, rules: streamRouteRules() }),
+  },
+  KEPT_OF_ROUTES,
+);
 export type TcpRoute = Described<typeof TcpRouteSchema>;

@@ -33,6 +33,7 @@ import {
   hasRestrictingKind,
   type ForeignPolicy,
   readForeignPolicy,
+  WITHOUT_KONG,
 } from '../../apis/foreign-policy.js';
 import { KINDS } from '../../apis/kinds.js';
 import type { KubernetesObject } from '../../apis/meta.js';
@@ -45,6 +46,7 @@ import { confirmDeletions } from './confirm-deletions.js';
 import { GapTracker } from './gap-tracker.js';
 import { KubeListWatch, type ListWatch, type RawList } from './list-watch.js';
 import { Reflector, type SourceHealth } from './reflector.js';
+import { KONG_CLUSTER_PLUGINS, KONG_GROUP, KONG_PLURALS } from '../../apis/kong.js';
 
 export interface ForeignPoliciesOptions {
   readonly client: KubeClient;
@@ -92,18 +94,21 @@ export function watchForeignPolicies(options: ForeignPoliciesOptions): Observabl
       reflect(collection, options, tracker).pipe(
         tap((snapshot) => snapshots.set(idOf(collection), snapshot)),
       );
+    // Once Kong has been seen, one lookup does not prove that it is gone, because a starting API server may have responded.
+    let [lackedKong, isKongGone] = [true, false];
     return watchCollections(options, tracker).pipe(
       // A starting API server may not know its CRDs yet, so a kind is never dropped.
-      mergeMap((found) => {
+      mergeMap(({ found, lacksKong }) => {
+        if (lacksKong !== undefined) [lackedKong, isKongGone] = [lacksKong, lacksKong && lackedKong];
         const added = found.filter((one) => !snapshots.has(idOf(one)));
         for (const one of added) snapshots.set(idOf(one), one.restricts ? undefined : new Map());
         return merge(...added.map(open), of(undefined));
       }),
       skipWhile(() => [...snapshots.values()].includes(undefined)),
       map(() =>
-        [...snapshots.values()].flatMap((snapshot) =>
-          [...(snapshot?.values() ?? [])].filter((object) => 'targetRefs' in object),
-        ),
+        [...snapshots.values()]
+          .flatMap((snapshot) => [...(snapshot?.values() ?? [])].filter((object) => 'targetRefs' in object))
+          .concat(isKongGone ? [WITHOUT_KONG] : []),
       ),
     );
   }).pipe(
@@ -116,7 +121,7 @@ export function watchForeignPolicies(options: ForeignPoliciesOptions): Observabl
 function watchCollections(
   options: ForeignPoliciesOptions,
   tracker: GapTracker,
-): Observable<readonly Collection[]> {
+): Observable<{ readonly found: readonly Collection[]; readonly lacksKong?: boolean }> {
   const { logger, intervalMs = INTERVAL_MS } = options;
   const health$ = new BehaviorSubject<SourceHealth>({ synced: false, isCurrent: false });
   const found$ = defer(() => findCollections(options)).pipe(
@@ -132,7 +137,12 @@ function watchCollections(
     tap(() => {
       health$.next({ synced: true, isCurrent: true });
     }),
-    mergeMap(({ restricting, others$ }) => others$.pipe(startWith(restricting))),
+    mergeMap(({ restricting, lacksKong, others$ }) =>
+      others$.pipe(
+        map((found) => ({ found })),
+        startWith({ found: restricting, lacksKong }),
+      ),
+    ),
     repeat({ delay: intervalMs }),
   );
   return merge(
@@ -218,6 +228,8 @@ const WITHOUT_TARGETS: KubernetesObject = { apiVersion: '', kind: '', metadata: 
 interface FoundCollections {
   /** Of the groups with a kind that can restrict access. */
   readonly restricting: readonly Collection[];
+  /** False also if that is unknown. */
+  readonly lacksKong: boolean;
   /** Of each other group that responds. A role for all accounts can name any API, which must not delay this process. */
   readonly others$: Observable<readonly Collection[]>;
 }
@@ -243,7 +255,8 @@ async function findCollections({
     const installed = await discoverGroup(client, group, NOT_READABLE);
     return allowed.flatMap((one) => {
       const found = one.group === group ? installed.get(one.plural) : undefined;
-      if (!found) return [];
+      // The Role of a namespace can name a cluster-scoped kind, but grants no access to it.
+      if (!found || (one.plural === KONG_CLUSTER_PLUGINS && one.namespace !== undefined)) return [];
       const restricts = found.kind === undefined ? hasRestrictingKind(group) : canRestrict(found.kind, group);
       return [{ ...one, versions: found.versions, restricts }];
     });
@@ -258,8 +271,15 @@ async function findCollections({
   const groups = [...new Set(allowed.map(({ group }) => group))];
   return {
     restricting: (await Promise.all(groups.filter(hasRestrictingKind).map(discover))).flat(),
+    lacksKong: await isKongAbsent(client),
     others$: from(groups.filter((group) => !hasRestrictingKind(group))).pipe(mergeMap(attempt)),
   };
+}
+
+/** Every account may read discovery, so this does not depend on the role. */
+async function isKongAbsent(client: KubeClient): Promise<boolean> {
+  const kinds = await unless([403], discoverGroup(client, KONG_GROUP, NOT_FOUND));
+  return kinds instanceof Map && !KONG_PLURALS.some((plural) => kinds.has(plural));
 }
 
 /** Plurals by group. */

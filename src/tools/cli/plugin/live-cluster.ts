@@ -3,7 +3,11 @@ import {
   clusterOf,
   withForeignPolicies,
 } from '../../../control-plane/apis/cluster-snapshot.js';
-import { FOREIGN_POLICY_RESOURCES, readForeignPolicy } from '../../../control-plane/apis/foreign-policy.js';
+import {
+  FOREIGN_POLICY_RESOURCES,
+  readForeignPolicy,
+  WITHOUT_KONG,
+} from '../../../control-plane/apis/foreign-policy.js';
 import { isGatewayApi, type Kind, KINDS } from '../../../control-plane/apis/kinds.js';
 import { keyOf } from '../../../control-plane/apis/meta.js';
 import type { ObjectsByKind } from '../../../control-plane/apis/objects.js';
@@ -19,6 +23,7 @@ import { assumingLimits } from '../../../shared/util/process/process-limits.js';
 import type { Kubectl } from './kubectl.js';
 import type { PodFlags } from './pod-forwards.js';
 import { type PodResources, resourcesOf } from './pod-memory.js';
+import { KONG_GROUP, KONG_PLURALS } from '../../../control-plane/apis/kong.js';
 
 export interface LiveCluster {
   readonly cluster: ClusterSnapshot;
@@ -37,7 +42,7 @@ const PARALLEL_LISTS = 4;
 
 /** Lists the objects of all namespaces with the user's own permissions. */
 export async function readLiveCluster(kubectl: Pick<Kubectl, 'json'>): Promise<LiveCluster> {
-  const items = new Map<string, readonly unknown[] | 'forbidden'>();
+  const items = new Map<string, readonly unknown[] | 'forbidden' | 'missing'>();
   const resources = new Map<string, string>([
     ...KINDS.filter(({ kind }) => !SKIPPED.has(kind)).map(
       ({ kind, plural, group }) => [kind, group === '' ? plural : `${plural}.${group}`] as const,
@@ -51,13 +56,16 @@ export async function readLiveCluster(kubectl: Pick<Kubectl, 'json'>): Promise<L
   await Promise.all(Array.from({ length: PARALLEL_LISTS }, work));
   const itemsOf = (name: string): readonly unknown[] => {
     const listed = items.get(name) ?? [];
-    return listed === 'forbidden' ? [] : listed;
+    return typeof listed === 'string' ? [] : listed;
   };
+  const lacksKong = KONG_PLURALS.every((plural) => items.get(`${plural}.${KONG_GROUP}`) === 'missing');
   const decoded = clusterOf((kind) => decodeAll(kind, itemsOf(kind)));
   return {
     cluster: withForeignPolicies(
       { ...decoded, TricksterTrafficPolicy: await confirmPruning(kubectl, decoded.TricksterTrafficPolicy) },
-      FOREIGN_POLICY_RESOURCES.flatMap(itemsOf).flatMap((item) => readForeignPolicy(item) ?? []),
+      FOREIGN_POLICY_RESOURCES.flatMap(itemsOf)
+        .flatMap((item) => readForeignPolicy(item) ?? [])
+        .concat(lacksKong ? [WITHOUT_KONG] : []),
     ),
     itemsOf,
     forbidden: [...resources.keys()].filter((name) => items.get(name) === 'forbidden'),
@@ -77,7 +85,7 @@ export async function readLiveKinds(
         'ERR_ENVIRONMENT',
         `You may not list ${plural} in all namespaces. Pass the manifests as files instead.`,
       );
-    items.set(kind, listed);
+    if (listed !== 'missing') items.set(kind, listed);
   }
   return clusterOf((kind) => decodeAll(kind, items.get(kind) ?? []));
 }
@@ -85,7 +93,7 @@ export async function readLiveKinds(
 async function list(
   kubectl: Pick<Kubectl, 'json'>,
   resource: string,
-): Promise<readonly unknown[] | 'forbidden'> {
+): Promise<readonly unknown[] | 'forbidden' | 'missing'> {
   try {
     return listAt(
       await kubectl.json([
@@ -98,7 +106,7 @@ async function list(
       'items',
     );
   } catch (error) {
-    if (messageOf(error).includes("doesn't have a resource type")) return [];
+    if (messageOf(error).includes("doesn't have a resource type")) return 'missing';
     if (messageOf(error).includes('(Forbidden)')) return 'forbidden';
     throw error;
   }

@@ -46,6 +46,8 @@ import { secretScope } from '../../../control-plane/secrets/secret-scope.js';
 import { lostSecrets } from './lost-secrets.js';
 import { strictDifferences } from '../strict-differences.js';
 import { listenerWarnings } from '../../../options/sections/listeners.js';
+import { RouteGuards } from '../../../control-plane/graph/policies/foreign/route-guards.js';
+import { describeForeignPolicy, WITHOUT_KONG } from '../../../control-plane/apis/foreign-policy.js';
 
 type Flags = ValidateOptions & PodFlags;
 
@@ -103,6 +105,9 @@ export async function compareWithLive(
   for (const { id, field, message, severity } of orderWarningsOf(next.configuration))
     (severity === 'note' ? notes : warnings).push(`${describeObjectKey(id)}: ${field} ${message}`);
   warnings.push(...implicitOrders(next));
+  const guards = unenforcedGuards(watchedPart(live.cluster, options.kubernetes), next);
+  notes.push(...guards.restricting);
+  warnings.push(...guards.harmless);
   const memory = checkPodMemory(next.configuration, options, resources);
   if (memory) (memory.severity === 'note' ? notes : warnings).push(memory.message);
   for (const { ingress, message, severity } of strictDifferences(
@@ -120,6 +125,22 @@ export async function compareWithLive(
     ),
     exitCode: isFine ? EXIT.fine : EXIT.input,
   };
+}
+
+/** A closed rule is a loss, but names only its first cause. */
+function unenforcedGuards(
+  cluster: ClusterSnapshot,
+  { statuses }: Translation,
+): Readonly<Record<'restricting' | 'harmless', readonly string[]>> {
+  const own = new Set(statuses.map(({ object }) => `${object.kind}/${objectKey(object)}`));
+  const guards = new RouteGuards(cluster).all().filter(([route]) => own.has(route));
+  const linesOf = (restricts: boolean): readonly string[] =>
+    guards
+      .filter(([, { restriction }]) => (restriction !== undefined) === restricts)
+      .map(
+        ([route, policy]) => `${describeObjectKey(route)}: ${describeForeignPolicy(policy)} is not enforced`,
+      );
+  return { restricting: linesOf(true), harmless: linesOf(false) };
 }
 
 function implicitOrders({ statuses }: Translation): readonly string[] {
@@ -215,7 +236,9 @@ function watchedPart(
   const maps: ObjectMaps = cluster;
   return withForeignPolicies(
     clusterOf((kind) => new Map([...maps[kind]].filter(([, object]) => isWatched(object)))),
-    cluster.foreignPolicies?.filter((policy) => !watchNamespaces || isWatched(policy)),
+    cluster.foreignPolicies?.filter(
+      (policy) => !watchNamespaces || policy === WITHOUT_KONG || isWatched(policy),
+    ),
   );
 }
 

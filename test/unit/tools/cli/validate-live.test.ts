@@ -101,6 +101,15 @@ describe('validate --cluster', () => {
     expect(exitCode).to.equal(1);
   });
 
+  it('names a route that a plugin of Kong would close', async () => {
+    const metadata = { annotations: { 'konghq.com/plugins': 'keys' } };
+    const guarded = routeManifest('shop/web', 'shop.test', ['infra/edge'], { metadata, rules: [{}] });
+    const { text, exitCode } = await validate([ROUTE], [guarded]);
+    expect(text).to.contain('would fail: The annotation konghq.com/plugins (keys)');
+    expect(text).to.contain('note: HTTPRoute shop/web: The annotation');
+    expect(exitCode).to.equal(1);
+  });
+
   it('names an Ingress that would fail closed, with the annotation', async () => {
     const { text } = await validate([ingress('10.0.0.0/8')], [ingress('nowhere')]);
     expect(text, text).to.match(

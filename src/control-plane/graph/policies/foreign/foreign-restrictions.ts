@@ -8,7 +8,7 @@ import { describeObjectKey } from '../../../../shared/formats/object-keys.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import { parentRefsOf } from '../../../apis/gateway/default-gateways.js';
-import { type ForeignPolicy, describeForeignPolicy } from '../../../apis/foreign-policy.js';
+import { describeForeignPolicy, isOfKong } from '../../../apis/foreign-policy.js';
 import type { Listener } from '../../../apis/gateway/listener.js';
 import type { ParentRef } from '../../../apis/gateway/references.js';
 import type { ObjectsByKind } from '../../../apis/objects.js';
@@ -33,6 +33,7 @@ import {
   ignoresPolicy,
   referenceTo,
 } from './foreign-targets.js';
+import { KongAnnotations, type RouteGuard, RouteGuards } from './route-guards.js';
 
 /** A policy of another implementation that restricts nothing, at an object of ours. */
 export interface UnappliedPolicy {
@@ -53,11 +54,11 @@ interface Restricted extends Pick<RestrictionInput, 'routes' | 'policies'> {
 
 interface Environment extends RestrictionInput {
   readonly attachments: ReadonlyMap<string, readonly ForeignAttachment[]>;
+  readonly guards: RouteGuards;
 }
 
 /** An access policy as it applies to one route. */
-interface Restriction {
-  readonly policy: ForeignPolicy;
+interface Restriction extends RouteGuard {
   /** The Gateway or ListenerSet that it targets; absent if it targets the route. */
   readonly parent?: string;
   /** The only rule that it applies to. */
@@ -68,13 +69,15 @@ const NONE: readonly UnappliedPolicy[] = [];
 
 export class ForeignRestrictions {
   readonly #closures = new RuleClosures();
+  readonly #kongAnnotations = new KongAnnotations();
   readonly #unapplied = new StableValues<readonly UnappliedPolicy[]>();
 
   apply(input: RestrictionInput): Restricted {
     const { cluster, tables, routes, policies } = input;
-    if (!cluster.foreignPolicies) return { routes, policies, unappliedPolicies: NONE };
+    if (!this.#kongAnnotations.existIn(cluster) && (cluster.foreignPolicies ?? []).every(isOfKong))
+      return { routes, policies, unappliedPolicies: NONE };
     const attachments = foreignAttachments(cluster, (id) => tables.gateways.has(id));
-    const environment = { ...input, attachments };
+    const environment = { ...input, attachments, guards: new RouteGuards(cluster) };
     const closed: ClosedRoute[] = [];
     for (const resolved of routes) {
       const closures = closuresOf(resolved, environment);
@@ -92,10 +95,11 @@ export class ForeignRestrictions {
 }
 
 function closuresOf({ route, parents }: ResolvedRoute, environment: Environment): readonly Closure[] {
-  const { cluster, attachments } = environment;
+  const { cluster, attachments, guards } = environment;
   const object = cluster[route.kind].get(route.id);
   const ofRoute: readonly Restriction[] = [
     ...(attachments.get(route.key) ?? []).map(({ policy, sectionName }) => ({ policy, rule: sectionName })),
+    ...guards.of(object),
     ...(object ? parentRefsOf(object, cluster.Gateway.values()) : []).flatMap((ref) =>
       ofOtherParent(ref, route, environment),
     ),
@@ -215,6 +219,7 @@ function closeOnListener(
     const own = policiesAt(route.key, { listener, index }, policies);
     const uncovered = restrictions.find(
       (one) =>
+        (one.ruleIndex ?? index) === index &&
         // If the named rule does not exist, the intended one is unknown.
         (one.rule === undefined || one.rule === name || !names.has(one.rule)) &&
         !own.some((policy) => replaces(policy, one)) &&
@@ -289,17 +294,30 @@ function closeRoute(resolved: ResolvedRoute, closures: readonly Closure[]): Reso
   return { ...resolved, parents };
 }
 
-function findUnapplied({ cluster, tables, routes, attachments }: Environment): readonly UnappliedPolicy[] {
+function findUnapplied({
+  cluster,
+  tables,
+  routes,
+  attachments,
+  guards,
+}: Environment): readonly UnappliedPolicy[] {
   const owners = [
     ...tables.gateways.values(),
     ...tables.listenerSets.values(),
     ...routes.map(({ route }) => route),
   ];
-  return owners.flatMap(({ id, ref }) =>
+  const ofAnnotations = routes.flatMap(({ route: { kind, id, ref } }) =>
+    guards
+      .unacknowledged(cluster[kind].get(id))
+      .filter(({ restriction }) => restriction === undefined)
+      .map((policy) => ({ ref, description: describeForeignPolicy(policy) })),
+  );
+  const ofPolicies = owners.flatMap(({ id, ref }) =>
     (attachments.get(`${ref.kind}/${id}`) ?? [])
       .filter(
         ({ policy }) => policy.restriction === undefined && !ignoresPolicy(cluster[ref.kind].get(id), policy),
       )
       .map(({ policy }) => ({ ref, description: describeForeignPolicy(policy) })),
   );
+  return [...ofPolicies, ...ofAnnotations];
 }

@@ -1,0 +1,30 @@
+/** Kong attaches plugins, including logins, through annotations of routes and Services. */
+
+export const KONG_GROUP = 'configuration.konghq.com';
+export const KONG_CLUSTER_PLUGINS = 'kongclusterplugins';
+export const KONG_PLURALS: readonly string[] = ['kongplugins', KONG_CLUSTER_PLUGINS];
+
+/** Their values are lists of the names of KongPlugins and KongClusterPlugins. */
+export const PLUGIN_ANNOTATIONS: readonly string[] = ['konghq.com/plugins', 'plugins.konghq.com'];
+/** Prefixes of the annotations that can restrict access to a route. */
+export const KONG_ROUTE_ANNOTATIONS: readonly string[] = [
+  ...PLUGIN_ANNOTATIONS,
+  'konghq.com/methods',
+  'konghq.com/headers.',
+  'konghq.com/snis',
+];
+
+/** Without these, the same clients are served. Any other plugin may restrict access. */
+const HARMLESS: ReadonlySet<unknown> = new Set(
+  `correlation-id cors datadog file-log grpc-gateway grpc-web http-log kafka-log loggly opentelemetry prometheus
+  proxy-cache proxy-cache-advanced rate-limiting rate-limiting-advanced request-size-limiting request-transformer
+  response-ratelimiting response-transformer statsd syslog tcp-log udp-log zipkin`.split(/\s+/),
+);
+
+export function isKongPluginKind(kind: string, group: string): boolean {
+  return group === KONG_GROUP && (kind === 'KongPlugin' || kind === 'KongClusterPlugin');
+}
+
+export function isHarmlessPlugin({ plugin, disabled }: Readonly<Record<string, unknown>>): boolean {
+  return disabled === true || HARMLESS.has(plugin);
+}

@@ -1,0 +1,112 @@
+import { expect } from 'chai';
+import { parseAllDocuments } from 'yaml';
+
+import { WITHOUT_KONG } from '../../../../src/control-plane/apis/foreign-policy.js';
+import { readFiles } from '../../../../src/control-plane/files/read-files.js';
+import { type Fields, migrate } from '../../../support/app/migrated-site.js';
+import { yamlOf } from '../../../support/diff.js';
+import {
+  gatewayManifest,
+  manifest,
+  OUR_CLASS,
+  routeManifest,
+  TranslatedManifests,
+} from '../../../support/translation/manifests.js';
+import { ChangeGate } from '../../../../src/control-plane/aggregation/change-gate.js';
+
+const PLUGINS = 'konghq.com/plugins';
+const IGNORE = 'trickstercache.org/ignore-policies';
+const PATHS = ['admin', 'public'];
+const plugin = (id: string, type: string): Fields => ({
+  ...manifest(`${id.includes('/') ? 'KongPlugin' : 'KongClusterPlugin'} configuration.konghq.com/v1`, id, {}),
+  plugin: type,
+});
+const KNOWN = [
+  plugin('shop/keys', 'key-auth'),
+  plugin('shop/cors', 'cors'),
+  plugin('metrics', 'prometheus'),
+  plugin('keys', 'cors'),
+  plugin('other/elsewhere', 'cors'),
+];
+
+interface Site {
+  readonly route?: Fields;
+  readonly service?: Fields;
+  readonly gke?: Fields;
+}
+
+function backendsOf({ service = {}, gke = {} }: Site): readonly Fields[] {
+  const targetRef = { group: '', kind: 'Service', name: 'admin' };
+  return [
+    OUR_CLASS,
+    manifest('Service v1', 'shop/admin', { ports: [{ port: 80 }] }, { annotations: service }),
+    manifest('Service v1', 'shop/public', { ports: [{ port: 80 }] }),
+    manifest('GCPBackendPolicy networking.gke.io/v1', 'shop/login', { default: gke, targetRef }),
+    ...KNOWN,
+  ];
+}
+
+function objectsOf(site: Site, gatewayClassName = 'trickster'): readonly Fields[] {
+  const rules = PATHS.map((name) => ({
+    matches: [{ path: { value: `/${name}` } }],
+    backendRefs: [{ name, port: 80 }],
+  }));
+  return [
+    gatewayManifest('shop/edge', { gatewayClassName }),
+    routeManifest('shop/app', 'app.test', ['shop/edge'], {
+      rules,
+      metadata: { annotations: site.route ?? {} },
+    }),
+    ...backendsOf(site),
+  ];
+}
+
+function closedIn(served: TranslatedManifests): readonly string[] {
+  const rules = [...served.translation.configuration.routes].flatMap((route) => route.rules);
+  expect(rules).to.have.length(PATHS.length);
+  return PATHS.filter((_, at) => rules.find(({ index }) => index === at)?.refusal?.status === 500);
+}
+
+describe('the guards of Kong and GKE', () => {
+  const cases: readonly (readonly [Site, closed: readonly string[]])[] = [
+    [{ route: { [PLUGINS]: 'cors, keys' } }, PATHS],
+    [{ route: { [PLUGINS]: 'elsewhere' } }, PATHS],
+    [{ route: { 'konghq.com/methods': 'GET' } }, PATHS],
+    [{ route: { [PLUGINS]: 'cors,metrics', 'konghq.com/strip-path': 'true' } }, []],
+    [{ route: { [PLUGINS]: 'keys', [IGNORE]: PLUGINS } }, []],
+    [{ service: { [PLUGINS]: 'keys' } }, ['admin']],
+    [{ service: { [PLUGINS]: 'cors' } }, []],
+    [{ service: { [PLUGINS]: 'keys' }, route: { [IGNORE]: PLUGINS } }, []],
+    [{ gke: { iap: { enabled: true } } }, ['admin']],
+    [{ gke: { securityPolicy: 'office' } }, ['admin']],
+    [{ gke: { iap: { enabled: false }, securityPolicy: '', timeoutSec: 5 } }, []],
+    [{ gke: { securityPolicy: 'office' }, route: { [IGNORE]: 'GCPBackendPolicy/login' } }, []],
+  ];
+  for (const [site, closed] of cases)
+    it(`close the same rules of a route and of its copy: ${JSON.stringify(site)}`, async () => {
+      expect(closedIn(new TranslatedManifests(objectsOf(site)))).to.deep.equal(closed);
+      const { text, report } = await migrate(objectsOf(site, 'old'), undefined, {
+        gateways: true,
+        copyClass: 'trickster',
+      });
+      const copies = parseAllDocuments(text).map((document) => document.toJS() as Fields);
+      expect(closedIn(new TranslatedManifests([...copies, ...backendsOf(site)]))).to.deep.equal(closed);
+      expect(/CLOSED.*(konghq|GCPBackendPolicy)/.test(report)).to.equal(closed.length > 0);
+    });
+
+  it('stay closed if a plugin turns out harmless while a source is not current', () => {
+    const { cluster } = readFiles(['-'], Buffer.from(yamlOf(objectsOf({ route: { [PLUGINS]: 'cors' } }))));
+    const gate = new ChangeGate();
+    gate.admit({ ...cluster, foreignPolicies: [] }, []);
+    const held = gate.admit(cluster, [{ kind: 'HTTPRoute', state: 'stale', blocksChanges: true }]);
+    expect(closedIn(new TranslatedManifests(held!))).to.deep.equal(PATHS);
+    expect(closedIn(new TranslatedManifests(gate.admit(cluster, [])!))).to.deep.equal([]);
+  });
+
+  it("only cause an Event once Kong's CRDs are gone", () => {
+    const { cluster } = readFiles(['-'], Buffer.from(yamlOf(objectsOf({ route: { [PLUGINS]: 'keys' } }))));
+    const served = new TranslatedManifests({ ...cluster, foreignPolicies: [WITHOUT_KONG] });
+    expect(closedIn(served)).to.deep.equal([]);
+    expect(JSON.stringify(served.translation.events)).to.include(`${PLUGINS} (keys)`);
+  });
+});
