@@ -40,13 +40,17 @@ function lostSafeguards(before: CachePolicy, after: CachePolicy): readonly strin
       !covers([...(before.bypassExceptCookies ?? []), ...stripCookies, ...keyCookies], bypassExceptCookies),
     'bypass.headers': !covers(headers, before.bypassHeaders),
     'bypass.requestCookies':
-      isOnlyIn(before, after, 'cookiesRequirePublic') &&
-      !(cookies.includes('*') && headers.includes('authorization')),
+      isOnlyIn(before, after, 'cookiesRequirePublic') && !coversCredentials(cookies, headers),
     'bypass.setCookie': isOnlyIn(after, before, 'storesWithoutCookies'),
     'key.cookies': !covers(cookies, before.keyCookies),
     'key.headers': !covers(headers, before.keyHeaders),
   };
   return Object.entries(losses).flatMap(([field, isLost]) => (isLost ? [field] : []));
+}
+
+/** Whether the lists cover every request that `RequirePublic` does. */
+function coversCredentials(cookies: readonly string[], headers: readonly string[]): boolean {
+  return cookies.includes('*') && headers.includes('authorization');
 }
 
 function isSharedAmongUsers(policy: CachePolicy | undefined): boolean {
