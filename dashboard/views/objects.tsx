@@ -32,13 +32,8 @@ interface ObjectsProps {
   readonly traffic: TrafficById | undefined;
 }
 
-export function ObjectsView({
-  kind,
-  location: { id, query },
-  overview,
-  traffic,
-  theme,
-}: ObjectsProps): VNode {
+export function ObjectsView({ kind, location, overview, traffic, theme }: ObjectsProps): VNode {
+  const { id, query } = location;
   const { data, error } = useJson<Partial<RelatedObjects>>(
     'routes?view=objects',
     REFRESH_MS,

@@ -209,12 +209,7 @@ export class SeriesFetcher {
   }
 
   #outcomeOf(recorded: Recorded, { requested, subrange, since }: Fetched): FlightOutcome {
-    if (recorded.type === 'too-large')
-      return { type: 'uncacheable', reason: recorded.reason, response: undefined };
-    // A slow client holds up a good response. One background fetch can serve all requests that wait behind it.
-    if (recorded.type === 'refused' && recorded.reason === 'stalled' && recorded.status === 200)
-      return { type: 'lost' };
-    if (recorded.type !== 'response') return recorded;
+    if (recorded.type !== 'response') return withoutResponse(recorded);
     const { response } = recorded;
     const { seriesQuery, identity, requestedAtMs, storable, plan } = requested;
     const { stored, selfCheck, access } = this.#options;
@@ -255,6 +250,14 @@ export class SeriesFetcher {
       };
     }
   }
+}
+
+function withoutResponse(recorded: Exclude<Recorded, { type: 'response' }>): FlightOutcome {
+  if (recorded.type === 'too-large')
+    return { type: 'uncacheable', reason: recorded.reason, response: undefined };
+  // A slow client holds up a good response. One background fetch can serve all requests that wait behind it.
+  const isHeldUp = recorded.type === 'refused' && recorded.reason === 'stalled' && recorded.status === 200;
+  return isHeldUp ? { type: 'lost' } : recorded;
 }
 
 function subrangeOf(
