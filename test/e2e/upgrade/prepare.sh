@@ -2,7 +2,7 @@
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 # `prepare.sh COMMIT DIRECTORY` builds another release.
 set -eu
-commit=${1:-bc4c1ccef8eabb128b63681823279d44a37721bb} # 0.9.0
+commit=${1:-b0cccffdda7407ce071649bfdf5a0839a4091de2} # 0.9.1
 cd "$(dirname "$0")/../../.."
 out=${2:-build/previous-release}
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
