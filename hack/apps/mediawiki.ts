@@ -1,26 +1,61 @@
 /** MediaWiki with the manifest and the settings of its recipe. */
 import assert from 'node:assert/strict';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 
-import { until } from '../../test/support/until.js';
+import { logIn, PASSWORD, register, TASKS, type Wiki } from './mediawiki-tasks.js';
+import { assertSeparate, recordTasks } from './support/comparison.js';
 import { Gateway } from './support/gateway.js';
-import { fromManual } from './support/manifests.js';
+import { blockOfManual, fromManual } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
-import { assertHit, assertPrivate, startPhpSite, Visitor, withEndpoints } from './support/php-site.js';
-import type { Application } from './support/test-run.js';
+import { assertHit, assertPrivate, startPhpSite, withEndpoints } from './support/php-site.js';
+import type { Application, TestRun } from './support/test-run.js';
+import { basic, POD_NETWORK, type Site } from './support/visitor.js';
 import { checkHitRatio } from './support/visits.js';
 
-const PASSWORD = 'password-of-the-tests';
-const PAGE = '/index.php?title=Main_Page';
+const PAGE = '/index.php/Main_Page';
 
-async function callApi(
-  visitor: Visitor,
-  type: string,
-  form: (token: string) => Record<string, string>,
-): Promise<string> {
-  const { text } = await visitor.open(`/api.php?action=query&meta=tokens&type=${type}&format=json`);
-  const token = /token":"(\w*\+)/.exec(text)?.[1] ?? '';
-  return (await visitor.open('/api.php?format=json', form(`${token}\\`))).text;
+/**
+ * Debian does not package MobileFrontend, so the last hook imitates its `Vary` header. That hook also shows a login
+ * that only the web server knows.
+ */
+const SITE_SETTINGS = `
+$wgCacheDirectory = "$IP/../cache"; $wgEnableUploads = true; $wgUsePathInfo = true;
+$wgHooks['AlternateUserMailer'][] = fn($headers, $to, $from, $subject, $body) => !file_put_contents("$IP/../mail", $body);
+$wgHooks['BeforePageDisplay'][] = function ($out) {
+  if (isset($_GET['n'])) $out->setCdnMaxage(600); // as for a URL without a query
+  if (isset($_GET['device']) && !empty($GLOBALS['wgMFVaryOnUA'])) $out->addVaryHeader('User-Agent');
+  $out->addJsConfigVars('client', $_SERVER[isset($_GET['device']) ? 'HTTP_USER_AGENT' : 'PHP_AUTH_USER'] ?? '');
+};
+`;
+
+async function install(run: TestRun, gateway: Gateway, root: string): Promise<void> {
+  const origin = gateway.url('http');
+  run.directory.write('data/.keep', '');
+  await run.exec('cp', ['-r', '/usr/share/mediawiki', root]);
+  run.directory.remove('data/site/LocalSettings.php');
+  // Debian links this directory to one of the machine.
+  await run.exec('rm', ['data/site/images']);
+  run.directory.write('data/site/images/.keep', '');
+  const options = [
+    '--dbtype=sqlite',
+    `--dbpath=${run.directory.at('data/db')}`,
+    `--confpath=${root}`,
+    '--scriptpath=',
+  ];
+  await run.exec('php', [
+    `${root}/maintenance/install.php`,
+    ...options,
+    `--server=${origin}`,
+    `--pass=${PASSWORD}`,
+    'Wiki',
+    'Annabel',
+  ]);
+  const settings = blockOfManual('guides/mediawiki.md', 'Configure MediaWiki', 'php', {
+    '192.0.2.1:80': `127.0.0.1:${gateway.ports.http}`,
+    'http://wiki.example.com': origin,
+    ...POD_NETWORK,
+  });
+  appendFileSync(`${root}/LocalSettings.php`, SITE_SETTINGS + settings);
 }
 
 export const mediawiki: Application = {
@@ -29,30 +64,9 @@ export const mediawiki: Application = {
     installDebian('php-cli', 'mediawiki', 'php-sqlite3', 'php-curl');
     const gateway = await Gateway.create(run);
     const [origin, root] = [gateway.url('http'), run.directory.at('data/site')];
-    run.directory.write('data/.keep', '');
-    await run.exec('cp', ['-r', '/usr/share/mediawiki', root]);
-    run.directory.remove('data/site/LocalSettings.php');
-    const options = [
-      '--dbtype=sqlite',
-      `--dbpath=${run.directory.at('data/db')}`,
-      `--confpath=${root}`,
-      '--scriptpath=',
-    ];
-    await run.exec('php', [
-      `${root}/maintenance/install.php`,
-      ...options,
-      `--server=${origin}`,
-      `--pass=${PASSWORD}`,
-      'Wiki',
-      'Annabel',
-    ]);
-    appendFileSync(
-      `${root}/LocalSettings.php`,
-      `\n$wgUseCdn = true; $wgCdnServers = ['127.0.0.1:${gateway.ports.http}']; $wgInternalServer = '${origin}';
-       $wgCacheDirectory = '${run.directory.at('data/cache')}';\n`,
-    );
+    await install(run, gateway, root);
     const { http } = await startPhpSite(run, root);
-    const own = { 'wiki.example.com': 'localhost', '10.244.0.0/16': '127.0.0.0/8' };
+    const own = { 'wiki.example.com': 'localhost', ...POD_NETWORK };
     const objects = fromManual('guides/mediawiki.md', 'Create the route and the policy', own);
     const startGateway = async (port: number): Promise<string> => {
       await gateway.start({ objects: withEndpoints(objects, { mediawiki: [80, port] }) });
@@ -61,25 +75,44 @@ export const mediawiki: Application = {
     await checkHitRatio(run, { backendPort: http, pages: [PAGE], startGateway, leastHitRatio: 50 });
     await startGateway(http);
 
-    const user = new Visitor(origin);
+    const user = await register({ origin }, 'Alice');
     await run.check('anonymous pages are hits', () => assertHit(origin, PAGE));
     await run.check('pages of a logged-in user are not shared', async () => {
-      const login = { action: 'login', lgname: 'Annabel', lgpassword: PASSWORD };
-      assert.match(await callApi(user, 'login', (lgtoken) => ({ ...login, lgtoken })), /Success/);
       for (const path of [PAGE, '/index.php?title=Special:Preferences'])
-        await assertPrivate(origin, user, path, '"wgUserName":"Annabel"');
+        await assertPrivate(origin, user, path, '"wgUserName":"Alice"');
     });
     await run.check('scripts are hits for a logged-in user', async () => {
       const script = '/load.php?lang=en&modules=startup&only=scripts&raw=1&skin=vector';
       await user.open(script);
       assert.equal((await user.open(script)).isHit, true);
     });
-    await run.check("an edit is visible after MediaWiki's purge", async () => {
-      await assertHit(origin, PAGE);
-      const edit = { action: 'edit', title: 'Main Page', text: 'Edited text' };
-      assert.match(await callApi(user, 'csrf', (token) => ({ ...edit, token })), /Success/);
-      // MediaWiki purges after it has sent the response. Without a purge, the page stays cached for much longer.
-      await until(async () => (await new Visitor(origin).open(PAGE)).text.includes(edit.text), 200, 30_000);
+    const direct = { origin, port: http };
+    await run.check("nobody gets another's page", async () => {
+      const bob = await register({ origin }, 'Bob');
+      await assertSeparate(direct, {
+        path: PAGE,
+        alice: ['cookie', user.cookie],
+        bob: ['cookie', bob.cookie],
+        shows: /"wgUserName":[^,]+/,
+      });
     });
+    const wikiAt = async (site: Site, name: string): Promise<Wiki> => ({
+      site,
+      name,
+      admin: await logIn(site, 'Annabel'),
+      lastMail: () => readFileSync(run.directory.at('data/mail'), 'utf8'),
+    });
+    await run.check('logins at the web server, phones and desktops get their own pages', async () => {
+      const shows = /"client":"[^"]*/;
+      await assertSeparate(direct, { path: PAGE, alice: basic('alice', 'a'), bob: basic('bob', 'b'), shows });
+      await assertSeparate(direct, {
+        path: `${PAGE}?device`,
+        alice: ['user-agent', 'iPhone'],
+        bob: ['user-agent', 'Android'],
+        shows,
+      });
+    });
+    const compare = await recordTasks(run, TASKS, await wikiAt(direct, 'Direct'));
+    await compare('recipe', await wikiAt({ origin }, 'Recipe'));
   },
 };

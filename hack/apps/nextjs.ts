@@ -5,6 +5,7 @@ import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
 import { type Build, checkRollout, startRecipe } from './nextjs-rollout.js';
+import { checkTasks, FEATURE_FILES } from './nextjs-tasks.js';
 import { checkPersonalApi, signIn, startCachedProxy, Visitor } from './support/cached-proxy.js';
 import { installNpm } from './support/packages.js';
 import type { Application, TestRun } from './support/test-run.js';
@@ -23,17 +24,29 @@ const FILES = {
     user ? response.json({ user }) : response.status(401).end();`,
   // Since version 16, the middleware's file has this name.
   'proxy.js': `import { NextResponse } from 'next/server';
-    export default (request) =>
-      request.cookies.has('user') ? NextResponse.next() : NextResponse.redirect(new URL('/', request.url));
-    export const config = { matcher: '/members' };`,
+    export default ({ cookies, headers, nextUrl, url }) => {
+      const [name] = Buffer.from(headers.get('authorization')?.slice(6) ?? '', 'base64').toString().split(':');
+      const user = cookies.get('user')?.value || headers.get('x-api-key') || name;
+      if (!user) return NextResponse.redirect(new URL('/', url));
+      if (nextUrl.pathname === '/account') return NextResponse.rewrite(new URL(user === 'alice' ? '/members' : '/', url));
+    };
+    export const config = { matcher: ['/members', '/account'] };`,
 };
 
 const HIT = /; hit|; collapsed/;
 
 /** The home page is a client component, so each release has a script of its own. */
-async function startBuild(run: TestRun, release: string): Promise<Build> {
+async function startBuild(
+  run: TestRun,
+  release: string,
+  features: Readonly<Record<string, string | Buffer>> = {},
+): Promise<Build> {
   const modules = installNpm('next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1');
-  const files = { ...FILES, 'app/page.js': `'use client'; export default () => <h1>${release}</h1>;` };
+  const files = {
+    ...FILES,
+    ...features,
+    'app/page.js': `'use client'; export default () => <h1>${release}</h1>;`,
+  };
   for (const [name, text] of Object.entries(files)) run.directory.write(path.join(release, name), text);
   const options = { cwd: run.directory.at(release), env: { NEXT_TELEMETRY_DISABLED: '1' } };
   symlinkSync(modules, path.join(options.cwd, 'node_modules'));
@@ -47,7 +60,7 @@ async function startBuild(run: TestRun, release: string): Promise<Build> {
 export const nextjs: Application = {
   name: 'nextjs',
   async test(run) {
-    const first = await startBuild(run, 'release-1');
+    const first = await startBuild(run, 'release-1', FEATURE_FILES);
     const { port } = first;
     const origin = await startCachedProxy(run, port);
 
@@ -57,7 +70,14 @@ export const nextjs: Application = {
       startGateway: (counted) => startRecipe(run, counted),
       leastHitRatio: 90,
     });
+    await checkTasks(run, { origin: await startRecipe(run, port), port });
     await checkPersonalApi(run, origin);
+
+    await run.check('proxy --cache does not share a page behind Basic authentication', async () => {
+      const authorization = `Basic ${btoa('alice:secret')}`;
+      assert.match((await new Visitor(origin).request('/members', { authorization })).text, /Members only/);
+      assert.equal((await new Visitor(origin).request('/members')).status, 307);
+    });
 
     await run.check("a page behind middleware stays closed after a member's visit", async () => {
       const ann = await signIn(origin, 'ann');

@@ -6,11 +6,14 @@ import { statSync } from 'node:fs';
 import { freePort } from '../../test/support/free-port.js';
 import { until } from '../../test/support/until.js';
 import { writeImage } from './container-registry.js';
+import { runSkopeo, TASKS } from './registry-tasks.js';
+import { assertSeparate, recordTasks } from './support/comparison.js';
 import { Gateway } from './support/gateway.js';
-import { fromManual } from './support/manifests.js';
+import { fromManual, type Manifest } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
 import { assertHit, withEndpoints } from './support/php-site.js';
 import type { Application, Server, TestRun } from './support/test-run.js';
+import { basic } from './support/visitor.js';
 
 const CLIENTS = 4;
 /** The first layer is larger than the memory cache. */
@@ -20,16 +23,8 @@ export const registry: Application = {
   name: 'registry',
   async test(run) {
     installDebian('docker-registry', 'skopeo');
-    const port = await freePort();
-    const storage = { filesystem: { rootdirectory: run.directory.at('data') } };
-    const configuration = JSON.stringify({ version: '0.1', storage, http: { addr: `127.0.0.1:${port}` } });
-    const server = await run.start(
-      'docker-registry',
-      ['serve', run.directory.write('registry.yaml', configuration)],
-      {
-        port,
-      },
-    );
+    const storage = { filesystem: { rootdirectory: run.directory.at('data') }, delete: { enabled: true } };
+    const { server, port } = await startRegistry(run, 'registry.yaml', { storage });
     const objects = fromManual('guides/registry.md', 'Create the route and the policy', {
       'registry.example.com': 'localhost',
     });
@@ -42,6 +37,14 @@ export const registry: Application = {
     });
     const image = `docker://localhost:${gateway.ports.https}/team/app:latest`;
     const skopeo = runSkopeo.bind(undefined, run);
+
+    writeImage(run, [0.5]);
+    const compare = await recordTasks(run, TASKS, {
+      run,
+      site: { origin: `http://127.0.0.1:${port}` },
+      name: 'direct',
+    });
+    await compare('recipe', { run, site: { origin: gateway.url('http') }, name: 'recipe' });
 
     const seen = new Set<string>();
     for (const version of ['first', 'second'])
@@ -59,14 +62,46 @@ export const registry: Application = {
         await assertHit(gateway.url('http'), `/v2/team/app/blobs/${digest}`);
       });
 
+    await run.check('a private layer reaches only clients with a login', () =>
+      checkLogins(run, storage, `/v2/team/app/blobs/${[...seen][0] ?? ''}`, objects),
+    );
     await run.check(`${CLIENTS} clients pull a large image at once, and each layer is sent once`, () =>
       pullLargeImage(run, gateway, { server, port }),
     );
   },
 };
 
-function runSkopeo(run: TestRun, ...args: readonly string[]): Promise<string> {
-  return run.exec('skopeo', ['--insecure-policy', '--tmpdir', run.directory.path, ...args]);
+/** A second registry serves the same files, but only after a login. */
+async function checkLogins(
+  run: TestRun,
+  storage: object,
+  path: string,
+  objects: readonly Manifest[],
+): Promise<void> {
+  installDebian('apache2-utils');
+  const users = await Promise.all(
+    ['alice', 'bob'].map((user) => run.exec('htpasswd', ['-nbB', user, 'secret'])),
+  );
+  const auth = { htpasswd: { realm: 'registry', path: run.directory.write('htpasswd', users.join('')) } };
+  const { port } = await startRegistry(run, 'private.yaml', { storage, auth });
+  const gateway = await Gateway.start(run, { objects: withEndpoints(objects, { registry: [5000, port] }) });
+  await assertSeparate(
+    { origin: gateway.url('http'), port },
+    { path, alice: basic('alice', 'secret'), bob: basic('bob', 'secret'), shows: /^[^]{0,40}/ },
+  );
+}
+
+async function startRegistry(
+  run: TestRun,
+  file: string,
+  settings: object,
+): Promise<{ readonly server: Server; readonly port: number }> {
+  const port = await freePort();
+  run.directory.write(
+    file,
+    JSON.stringify({ version: '0.1', ...settings, http: { addr: `127.0.0.1:${port}` } }),
+  );
+  return { port, server: await run.start('docker-registry', ['serve', file], { port }) };
 }
 
 /** skopeo verifies the digest of every layer, and the registry's own log shows what it has sent. */

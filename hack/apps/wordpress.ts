@@ -3,28 +3,48 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 
 import { freePort } from '../../test/support/free-port.js';
+import { assertSeparate, recordTasks } from './support/comparison.js';
 import { Gateway } from './support/gateway.js';
-import { fromManual } from './support/manifests.js';
+import { blockOfManual, fromManual } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
-import { assertHit, assertPrivate, startPhpSite, Visitor, withEndpoints } from './support/php-site.js';
+import { assertHit, assertPrivate, startPhpSite, withEndpoints } from './support/php-site.js';
 import type { Application, TestRun } from './support/test-run.js';
+import { find, type Header, json, POD_NETWORK, Visitor } from './support/visitor.js';
 import { checkHitRatio } from './support/visits.js';
+import { applicationPassword, type Blog, CONTENT, logIn, openBlog, TASKS } from './wordpress-tasks.js';
 
 /** Debian packages no purge plugin. This one sends the request with which Proxy Cache Purge purges a post. */
-const PURGE_PLUGIN = `<?php add_action('save_post', fn($id) =>
+const PURGE_PLUGIN = `<?php foreach (['save_post', 'wp_trash_post', 'wp_update_comment_count'] as $event) add_action($event, fn($id) =>
   wp_remote_request(get_permalink($id), ['method' => 'PURGE', 'headers' => ['X-Purge-Method' => 'default']]));`;
+
+/** Writes mail to a file, offers the classic screens, and has a personal page that nothing marks as private. */
+const SITE_PLUGIN = `<?php
+add_filter('pre_wp_mail', fn($_, $mail) => (bool) file_put_contents(ABSPATH . '../mail', $mail['message']), 10, 2);
+add_filter('pre_http_request', fn($_, $args, $url) => str_starts_with($url, WP_HOME) ? false : new WP_Error('offline'), 10, 3);
+add_filter('got_rewrite', fn() => $GLOBALS['is_apache']);
+foreach (['use_block_editor_for_post', 'use_widgets_block_editor'] as $name) add_filter($name, fn() => !isset($_GET['classic']) && !isset($_GET['message']));
+add_action('widgets_init', fn() => register_sidebar(['id' => 'sidebar-1']));
+add_action('init', fn() => isset($_GET['greeting']) && exit('Hello ' . wp_get_current_user()->user_login));`;
 
 const INSTALL = `<?php define('WP_INSTALLING', true); function wp_new_blog_notification() {}
 require 'data/site/wp-load.php'; require ABSPATH . 'wp-admin/includes/upgrade.php';
 wp_install('Blog', 'admin', 'admin@example.com', true, '', 'secret');
 update_option('permalink_structure', '/%postname%/');
-update_option('rewrite_rules', '');
-wp_insert_post(['post_title' => 'Locked', 'post_content' => 'members only', 'post_password' => 'open', 'post_status' => 'publish']);
+update_option('rewrite_rules', ''); update_option('moderation_notify', 0); update_option('comments_notify', 0);
+foreach (['alice', 'bob'] as $name) wp_create_user($name, 'secret', "$name@example.com");
+file_put_contents('extensions', implode('|', array_keys(get_allowed_mime_types(1))));
 wp_insert_post(['import_id' => 90, 'post_title' => 'Plan', 'post_content' => 'not announced', 'post_author' => 1]);
 update_option('page_on_front', 2); update_option('show_on_front', 'page');`;
 
 async function install(run: TestRun, origin: string): Promise<void> {
-  installDebian('php-cli', 'wordpress', 'wordpress-theme-twentytwentythree', 'php-mysql', 'mariadb-server');
+  installDebian(
+    'php-cli',
+    'wordpress',
+    'wordpress-theme-twentytwentythree',
+    'php-mysql',
+    'php-xml',
+    'mariadb-server',
+  );
   const [port, data] = [await freePort(), `--datadir=${run.directory.at('db')}`];
   await run.exec('mariadb-install-db', ['--no-defaults', data, '--user=root', '--innodb-log-file-size=4M']);
   const options = [`--port=${port}`, '--bind-address=127.0.0.1', `--socket=${run.directory.at('db.sock')}`];
@@ -45,6 +65,8 @@ async function install(run: TestRun, origin: string): Promise<void> {
     WP_HOME: origin,
     WP_SITEURL: origin,
     WP_DEFAULT_THEME: 'twentytwentythree',
+    // Allows application passwords without HTTPS.
+    WP_ENVIRONMENT_TYPE: 'local',
     DISABLE_WP_CRON: true,
     WP_HTTP_BLOCK_EXTERNAL: true,
   };
@@ -58,18 +80,16 @@ async function install(run: TestRun, origin: string): Promise<void> {
   await run.exec('php', ['-d', 'sendmail_path=/bin/true', run.directory.write('install.php', INSTALL)]);
   await run.exec('chown', ['-R', 'www-data', 'data/site/wp-content/uploads']);
   run.directory.write('data/site/wp-content/mu-plugins/purge.php', PURGE_PLUGIN);
-  run.directory.write(
-    'data/site/wp-content/mu-plugins/mail.php',
-    `<?php add_filter('pre_wp_mail', '__return_true'); add_filter('wp_is_comment_flood', '__return_false', 99);`,
-  );
+  run.directory.write('data/site/wp-content/mu-plugins/site.php', SITE_PLUGIN);
 }
 
-async function checkSite(run: TestRun, origin: string, variant: string): Promise<void> {
+async function checkCache(blog: Blog, port: number, variant: string): Promise<void> {
+  const { run, site, admin } = blog;
+  const { origin } = site;
   const check = (title: string, test: () => unknown): Promise<void> =>
     run.check(`${variant}: ${title}`, test);
-  const admin = new Visitor(origin);
   await check('a newsletter link does not redirect or mark the front page', async () => {
-    assert.equal((await new Visitor(origin).open('/?utm_campaign=winter+sale&gclid=CLICK')).status, 200);
+    assert.equal((await new Visitor({ origin }).open('/?utm_campaign=winter+sale&gclid=CLICK')).status, 200);
     assert.doesNotMatch((await assertHit(origin, '/')).text, /CLICK/);
   });
   await check('permalinks, the API and static files are hits', async () => {
@@ -77,42 +97,97 @@ async function checkSite(run: TestRun, origin: string, variant: string): Promise
       await assertHit(origin, path);
   });
   await check('pages of a logged-in user and drafts are not shared', async () => {
-    await admin.open('/wp-login.php');
-    await admin.open('/wp-login.php', { log: 'admin', pwd: 'secret' });
     await assertPrivate(origin, admin, '/?s=hello', 'id="wpadminbar"');
     await assertPrivate(origin, admin, '/wp-admin/profile.php', 'admin@example.com');
     await assertPrivate(origin, admin, '/?p=90', 'not announced');
   });
-  await check('a protected post is not shared', async () => {
-    const reader = new Visitor(origin);
-    await reader.open('/wp-login.php?action=postpass', { post_password: 'open' });
-    await assertPrivate(origin, reader, '/locked/', 'members only');
-  });
   await check("a commenter's address is not shared", async () => {
-    const ann = new Visitor(origin);
-    const comment = { comment_post_ID: '1', author: 'Ann', email: 'ann@example.com', comment: variant };
+    const ann = new Visitor({ origin });
+    const comment = {
+      comment_post_ID: '1',
+      author: 'Ann',
+      email: `ann-${blog.name}@example.com`,
+      comment: variant,
+    };
     await ann.open('/wp-comments-post.php', { ...comment, 'wp-comment-cookies-consent': 'yes' });
-    await assertPrivate(origin, ann, '/hello-world/?comments', 'ann@example.com');
+    await assertPrivate(origin, ann, '/hello-world/?comments', `ann-${blog.name}@example.com`);
   });
-  await check('an edit is visible after the purge', async () => {
-    await assertHit(origin, '/hello-world/');
-    const nonce = (await admin.open('/wp-admin/admin-ajax.php?action=rest-nonce')).text;
-    const content = `Edited ${variant}`;
-    assert.equal((await admin.open(`/wp-json/wp/v2/posts/1?_wpnonce=${nonce}`, { content })).status, 200);
-    assert.ok((await assertHit(origin, '/hello-world/')).text.includes(content));
+  await check("nobody gets another's response", async () => {
+    const [alice, bob] = [await logIn(site, 'alice'), await logIn(site, 'bob')];
+    await assertSeparate(
+      { origin, port },
+      { path: '/?greeting', alice: ['cookie', alice.cookie], bob: ['cookie', bob.cookie] },
+    );
+    await assertSeparate(
+      { origin, port },
+      {
+        path: '/wp-json/wp/v2/users/me',
+        alice: await applicationPassword(blog, 'alice'),
+        bob: await applicationPassword(blog, 'bob'),
+      },
+    );
+  });
+  await check('no header or body changes the API for others', async () => {
+    const path = '/wp-json/wp/v2/users?_fields=slug';
+    for (const name of ['x-http-method-override', 'x-wp-nonce'])
+      await assertSeparate({ origin, port }, { path, alice: [name, 'HEAD'], bob: [name, 'OPTIONS'] });
+    find(await new Visitor(site).send('GET', path, [], json({ search: 'nobody' })), /^\[\]$/);
+    find(await assertHit(origin, path), /admin/);
   });
 }
 
-/** What the block editor saves for a paragraph, a link and a code sample. */
-const POST_CONTENT = `<!-- wp:paragraph --><p>It's <a href="https://example.com/?a=1&amp;b=2">here</a>.</p><!-- /wp:paragraph -->
-<!-- wp:html --><script>console.log(1)</script><!-- /wp:html -->
-<!-- wp:code --><pre><code>select name from users where id = 1; cat /etc/hosts</code></pre><!-- /wp:code -->`;
+/** With the login cookie too, because anyone can send a cookie of that name. */
+async function assertStillInspected({ site, admin }: Blog): Promise<void> {
+  const q = "1' or '1'='1";
+  const form = (rest = ''): URLSearchParams => new URLSearchParams(`q=${q}&${rest}`);
+  const [stranger, posts, ajax] = [new Visitor(site), '/wp-json/wp/v2/posts', '/wp-admin/admin-ajax.php'];
+  const requests: readonly (readonly [Visitor, string, (Blob | URLSearchParams)?, Header[]?])[] = [
+    [stranger, posts, json({ q })],
+    [stranger, '/wp-json/batch/v1', json({ q })],
+    [stranger, '/wp-admin/options.php', form()],
+    [admin, `${posts}?search=${q}`],
+    [admin, `/wp-admin/users.php?q=${q}`],
+    [admin, '/wp-json/plugin/v1', json({ q })],
+    [admin, `${posts}?rest_route=/plugin/v1`, json({ q })],
+    [admin, '/?rest_route=/wp/v2/posts&rest.route=/plugin/v1', json({ q })],
+    [admin, `${posts}?_method=GET`, json({ q })],
+    [admin, posts, json({ q }), [['x-http-method-override', 'GET']]],
+    [admin, posts, form('rest_route=/plugin/v1')],
+    [admin, '/wp-admin/admin-post.php', form()],
+    [admin, '/wp-admin/missing.php', form()],
+    [admin, '/wp-admin/post.php%3F', form()],
+    [admin, `${posts}?q=${q}`, json({})],
+    [admin, ajax, form('action=plugin')],
+    [admin, `${ajax}?action=add-meta`, form('action=plugin')],
+    [admin, ajax, form('action=add-meta&+action=plugin')],
+    [admin, '/', form('action=add-meta')],
+    [admin, '/wp-login.php', form()],
+    [admin, '/wp-content/uploads/2020/01/backup.sql'],
+  ];
+  const passed = [];
+  for (const [index, [user, target, body, headers]] of requests.entries())
+    if (!('x-trickster-waf-id' in (await user.send(body ? 'POST' : 'GET', target, headers, body)).headers))
+      passed.push(`${index}: ${target}`);
+  assert.deepEqual(passed, []);
+}
+
+async function assertUploadsDoNotRun(run: TestRun, origin: string, port: number): Promise<void> {
+  const script = '/wp-content/uploads/script';
+  run.directory.write(`data/site${script}.php`, '<?php echo "script", " ran";');
+  find(await new Visitor({ origin, port }).open(`${script}.php/a.png`), /script ran/);
+  const endings = ['.php', '.php/a.png', '.php%2Fa.png', '%2Ep%68p/a.png', '.php;.png', '.php%3F.png'];
+  for (const path of [
+    ...endings.map((ending) => script + ending),
+    '/wp-content/plugins/..%2Fuploads/script.php',
+  ])
+    assert.doesNotMatch((await new Visitor({ origin }).open(path)).text, /script ran|<\?php/, path);
+}
 
 /** Runs in the page. The editor's own code turns these actions into requests. */
 const EDIT_AND_SAVE = `(async () => {
   const [editor, state] = [wp.data.dispatch('core/editor'), wp.data.select('core/editor')];
   editor.editPost({ title: 'Select <b>all</b>' });
-  editor.resetEditorBlocks(wp.blocks.parse(${JSON.stringify(POST_CONTENT)}));
+  editor.resetEditorBlocks(wp.blocks.parse(${JSON.stringify(CONTENT)}));
   await editor.autosave();
   await editor.savePost();
   return state.didPostSaveRequestSucceed() && !state.isEditedPostDirty();
@@ -134,9 +209,9 @@ async function checkFirewall(run: TestRun, gateway: Gateway): Promise<void> {
       });
     });
   await check('attacks in a search and in a comment are blocked', async () => {
-    assert.equal((await new Visitor(origin).open('/?s=%3Cscript%3Ealert(1)%3C/script%3E')).status, 403);
+    assert.equal((await new Visitor({ origin }).open('/?s=%3Cscript%3Ealert(1)%3C/script%3E')).status, 403);
     const comment = { comment_post_ID: "1' or '1'='1", comment: 'hello' };
-    assert.equal((await new Visitor(origin).open('/wp-comments-post.php', comment)).status, 403);
+    assert.equal((await new Visitor({ origin }).open('/wp-comments-post.php', comment)).status, 403);
   });
   await check('the administrator logs in with a browser and saves the settings', async () => {
     await page.goto(
@@ -180,8 +255,9 @@ export const wordpress: Application = {
     const gateway = await Gateway.create(run);
     const [origin, root] = [gateway.url('http'), run.directory.at('data/site')];
     await install(run, origin);
-    const { http, fastCgi } = await startPhpSite(run, root);
-    const own = { 'blog.example.com': 'localhost', '10.244.0.0/16': '127.0.0.0/8' };
+    const directives = blockOfManual('guides/wordpress.md', 'Over HTTP', 'apache', POD_NETWORK);
+    const { http, fastCgi } = await startPhpSite(run, root, directives);
+    const own = { 'blog.example.com': 'localhost', ...POD_NETWORK };
     const variants = {
       'Over HTTP': withEndpoints(fromManual('guides/wordpress.md', 'Over HTTP', own), {
         wordpress: [80, http],
@@ -204,14 +280,35 @@ export const wordpress: Application = {
       },
       leastHitRatio: 80,
     });
-    for (const [variant, objects] of Object.entries(variants)) {
+    await gateway.start({ objects: variants['Over HTTP'] });
+    const compare = await recordTasks(run, TASKS, await openBlog(run, { origin, port: http }, 'direct'));
+    for (const [index, [variant, objects]] of Object.entries(variants).entries()) {
       await gateway.start({ objects });
-      await checkSite(run, origin, variant);
+      const blog = await openBlog(run, { origin }, `recipe${index}`);
+      await checkCache(blog, http, variant);
+      await compare(variant, blog);
+      await run.check(`${variant}: a page over HTTPS loads its styles over HTTPS`, async () => {
+        const page = await run.exec('curl', [
+          '-sS',
+          '--cacert',
+          gateway.caFile,
+          `${gateway.url()}/wp-login.php`,
+        ]);
+        assert.match(page, /rel='stylesheet'[^>]* href='https:/);
+      });
     }
+    await run.check('Over FastCGI: a script among the uploads does not run', () =>
+      assertUploadsDoNotRun(run, origin, http),
+    );
     installDebian('libmodsecurity3', 'modsecurity-crs');
     await gateway.start({
-      objects: [...variants['Over HTTP'], ...fromManual('guides/wordpress.md', 'Block attacks')],
+      objects: [...variants['Over FastCGI'], ...fromManual('guides/wordpress.md', 'Block attacks')],
+      // Inspections have a low priority, so a busy machine delays them.
+      configuration: { engine: { waf: { timeout: '50s' } } },
     });
+    const blog = await openBlog(run, { origin }, 'firewall');
+    await compare('firewall', blog);
+    await run.check('firewall: what needs no login is still inspected', () => assertStillInspected(blog));
     await checkFirewall(run, gateway);
   },
 };

@@ -28,26 +28,37 @@ export function sampleManifests(): Manifest[] {
   return files.flatMap((file) => parseManifests(readFileSync(file, 'utf8')));
 }
 
+type Replacements = Readonly<Record<string, string>>;
+
 /**
- * Returns the objects in the first manifest after a heading of a page in docs/.
+ * Returns the first code block in a language after a heading of a page in docs/. In YAML, only manifests count.
  *
- * @param replacements the text that a reader would change, such as a URL. Each key must occur in the manifest.
+ * @param replacements the text that a reader would change, such as a URL. Each key must occur in the block.
  */
-export function fromManual(
+export function blockOfManual(
   page: string,
   heading: string,
-  replacements: Readonly<Record<string, string>> = {},
-): Manifest[] {
+  language: string,
+  replacements: Replacements,
+): string {
   const text = readFileSync(path.join(ROOT, 'docs', page), 'utf8');
   const start = text.indexOf(`# ${heading}\n`);
-  const blocks = [...text.slice(start).matchAll(/^```yaml\n([\s\S]*?)^```$/gm)];
-  let yaml = blocks.map(([, block = '']) => block).find((block) => /^apiVersion:/m.test(block));
-  if (start < 0 || yaml === undefined) throw new Error(`docs/${page} has no manifest under "${heading}"`);
+  const blocks = [...text.slice(start).matchAll(/^```(\w+)\n([\s\S]*?)^```$/gm)];
+  let code = blocks.find(
+    ([block, name]) => name === language && (name !== 'yaml' || /^apiVersion:/m.test(block)),
+  )?.[2];
+  if (start < 0 || code === undefined)
+    throw new Error(`docs/${page} has no ${language} block under "${heading}"`);
   for (const [before, after] of Object.entries(replacements)) {
-    if (!yaml.includes(before)) throw new Error(`docs/${page}, "${heading}": the manifest lacks "${before}"`);
-    yaml = yaml.replaceAll(before, () => after);
+    if (!code.includes(before)) throw new Error(`docs/${page}, "${heading}": the block lacks "${before}"`);
+    code = code.replaceAll(before, () => after);
   }
-  return parseManifests(yaml);
+  return code;
+}
+
+/** Returns the objects in the first manifest after a heading. */
+export function fromManual(page: string, heading: string, replacements: Replacements = {}): Manifest[] {
+  return parseManifests(blockOfManual(page, heading, 'yaml', replacements));
 }
 
 export interface ServiceOptions {

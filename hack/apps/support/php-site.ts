@@ -1,4 +1,4 @@
-/** What the recipes for PHP applications share: PHP-FPM behind Apache, and visitors with cookies. */
+/** What the recipes for PHP applications share: PHP-FPM behind Apache, and checks of hits. */
 import assert from 'node:assert/strict';
 
 import { freePort } from '../../../test/support/free-port.js';
@@ -6,10 +6,15 @@ import { startApache } from './apache.js';
 import { type Manifest, service } from './manifests.js';
 import { installDebian } from './packages.js';
 import type { TestRun } from './test-run.js';
+import { type Page, Visitor } from './visitor.js';
 import { cookiesOf } from './visits.js';
 
 /** Serves `root`, with `index.php` for every path that is no file. Returns the ports of Apache and of PHP-FPM. */
-export async function startPhpSite(run: TestRun, root: string): Promise<{ http: number; fastCgi: number }> {
+export async function startPhpSite(
+  run: TestRun,
+  root: string,
+  directives = '',
+): Promise<{ http: number; fastCgi: number }> {
   installDebian('php-fpm', 'media-types');
   const fastCgi = await freePort();
   const pool = `[global]\nerror_log = /dev/stderr\n[www]\nuser = www-data\nlisten = 127.0.0.1:${fastCgi}\npm = static\npm.max_children = 4\n`;
@@ -20,13 +25,19 @@ export async function startPhpSite(run: TestRun, root: string): Promise<{ http: 
   const site = `DocumentRoot ${root}
 TypesConfig /etc/mime.types
 <Directory ${root}>
+AllowOverride None
+CGIPassAuth On
 DirectoryIndex index.php
 FallbackResource /index.php
 </Directory>
 <FilesMatch \\.php$>
 SetHandler proxy:fcgi://127.0.0.1:${fastCgi}
-</FilesMatch>`;
-  return { fastCgi, http: await startApache(run, ['dir', 'mime', 'proxy', 'proxy_fcgi'], site) };
+</FilesMatch>
+${directives}`;
+  return {
+    fastCgi,
+    http: await startApache(run, ['dir', 'mime', 'proxy', 'proxy_fcgi', 'remoteip', 'setenvif'], site),
+  };
 }
 
 /** The sample's route would compete with that of a recipe for `localhost`. */
@@ -49,42 +60,9 @@ export function withEndpoints(
   ];
 }
 
-export interface Page {
-  readonly status: number;
-  readonly text: string;
-  readonly isHit: boolean;
-}
-
-/** A browser that keeps cookies and does not follow redirects. */
-export class Visitor {
-  readonly #origin: string;
-  readonly #cookies: Map<string, string>;
-
-  constructor(origin: string, cookies: Readonly<Record<string, string>> = {}) {
-    this.#origin = origin;
-    this.#cookies = new Map(Object.entries(cookies));
-  }
-
-  /** With `form`, the request is a POST. */
-  async open(path: string, form?: Readonly<Record<string, string>>): Promise<Page> {
-    const cookie = [...this.#cookies].map((pair) => pair.join('=')).join('; ');
-    const response = await fetch(this.#origin + path, {
-      redirect: 'manual',
-      headers: cookie === '' ? {} : { cookie },
-      ...(form && { method: 'POST', body: new URLSearchParams(form) }),
-    });
-    for (const line of response.headers.getSetCookie()) {
-      const [, name = '', value = ''] = /^([^=]+)=([^;]*)/.exec(line) ?? [];
-      this.#cookies.set(name, value);
-    }
-    const isHit = response.headers.get('x-trickster-result')?.endsWith('status=hit') === true;
-    return { status: response.status, text: await response.text(), isHit };
-  }
-}
-
 export async function assertHit(origin: string, path: string): Promise<Page> {
-  await new Visitor(origin).open(path);
-  const page = await new Visitor(origin, cookiesOf(5)).open(path);
+  await new Visitor({ origin }).open(path);
+  const page = await new Visitor({ origin }, cookiesOf(5)).open(path);
   assert.deepEqual([path, page.status, page.isHit], [path, 200, true]);
   return page;
 }
@@ -98,6 +76,6 @@ export async function assertPrivate(
 ): Promise<void> {
   for (let round = 0; round < 2; round++) {
     assert.ok((await owner.open(path)).text.includes(text), `the owner does not see "${text}"`);
-    assert.ok(!(await new Visitor(origin).open(path)).text.includes(text), `a stranger sees "${text}"`);
+    assert.ok(!(await new Visitor({ origin }).open(path)).text.includes(text), `a stranger sees "${text}"`);
   }
 }

@@ -1,0 +1,395 @@
+/** What people do with WordPress, in the order of its administration screens. The texts are model-written. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+
+import type { Tasks } from './support/comparison.js';
+import type { TestRun } from './support/test-run.js';
+import {
+  basic,
+  type Fields,
+  find,
+  type Header,
+  json,
+  type Page,
+  PIXEL,
+  type Site,
+  Visitor,
+} from './support/visitor.js';
+
+export interface Blog {
+  readonly run: TestRun;
+  readonly site: Site;
+  readonly admin: Visitor;
+  readonly nonce: string;
+  /** Keeps the names of one round of tasks apart from those of the others. */
+  readonly name: string;
+}
+
+/** What the block editor saves for a paragraph, a link and a code sample. */
+export const CONTENT = `<!-- wp:paragraph --><p>It's <a href="https://example.com/?a=1&amp;b=2">here</a>.</p><!-- /wp:paragraph -->
+<!-- wp:html --><script>console.log(1)</script><!-- /wp:html -->
+<!-- wp:code --><pre><code>select name from users where id = 1; cat /etc/hosts</code></pre><!-- /wp:code -->`;
+const CSS = '/* Brand */ @import url("../../fonts.css"); a > b { color: var(--wp--preset--color--base); }';
+const PASSWORD = 'x$(id)`ls`;<!--9';
+const AJAX = '/wp-admin/admin-ajax.php';
+const COMMENTS = [
+  'Thanks! I\'d <em>also</em> read <a href="https://example.com/a?b=1&c=2" title="More">this</a>.',
+  '<blockquote cite="https://example.com/">Select one -- or both</blockquote>\r\n<strong>Yes</strong> ;) <code>a = 1</code>',
+];
+
+export async function logIn(site: Site, log: string, pwd = 'secret'): Promise<Visitor> {
+  const user = new Visitor(site);
+  find(
+    await user.submit('/wp-login.php', { log, pwd, redirect_to: `${site.origin}/wp-admin/profile.php` }),
+    /id="wpadminbar"/,
+  );
+  return user;
+}
+
+export async function openBlog(run: TestRun, site: Site, name: string): Promise<Blog> {
+  const admin = await logIn(site, 'admin');
+  return { run, site, name, admin, nonce: (await admin.visit(`${AJAX}?action=rest-nonce`)).text };
+}
+
+/** Like the editors, sends PUT and DELETE as POST. */
+async function api({ admin, nonce }: Blog, method: string, route: string, body?: unknown): Promise<Page> {
+  const headers: Header[] = [['x-wp-nonce', nonce]];
+  if (method === 'PUT' || method === 'DELETE') headers.push(['x-http-method-override', method]);
+  const target = route.startsWith('/') ? route : `/wp-json/wp/v2/${route}`;
+  const page = await admin.send(
+    method === 'GET' ? 'GET' : 'POST',
+    target,
+    headers,
+    body === undefined ? undefined : json(body),
+  );
+  assert.ok(page.status < 300, `${target} got ${page.status}: ${page.text}`);
+  return page;
+}
+
+export async function applicationPassword(blog: Blog, user: string): Promise<Header> {
+  const id = idOf(await api(blog, 'GET', `users?slug=${user}`));
+  const created = await api(blog, 'POST', `users/${id}/application-passwords`, { name: blog.name });
+  return basic(user, find(created, /"password":"([^"]+)/));
+}
+
+const idOf = (page: Page): string => find(page, /"id":(\d+)/);
+const field = (page: Page, name: string): string => find(page, new RegExp(`name="${name}" value="([^"]*)`));
+const linkOf = (page: Page, key = 'link'): string =>
+  find(page, new RegExp(`"${key}":"([^"]+)`)).replaceAll('\\/', '/');
+const read = ({ site }: Blog, target: string): Promise<Page> => new Visitor(site).open(target);
+const publish = (blog: Blog, fields: object = {}): Promise<Page> =>
+  api(blog, 'POST', 'posts', { title: 'News', status: 'publish', content: 'First', ...fields });
+const ajax = ({ admin }: Blog, action: string, fields: Fields): Promise<Page> =>
+  admin.visit(AJAX, { action, ...fields });
+
+async function statusesOf(visitor: Visitor, targets: readonly string[]): Promise<readonly string[]> {
+  const statuses = [];
+  for (const target of targets) statuses.push(`${target} ${(await visitor.open(target)).status}`);
+  return statuses;
+}
+
+export const TASKS: Tasks<Blog> = {
+  'read pages, archives, feeds and search results': ({ site }) =>
+    statusesOf(
+      new Visitor(site),
+      `/ /?p=1 /hello-world /hello-world/embed/ /index.php/hello-world/ /category/uncategorized/ /author/admin/ /feed/
+      /comments/feed/ /?s=what's+new%3F /missing/ /robots.txt /favicon.ico /wp-sitemap.xml /wp-sitemap.xsl /wp-json/
+      /wp-json/oembed/1.0/embed?url=${site.origin}/hello-world/ /xmlrpc.php?rsd /wp-includes/wlwmanifest.xml
+      /wp-includes/js/tinymce/wp-tinymce.php /wp-admin /wp-admin/ /login /wp-content/uploads/`.split(/\s+/),
+    ),
+  'open every screen of the menu': async ({ admin }) => {
+    const menu = find(await admin.visit('/wp-admin/'), /id="adminmenu"([^]*?)id="collapse-menu"/);
+    const links = new Set(
+      Array.from(menu.matchAll(/href='([^']+)/g), ([, link = '']) => `/wp-admin/${link}`),
+    );
+    // Its status depends on whether an earlier round has saved a menu.
+    links.delete('/wp-admin/nav-menus.php');
+    assert.ok(links.size > 25);
+    return statusesOf(admin, [...links]);
+  },
+  'publish, edit and delete a post': async (blog) => {
+    const post = await publish(blog);
+    find(await read(blog, linkOf(post)), /First/);
+    for (const route of [`posts/${idOf(post)}/autosaves`, `posts/${idOf(post)}`])
+      await api(blog, 'POST', route, {
+        title: 'Using <script>',
+        content: CONTENT,
+        excerpt: CONTENT,
+        meta: { footnotes: CONTENT },
+      });
+    find(await read(blog, linkOf(post)), /console\.log\(1\)/);
+    await api(blog, 'DELETE', `posts/${idOf(post)}`);
+    assert.doesNotMatch((await read(blog, linkOf(post))).text, /console\.log\(1\)/);
+  },
+  'use the classic editor, custom fields and quick edit': async (blog) => {
+    const id = idOf(await publish(blog));
+    const saved = await blog.admin.submit(`/wp-admin/post.php?post=${id}&action=edit&classic`, {
+      content: CONTENT,
+      excerpt: CONTENT,
+    });
+    find(saved, /Post updated/);
+    const nonce = '_ajax_nonce-add-meta';
+    find(
+      await ajax(blog, 'add-meta', {
+        [nonce]: field(saved, nonce),
+        post_id: id,
+        metakeyinput: 'embed',
+        metavalue: CONTENT,
+      }),
+      /<meta id/,
+    );
+    const _inline_edit = field(await blog.admin.visit('/wp-admin/edit.php'), '_inline_edit');
+    const edit = { _inline_edit, post_ID: id, post_type: 'post', screen: 'edit-post', post_view: 'list' };
+    return find(
+      await ajax(blog, 'inline-save', { ...edit, post_title: 'About /etc/hosts' }),
+      /About .etc.hosts/,
+    );
+  },
+  'protect a post with a password': async (blog) => {
+    const link = linkOf(await publish(blog, { password: PASSWORD, content: 'Unlocked' }));
+    const reader = new Visitor(blog.site);
+    await reader.submit(link, { post_password: PASSWORD });
+    find(await reader.visit(link), /Unlocked/);
+    assert.doesNotMatch((await read(blog, link)).text, /Unlocked/);
+  },
+  'add a category': async (blog) => {
+    const nonce = '_wpnonce_add-tag';
+    const page = await blog.admin.visit('/wp-admin/edit-tags.php?taxonomy=category');
+    const category = {
+      taxonomy: 'category',
+      screen: 'edit-category',
+      'tag-name': blog.name,
+      description: CONTENT,
+    };
+    find(await ajax(blog, 'add-tag', { [nonce]: field(page, nonce), ...category }), /<term_id>/);
+    return (await read(blog, `/category/${blog.name}/`)).status;
+  },
+  'upload, describe and delete an image': async (blog) => {
+    const _wpnonce = field(await blog.admin.visit('/wp-admin/media-new.php'), '_wpnonce');
+    const file = new File([PIXEL], `${blog.name}'s photo; (1).PNG`);
+    const image = await blog.admin.visit('/wp-admin/async-upload.php', {
+      action: 'upload-attachment',
+      _wpnonce,
+      'async-upload': file,
+    });
+    const { headers } = await new Visitor(blog.site).visit(linkOf(image, 'url'));
+    const change = {
+      id: idOf(image),
+      nonce: find(image, /"update":"(\w+)/),
+      'changes[description]': CONTENT,
+    };
+    find(await ajax(blog, 'save-attachment', change), /"success":true/);
+    find(await api(blog, 'DELETE', `media/${idOf(image)}?force=true`), /"deleted":true/);
+    return headers['content-type'];
+  },
+  'download a file of each type that WordPress allows': async (blog) => {
+    const extensions = readFileSync(blog.run.directory.at('extensions'), 'utf8').split('|');
+    assert.ok(extensions.length > 100);
+    const missing = [];
+    for (const name of [...extensions.map((one) => `file.${one}`), 'IMG.JPG', '写真.png', 'my.photo.jpg']) {
+      blog.run.directory.write(`data/site/wp-content/uploads/2020/01/${name}`, name);
+      if ((await read(blog, `/wp-content/uploads/2020/01/${name}`)).text !== name) missing.push(name);
+    }
+    assert.equal(missing.join(), '');
+  },
+  'comment right after another reader, moderate and reply': async (blog) => {
+    const post = await publish(blog);
+    for (const [index, comment] of COMMENTS.entries()) {
+      const reader = new Visitor(blog.site);
+      const author = {
+        author: "Pat O'Neil",
+        email: `${blog.name}${index}@example.com`,
+        url: 'https://example.com/',
+      };
+      find(await reader.submit(linkOf(post), { comment, ...author }), /awaiting moderation/);
+      const held = await api(blog, 'GET', `comments?post=${idOf(post)}&status=hold&context=edit`);
+      assert.equal(find(held, /"author_ip":"([^"]+)/), reader.address);
+      await api(blog, 'PUT', `comments/${idOf(held)}`, { status: index === 0 ? 'approved' : 'spam' });
+    }
+    const nonce = '_ajax_nonce-replyto-comment';
+    const page = await blog.admin.visit('/wp-admin/edit-comments.php');
+    await ajax(blog, 'replyto-comment', {
+      [nonce]: field(page, nonce),
+      comment_post_ID: idOf(post),
+      content: CONTENT,
+    });
+    return find(await read(blog, linkOf(post)), /2 responses/);
+  },
+  'save pages, patterns, templates, menus, widgets and styles, with both forms of API URL': async (blog) => {
+    const styles = find(await api(blog, 'GET', 'themes?status=active'), /global-styles\\\/(\d+)/);
+    const variations = JSON.parse(
+      (await api(blog, 'GET', 'global-styles/themes/twentytwentythree/variations')).text,
+    ) as object[];
+    const widget = {
+      id_base: 'block',
+      sidebar: 'wp_inactive_widgets',
+      instance: { raw: { content: CONTENT } },
+    };
+    for (const urlOf of [
+      (route: string) => `/wp-json${route}?_locale=user`,
+      (route: string) => `/index.php?rest_route=${encodeURIComponent(route)}&_locale=user`,
+    ]) {
+      for (const route of ['pages', 'blocks', 'navigation', 'templates/twentytwentythree//blank'])
+        await api(blog, 'POST', urlOf(`/wp/v2/${route}`), { content: CONTENT });
+      for (const style of [...variations, { styles: { css: CSS }, settings: {} }])
+        await api(blog, 'PUT', urlOf(`/wp/v2/global-styles/${styles}`), style);
+      find(
+        await api(blog, 'POST', urlOf('/batch/v1'), { requests: [{ path: '/wp/v2/widgets', body: widget }] }),
+        /"status":201/,
+      );
+      await api(blog, 'POST', urlOf('/wp/v2/widget-types/custom_html/render'), { instance: widget.instance });
+    }
+    return variations.length;
+  },
+  'open files, preview blocks and search in the editors': async ({ admin, nonce }) => {
+    const style =
+      'attributes[style][color][text]=var(--wp--preset--color--base)&attributes[style][spacing][padding][top]=var:preset|spacing|40';
+    for (const route of [`block-renderer/core/archives?context=edit&${style}`, "search?search=what's+new"])
+      await admin.visit(`/wp-json/wp/v2/${route}&_wpnonce=${nonce}`);
+    return statusesOf(admin, [
+      '/wp-admin/site-editor.php?postType=wp_template&postId=twentytwentythree//home',
+      '/wp-admin/plugin-editor.php?file=akismet/views/config.php&plugin=akismet/akismet.php',
+      '/wp-admin/theme-editor.php?file=theme.json&theme=twentytwentythree',
+      '/wp-admin/edit-comments.php?s=192.0.2.1',
+    ]);
+  },
+  'preview and publish CSS in the customizer': async (blog) => {
+    const page = await blog.admin.visit('/wp-admin/customize.php');
+    const [setting, value] = ['custom_css[twentytwentythree]', `${CSS} .${blog.name} {}`];
+    const state = {
+      wp_customize: 'on',
+      customize_theme: 'twentytwentythree',
+      customize_changeset_uuid: find(page, /"uuid":"([\w-]+)/),
+      customized: JSON.stringify({ [setting]: value }),
+    };
+    assert.ok(
+      (await blog.admin.visit('/', { ...state, nonce: find(page, /"preview":"(\w{10})"/) })).text.includes(
+        value,
+      ),
+    );
+    const save = {
+      nonce: find(page, /"save":"(\w{10})"/),
+      customize_changeset_status: 'publish',
+      customize_changeset_data: JSON.stringify({ [setting]: { value } }),
+    };
+    return find(await ajax(blog, 'customize_save', { ...state, ...save }), /"success":true/);
+  },
+  'save a classic menu and widget': async (blog) => {
+    const menus = idOf(await api(blog, 'POST', 'menus', { name: blog.name }));
+    await api(blog, 'POST', 'menu-items', {
+      menus,
+      title: '<i style="color:red"></i> Shop',
+      url: 'http://192.0.2.1/',
+    });
+    find(
+      await blog.admin.submit(`/wp-admin/nav-menus.php?menu=${menus}`, { 'menu-name': blog.name }),
+      /has been updated/,
+    );
+    const savewidgets = field(await blog.admin.visit('/wp-admin/widgets.php?classic'), '_wpnonce_widgets');
+    const widget = {
+      id_base: 'custom_html',
+      'widget-id': 'custom_html-2',
+      multi_number: '2',
+      add_new: 'multi',
+      sidebar: 'wp_inactive_widgets',
+    };
+    return (
+      await ajax(blog, 'save-widget', { savewidgets, ...widget, 'widget-custom_html[2][content]': CONTENT })
+    ).text;
+  },
+  'install, edit, activate and delete a plugin': async (blog) => {
+    const { run, admin, name } = blog;
+    const [file, code] = [
+      `${name}/main.php`,
+      `<?php /* Plugin Name: ${name} */ defined('ABSPATH') || exit('called directly');`,
+    ];
+    run.directory.write(file, code);
+    await run.exec('python3', ['-m', 'zipfile', '-c', 'plugin.zip', name]);
+    const pluginzip = new File([readFileSync(run.directory.at('plugin.zip'))], 'plugin.zip');
+    const installed = await admin.submit('/wp-admin/plugin-install.php?tab=upload', { pluginzip });
+    const nonce = field(await admin.visit(`/wp-admin/plugin-editor.php?plugin=${file}`), 'nonce');
+    find(
+      await ajax(blog, 'edit-theme-plugin-file', { nonce, file, plugin: file, newcontent: `${code}\n` }),
+      /"success":true/,
+    );
+    find(
+      await admin.visit(`/wp-admin/${find(installed, /href="(plugins\.php\?action=activate[^"]+)/)}`),
+      /Plugin activated/,
+    );
+    const { text } = await read(blog, `/wp-content/plugins/${file}`);
+    await api(blog, 'PUT', `plugins/${name}/main`, { status: 'inactive' });
+    await api(blog, 'DELETE', `plugins/${name}/main`);
+    return text.slice(0, 20);
+  },
+  'add a user, who resets the password, edits the profile and logs out': async ({
+    run,
+    site,
+    admin,
+    name,
+  }) => {
+    find(
+      await admin.submit('/wp-admin/user-new.php', {
+        user_login: name,
+        email: `${name}@example.com`,
+        pass1: 'first',
+        pass2: 'first',
+      }),
+      /New user created/,
+    );
+    const visitor = new Visitor(site);
+    await visitor.submit('/wp-login.php?action=lostpassword', { user_login: name });
+    const [link = ''] = /http\S+action=rp\S*/.exec(readFileSync(run.directory.at('data/mail'), 'utf8')) ?? [];
+    find(await visitor.submit(link, { pass1: PASSWORD, pass2: PASSWORD }), /has been reset/);
+    const user = await logIn(site, name, PASSWORD);
+    const profile = await user.submit('/wp-admin/profile.php', { description: CONTENT });
+    find(profile, /Profile updated/);
+    await user.visit(find(profile, /href='([^']+action=logout[^']+)/));
+    return (await user.open('/wp-admin/')).status;
+  },
+  'export the content': async ({ admin }) =>
+    find(await admin.visit('/wp-admin/export.php?download=true&content=all'), /<\/rss>/),
+  'save the settings and the permalinks': async ({ admin }) => {
+    const screens = {
+      general: { blogdescription: 'Tips & tricks; find more' },
+      writing: { default_category: '1' },
+      reading: { posts_per_page: '9' },
+      discussion: { disallowed_keys: '<iframe\r\n[url=' },
+      media: { thumbnail_size_w: '160' },
+    };
+    for (const [screen, fields] of Object.entries(screens))
+      find(await admin.submit(`/wp-admin/options-${screen}.php`, fields), /Settings saved/);
+    const page = await admin.submit('/wp-admin/options-permalink.php', { selection: '/%postname%/' });
+    return find(page, /value="([^"]*%year%[^"]*)/);
+  },
+  'publish from another program': async (blog) => {
+    const [client, login] = [new Visitor(blog.site), await applicationPassword(blog, 'admin')];
+    const file: Header = ['content-disposition', 'attachment; filename="photo.png"'];
+    idOf(
+      await client.send(
+        'POST',
+        '/wp-json/wp/v2/media',
+        [login, file],
+        new Blob([PIXEL], { type: 'image/png' }),
+      ),
+    );
+    const id = idOf(
+      await client.send('POST', '/wp-json/wp/v2/posts', [login], new URLSearchParams({ content: CONTENT })),
+    );
+    idOf(
+      await client.send(
+        'PATCH',
+        `/wp-json/wp/v2/posts/${id}`,
+        [login],
+        new URLSearchParams({ title: 'Later' }),
+      ),
+    );
+    idOf(await client.send('DELETE', `/wp-json/wp/v2/posts/${id}`, [login]));
+    const content = `<struct><member><name>post_content</name><value><![CDATA[${CONTENT.split('\n')[0] ?? ''}]]></value></member></struct>`;
+    const values = ['1', 'admin', 'secret', content].map((value) => `<param><value>${value}</value></param>`);
+    const call = `<?xml version="1.0"?><methodCall><methodName>wp.newPost</methodName><params>${values.join('')}</params></methodCall>`;
+    find(
+      await client.send('POST', '/xmlrpc.php', [], new Blob([call], { type: 'text/xml' })),
+      /<string>\d+</,
+    );
+  },
+};
