@@ -2,9 +2,9 @@
  * The kernel's buffers of a TCP socket grow as usual while the container has room, and stop growing when it has none. The
  * rule is the same for clients and backends, and for both directions.
  *
- * A buffer in use counts with its size, because a peer can fill it faster than the gateway could react. It keeps that size:
- * a smaller one would stall the sender until the excess has been passed on. Once its transfer is over, it counts with what
- * it still holds.
+ * A receive buffer counts with its contents, because that of a slow stream can be large and stay empty. A send buffer counts
+ * with its size during a transfer, because the write that it was granted for is about to fill it. No buffer shrinks while it
+ * is in use: that would stall the sender until the excess has been passed on.
  */
 import { memoryBudget, type SocketGauge } from '../../shared/util/memory-budget.js';
 import { socketMemory } from './socket-memory.js';
@@ -55,7 +55,7 @@ export class SocketBuffers {
   #sendBytes = BASE_BYTES;
   #isWaiting = false;
   #hasFileMark = false;
-  /** The size of the receive buffer that is accounted for, or 0. */
+  /** The granted size of the receive buffer, or 0. */
   #receiveBytes = 0;
   /** The size of the receive buffer before it was locked, or 0 while the kernel tunes it. */
   #lockedBytes = 0;
@@ -221,7 +221,7 @@ export class SocketBuffers {
   }
 
   #count({ received, unsent }: BufferUsage): void {
-    const claimed = claimOf(this.#receiveBytes, received) + claimOf(this.#sendBytes, unsent);
+    const claimed = received + claimOf(this.#sendBytes, unsent);
     this.#publish('claimed', claimed);
     this.#publish('queued', received + unsent);
     this.#publish('reserved', this.#usesReserve ? claimed : 0);

@@ -82,6 +82,16 @@ for (const [Transport, direction] of [
       await receiveAll();
     });
 
+    it('do not count a large receive buffer that is empty', async () => {
+      memory.hasRoom = true;
+      const before = memoryBudget.socketBytes('claimed');
+      setSocketOption(receiver.connection.fd ?? -1, 'SO_RCVBUF', 200_000);
+      receiver.connection.resume();
+      sender.connection.write(body.subarray(0, 20_000));
+      await until(() => receiver.bytesReceived === 20_000);
+      expect(memoryBudget.socketBytes('claimed') - before).to.be.below(BASE_BYTES);
+    });
+
     it('stay small without room', async () => {
       memory.isFilling = true;
       let most = 0;
