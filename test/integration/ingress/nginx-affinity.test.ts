@@ -98,6 +98,22 @@ describe('sessions of ingress-nginx', function () {
     expect(await podOf(String(headers['set-cookie']).replace(/;.*/, ''), '/')).to.equal(body);
   });
 
+  it('get a token for the cookie of ingress-nginx, and keep their endpoints of both Services', async () => {
+    const hash = '0123456789abcdef'.repeat(2);
+    for (const value of [`1767225600.123.41.987654|${hash}`, '1767225600.41.987654', `${hash}|${hash}`]) {
+      const headers = { cookie: `INGRESSCOOKIE=${value}` };
+      const other = await plain.sendRequest('/shared', { headers });
+      const first = await plain.sendRequest('/', { headers });
+      expect(first.headers['set-cookie'], value).to.have.length(1);
+      const token = String(first.headers['set-cookie']).replace(/;.*/, '');
+      expect([await podOf(token, '/'), await podOf(token, '/shared')]).to.deep.equal([
+        first.body,
+        other.body,
+      ]);
+    }
+    await podOf(`INGRESSCOOKIE=${hash}`, '/');
+  });
+
   it('get a new token when their Ingress has switched to another Service', async () => {
     const cookie = (await cookieOf(switched)).replace(/;.*/, '');
     await fixture.edit((manifests) => manifests.replace(/(service:\s+name: )blue/, '$1green'));

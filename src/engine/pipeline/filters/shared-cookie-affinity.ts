@@ -13,6 +13,11 @@ import { type OpenedSession, type Session, unverifiedToken } from './session-tok
 
 /** Each value may cost a signature check. */
 const MAX_VALUES = 4;
+/**
+ * What ingress-nginx issues: `time.pid.random`, or an MD5 hash with `affinity-mode: persistent`, and then `|` and the hash of
+ * the backend. Old versions omit that suffix, but a hash alone may be the application's session.
+ */
+const NGINX_COOKIE = /^(?:\d{10}(?:\.\d+){2,3}|[\da-f]{32}(?=\|))(?:\|[\da-f]{32})?$/;
 
 type Choice = ReturnType<Affinity['find']>;
 type ChooseByKey = (key: number, backend?: BackendEntry) => Choice;
@@ -24,7 +29,7 @@ interface Cookie {
   readonly session: OpenedSession | undefined;
   /** The backend of this rule that the token names. */
   readonly backend: BackendEntry | undefined;
-  /** A token whose signature is no longer valid, or that this route issued for a Service that it no longer has. */
+  /** A token of ingress-nginx, one whose signature is no longer valid, or one that this route issued for a Service that it no longer has. */
   readonly isObsolete: boolean;
 }
 
@@ -122,7 +127,12 @@ export class SharedCookieAffinity implements Affinity {
 function unverifiedCookie(value: string): Cookie {
   const token = unverifiedToken(value);
   const key = token?.key ?? hashText(value);
-  return { key, session: undefined, backend: undefined, isObsolete: token !== undefined };
+  return {
+    key,
+    session: undefined,
+    backend: undefined,
+    isObsolete: token !== undefined || NGINX_COOKIE.test(value),
+  };
 }
 
 function hasBackend({ rules }: HttpRoute, port: string): boolean {
