@@ -165,7 +165,8 @@ export class Counter {
     }
     const rate = this.#tokensPerMs;
     const previousStart = Math.max(this.#float(at, PREVIOUS_CARRIED), previous.firstMs * rate);
-    const carried = previousStart + previous.requests - this.#windowMs * rate;
+    // Without the bound, a burst that several replicas admit at once would lock its key out for as many windows.
+    const carried = Math.min(previousStart + previous.requests - this.#windowMs * rate, this.#requests);
     this.#setFloat(at, CARRIED, Math.max(this.#float(at, CARRIED), carried));
     const due = Math.max(this.#float(at, CARRIED), this.#float(at, FIRST) * rate) + this.total(at);
     // Replicas can overdraw the bucket together. A key repays that for one window at most.
