@@ -6,6 +6,7 @@ import {
   cookiePairsOf,
   innerNamesOf,
   isLoginCookie,
+  lenientCookieNameOf,
 } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 
@@ -20,17 +21,21 @@ export function hasOrHad(request: Fields, name: string): boolean {
  * The names of the cookies that the request has or had. The gateway's own login cookies are left out once they are removed:
  * no backend can read them, and the caller stands for them.
  */
-export function cookieNamesOf(request: Fields): readonly string[] {
-  const removed = namesIn(request.removedValues('cookie'));
-  return [...namesIn(request.getAll('cookie')), ...removed.filter((name) => !isLoginCookie(name))];
+export function cookieNamesOf(request: Fields, isStripped?: NameTest): readonly string[] {
+  const removed = namesIn(request.removedValues('cookie'), isStripped);
+  return [
+    ...namesIn(request.getAll('cookie'), isStripped),
+    ...removed.filter((name) => !isLoginCookie(name)),
+  ];
 }
 
-/** Includes the cookies that a backend may find inside the value of another. */
-function namesIn(lines: readonly string[]): readonly string[] {
+/** Includes the cookies that a backend may find inside the value of another, unless that one is stripped. */
+function namesIn(lines: readonly string[], isStripped: NameTest | undefined): readonly string[] {
   const names: string[] = [];
   for (const pair of cookiePairsOf(lines)) {
     const inner = innerNamesOf(pair);
     names.push(cookieNameOf(pair));
+    if (inner.length === 0 || isStripped?.(lenientCookieNameOf(pair)) === true) continue;
     for (const name of inner) names.push(AMBIGUOUS, name);
   }
   return names;

@@ -15,10 +15,12 @@ export class Bypass {
   readonly #headers: readonly string[];
   readonly #isBypassCookie: NameTest | undefined;
   readonly #isListedCookie: NameTest;
+  readonly #isStrippedCookie: NameTest | undefined;
 
   private constructor(policy: CachePolicy) {
     const { bypassHeaders = [], bypassCookies = [], bypassExceptCookies = [], stripCookies = [] } = policy;
     this.#headers = bypassHeaders;
+    this.#isStrippedCookie = strippedCookieTest(policy);
     // The exceptions apply only to `*`, so that a session cookie that is listed by name always bypasses the cache.
     const isListed = anyNameTest(bypassCookies.filter((pattern) => pattern !== '*'));
     this.#isListedCookie = isListed;
@@ -37,7 +39,8 @@ export class Bypass {
   concerns(request: Fields): boolean {
     if (this.#headers.some((name) => hasOrHad(request, name))) return true;
     if (!this.#isBypassCookie || !hasOrHad(request, 'cookie')) return false;
-    if (cookieNamesOf(request).map(trimToVisible).some(this.#isBypassCookie)) return true;
+    if (cookieNamesOf(request, this.#isStrippedCookie).map(trimToVisible).some(this.#isBypassCookie))
+      return true;
     // Only `*` spares the gateway's own login cookies.
     return loginCookieNamesOf(request).some(this.#isListedCookie);
   }

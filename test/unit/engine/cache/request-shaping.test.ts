@@ -56,6 +56,10 @@ describe('what the cache lets the backend see', () => {
     [['*'], ['_ga*'], '_ga=1; _ga_X=2', 'kmiss', undefined],
     [['*'], ['_ga*'], '_ga=1; id=2', 'proxy-only', '_ga=1; id=2'],
     [['*'], ['_ga*'], 'preview', 'proxy-only', 'preview'],
+    [['*'], ['__utmz'], '__utmz=1.utmccn=spring sale|utmcmd=email', 'kmiss', undefined],
+    [['id'], ['_ga*'], '_ga=1, id=2', 'kmiss', undefined],
+    [['id'], ['_ga*'], '_ga=1; other=1, id=2', 'proxy-only', '_ga=1; other=1, id=2'],
+    [['id'], ['*'], 'currency=eur, id=2', 'proxy-only', 'currency=eur, id=2'],
     [['id'], ['*'], 'id=1', 'proxy-only', 'id=1'],
     [['id'], ['*'], 'other=1; currency=eur', 'kmiss', 'currency=eur'],
   ] as const)
