@@ -128,7 +128,7 @@ describe('HTTP/2 backends of the built gateway', function () {
     ['NO_ERROR', '14'],
     ['INTERNAL_ERROR', '13'],
     ['REFUSED_STREAM', '14'],
-    ['CANCEL', '1'],
+    ['CANCEL', '14'],
     ['ENHANCE_YOUR_CALM', '8'],
     ['INADEQUATE_SECURITY', '7'],
   ] as const)

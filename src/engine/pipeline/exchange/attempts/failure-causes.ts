@@ -31,9 +31,15 @@ export function connectCauseOf(kind: UpstreamFailure['kind'], error: TransportEr
   return CONNECT_CAUSES.find(([pattern]) => pattern.test(error.code))?.[1] ?? BY_KIND[kind];
 }
 
+const GRPC_CANCELLED = 1;
+const GRPC_UNAVAILABLE = 14;
+
 /** What the client gets if no further attempt follows. */
 export function failureOfAttempt(failure: UpstreamFailure, status = statusOf(failure)): Failure {
   const general = BY_KIND[failure.kind];
-  const { cause = general, detail, grpcCode } = failure;
+  const { cause = general, detail } = failure;
+  // grpc-js cancels its calls when it shuts down, and clients retry only UNAVAILABLE. Ejection still sees CANCELLED, because
+  // any client can cause that reset with a short deadline.
+  const grpcCode = failure.grpcCode === GRPC_CANCELLED ? GRPC_UNAVAILABLE : failure.grpcCode;
   return { cause, status, detail, grpcCode, error: CAUSES[cause].error ?? CAUSES[general].error };
 }
