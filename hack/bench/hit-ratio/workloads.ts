@@ -87,6 +87,14 @@ export const WORKLOADS: Readonly<Record<string, () => readonly Item[]>> = {
   loop: () => [...abandoned(), ...loop(60, 50)],
   /** A loop that does not fit into the cache. */
   'long-loop': () => [...abandoned(), ...loop(260, 6)],
+  /** Popular pages, whose readers pause while a crawler reads twice through an archive that is larger than the cache. */
+  crawler: () => {
+    const random = seededRandom(6);
+    const readers = (): readonly Item[] => repeat(1500, () => pick({ ...PAGES, objects: 500 }, random));
+    const crawl = (round: number): readonly Item[] =>
+      repeat(2 * 260, (index) => itemOf({ ...IMAGES, name: `archive${round}` }, index % 260));
+    return [...readers(), ...[0, 1, 2].flatMap((round) => [...crawl(round), ...readers()])];
+  },
   /** The site, all of whose URLs change twice. */
   replaced: () => {
     const random = seededRandom(5);

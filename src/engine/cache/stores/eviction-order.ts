@@ -38,12 +38,14 @@ const SMALL_SHARE = 0.1;
 const MAX_EXTRA_SHARE = 0.3;
 /** Only a key that returns within this share of a turnover of all members resizes the queues. Later, a whole long tail would. */
 const RESIZING_SHARE = 0.75;
+/** With a factor of 1, the second pass of a crawler would displace every page that was not requested during the first. */
+const IDLE_FACTOR = 2;
 
 /**
  * S3-FIFO (Yang et al., SOSP 2023). New objects enter a small queue and are evicted from it unless they are
  * used meanwhile, so a scan does not evict the working set. A use costs one increment.
  *
- * As in LIRS, a key that comes back enters the main queue if it was last requested after the object that it would displace.
+ * As in LIRS, a key that comes back enters the main queue if the object that it would displace has been idle twice as long.
  * Unused content therefore gives way to a loop of any length, and a loop that does not fit keeps a part of itself. As in ARC, a
  * key that comes back soon also enlarges the queue that evicted it.
  */
@@ -60,10 +62,10 @@ export function enqueue<T>(lists: EvictionLists<T>, member: T): void {
 function displacesOldest<T>(lists: EvictionLists<T>, { idleTime }: Ghost<T>): boolean {
   const { main } = lists;
   const { oldest } = main;
-  if (oldest === undefined || lists.idleTimeOf(oldest) > idleTime) return true;
+  if (oldest === undefined || lists.idleTimeOf(oldest) > IDLE_FACTOR * idleTime) return true;
   main.remove(oldest);
   main.push(oldest);
-  return lists.idleTimeOf(main.oldest ?? oldest) > idleTime;
+  return lists.idleTimeOf(main.oldest ?? oldest) > IDLE_FACTOR * idleTime;
 }
 
 /** The next object to evict, already removed from the queues. Undefined if there is none. */

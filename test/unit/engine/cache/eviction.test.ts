@@ -163,6 +163,12 @@ describe('content that is requested again and again', () => {
     expect(Math.min(...ratios.slice(3)), ratios.join()).to.be.above(0.9);
   });
 
+  it('is not displaced by a crawler that reads twice through an archive larger than the cache', () => {
+    const [target, popular, crawl] = [create(), keysOf('hot', 0.5), keysOf('crawl', 1.5)];
+    request(target, [...popular, ...popular, ...crawl, ...crawl]);
+    expect(request(target, popular)).to.be.above(0.9);
+  });
+
   it('is not displaced by a crawler that repeats a loop of three times the cache', () => {
     const [target, popular, crawl] = [create(), keysOf('hot', 0.7), keysOf('crawl', 3)];
     request(target, [...popular, ...popular]);
