@@ -12,6 +12,7 @@ import { RolloutEvents } from '../control-plane/status/rollout-events.js';
 import { Readiness } from '../tools/management/readiness.js';
 import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../shared/telemetry/logger.js';
+import { SHUTDOWN_BEGUN } from '../engine/runtime/data-plane/handover.js';
 import { TOKENS } from '../control-plane/tokens.js';
 import { readUsableControls } from '../options/access-controls/read-usable-controls.js';
 import { ClassSessionKeys } from '../control-plane/secrets/class-session-keys.js';
@@ -267,7 +268,7 @@ export class GatewayProcess {
     await this.#readiness.waitFor('warming up', warmUpWorkers(pool, warmUpMs, this.#logger));
   }
 
-  /** Turns readiness off, drains, then shuts down. Aborting `immediately` closes everything at once. */
+  /** Turns readiness off, hands clients over, drains, then shuts down. Aborting `immediately` closes everything at once. */
   async stop(immediately: AbortSignal): Promise<void> {
     const { shutdownDelayMs, drainTimeoutMs } = this.#options$.value.management;
     const engine = this.#container.get(TOKENS.Engine);
@@ -276,6 +277,7 @@ export class GatewayProcess {
     const acmeStopped = this.#acme?.stop();
     this.#logger.info({}, 'draining');
     const clock = this.#container.get(TOKENS.Clock);
+    if (shutdownDelayMs > 0) engine.bus.publish(SHUTDOWN_BEGUN, { delayMs: shutdownDelayMs });
     await clock.sleep(shutdownDelayMs, immediately);
     if (!immediately.aborted) {
       await Promise.race([engine.drain(drainTimeoutMs), once(immediately, 'abort')]);

@@ -8,6 +8,7 @@ import { expect } from 'chai';
 import { ERROR, frame, GOAWAY, varints } from '../../../src/engine/protocols/http3/frames.js';
 import { VALIDATE_FROM } from '../../../src/engine/protocols/quic/quic-endpoint.js';
 import { loadQuic } from '../../../src/engine/protocols/quic/library.js';
+import { SHUTDOWN_BEGUN } from '../../../src/engine/runtime/data-plane/handover.js';
 import { EpollTransport } from '../../../src/engine/transport/epoll/epoll-transport.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { watchCauses } from '../../../src/shared/causes/report-cause.js';
@@ -463,6 +464,18 @@ describeWithHttp3('HTTP/3 through a data plane', function () {
     expect(await client.until(() => client.closeCode)).to.equal(ERROR.none);
     await drained;
     expect(causes).to.include.members(['http3-drained', 'http3-request-rejected']);
+  });
+
+  it('sends GOAWAY during the shutdown delay, and serves a client that returns', async () => {
+    const client = await connect();
+    const call = await client.open(requestFrame('/held'), true);
+    await until(() => origin.held.length === 1);
+    fixture.bus.publish(SHUTDOWN_BEGUN, { delayMs: 100 });
+    await goAwayOf(client, 4);
+    expect((await (await connect()).request('/')).status).to.equal(200);
+    origin.held[0]?.response.end('done');
+    expect(String((await call.receive()).body)).to.equal('done');
+    expect(causes.filter((cause) => cause === 'http3-drained')).to.have.length(1);
   });
 
   it('counts connections towards the limit of the listener', async () => {

@@ -51,6 +51,7 @@ const UNREAD_INPUT_MS = 4_000;
 export class Http1DownstreamConnection extends Timer implements StreamConnection, TunnelCodec, Evictable {
   rosterIndex = -1;
   isDraining = false;
+  isKeptAlive = true;
   readonly context: DownstreamContext;
   readonly #worker: Http1Worker;
   readonly #transport: Connection;
@@ -91,9 +92,16 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     this.#requests.setReading();
   }
 
+  /** The next response head has `Connection: close`. A close without that notice would race with the client's next request. */
+  endKeepAlive(): void {
+    if (this.isDraining || !this.isKeptAlive || this.#requests.phase === CLOSED) return;
+    this.isKeptAlive = false;
+    reportCause('connection-drained', this.context);
+  }
+
   /** Closes now when no request is in progress, else after its response. */
   drain(): void {
-    if (!this.isDraining) reportCause('connection-drained', this.context);
+    if (!this.isDraining && this.isKeptAlive) reportCause('connection-drained', this.context);
     this.isDraining = true;
     const { phase, buffer } = this.#requests;
     if (phase !== AWAITING_HEAD || buffer.ahead || this.#response.pending) return;

@@ -17,6 +17,7 @@ export interface StreamConnection {
   readonly context: DownstreamContext;
   /** The connection closes after the response in progress. */
   readonly isDraining: boolean;
+  readonly isKeptAlive: boolean;
   /** The exchange resumes or pauses the body. */
   onBodyWanted(): void;
   onBodyHeld(): void;
@@ -137,13 +138,20 @@ export class Http1DownstreamStream implements DownstreamStream {
     const requests = this.#requests;
     const response = this.#response;
     if (requests.phase !== SERVING) return FAILED;
-    if (this.#connection.isDraining || this.#head?.close !== false) response.close = true;
+    if (this.#isLastResponse(head)) response.close = true;
     // RFC 9110 section 10.1.1: a client that did not get 100 Continue may or may not send the body now.
     if (requests.continueDue || (chunk.last && requests.isRestLong)) response.close = true;
     this.status = head.status;
     const outcome = response.head(head, chunk);
     if (response.framing === FRAMING_TUNNEL) this.#requests.beginTunnel();
     return this.#written(outcome);
+  }
+
+  #isLastResponse({ status }: ResponseHead): boolean {
+    const connection = this.#connection;
+    if (connection.isDraining || this.#head?.close !== false) return true;
+    // An NTLM or Negotiate challenge is valid only on its own connection, so a close would fail the login.
+    return !connection.isKeptAlive && !(status === 401 && connection.context.logins);
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {

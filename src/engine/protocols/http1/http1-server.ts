@@ -49,6 +49,11 @@ export class Http1Server {
     return this.#connections.size;
   }
 
+  /** The connections that are open now. */
+  get connections(): readonly Http1DownstreamConnection[] {
+    return this.#connections.list();
+  }
+
   /** The namespace of each request in progress. */
   namespaces(): string[] {
     return this.#connections.list().flatMap(({ namespace }) => namespace ?? []);

@@ -140,6 +140,13 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     }
   }
 
+  /** For each connection, a function that drains it unless OpenSSL has freed it by then. */
+  deferredDrains(): (() => void)[] {
+    return [...this.#connections.keys()].map((connection) => () => {
+      if (!this.isClosed && this.#connections.has(connection)) connection.handler?.drain();
+    });
+  }
+
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;

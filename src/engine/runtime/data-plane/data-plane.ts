@@ -35,6 +35,7 @@ import type { DataPlaneInit } from './data-plane-init.js';
 import type { LiveOptions } from './data-plane-options.js';
 import { DescriptorGuard } from './descriptor-guard.js';
 import { GEO_CONTENTS } from './geo-contents.js';
+import { SHUTDOWN_BEGUN } from './handover.js';
 import { HttpPlane } from './http-plane.js';
 import { Http3Plane } from './http3-plane.js';
 import { HTTP3_UNAVAILABLE } from './http3-problems.js';
@@ -118,6 +119,7 @@ export class DataPlane {
     this.#listeners = this.#createListeners(shared.counts);
     this.#revisions = this.#createRevisions(contexts);
     this.#memoryGuard = this.#guardMemory(init);
+    this.#handOverAtShutdown();
     this.#wheel.start();
     this.#levels = setInterval(() => {
       this.#publishLevels();
@@ -211,6 +213,13 @@ export class DataPlane {
     await this.#http.close();
     this.#wheel.stop();
     this.#unwatchCauses();
+  }
+
+  #handOverAtShutdown(): void {
+    this.#init.bus.subscribe(SHUTDOWN_BEGUN, ({ delayMs }) => {
+      this.#http.protocols.handOver(delayMs);
+      this.#http3.handOver(delayMs);
+    });
   }
 
   /** Returns `init` with a transport that stays below the descriptor limit. */

@@ -5,6 +5,7 @@ import type { MessageBus } from '../../base/threads/message-bus.js';
 import { type ListenerManager, openEverywhere } from '../listeners/listener-manager.js';
 import { QuicEndpoint } from '../../protocols/quic/quic-endpoint.js';
 import type { Transport } from '../../transport/transport.js';
+import { handOver } from './handover.js';
 import { Http3Listener, type Http3Server, type Http3Services } from './http3-listener.js';
 import { Http3Strays } from './http3-strays.js';
 
@@ -78,6 +79,13 @@ export class Http3Plane {
       if (http3Problem !== undefined) outcomes[index] = [key, { state: 'serving', http3Problem }];
     }
     return outcomes;
+  }
+
+  handOver(delayMs: number): void {
+    const drains = [...this.#open.values()].flatMap(({ endpoint }) => endpoint.deferredDrains());
+    handOver(drains, delayMs, (drain) => {
+      drain();
+    });
   }
 
   /** Sends GOAWAY everywhere. Each socket stays open for its last connections. */

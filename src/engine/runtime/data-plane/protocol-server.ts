@@ -12,6 +12,7 @@ import type {
 import { followListener } from '../listeners/follow-listener.js';
 import type { Connection } from '../../transport/transport.js';
 import { backendConnections } from '../../pipeline/exchange/attempts/backend-connections.js';
+import { handOver, SHARE_OF_DELAY } from './handover.js';
 
 const WRITE_MS = 60_000;
 const QUIET_MS = 60_000;
@@ -97,6 +98,22 @@ export class ProtocolServer implements ProtocolServers {
     for (const namespace of this.#http1.namespaces()) held.set(namespace, (held.get(namespace) ?? 0) + 1);
     backendConnections.countDescriptors(held);
     return held;
+  }
+
+  handOver(delayMs: number): void {
+    const endKeepAlive = (withinMs: number): void => {
+      handOver(this.#http1.connections, withinMs, (connection) => {
+        connection.endKeepAlive();
+      });
+    };
+    endKeepAlive(delayMs);
+    // The end of the delay closes idle HTTP/1.1 connections without notice, which can fail a POST. Clients that have connected
+    // meanwhile therefore get one turn shortly before it.
+    const lastTurnsAtMs = delayMs * SHARE_OF_DELAY;
+    setTimeout(endKeepAlive, lastTurnsAtMs, (delayMs - lastTurnsAtMs) / 4).unref();
+    handOver([...this.#http2.keys()], delayMs, (connection) => {
+      if (!connection.closed) connection.drain();
+    });
   }
 
   /** Closes idle connections now, and the others when their requests have ended. */
