@@ -263,6 +263,27 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
+    'the shutdown delay is short where a new pod waits for the old one, or the grace period is tight',
+    () => {
+      const times = (all: readonly Manifest[]): string =>
+        [/shutdown_delay: (\w+)/, /"terminationGracePeriodSeconds":(\d+)/]
+          .map((pattern) => pattern.exec(JSON.stringify(all))?.[1])
+          .join(' ');
+      for (const [values, expected] of [
+        ['diskCache.enabled=true,diskCache.volume.emptyDir.medium=Memory', '15s 55'],
+        ['diskCache.enabled=true,diskCache.volume.hostPath.path=/cache', '5s 45'],
+        ['kind=StatefulSet', '5s 45'],
+        ['hostNetwork=true', '5s 45'],
+        ['kind=DaemonSet,config.mgmt.shutdown_delay=20s', '20s 60'],
+        ['terminationGracePeriodSeconds=45', '5s 45'],
+        ['terminationGracePeriodSeconds=60', '15s 60'],
+      ] as const)
+        assert.equal(times(render(values)), expected, values);
+      for (const overlay of ['hostnetwork', 'disk-cache'])
+        assert.match(run('kubectl', 'kustomize', `config/overlays/${overlay}`), /shutdown_delay: 5s/);
+    },
+  ],
+  [
     'disk cache, private CA, and extra volumes and environment',
     () => {
       const values = [

@@ -22,7 +22,7 @@ spec:
     spec:
       serviceAccountName: trickster-gateway
       # Longer than shutdown_delay and shutdown_drain_timeout together.
-      terminationGracePeriodSeconds: 45
+      terminationGracePeriodSeconds: 55
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532

@@ -37,7 +37,16 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $disk := dict "cache_path" "/var/cache/trickster-gateway" "max_size_bytes" .Values.diskCache.maxSize }}
 {{- $_ := set $values "caches" (dict "default" (dict "provider" "filesystem" "filesystem" $disk)) }}
 {{- end }}
+{{- if include "trickster-gateway.needsShortDelay" . }}{{ $_ := set $values "mgmt" (dict "shutdown_delay" "5s") }}{{ end }}
 {{- toYaml (mergeOverwrite $file $values (deepCopy .Values.config)) }}
+{{- end }}
+
+{{- /* Not empty if a new pod waits for the old one's name, ports or disk, or if a given grace period has no room for 15 s. */ -}}
+{{- define "trickster-gateway.needsShortDelay" -}}
+{{- $sharesDisk := and .Values.diskCache.enabled (omit (.Values.diskCache.volume | default dict) "emptyDir" "ephemeral") }}
+{{- $drain := include "trickster-gateway.seconds" (((.Values.config).mgmt).shutdown_drain_timeout | default "30s") }}
+{{- $grace := .Values.terminationGracePeriodSeconds | int }}
+{{- if or (ne .Values.kind "Deployment") .Values.hostNetwork $sharesDisk (and $grace (le $grace (add 15 $drain))) }}true{{ end }}
 {{- end }}
 
 {{- /* The whole seconds of a duration such as 1m30s. */ -}}

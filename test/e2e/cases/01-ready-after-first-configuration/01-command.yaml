@@ -19,5 +19,5 @@ commands:
   - run: fault clear
   - run: kubectl -n trickster-gateway wait --for=condition=Ready "$(cat ${STATE}/e2e-new)" --timeout=60s
     timeout: 70
-  - run: kubectl -n trickster-gateway rollout status deployment/trickster-gateway --timeout=90s
+  - run: rolled-out
     timeout: 100

@@ -27,8 +27,9 @@ commands:
   - run: request "https://$(address secure)/" --host shop.$CASE.test --status 200 --subject third
     retry: true
     timeout: 10
-  - run: kubectl -n trickster-gateway rollout status deployment/trickster-gateway --timeout=150s
-    timeout: 160
+  # An old pod leads until its shutdown delay has ended, and later cases use the leader.
+  - run: rolled-out
+    timeout: 180
   - run: '[ $(replicas | wc -l) = 2 ]'
     retry: true
     timeout: 30

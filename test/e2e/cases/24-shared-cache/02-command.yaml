@@ -3,7 +3,7 @@ commands:
   - run: k rollout status deployment/redis --timeout=60s
   - run: |
       configure "caches: { default: { provider: redis, redis: { endpoint: redis.$NAMESPACE.svc.cluster.local } } }"
-    timeout: 120
+    timeout: 140
   - run: request "http://any/page-$RANDOM?cc=max-age=600" --host shop.$CASE.test --at every --status 200 --body '"served":1[,}]'
     retry: true
     timeout: 60

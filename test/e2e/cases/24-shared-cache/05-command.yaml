@@ -11,4 +11,4 @@ commands:
   - run: request "http://any/later?cc=max-age=600" --host shop.$CASE.test --at every --status 200
   - run: request "http://any/later?cc=max-age=600" --host shop.$CASE.test --at every --response-header 'x-trickster-result=status=hit'
   - run: configure
-    timeout: 120
+    timeout: 140

@@ -9,7 +9,7 @@ commands:
     expect: ['behave as before']
   - run: |
       configure "  ingress: { controllers: [k8s.io/ingress-nginx] }"
-    timeout: 120
+    timeout: 140
   - run: request "http://any/outside" --host theirs.in.$CASE.test --at every --status 200 --body '"/inside"'
     retry: true
     timeout: 60

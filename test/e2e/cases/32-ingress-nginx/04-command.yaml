@@ -4,4 +4,4 @@ commands:
     expect: ['rewrite-target']
   - run: kubectl delete ingressclass nginx
   - run: configure
-    timeout: 120
+    timeout: 140
