@@ -3,7 +3,7 @@
  * `build/bench/results.json` and `build/bench/report.md`. Exit status 1 only if a scenario could not be measured:
  * the others are still measured and reported. `make bench-guard` judges speed.
  *
- * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort; `production` has its own defaults, and RATE (2000) is its
+ * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort; `production` and `rollout` have their own, and RATE is their
  * requests per second. CONTENDERS limits who takes part, TRANSPORT chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
  * With INTERLEAVE=1 contenders whose CPU time is compared take short turns within each round.

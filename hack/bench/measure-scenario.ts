@@ -56,6 +56,11 @@ interface Origin {
   readonly process: PinnedProcess;
 }
 
+interface Running {
+  readonly contenders: Map<ContenderName, Contender>;
+  readonly setups: ReadonlyMap<ContenderName, Setup>;
+}
+
 const MEMORY_FILES = '/dev/shm';
 /** Enough to store the images of `production`. */
 const FILL_SECONDS = 8;
@@ -93,6 +98,7 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
   chmodSync(directory, 0o755);
   const origins: Origin[] = [];
   const contenders = new Map<ContenderName, Contender>();
+  const setups = new Map<ContenderName, Setup>();
   const certificate = makeCertificate(directory, scenario.keyType);
   if (scenario.traffic === 'backend-tls') origins.push(await startTlsOrigin(directory, certificate));
   for (const name of new Set(scenario.lanes.map(({ contender }) => contender))) {
@@ -102,21 +108,26 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
     const origin =
       (usesSite(scenario.traffic) ? undefined : origins[0]) ?? (await startOrigin(scenario.traffic, own));
     if (!origins.includes(origin)) origins.push(origin);
-    const setup = { ...setupOf(scenario), directory: own, origin: origin.port, certificate };
+    const setup = { ...setupOf(scenario, effort), directory: own, origin: origin.port, certificate };
     const contender = await CONTENDERS[name](setup);
     contenders.set(name, contender);
+    setups.set(name, setup);
     await scenario.onReady?.(contender);
   }
   await scenario.prepare?.(contenders);
-  const results = await alternate(scenario, contenders, effortFor(scenario, effort));
+  const results = await alternate(scenario, { contenders, setups }, effortFor(scenario, effort));
   const facts = (await scenario.inspect?.(contenders)) ?? [];
   for (const { process } of [...contenders.values(), ...origins]) await process.stop();
   return { scenario, results, facts };
 }
 
-function setupOf(scenario: Scenario): Omit<Setup, 'directory' | 'origin' | 'certificate'> {
+function setupOf(
+  scenario: Scenario,
+  { seconds }: Effort,
+): Omit<Setup, 'directory' | 'origin' | 'certificate'> {
   const { traffic, hosts = 0, workers = 1, hasHttp3 = false, hasScripts, tier } = scenario;
-  return { traffic, hosts, workers, hasHttp3, hasScripts, tier };
+  const shutdownDelayMs = Math.round(1000 * seconds * (scenario.shutdownDelayShare ?? 0));
+  return { traffic, hosts, workers, hasHttp3, hasScripts, tier, shutdownDelayMs };
 }
 
 function effortFor({ leastWarmSeconds = 0, leastRounds = 0 }: Scenario, effort: Effort): Effort {
@@ -139,17 +150,17 @@ export async function startOrigin(traffic: Traffic, directory: string): Promise<
 
 async function alternate(
   scenario: Scenario,
-  contenders: ReadonlyMap<ContenderName, Contender>,
+  running: Running,
   { rounds, seconds, warmSeconds, isInterleaved }: Effort,
 ): Promise<readonly Result[]> {
   const { lanes } = scenario;
+  const { contenders } = running;
   const samples = new Map<string, Sample[]>(lanes.map(({ name }) => [name, []]));
   await warmUp(scenario, contenders, warmSeconds);
   for (let round = 0; round < rounds; round++) {
     const together = isInterleaved ? await takeInterleaved(scenario, contenders, seconds) : [];
     for (const lane of round % 2 === 0 ? lanes : [...lanes].reverse()) {
-      const sample =
-        together[lanes.indexOf(lane)] ?? (await take(scenario, lane, contenderOf(lane, contenders), seconds));
+      const sample = together[lanes.indexOf(lane)] ?? (await takeRound(scenario, lane, running, seconds));
       samples.get(lane.name)?.push(sample);
       const micros = (sample.cpuMicros / sample.count).toFixed(2);
       const tail = sample.p99 === undefined ? '' : `, p99 ${sample.p99} µs`;
@@ -181,6 +192,27 @@ function warmSecondsOf({ traffic, hasScripts }: Scenario, { contender }: Lane, s
   if (traffic === 'production' && (contender === 'nginx' || contender === 'envoy'))
     return Math.min(seconds, FILL_SECONDS);
   return contender === 'nginx' && traffic !== 'site' && hasScripts !== true ? Math.min(seconds, 2) : seconds;
+}
+
+/** With a shutdown delay, the round begins when a new process is ready and the old one is told to stop. */
+async function takeRound(
+  scenario: Scenario,
+  lane: Lane,
+  { contenders, setups }: Running,
+  seconds: number,
+): Promise<Sample> {
+  const current = contenderOf(lane, contenders);
+  const setup = setups.get(lane.contender);
+  if (!setup?.shutdownDelayMs) return take(scenario, lane, current, seconds);
+  if (!current.shutDown) throw new Error(`${lane.contender} has no graceful shutdown`);
+  // It has been idle during the rounds of the others.
+  await load(lane, current, WARM_TURN_SECONDS);
+  const directory = path.join(setup.directory, `after-${current.process.pid}`);
+  mkdirSync(directory);
+  const next = await CONTENDERS[lane.contender]({ ...setup, directory });
+  contenders.set(lane.contender, next);
+  const [sample] = await Promise.all([take(scenario, lane, next, seconds), current.shutDown()]);
+  return sample;
 }
 
 async function takeInterleaved(

@@ -99,6 +99,13 @@ export class PinnedProcess {
     clearTimeout(timer);
   }
 
+  /** Sends the signal to the first process only, and waits until that has ended. */
+  async shutDown(signal: NodeJS.Signals): Promise<void> {
+    if (!this.#child.kill(signal)) throw new Error(`${this.name} ended before its shutdown`);
+    await once(this.#child, 'exit');
+    running.delete(this);
+  }
+
   get #hasEnded(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }

@@ -49,6 +49,8 @@ export interface Scenario {
   readonly effort?: Durations;
   /** The load does not wait for a contender. Contenders are therefore not interleaved, and failures are a result, not an error. */
   readonly hasFixedRate?: boolean;
+  /** If set, a new process takes over in each round. The old one has this share of the round as its shutdown delay. */
+  readonly shutdownDelayShare?: number;
   readonly lanes: readonly Lane[];
   /** Called as soon as a contender has started, and before the next one starts. */
   onReady?(contender: Contender): Promise<void>;

@@ -34,6 +34,8 @@ export interface Setup {
   readonly tier?: 'filesystem' | 'redis' | undefined;
   /** `/script/`, or `/njs/` and `/lua/` at nginx, run a script that reads a request header and sets another. */
   readonly hasScripts?: boolean | undefined;
+  /** How long it keeps serving after `shutDown`. */
+  readonly shutdownDelayMs?: number;
 }
 
 export interface Contender {
@@ -52,6 +54,8 @@ export interface Contender {
   readonly redis?: PinnedProcess | undefined;
   /** Makes the contender take another configuration; `revision` is a new number each time. */
   change?(revision: number): void;
+  /** Ends it gracefully, as the deletion of its pod would. */
+  shutDown?(): Promise<void>;
   /** Serves another certificate from now on. */
   rotate?(certificate: BenchCertificate): void;
 }

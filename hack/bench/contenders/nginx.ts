@@ -1,5 +1,6 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { MODSECURITY_MODULES, modSecurityDirectives } from '../../../test/support/nginx-modsecurity.js';
 import { LOAD_CORE, PinnedProcess, proxyCores } from '../pinned-process.js';
@@ -52,6 +53,7 @@ export async function startNginx(setup: Setup): Promise<Contender> {
     http,
     https,
     process,
+    shutDown: () => wait(setup.shutdownDelayMs).then(() => process.shutDown('SIGQUIT')),
     change: () => {
       globalThis.process.kill(process.pid, 'SIGHUP');
     },

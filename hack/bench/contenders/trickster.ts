@@ -68,7 +68,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
       // A baseline may be a release that knows only the former name of the key.
       engine: { workers: setup.workers ?? 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
       ...cacheSettings(setup, redisPort),
-      mgmt: { listen_port: management },
+      mgmt: { listen_port: management, shutdown_delay: `${setup.shutdownDelayMs ?? 0}ms` },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'warn' },
     }),
@@ -99,6 +99,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     metrics,
     process: child,
     redis,
+    shutDown: () => child.shutDown('SIGTERM'),
     change: (revision) => {
       write(source, 'changing.yaml', changingRoute(revision));
     },

@@ -12,19 +12,20 @@ export interface BrowserOptions {
   readonly rate: number;
 }
 
-/** Sends requests for this many seconds. */
-export type Browsers = (seconds: number) => Promise<LoadResult>;
+/** Sends requests for this many seconds. New connections go to `target`. */
+export type Browsers = (target: Contender, seconds: number) => Promise<LoadResult>;
 
 /** Starts the clients of `native/browser-load.go`, which keep their connections until `stopAll`. */
 export async function startBrowsers(
-  { name, https }: Contender,
+  { name }: Contender,
   { hosts, clients, rate }: BrowserOptions,
 ): Promise<Browsers> {
+  if (!Number.isInteger(rate) || rate < 1) throw new Error('RATE must be a positive whole number');
   const [port = 0] = await freePorts(1);
-  const command = [path.join(BINARIES, 'browser-load'), ...[port, https, hosts, clients, rate].map(String)];
+  const command = [path.join(BINARIES, 'browser-load'), ...[port, hosts, clients, rate].map(String)];
   await PinnedProcess.start({ name: `${name}-browsers`, core: LOAD_CORE, command, port });
-  return async (seconds) => {
-    const response = await fetch(`http://127.0.0.1:${port}/${seconds}`);
+  return async ({ https }, seconds) => {
+    const response = await fetch(`http://127.0.0.1:${port}/${seconds}?port=${https}`);
     if (!response.ok) throw new Error(await response.text());
     // Our own program responds with exactly this.
     return (await response.json()) as LoadResult;

@@ -1,10 +1,10 @@
 // Browsers on many hosts, as an open loop over TLS. Two of three clients use HTTP/2, and the others HTTP/1.1.
 // Of the requests, 40 % are for cacheable images, 50 % for private pages and 10 % are uploads; site.h serves them.
 //
-// Usage: browser-load CONTROL_PORT TARGET_PORT HOSTS CLIENTS RATE
+// Usage: browser-load CONTROL_PORT HOSTS CLIENTS RATE
 //
-// A request for /SECONDS at the control port runs the load for that long, and the response has the result.
-// The clients keep their connections between runs. It builds with Go 1.19, which Debian 12 has.
+// A request for /SECONDS?port=PORT at the control port runs the load for that long, and the response has the result.
+// The clients keep their connections between runs, and open new ones to PORT. It builds with Go 1.19, which Debian 12 has.
 package main
 
 import (
@@ -26,6 +26,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 	"unsafe"
@@ -59,7 +60,7 @@ type browser struct {
 	major   int
 }
 
-func newBrowser(index, hosts, port int, random *rand.Rand) *browser {
+func newBrowser(index, hosts int, port *atomic.Int64, random *rand.Rand) *browser {
 	major := 2
 	if index%3 == 0 {
 		major = 1
@@ -84,7 +85,7 @@ func newBrowser(index, hosts, port int, random *rand.Rand) *browser {
 			// The group is the one of openssl.cnf.
 			TLSClientConfig: &tls.Config{InsecureSkipVerify: true, CurvePreferences: []tls.CurveID{tls.CurveP256}},
 			DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-				return new(net.Dialer).DialContext(ctx, "tcp", fmt.Sprintf("127.0.0.1:%d", port))
+				return new(net.Dialer).DialContext(ctx, "tcp", fmt.Sprintf("127.0.0.1:%d", port.Load()))
 			},
 		},
 	}
@@ -166,6 +167,7 @@ func expirations(timer *os.File) int {
 type load struct {
 	browsers   []*browser
 	random     *rand.Rand
+	port       atomic.Int64
 	rate, sent int
 }
 
@@ -226,28 +228,34 @@ func (l *load) ServeHTTP(response http.ResponseWriter, request *http.Request) {
 		http.Error(response, "not a duration that has room for a request: "+request.URL.Path, http.StatusBadRequest)
 		return
 	}
+	port, err := strconv.ParseUint(request.FormValue("port"), 10, 16)
+	if err != nil {
+		http.Error(response, "port: "+err.Error(), http.StatusBadRequest)
+		return
+	}
+	l.port.Store(int64(port))
 	result := l.run(seconds)
 	runtime.GC()
 	json.NewEncoder(response).Encode(result)
 }
 
 func main() {
-	var numbers [5]int
+	var numbers [4]int
 	for index := range numbers {
 		if len(os.Args) == 1+len(numbers) {
 			numbers[index], _ = strconv.Atoi(os.Args[1+index])
 		}
 		if numbers[index] <= 0 {
-			log.Fatal("usage: browser-load CONTROL_PORT TARGET_PORT HOSTS CLIENTS RATE")
+			log.Fatal("usage: browser-load CONTROL_PORT HOSTS CLIENTS RATE")
 		}
 	}
-	control, target, hosts, clients, rate := numbers[0], numbers[1], numbers[2], numbers[3], numbers[4]
+	control, hosts, clients, rate := numbers[0], numbers[1], numbers[2], numbers[3]
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(memoryLimit)
 	// The seed is fixed, so every contender gets the same requests.
 	l := &load{random: rand.New(rand.NewSource(1)), rate: rate}
 	for index := 0; index < clients; index++ {
-		l.browsers = append(l.browsers, newBrowser(index, hosts, target, l.random))
+		l.browsers = append(l.browsers, newBrowser(index, hosts, &l.port, l.random))
 	}
 	log.Fatal(http.ListenAndServe(fmt.Sprintf("127.0.0.1:%d", control), l))
 }

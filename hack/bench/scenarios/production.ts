@@ -26,13 +26,12 @@ function runOf({ name }: Contender): Run {
 
 async function load(contender: Contender, seconds: number): Promise<LoadResult> {
   const { browsers, results } = runOf(contender);
-  const result = await browsers(seconds);
+  const result = await browsers(contender, seconds);
   results.push(result);
   return result;
 }
 
 async function measureColdStart(contender: Contender): Promise<void> {
-  if (!Number.isInteger(RATE) || RATE < 1) throw new Error('RATE must be a positive whole number');
   const readyMs = performance.now() - contender.process.startedAtMs;
   const browsers = await startBrowsers(contender, { hosts: HOSTS, clients: CLIENTS, rate: RATE });
   runs.set(contender.name, { browsers, readyMs, results: [] });

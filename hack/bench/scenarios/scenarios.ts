@@ -12,6 +12,7 @@ import { newConnection } from './new-connection.js';
 import { production } from './production.js';
 import { redisHits } from './redis-hits.js';
 import { relays } from './relays.js';
+import { rollout } from './rollout.js';
 import { scripts } from './scripts.js';
 import { series } from './series.js';
 import { site } from './site.js';
@@ -24,6 +25,7 @@ import { websocket } from './websocket.js';
 /** In the order of the report. */
 export const SCENARIOS: readonly Scenario[] = [
   production,
+  rollout,
   ...h1Bodies,
   newConnection,
   ...cacheHits,
