@@ -32,6 +32,8 @@ export interface Cause {
   readonly standaloneFix?: string;
   /** A defense against abuse, which no honest peer triggers. */
   readonly isAbuse?: true;
+  /** Logged as a warning, because the client is served and nothing else reveals the problem. */
+  readonly isWarning?: true;
   /** Part of normal operation, such as an idle timeout. It is counted, but is logged only at the level `debug`. */
   readonly isRoutine?: true;
 }

@@ -15,6 +15,11 @@ export const CONNECTION_CAUSES = {
     text: 'the connection does not begin with a valid PROXY header',
     fix: 'Enable the PROXY protocol at the load balancer, or disable `proxy_protocol` of the listener.',
   },
+  'proxy-header-untrusted': {
+    text: 'a PROXY header is ignored, because its sender is not in trusted_proxies',
+    fix: 'Add the load balancer to `trusted_proxies`.',
+    isWarning: true,
+  },
   'proxy-header-timeout': {
     text: 'timed out waiting for the PROXY header',
     fix: 'Enable the PROXY protocol at the load balancer, or raise `read_header_timeout` of the listener.',

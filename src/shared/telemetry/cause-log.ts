@@ -33,9 +33,9 @@ export class CauseLog {
 }
 
 function levelOf(cause: CauseId): 'debug' | 'info' | 'warn' {
-  const { isAbuse, isRoutine } = CAUSES[cause];
+  const { isAbuse, isRoutine, isWarning } = CAUSES[cause];
   if (isRoutine) return 'debug';
-  return isAbuse ? 'warn' : 'info';
+  return isAbuse || isWarning ? 'warn' : 'info';
 }
 
 function fieldsOf({ listener, remoteAddress }: CausePeer = {}): object {

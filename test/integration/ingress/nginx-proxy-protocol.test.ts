@@ -74,8 +74,9 @@ describe('clients behind the PROXY protocol', function () {
   describe('that bypass the load balancer [extended]', () => {
     const send = behind({ proxy_protocol_headers: 'none', trusted_proxies: [CDN] });
 
-    it('cannot send a PROXY header of their own', async () => {
-      expect(await send(CLIENT)).to.equal('');
+    it('are served under their own address, whatever their PROXY header names', async () => {
+      expect(await send(CLIENT)).to.equal('http open.test 127.0.0.1');
+      expect(await send(CDN, 'forced.test', 443)).to.equal('308');
     });
   });
 

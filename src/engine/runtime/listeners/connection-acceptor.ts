@@ -133,12 +133,7 @@ export class ConnectionAcceptor {
       wheel: this.#services.wheel,
       timeoutMs: runtime.listener.settings.readHeaderTimeoutMs,
       done: (header, rest) => {
-        if (header.source && !mayNameSource(runtime, connection)) {
-          refused('its sender is not in trusted_proxies', 'proxy-header-invalid');
-          connection.destroy();
-          return;
-        }
-        this.#greet(connection, runtime, header.source ? peerFrom(header, connection) : connection, rest);
+        this.#greet(connection, runtime, peerFrom(header, connection, runtime), rest);
       },
       refused,
     });
@@ -181,10 +176,23 @@ export class ConnectionAcceptor {
 /** The peer's address, from the connection itself or from a PROXY header. */
 type Peer = Pick<Connection, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'>;
 
-function peerFrom({ source, destination }: ProxyHeader, connection: Connection): Peer {
+/** As in nginx, a sender that is not trusted is served under its own address. */
+function peerFrom(
+  { source, destination }: ProxyHeader,
+  connection: Connection,
+  runtime: ListenerRuntime,
+): Peer {
+  if (!source) return connection;
+  if (!mayNameSource(runtime, connection)) {
+    reportCause('proxy-header-untrusted', {
+      listener: runtime.listener.key,
+      remoteAddress: connection.remoteAddress,
+    });
+    return connection;
+  }
   return {
-    remoteAddress: (source && canonicalAddress(source.address)) ?? connection.remoteAddress,
-    remotePort: source?.port ?? connection.remotePort,
+    remoteAddress: canonicalAddress(source.address) ?? connection.remoteAddress,
+    remotePort: source.port,
     localAddress: (destination && canonicalAddress(destination.address)) ?? connection.localAddress,
     localPort: destination?.port ?? connection.localPort,
   };

@@ -272,6 +272,24 @@ describe('accepted connections', () => {
       });
     });
 
+    it('of an untrusted sender is ignored and reported', () => {
+      const strict = {
+        ...settings,
+        proxyProtocolHeaders: 'source',
+        trustedProxies: ['198.51.100.7/32'],
+      } as const;
+      const fixture = new Fixture(runtimeOf({ settings: strict }));
+      const connection = fixture.accept();
+      connection.gives(Buffer.from('PROXY TCP4 198.51.100.7 198.51.100.8 7 443\r\nGET'));
+      expect(fixture.received).to.deep.equal(['http1 GET']);
+      expect(fixture.context).to.include({
+        remoteAddress: connection.remoteAddress,
+        trusted: false,
+        isTlsOffloaded: false,
+      });
+      expect(causes).to.deep.equal(['proxy-header-untrusted']);
+    });
+
     it('that is none: refused', () => {
       const fixture = new Fixture(runtimeOf({ settings }));
       const connection = fixture.accept();
