@@ -98,7 +98,7 @@ function toMirror({ filter, backend }: FilterNode, upstreams: UpstreamNames): re
   return [
     {
       type: 'mirror',
-      ...(target && { upstream: upstreams.called(target) }),
+      ...(target && { upstream: upstreams.mirror(target) }),
       numerator: share.numerator,
       denominator: share.denominator,
     },

@@ -325,7 +325,8 @@ export class RouteWriter {
 
   #write(route: HttpCarryingRoute, key: string, shaping: Shaping): WrittenRoute {
     const { gatewayFeatures, settings, traffic, backends } = shaping;
-    const upstreams = new UpstreamNames(gatewayFeatures, this.#healthChecks, this.#coverage.services);
+    const ofRoute = { ...gatewayFeatures, isGrpc: route.kind === 'GRPCRoute' };
+    const upstreams = new UpstreamNames(ofRoute, this.#healthChecks, this.#coverage.services);
     // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.
     const ofControls = new UpstreamNames(NO_FEATURES, this.#healthChecks, this.#coverage.services);
     const { kind, namespace, name, createdAt } = route;

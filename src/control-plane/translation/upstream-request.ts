@@ -29,10 +29,12 @@ export interface UpstreamRequest {
   readonly settings?: BackendSettings;
 }
 
-/** What of a Gateway shapes the upstreams of its routes. */
+/** What of a Gateway and of a route shapes the route's upstreams. */
 export interface UpstreamFeatures {
   readonly routingMode: 'endpoint' | 'service';
   readonly clientCertificate?: string;
+  /** The route is a GRPCRoute. */
+  readonly isGrpc?: boolean;
 }
 
 const NONE: ConfiguredHealthChecks = { healthChecks: new Map() };
@@ -81,6 +83,11 @@ export class UpstreamNames {
     const { retry } = settings;
     const added = retry?.statuses?.length ? { callRetry: toRetryOfPolicy(retry) } : undefined;
     return this.#http(target, isGrpc ? { ...settings, protocol: 'http2' } : settings, added);
+  }
+
+  /** Like its backends, the mirror of a GRPCRoute uses HTTP/2 whatever appProtocol says. */
+  mirror(target: BackendTarget): string {
+    return this.called(target, this.#features.isGrpc);
   }
 
   /** An error page has the status that the gateway asks for, which is no reason for a retry or an ejection. */

@@ -84,7 +84,7 @@ configuration:
               add: []
               remove: []
             - type: mirror
-              upstream: Service/infra/v1/80
+              upstream: Service/infra/v1/80/h2c
               numerator: 100
               denominator: 100
           backends:
@@ -152,9 +152,6 @@ configuration:
       createdAt: 0
       rules: []
   upstreams:
-    - key: Service/infra/v1/80
-      protocol: http
-      endpoints: []
     - key: Service/infra/v1/80/h2c
       protocol: h2c
       endpoints: []
