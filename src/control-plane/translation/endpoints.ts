@@ -59,6 +59,15 @@ export function selectEndpoints(
   );
 }
 
+/** See `Upstream.unreadyAddresses`. */
+export function selectUnreadyAddresses(
+  target: BackendTarget,
+  { slices }: EndpointSources,
+): readonly string[] {
+  const unready = slices.flatMap((slice) => candidatesOf(slice, target)).filter(({ isReady }) => !isReady);
+  return [...new Set(unready.map(({ address }) => address))].sort();
+}
+
 /** See `Upstream.versions`. A pod that is not ready keeps its version, so that a restart of its container is no rollout. */
 export function selectVersions(
   target: BackendTarget,

@@ -5,7 +5,12 @@ import type { Service } from '../apis/core/service.js';
 import { isImplied } from '../apis/ingress/implied-names.js';
 import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
-import { type EndpointSources, selectEndpoints, selectVersions } from './endpoints.js';
+import {
+  type EndpointSources,
+  selectEndpoints,
+  selectUnreadyAddresses,
+  selectVersions,
+} from './endpoints.js';
 import type { UpstreamRequest } from './upstream-request.js';
 import { withCommonVersion } from './versions.js';
 
@@ -20,7 +25,13 @@ interface UpstreamParts extends EndpointSources {
 
 export function toUpstream(request: UpstreamRequest, { backendTls, ...sources }: UpstreamParts): Upstream {
   const { key, protocol, target } = request;
-  const common = { key, protocol, connectTimeoutMs: CONNECT_TIMEOUT_MS, ...request.settings } as const;
+  const common = {
+    key,
+    protocol,
+    connectTimeoutMs: CONNECT_TIMEOUT_MS,
+    ...request.settings,
+    ...unreadyAddressesOf(request, sources),
+  } as const;
   if (target.backend) return { ...common, ...ofBackend(target, sources) };
   const endpoints = { ...endpointsOf(request, sources), ...externalNameOf(request, sources) };
   if (!request.allowsTls) return { ...common, ...endpoints };
@@ -47,6 +58,16 @@ function endpointsOf(
     endpoints: selectEndpoints(target, { ...sources, followsRollouts: true }),
     versions: selectVersions(target, sources),
   };
+}
+
+function unreadyAddressesOf(
+  request: UpstreamRequest,
+  sources: EndpointSources,
+): Pick<Upstream, 'unreadyAddresses'> {
+  const { protocol, target } = request;
+  if (protocol !== 'stream' || target.transport === 'UDP' || indirectEndpoints(request, sources)) return {};
+  const unreadyAddresses = selectUnreadyAddresses(target, sources);
+  return unreadyAddresses.length > 0 ? { unreadyAddresses } : {};
 }
 
 /** The name lets the engine tell a changed DNS response, which ends no session, from a changed Service. */

@@ -18,6 +18,8 @@ export interface Upstream extends BackendSettings {
    * is ready, which ends no version.
    */
   readonly versions?: readonly string[];
+  /** For `stream` over TCP: the addresses in the EndpointSlices that are not ready, sorted. They keep their relays. */
+  readonly unreadyAddresses?: readonly string[];
   /** For `stream`: the name of the ExternalName Service whose addresses are the endpoints. */
   readonly externalName?: string;
   readonly tls?: UpstreamTls;

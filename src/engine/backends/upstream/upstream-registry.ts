@@ -62,7 +62,11 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
       const certificate = certificates.get(upstream.tls?.clientCertificate ?? '');
       const known = this.#entries.get(upstream.key);
       if (known?.upstream === upstream && known.certificate === certificate) continue;
-      this.#entries.set(upstream.key, this.#renew(upstream, certificate, known));
+      const state = this.#stateOf(upstream, certificate, known);
+      const target = known?.target ?? new BalancedUpstream(state, this.#create, this.#states);
+      // The entry comes first, because a relay that loses its endpoint calls `isUnready`.
+      this.#entries.set(upstream.key, { upstream, certificate, state, target });
+      known?.target.update(state);
     }
     for (const key of removals) {
       this.#entries.get(key)?.target.retire();
@@ -74,24 +78,17 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
     return this.#entries.get(key)?.target;
   }
 
+  /** Whether an address is out of use only because it is not ready. `usedTls` has verified the connections to it. */
+  isUnready(key: string, address: string, usedTls: ClientTlsOptions | undefined): boolean {
+    const state = this.#entries.get(key)?.state;
+    if (!state || state.upstream.refusal || state.fault !== undefined || state.tls !== usedTls) return false;
+    return state.upstream.unreadyAddresses?.includes(address) ?? false;
+  }
+
   /** Ends every connection at once. */
   close(): void {
     for (const { target } of this.#entries.values()) target.close();
     this.#entries.clear();
-  }
-
-  #renew(
-    upstream: Upstream,
-    certificate: Certificate | undefined,
-    known: RegisteredUpstream<C> | undefined,
-  ): RegisteredUpstream<C> {
-    const state = this.#stateOf(upstream, certificate, known);
-    if (!known) {
-      const target = new BalancedUpstream(state, this.#create, this.#states);
-      return { upstream, certificate, state, target };
-    }
-    known.target.update(state);
-    return { upstream, certificate, state, target: known.target };
   }
 
   #stateOf(

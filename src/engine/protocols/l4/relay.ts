@@ -18,6 +18,10 @@ import type { EndpointUser, StreamEndpoint } from '../../backends/upstream/strea
 
 /** How long a relay continues after its endpoint was removed, in ms, so that long sessions can end by themselves. */
 const REMOVED_ENDPOINT_MS = 60_000;
+/** How often a relay checks that its unready endpoint is still listed and reachable, in ms. */
+const UNREADY_CHECK_MS = 2_000;
+/** How long such an endpoint may acknowledge nothing, in ms. */
+const UNREACHABLE_MS = 60_000;
 
 /** Nothing has been relayed, so every failure counts as one to connect. */
 const NOT_CONNECTED = { failure: { kind: 'connect', detail: '' }, method: '', reused: false } as const;
@@ -60,6 +64,7 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
   #endpoint: StreamEndpoint | undefined;
   #connectingSince = 0;
   #established = false;
+  #isEndpointRemoved = false;
   #idleWatch: IdleWatch | undefined;
 
   constructor(services: RelayServices, init: RelayInit, client: Connection, arrival: Arrival) {
@@ -157,7 +162,8 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
   }
 
   onEndpointGone(): void {
-    this.#services.wheel.arm(this, REMOVED_ENDPOINT_MS);
+    this.#isEndpointRemoved = !this.#isEndpointUnready();
+    this.#services.wheel.arm(this, this.#isEndpointRemoved ? REMOVED_ENDPOINT_MS : UNREADY_CHECK_MS);
   }
 
   onEndpointBack(): void {
@@ -165,7 +171,22 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
   }
 
   override expire(): void {
-    this.close('tcp-endpoint-removed');
+    if (this.#isEndpointRemoved && !this.#isEndpointUnready()) this.close('tcp-endpoint-removed');
+    else if (this.#isEndpointUnreachable()) this.close('peer-unreachable', 'the backend');
+    else this.onEndpointGone();
+  }
+
+  #isEndpointUnready(): boolean {
+    const used = this.#endpoint;
+    const { upstream } = this.#init;
+    if (!used || !upstream) return false;
+    return this.#services.upstreams.isUnready(upstream.key, used.endpoint.address, used.tls);
+  }
+
+  /** The pods of a dead node stay listed. Keepalive ends an idle relay, but TCP retransmits data for a quarter of an hour. */
+  #isEndpointUnreachable(): boolean {
+    const connection = this.#established ? this.#upstream?.connection : undefined;
+    return connection?.probePeer?.() === false && stalledMsOf(connection) >= UNREACHABLE_MS;
   }
 
   #report(cause: CauseId, detail?: string): void {

@@ -144,6 +144,52 @@ describe('StreamRelays', () => {
     await responses();
   });
 
+  describe('to an endpoint that is not ready', () => {
+    const list = (...unreadyAddresses: string[]): void => {
+      services.upstreams.apply([streamUpstream(KEY, [], { unreadyAddresses })], new Map());
+    };
+
+    it('keeps a relay until a minute after the address has left, and opens no new one', async () => {
+      list('127.0.0.1');
+      const refused = StreamPeer.connect(acceptor.port);
+      await until(() => refused.closed);
+      services.pass(600_000);
+      list('127.0.0.2');
+      services.pass(59_000);
+      await responses();
+      services.pass(11_000);
+      await until(() => client.closed);
+      expect(causes).to.deep.equal(['tcp-no-backend', 'tcp-endpoint-removed']);
+    });
+
+    it('ends a relay whose route is removed', async () => {
+      list('127.0.0.1');
+      services.upstreams.apply([], new Map());
+      services.pass(70_000);
+      await until(() => client.closed);
+      expect(causes).to.deep.equal(['tcp-endpoint-removed']);
+    });
+
+    it('ends a relay whose backend acknowledges nothing, but not one whose backend only pauses', async () => {
+      const connect = services.transport.connect.bind(services.transport);
+      let isAlive = true;
+      services.transport.connect = (...target) =>
+        Object.assign(connect(...target), {
+          probePeer: () => isAlive,
+          progress: () => ({ stalledMs: 90_000, quietMs: 0 }),
+        });
+      const stalled = StreamPeer.connect(acceptor.port);
+      await stalled.receives('hi');
+      list('127.0.0.1');
+      services.pass(90_000);
+      await responses(stalled);
+      isAlive = false;
+      services.pass(5_000);
+      await until(() => stalled.closed);
+      expect(causes).to.deep.equal(['peer-unreachable']);
+    });
+  });
+
   describe('to an ExternalName Service', () => {
     const resolveTo = (ports: readonly number[], externalName = 'db.example.test'): void => {
       services.upstreams.apply([streamUpstream(KEY, ports, { externalName })], new Map());
