@@ -83,7 +83,7 @@ export const WORKLOADS: Readonly<Record<string, () => readonly Item[]>> = {
       ...repeat(5000, () => pick({ ...PAGES, name: 'news' }, random)),
     ];
   },
-  /** The first round looks like a scan, so a cache that resists scans loses up to one round of hits to LRU. */
+  /** The first two rounds look like a crawler, so a cache that resists one loses up to two rounds of hits to LRU. */
   loop: () => [...abandoned(), ...loop(60, 50)],
   /** A loop that does not fit into the cache. */
   'long-loop': () => [...abandoned(), ...loop(260, 6)],
