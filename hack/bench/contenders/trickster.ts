@@ -68,7 +68,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
       // A baseline may be a release that knows only the former name of the key.
       engine: { workers: setup.workers ?? 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
       ...cacheSettings(setup, redisPort),
-      mgmt: { listen_port: management, shutdown_delay: `${setup.shutdownDelayMs ?? 0}ms` },
+      mgmt: { listen_port: management, shutdown_delay: shutdownDelayOf(setup) },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'warn' },
     }),
@@ -142,6 +142,10 @@ function cacheSettings({ directory, traffic, tier }: Setup, redisPort: number): 
   const filesystem = { cache_path: path.join(directory, 'cache'), max_size_bytes: '4Gi' };
   const memory = { max_size_bytes: `${SITE_CACHE_MIB}Mi` };
   return { caches: { default: { provider: 'filesystem', memory, filesystem } } };
+}
+
+function shutdownDelayOf({ shutdownDelayMs = 0 }: Setup): string {
+  return `${shutdownDelayMs}ms`;
 }
 
 function routesOf(setup: Setup): object[] {
