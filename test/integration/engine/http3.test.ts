@@ -8,7 +8,6 @@ import { expect } from 'chai';
 import { ERROR, frame, GOAWAY, varints } from '../../../src/engine/protocols/http3/frames.js';
 import { VALIDATE_FROM } from '../../../src/engine/protocols/quic/quic-endpoint.js';
 import { loadQuic } from '../../../src/engine/protocols/quic/library.js';
-import { SHUTDOWN_BEGUN } from '../../../src/engine/runtime/data-plane/handover.js';
 import { EpollTransport } from '../../../src/engine/transport/epoll/epoll-transport.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { watchCauses } from '../../../src/shared/causes/report-cause.js';
@@ -470,7 +469,7 @@ describeWithHttp3('HTTP/3 through a data plane', function () {
     const client = await connect();
     const call = await client.open(requestFrame('/held'), true);
     await until(() => origin.held.length === 1);
-    fixture.bus.publish(SHUTDOWN_BEGUN, { delayMs: 100 });
+    fixture.dataPlane.handOver({ delayMs: 100 });
     await goAwayOf(client, 4);
     expect((await (await connect()).request('/')).status).to.equal(200);
     origin.held[0]?.response.end('done');

@@ -119,7 +119,7 @@ export class DataPlane {
     this.#listeners = this.#createListeners(shared.counts);
     this.#revisions = this.#createRevisions(contexts);
     this.#memoryGuard = this.#guardMemory(init);
-    this.#handOverAtShutdown();
+    bus.subscribe(SHUTDOWN_BEGUN, this.handOver.bind(this));
     this.#wheel.start();
     this.#levels = setInterval(() => {
       this.#publishLevels();
@@ -189,6 +189,12 @@ export class DataPlane {
     this.#revisions.discard();
   }
 
+  /** Asks the HTTP clients in turn to reconnect. The listeners stay open. */
+  handOver({ delayMs }: { readonly delayMs: number }): void {
+    this.#http.protocols.handOver(delayMs);
+    this.#http3.handOver(delayMs);
+  }
+
   /**
    * Stops accepting. Resolves when every connection has ended, or after `timeoutMs`, when the rest are closed by force.
    */
@@ -213,13 +219,6 @@ export class DataPlane {
     await this.#http.close();
     this.#wheel.stop();
     this.#unwatchCauses();
-  }
-
-  #handOverAtShutdown(): void {
-    this.#init.bus.subscribe(SHUTDOWN_BEGUN, ({ delayMs }) => {
-      this.#http.protocols.handOver(delayMs);
-      this.#http3.handOver(delayMs);
-    });
   }
 
   /** Returns `init` with a transport that stays below the descriptor limit. */
