@@ -6,6 +6,7 @@
  * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort; `production` and `rollout` have their own, and RATE is their
  * requests per second. CONTENDERS limits who takes part, TRANSPORT chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
+ * `series-refresh` has a fixed effort and its own report, `build/bench/series-refresh.md`.
  * With INTERLEAVE=1 contenders whose CPU time is compared take short turns within each round.
  */
 import { writeFileSync } from 'node:fs';
@@ -18,6 +19,7 @@ import { ensurePrograms } from './prerequisites.js';
 import { renderReport, type Failure } from './report.js';
 import { type Durations, type Scenario, withBaseline } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
+import { measureRefresh, SERIES_REFRESH } from './series-refresh/measure-refresh.js';
 
 const DEFAULT_EFFORT: Durations = { rounds: 4, seconds: 3, warmSeconds: 4 };
 /** What a kind of traffic needs beside the contenders. */
@@ -29,12 +31,9 @@ const PROGRAMS: Partial<Record<Scenario['traffic'], string>> = {
 };
 
 function chosen(names: readonly string[]): readonly Scenario[] {
-  const unknown = names.filter((name) => !SCENARIOS.some((scenario) => scenario.name === name));
-  if (unknown.length > 0) {
-    throw new Error(
-      `unknown: ${unknown.join(', ')}; there are ${SCENARIOS.map(({ name }) => name).join(', ')}`,
-    );
-  }
+  const known = [...SCENARIOS.map(({ name }) => name), SERIES_REFRESH];
+  const unknown = names.filter((name) => !known.includes(name));
+  if (unknown.length > 0) throw new Error(`unknown: ${unknown.join(', ')}; there are ${known.join(', ')}`);
   const scenarios = names.length === 0 ? SCENARIOS : SCENARIOS.filter(({ name }) => names.includes(name));
   const contenders = process.env['CONTENDERS']?.split(/[\s,]+/);
   const restricted = contenders ? scenarios.map((scenario) => restrict(scenario, contenders)) : scenarios;
@@ -75,8 +74,7 @@ function programsOf(scenarios: readonly Scenario[]): Set<string> {
   ]);
 }
 
-async function main(): Promise<void> {
-  const scenarios = chosen(process.argv.slice(2));
+async function measureAll(scenarios: readonly Scenario[]): Promise<void> {
   ensurePrograms(programsOf(scenarios));
   const measured: Measured[] = [];
   const failures: Failure[] = [];
@@ -100,7 +98,10 @@ async function main(): Promise<void> {
 }
 
 try {
-  await main();
+  const names = process.argv.slice(2);
+  const scenarios = chosen(names);
+  if (scenarios.length > 0) await measureAll(scenarios);
+  if (names.length === 0 || names.includes(SERIES_REFRESH)) await measureRefresh();
 } catch (error) {
   console.error(error);
   process.exitCode = 1;
