@@ -93,7 +93,7 @@ export class ClaimedIngresses {
     const settings = this.#settings;
     const configMaps = viewOf(lookup, 'configMaps');
     const key = supportsNginx ? settings.nginxConfigMap : undefined;
-    const nginx = key === undefined ? undefined : nginxDefaults(key, configMaps);
+    const nginx = key === undefined ? undefined : nginxDefaults(key, configMaps, settings.nginxStrict);
     const referrer = { group: 'networking.k8s.io', kind: 'Ingress', namespace };
     return {
       namespace,

@@ -1,8 +1,9 @@
 import { aboutField } from '../../shared/causes/problem-message.js';
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { unreadSettings } from './annotations/read-features.js';
-import { nginxDefaults } from './nginx-defaults.js';
+import { isNginxKey, nginxDefaults } from './nginx-defaults.js';
 import type { IngressSettings } from './settings.js';
 import type { ConfigMaps } from './tracked-objects.js';
 import { readFlag } from './annotations/annotation-reader.js';
@@ -36,6 +37,18 @@ const REPLACEMENTS: readonly (readonly [keys: RegExp, option: string])[] = [
   [/^(otlp|otel|jaeger|zipkin|datadog)-/, 'tracing'],
 ];
 
+/** The keys that the gateway does not read, and the `inert` ones, which it can read but ingress-nginx ignores. */
+export function classifySettings(
+  settings: IngressSettings,
+  configMaps: ConfigMaps,
+): Readonly<Record<'unread' | 'inert', readonly string[]>> {
+  const nginx = nginxDefaults(settings.nginxConfigMap ?? '', configMaps);
+  const { namespace } = parseNamespacedName(nginx.from);
+  const unread = unreadSettings({ namespace, settings, configMaps, nginx, mayReference: () => true });
+  const inert = Object.keys(nginx.values ?? {}).filter((key) => !isNginxKey(key) && !unread.includes(key));
+  return { unread, inert };
+}
+
 /** An Event on the ingress-nginx ConfigMap for each key that has no effect. */
 export function ignoredSettingEvents(
   settings: IngressSettings,
@@ -44,14 +57,8 @@ export function ignoredSettingEvents(
   const key = settings.nginxConfigMap;
   const configMap = key === undefined ? undefined : configMaps.get(key);
   if (key === undefined || !configMap) return [];
-  const nginx = nginxDefaults(key, configMaps);
-  return unreadSettings({
-    namespace: configMap.metadata.namespace,
-    settings,
-    configMaps,
-    nginx,
-    mayReference: () => true,
-  })
+  const { unread, inert } = classifySettings(settings, configMaps);
+  return [...unread, ...(settings.nginxStrict === true ? inert : [])]
     .filter(
       (name) => !READ_ELSEWHERE.has(name) && SATISFIED.get(name)?.test(configMap.data?.[name] ?? '') !== true,
     )
@@ -62,8 +69,10 @@ export function ignoredSettingEvents(
     )
     .map((name) => {
       const option = REPLACEMENTS.find(([keys]) => keys.test(name))?.[1];
-      const fix =
-        option === undefined ? 'the gateway has no such setting' : `use ${option} in the configuration file`;
+      const reason = inert.includes(name)
+        ? 'ingress-nginx ignores it too. To apply it, annotate the Ingresses'
+        : 'the gateway has no such setting';
+      const fix = option === undefined ? reason : `use ${option} in the configuration file`;
       return warning(
         objectRefOf('ConfigMap', configMap),
         'IgnoredSetting',

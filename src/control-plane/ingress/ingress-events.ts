@@ -115,8 +115,10 @@ function ownEvents(
   ];
 }
 
-function caseOf({ isGuard, isPartlyClosed }: AnnotationProblem): ProblemId | undefined {
+function caseOf({ isGuard, isPartlyClosed, isBypassed, isInert }: AnnotationProblem): ProblemId | undefined {
   if (isGuard) return 'IngressClosed';
+  if (isBypassed === true) return 'AccessControlBypassed';
+  if (isInert === true) return 'AnnotationIgnored';
   return isPartlyClosed === true ? 'LocationClosed' : undefined;
 }
 

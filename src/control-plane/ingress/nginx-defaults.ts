@@ -1,3 +1,4 @@
+import { perObject } from '../../shared/util/lazy.js';
 import type { ConfigMap } from '../apis/core/index.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { readFlag } from './annotations/annotation-reader.js';
@@ -23,11 +24,37 @@ export function configMapKeysIn(data: ConfigMap['data']): readonly string[] {
   return Object.values(OF_CONFIG_MAPS).flatMap((setting) => data?.[setting]?.trim() ?? []);
 }
 
-export function nginxDefaults(from: string, maps: ConfigMaps): NginxDefaults {
+/**
+ * The keys that have an effect in ingress-nginx, among those that the gateway reads. ingress-nginx parses `app-root` and
+ * `upstream-hash-by` too, but never uses them.
+ */
+const NGINX_KEYS: readonly RegExp[] = [
+  /^(add|hide|proxy-set)-headers$|^hsts|^(compute-full-forwarded-for|proxy-add-original-uri-header)$/,
+  /^(white|deny)list-source-range$|^block-|^no-(auth|tls-redirect)-locations$|^allow-cross-namespace-resources$/,
+  /^global-auth-(url|method|signin(-redirect-param)?|response-headers|request-redirect|snippet)$/,
+  /^global-auth-(cache-(key|duration)|always-set-cookie)$/,
+  /^limit-rate(-after)?$|-status-code$|^enable-(modsecurity|owasp-modsecurity-crs)$/,
+  /^(http|server|location|stream|modsecurity)-snippet$/,
+  /^(force-)?ssl-redirect$|^(http-redirect-code|preserve-trailing-slash|(relative|use-port-in)-redirects)$/,
+  /^ssl-(ciphers|protocols)$|^(use-gzip|enable-brotli)$|^(gzip|brotli)-|^(enable-)?open(telemetry|tracing)/,
+  /^proxy-(?!ssl-)|^(client-body-buffer-size|load-balance|service-upstream)$/,
+  /^(custom-http-errors|disable-proxy-intercept-errors)$/,
+];
+
+export function isNginxKey(key: string): boolean {
+  return NGINX_KEYS.some((keys) => keys.test(key));
+}
+
+const nginxValuesOf = perObject((data: Readonly<Record<string, string>>) =>
+  Object.fromEntries(Object.entries(data).filter(([key]) => isNginxKey(key))),
+);
+
+/** With `nginx_strict`, a key that ingress-nginx ignores is no default, even if an annotation has its name. */
+export function nginxDefaults(from: string, maps: ConfigMaps, isStrict = false): NginxDefaults {
   const data = maps.get(from)?.data;
   return {
     from,
-    values: data,
+    values: isStrict && data ? nginxValuesOf(data) : data,
     addHeaders: named(data, OF_CONFIG_MAPS.addHeaders, maps)?.data,
     proxySetHeaders: named(data, OF_CONFIG_MAPS.proxySetHeaders, maps)?.data,
   };

@@ -5,6 +5,7 @@ import { keyOf } from '../apis/meta.js';
 import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
 import type { AnnotationProblem } from './annotations/annotation-reader.js';
 import { NGINX_DIALECT } from './annotations/nginx/nginx-dialect.js';
+import { PASSTHROUGH_FIX } from './annotations/nginx/passthrough.js';
 import { type BackendTlsInputs, backendTlsClaims } from './implied-backend-tls.js';
 import type { ServedIngress } from './served-ingress.js';
 
@@ -13,6 +14,7 @@ interface Override {
   /** Matches the names of the annotations that lose. */
   readonly names: RegExp;
   readonly by: string;
+  readonly isBypassed?: boolean;
 }
 
 export function withOverrides<T extends ServedIngress>(
@@ -20,7 +22,11 @@ export function withOverrides<T extends ServedIngress>(
   cluster: BackendTlsInputs,
 ): readonly T[] {
   const found = new Map<ServedIngress, Override[]>();
-  for (const override of [...ofBackendTls(members, cluster), ...ofListeners(members)])
+  for (const override of [
+    ...ofBackendTls(members, cluster),
+    ...ofListeners(members),
+    ...ofPassthrough(members),
+  ])
     found.set(override.member, [...(found.get(override.member) ?? []), override]);
   if (found.size === 0) return members;
   return members.map((member) => {
@@ -31,7 +37,7 @@ export function withOverrides<T extends ServedIngress>(
   });
 }
 
-function toProblems({ member, names, by }: Override): readonly AnnotationProblem[] {
+function toProblems({ member, names, by, ...flags }: Override): readonly AnnotationProblem[] {
   const { prefix } = NGINX_DIALECT;
   return Object.keys(member.ingress.metadata.annotations ?? {})
     .filter((annotation) => annotation.startsWith(prefix) && names.test(annotation.slice(prefix.length)))
@@ -42,6 +48,7 @@ function toProblems({ member, names, by }: Override): readonly AnnotationProblem
       type: 'unsupported',
       message: `is overridden by ${by}`,
       isGuard: false,
+      ...flags,
     }));
 }
 
@@ -75,5 +82,23 @@ function* ofListeners(members: readonly ServedIngress[]): Iterable<Override> {
       const by = `Ingress ${first.name} for host ${host}`;
       if (first.value !== value) yield { member, names: /^ssl-(ciphers|prefer-server-ciphers)$/, by };
     }
+  }
+}
+
+/** Passthrough takes the whole host, including the paths that another Ingress protects. */
+function* ofPassthrough(members: readonly ServedIngress[]): Iterable<Override> {
+  const keysOf = ({ className, ingress, hosts }: ServedIngress): readonly string[] =>
+    hosts.flatMap(({ host }) => (host === '' ? [] : `${className} ${ingress.metadata.namespace} ${host}`));
+  const passing = new Map(
+    members
+      .filter(({ features }) => features.passesTls)
+      .flatMap((one) => keysOf(one).map((key) => [key, one.ingress.metadata.name] as const)),
+  );
+  if (passing.size === 0) return;
+  for (const member of members.filter(({ features }) => features.passesTls !== true)) {
+    const [name] = keysOf(member).flatMap((key) => passing.get(key) ?? []);
+    if (name === undefined) continue;
+    const by = `ssl-passthrough of Ingress ${name} on the TLS connections that it passes through. ${PASSTHROUGH_FIX}`;
+    yield { member, names: /list-source-range$|^auth-(secret|tls-secret|url)$/, by, isBypassed: true };
   }
 }

@@ -8,6 +8,8 @@ export interface IngressSettings {
   readonly nginxAnnotations: boolean;
   /** Whether to follow ingress-nginx where it refuses or changes requests that the gateway would serve as they are. */
   readonly nginxStrict?: boolean;
+  /** Whether `ssl-passthrough` is applied. It is by default. */
+  readonly allowsPassthrough?: boolean;
   /** Whether the certificate of an https `auth-url` is verified. It is by default. */
   readonly verifiesAuthUrl?: boolean;
   /** The ingress-nginx ConfigMap. This and the following objects are given as `namespace/name`. */

@@ -16,6 +16,7 @@ export interface IngressOptions {
   /** `namespace/name`. */
   readonly nginxConfigMap?: string;
   readonly nginxStrict: boolean;
+  readonly allowsPassthrough: boolean;
   readonly verifiesAuthUrl: boolean;
   readonly hasFallbackCertificate: boolean;
   readonly defaultBackendService?: string;
@@ -54,6 +55,10 @@ export const ingressSection = section(
       meaning:
         'Follows ingress-nginx [where it refuses or changes requests](ingress-nginx-differences.md#with-nginx_strict) that the gateway otherwise serves as they are.',
     }),
+    ssl_passthrough: value(readFlag, {
+      default: true,
+      meaning: 'Applies the `ssl-passthrough` annotation, like `--enable-ssl-passthrough`.',
+    }),
     verify_auth_url: value(readFlag, {
       default: true,
       meaning: 'Verifies the certificate of an https `auth-url`. ingress-nginx does not.',
@@ -86,6 +91,7 @@ export const ingressSection = section(
     nginxAnnotations: given.nginx_annotations,
     ...(given.nginx_configmap !== undefined && { nginxConfigMap: given.nginx_configmap }),
     nginxStrict: given.nginx_strict,
+    allowsPassthrough: given.ssl_passthrough,
     verifiesAuthUrl: given.verify_auth_url,
     hasFallbackCertificate: given.fallback_certificate,
     ...(given.default_backend_service !== undefined && {

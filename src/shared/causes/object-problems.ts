@@ -161,6 +161,8 @@ export const PROBLEMS = {
   ...BY_REASON,
   IngressClosed: closed('Follow the message. Removing the annotation would remove its restriction.'),
   LocationClosed: closed('Replace or remove the directive.'),
+  AccessControlBypassed: degraded('Remove ssl-passthrough, or restrict access in the backend.'),
+  AnnotationIgnored: degraded('Correct or remove the annotation.'),
   DirectiveIgnored: ignored('Correct or remove the directive.'),
   TuningIgnored: ignored('Remove the directive.'),
   UserIgnored: ignored('Correct or remove that entry of the Secret, because its user cannot log in.'),

@@ -17,6 +17,7 @@ interface Row {
 }
 
 const ORDER: readonly Verdict[] = ['needs action', 'differs', 'unchanged'];
+const VERDICTS = { closed: 'needs action', different: 'differs', none: 'unchanged' } as const;
 const HEADER = ['INGRESS', 'RESULT', 'DETAILS'];
 
 /** `migrate --report`: how the gateway serves each Ingress as it is, worst first. */
@@ -63,20 +64,24 @@ function toRow(
   settings: IngressSettings,
 ): Row {
   const unreported = findings.filter(({ hasNoEvent }) => hasNoEvent);
+  const deliberate = deliberateDifferences(ingress, settings);
   const differences = [
     ...faults.map(shortened),
-    ...deliberateDifferences(ingress, settings),
+    ...deliberate,
     ...unreported.map(({ what, message }) => `${what} ${message}`),
   ];
   const ofConversion = findings
     .filter(({ isOfMigration, hasNoEvent }) => isOfMigration === true && hasNoEvent !== true)
     .map(({ what, message }) => `only when converted to the Gateway API: ${what} ${message}`);
-  const verdict = [...faults, ...unreported].some(({ effect }) => effect === 'closed')
-    ? 'needs action'
-    : differences.length > 0
-      ? 'differs'
-      : 'unchanged';
+  const verdicts = [...faults.map(verdictOf), ...unreported.map(({ effect }) => VERDICTS[effect])];
+  if (deliberate.length > 0) verdicts.push('differs');
+  const verdict = ORDER.find((one) => verdicts.includes(one)) ?? 'unchanged';
   return { name: keyOf(ingress), verdict, details: [...new Set([...differences, ...ofConversion])] };
+}
+
+function verdictOf({ id, effect }: ObjectProblem): Verdict {
+  if (effect === 'closed' || id === 'AccessControlBypassed') return 'needs action';
+  return id === 'AnnotationIgnored' ? 'unchanged' : 'differs';
 }
 
 /** With `nginx_strict`, these requests are served as in ingress-nginx, so only a warning changes the verdict. */

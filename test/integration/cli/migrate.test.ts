@@ -172,7 +172,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
       'all.yaml',
       AROUND,
       ingress('fine', 'nginx'),
-      ingress('odd', 'nginx', '{nginx.ingress.kubernetes.io/no-such-thing: "1"}'),
+      ingress('odd', 'nginx', '{nginx.ingress.kubernetes.io/stream-snippet: "1"}'),
       ingress(
         'closed',
         'nginx',
@@ -183,7 +183,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
       'apiVersion: v1\nkind: Service\nmetadata: {name: nas, namespace: shop}\nspec: {type: ExternalName, externalName: nas.test}\n',
     );
     const { report } = await migrateCommand([path], OPTIONS);
-    expect(report).to.match(/Ingress shop\/odd: nginx.ingress.kubernetes.io\/no-such-thing /);
+    expect(report).to.match(/Ingress shop\/odd: nginx.ingress.kubernetes.io\/stream-snippet /);
     expect(report).to.match(/Ingress shop\/closed: .*modsecurity-snippet .*503/);
     expect(report).to.match(/Ingress shop\/port: .*port is "https" .*Service web has no port of that name/);
     expect(report).to.match(/Ingress shop\/outside: .*backend is a Service that is of type ExternalName, /);

@@ -88,7 +88,7 @@ describe('migrate', () => {
   it('--report lists every Ingress with its result, worst first', async () => {
     const files = input(
       CLOSED,
-      DIFFERENT,
+      ingress('shop/different', { 'custom-http-errors': '404' }),
       ingress('shop/fine', { 'auth-type': 'basic', 'auth-secret': 'users' }).replace(
         'spec:',
         'spec:\n  tls: [{secretName: not-read}]',

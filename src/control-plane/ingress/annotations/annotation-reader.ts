@@ -17,6 +17,10 @@ export interface AnnotationProblem extends AnnotationOrigin {
   readonly isGuard: boolean;
   /** Set if some requests fail closed. The message says which. */
   readonly isPartlyClosed?: boolean;
+  /** ingress-nginx ignores the annotation too, so the problem changes nothing in a migration. */
+  readonly isInert?: boolean;
+  /** The annotation restricts access, and passed-through TLS connections avoid it. */
+  readonly isBypassed?: boolean;
   /** The problem is that `configMap` does not exist. */
   readonly isAbsent?: boolean;
 }
@@ -111,7 +115,7 @@ export class AnnotationReader {
     const text = this.text(name);
     if (text === undefined) return undefined;
     const value = readFlag(text);
-    if (value === undefined) this.refuse(name, `must be true or false, not "${text}"`, severity);
+    if (value === undefined) this.#refuseUnparsed(name, `must be true or false, not "${text}"`, severity);
     return value;
   }
 
@@ -136,7 +140,9 @@ export class AnnotationReader {
     const value = /^[0-9]+$/.test(text) ? Number(text) : Number.NaN;
     if (value >= min && value <= max) return value;
     const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
-    this.refuse(name, `must be a whole number ${range}, not "${text}"`, severity);
+    const why = `must be a whole number ${range}, not "${text}"`;
+    if (/^[+-]?[0-9]+$/.test(text)) this.refuse(name, why, severity);
+    else this.#refuseUnparsed(name, why, severity);
     return undefined;
   }
 
@@ -195,19 +201,31 @@ export class AnnotationReader {
           name,
           'invalid',
           'is not an annotation that the gateway knows: check its spelling, or remove it',
-          {},
+          { isInert: true },
         );
     return this.#problems;
+  }
+
+  /** For a value that it cannot parse, ingress-nginx uses that of the ConfigMap, or else the same default. */
+  #refuseUnparsed(name: string, why: Message, { isGuard = false }: Severity = {}): void {
+    this.#report(name, 'invalid', why, { isGuard, isInert: !isGuard && this.setting(name) === undefined });
   }
 
   #report(
     name: string,
     type: AnnotationProblem['type'],
     message: Message,
-    { isGuard = false }: Severity,
+    { isGuard = false, isInert = false }: Severity & Pick<AnnotationProblem, 'isInert'>,
   ): void {
     this.#requested.add(name);
     if (!this.#values.has(name)) this.refuseDefault(name, message, { isGuard });
-    else this.#problems.push({ annotation: `${this.#prefix}${name}`, type, message, isGuard });
+    else
+      this.#problems.push({
+        annotation: `${this.#prefix}${name}`,
+        type,
+        message,
+        isGuard,
+        ...(isInert && this.#prefix.startsWith('nginx.') && { isInert }),
+      });
   }
 }

@@ -65,6 +65,7 @@ export function readForeignAnnotations(
         type: 'unsupported',
         message: `is an annotation of ${controller.title}, and is not applied`,
         isGuard: false,
+        ...(supportsNginx && { isInert: true }),
       });
   }
   if (foreignGuards.length + problems.length === 0) return undefined;
@@ -87,6 +88,7 @@ function withoutInertGuards({ ingress, features }: ServedIngress): IngressFeatur
     type: 'unsupported',
     message: `is an annotation of another controller, and restricts nothing here, as in ingress-nginx. Remove it, or list it in ${IGNORE_POLICIES}`,
     isGuard: false,
+    isInert: true,
   }));
   return {
     ...features,

@@ -55,11 +55,13 @@ export function assessIngress(
 ): readonly Finding[] {
   const { ingress, features, withoutCertificate = [] } = served;
   return [
-    ...(features.problems ?? []).map(({ annotation, message, isGuard, isPartlyClosed = false }): Finding => ({
-      what: annotation,
-      message: `${messageText(message)}${isGuard ? '. Requests get 503 until this is fixed' : ''}`,
-      effect: isGuard || isPartlyClosed ? 'closed' : 'different',
-    })),
+    ...(features.problems ?? []).map(
+      ({ annotation, message, isGuard, isPartlyClosed = false, isInert = false }): Finding => ({
+        what: annotation,
+        message: `${messageText(message)}${isGuard ? '. Requests get 503 until this is fixed' : ''}`,
+        effect: isGuard || isPartlyClosed ? 'closed' : isInert ? 'none' : 'different',
+      }),
+    ),
     ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),
     ...assessCors(features),
     ...(features.buffersRequests === true ? [UNBUFFERED] : []),
