@@ -33,14 +33,10 @@ function compileRewrite(words: readonly string[], vocabulary: Vocabulary): Rewri
   const [pattern, replacement] = pairOf(words.slice(0, 2));
   const flag = FLAGS.find((one) => one === (words[2] ?? 'none'));
   if (!flag) throw new Unsupported('the flag must be last, break, redirect or permanent');
-  const keepsQuery = !replacement.endsWith('?');
   return {
     type: 'rewrite',
     pattern: vocabulary.pattern(pattern),
-    ...parseReplacement(keepsQuery ? replacement : replacement.slice(0, -1), (part) =>
-      vocabulary.template(part),
-    ),
-    keepsQuery,
+    ...parseReplacement(replacement, (part) => vocabulary.template(part)),
     flag: ABSOLUTE_URL.test(replacement) && flag !== 'permanent' ? 'redirect' : flag,
   };
 }

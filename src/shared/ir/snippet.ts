@@ -287,6 +287,12 @@ export interface ServerBlock {
   readonly named: readonly (readonly [name: string, block: Block])[];
 }
 
+/**
+ * `nginx_strict` sets this variable. A `rewrite` that reproduces the path then sends it decoded and with merged slashes, as
+ * nginx does. Otherwise the backend keeps getting the client's `%2F`.
+ */
+export const STRICT_REWRITES = 'nginx_strict_rewrites';
+
 export const EMPTY_SERVER: ServerBlock = {
   inherited: {},
   body: { statements: [], settings: {}, locations: [], isProxied: false },

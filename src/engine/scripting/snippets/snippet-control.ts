@@ -12,6 +12,7 @@ import {
   type BlockSettings,
   inheritSettings,
   type ServerBlock,
+  STRICT_REWRITES,
 } from '../../../shared/ir/snippet.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { CompiledControl, ControlServices } from '../../pipeline/access/compiled-control.js';
@@ -157,9 +158,10 @@ export class SnippetControl {
     select();
     if (!runner.reply && state.uri !== uri && (!state.uri.startsWith('/') || hasDotSegment(state.uri)))
       runner.reply = { status: 400 };
+    const hasNewPath = state.uri !== uri || normalizesPath(runner, state);
     if (runner.reply) sendReply(runner.reply, runner.settings, state);
-    else if ((state.uri !== uri || state.args !== args) && !this.#control.keepsPath) {
-      writeTarget(state, uri, args);
+    else if ((hasNewPath || state.args !== args) && !this.#control.keepsPath) {
+      writeTarget(state, hasNewPath, args);
       select();
     }
     return runner;
@@ -255,12 +257,16 @@ export class ProxyHeaderControl {
   }
 }
 
-/** Applies the changes that statements have made to the former `uri` and `args`. */
-function writeTarget(state: SnippetState, uri: string, args: string): void {
+function normalizesPath({ hasBuiltPath }: StatementRunner, { variables }: SnippetState): boolean {
+  return hasBuiltPath && variables.has(STRICT_REWRITES);
+}
+
+/** Applies the changes that statements have made to the path and to the former `args`. */
+function writeTarget(state: SnippetState, hasNewPath: boolean, args: string): void {
   const { request } = state.exchange;
-  const path = state.uri === uri ? request.path.slice(0, request.queryStart) : encodePath(state.uri);
+  const path = hasNewPath ? encodePath(state.uri) : request.path.slice(0, request.queryStart);
   const query = state.args === '' ? '' : `?${toTargetText(state.args)}`;
-  if (state.uri !== uri) state.ownPath = path;
+  if (hasNewPath) state.ownPath = path;
   if (state.args !== args) state.ownQuery = query;
   state.target = request.path = path + query;
 }

@@ -23,6 +23,8 @@ export class StatementRunner {
   reply: Reply | undefined = undefined;
   /** Whether the path has changed and has to be routed again. `break` keeps the request where it is. */
   needsRouting = false;
+  /** Whether a `rewrite` has built the path, even if the result equals the former `$uri`. */
+  hasBuiltPath = false;
   readonly #block: Block;
   readonly #state: SnippetState;
 
@@ -76,7 +78,7 @@ export class StatementRunner {
   }
 
   #rewrite(statement: RewriteStatement): boolean {
-    const { keepsQuery, flag } = statement;
+    const { flag } = statement;
     const state = this.#state;
     // nginx encodes groups only if the client had encoded something.
     const isEncoded = /[%+]/.test(state.exchange.originalPath.split('?', 1)[0] ?? '');
@@ -85,7 +87,7 @@ export class StatementRunner {
       path: isRedirect ? encodePath : undefined,
       query: isEncoded ? encodeArgument : undefined,
     };
-    const { path, query } = rewriteTarget(statement, keepsQuery ? state.args : '', (template, part) =>
+    const { path, query } = rewriteTarget(statement, state.args, (template, part) =>
       state.expand(template, encoders[part]),
     );
     if (isRedirect) {
@@ -93,9 +95,15 @@ export class StatementRunner {
       this.reply = { status: flag === 'permanent' ? 301 : 302, text };
       return false;
     }
+    this.hasBuiltPath ||= !onlyStops(statement);
     state.uri = path;
     state.args = query;
     this.needsRouting = flag !== 'break';
     return flag === 'none';
   }
+}
+
+/** `rewrite PATH $uri break` stands for a path that equals its `rewrite-target`, which ingress-nginx does not rewrite. */
+function onlyStops({ path }: RewriteStatement): boolean {
+  return path.every((part) => typeof part !== 'string' && part.variable === 'uri');
 }

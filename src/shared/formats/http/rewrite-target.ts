@@ -4,22 +4,27 @@
 export interface Replacement<T> {
   readonly path: T;
   readonly query?: T;
+  /** A final `?` drops the query of the request. */
+  readonly keepsQuery: boolean;
 }
 
 /** The replacement is split before it is expanded, so that a captured `?` cannot start a query. */
-export function parseReplacement<T>(text: string, compile: (part: string) => T): Replacement<T> {
+export function parseReplacement<T>(given: string, compile: (part: string) => T): Replacement<T> {
+  const keepsQuery = !given.endsWith('?');
+  const text = keepsQuery ? given : given.slice(0, -1);
   const at = text.indexOf('?');
   return at < 0
-    ? { path: compile(text) }
-    : { path: compile(text.slice(0, at)), query: compile(text.slice(at + 1)) };
+    ? { path: compile(text), keepsQuery }
+    : { path: compile(text.slice(0, at)), query: compile(text.slice(at + 1)), keepsQuery };
 }
 
-/** The parameters of the replacement precede `keptQuery`. Neither query has a leading `?`. */
+/** The parameters of the replacement precede those of the request. Neither query has a leading `?`. */
 export function rewriteTarget<T>(
-  { path, query }: Replacement<T>,
-  keptQuery: string,
+  { path, query, keepsQuery }: Replacement<T>,
+  requestQuery: string,
   expand: (template: T, part: 'path' | 'query') => string,
 ): Readonly<Record<'path' | 'query', string>> {
+  const keptQuery = keepsQuery ? requestQuery : '';
   const added = query === undefined ? '' : expand(query, 'query');
   return {
     path: expand(path, 'path'),

@@ -1,3 +1,4 @@
+import { STRICT_REWRITES } from '../../../../shared/ir/snippet.js';
 import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { type Directive, toDirective } from '../../../snippets/parse-directives.js';
 import { type AnnotationReader, readFlag } from '../annotation-reader.js';
@@ -59,6 +60,12 @@ more_clear_headers Server;
 proxy_hide_header X-Accel-Buffering;
 proxy_set_header Host $http_x_forwarded_host;`;
 
+function strictSnippet(annotations: AnnotationReader): string {
+  const rewrites =
+    annotations.has('rewrite-target') || /\brewrite\b/.test(annotations.own('configuration-snippet') ?? '');
+  return rewrites ? `${STRICT_SNIPPET}\nset $${STRICT_REWRITES} 1;` : STRICT_SNIPPET;
+}
+
 /** The settings of the ingress-nginx ConfigMap that have no annotation: headers for all Ingresses. */
 export function readDefaults(
   annotations: AnnotationReader,
@@ -83,7 +90,12 @@ export function readDefaults(
   const sendsOriginalUri = readFlag(annotations.setting('proxy-add-original-uri-header') ?? '') === true;
   return {
     snippets: [
-      ...readSnippet(annotations, '', 'location', settings.nginxStrict === true ? STRICT_SNIPPET : undefined),
+      ...readSnippet(
+        annotations,
+        '',
+        'location',
+        settings.nginxStrict === true ? strictSnippet(annotations) : undefined,
+      ),
       ...part(
         'add-headers',
         added.map(([name, value]) => toDirective('more_set_headers', `${name}: ${value}`)),

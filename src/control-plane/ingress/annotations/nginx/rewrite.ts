@@ -109,11 +109,11 @@ export function readRewrite(
 /** In `https://new.test$1`, the group begins the path. A rewriter adds the slash if the group has none. */
 const GROUP_AFTER_HOST = /^https?:\/\/[^/?$]*\w\$\d/;
 
-/** Whether only groups vary, and none of them can be part of a host. */
+/** Whether only groups vary, and none of them can be part of a host. A rewriter would escape the `#` of a fragment. */
 function isPlainTarget(target: string, prefix = ''): boolean {
   return (
     !OTHER_VARIABLE.test(`${target} ${prefix}`) &&
-    (GROUP_AFTER_HOST.test(target) || !/^https?:\/\/[^/?]*\$/.test(target))
+    (GROUP_AFTER_HOST.test(target) || !/^https?:\/\/([^/?]*\$|.*#)/.test(target))
   );
 }
 
