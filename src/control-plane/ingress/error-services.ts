@@ -30,7 +30,7 @@ function withPages(
   services: Services,
 ): IngressFeatures {
   const { namespace, name } = parseNamespacedName(key);
-  const port = portOf(services.get(key));
+  const port = firstPortOf(services.get(key));
   if (port === undefined) {
     const problem = {
       annotation: `nginx.ingress.kubernetes.io/${statuses.includes('unavailable') ? 'default-backend' : 'custom-http-errors'}`,
@@ -62,7 +62,7 @@ function withPages(
   return { ...features, traffic: { ...features.traffic, errorPages } };
 }
 
-function portOf(service: Service | undefined): number | undefined {
+export function firstPortOf(service: Service | undefined): number | undefined {
   if (service?.spec.type === 'ExternalName') return undefined;
   return service?.spec.ports.find(({ protocol }) => protocol === 'TCP')?.port;
 }

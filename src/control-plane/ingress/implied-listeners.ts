@@ -121,16 +121,25 @@ function ownPairs(
   });
 }
 
-function covers(covered: string, host: string): boolean {
+export function covers(covered: string, host: string): boolean {
   return covered === '' || covered === host || covered === parentOf(host);
 }
 
-function parentOf(host: string): string {
+export function parentOf(host: string): string {
   return `*${host.slice(host.indexOf('.'))}`;
 }
 
 export function hasCertificate(host: string, certificates: CertificatesByHost): boolean {
   return certificates.has(host) || certificates.has(parentOf(host)) || certificates.has('');
+}
+
+/** ingress-nginx redirects the hosts in the rules of an Ingress with `spec.tls`, whichever hosts that lists. */
+export function hostsWithTls(ingresses: readonly ServedIngress[]): ReadonlySet<string> {
+  return new Set(
+    ingresses
+      .flatMap(({ ingress, hosts }) => (ingress.spec.tls?.length ? hosts : []))
+      .flatMap(({ host, standsFor }) => (host === '' || standsFor !== undefined ? [] : host)),
+  );
 }
 
 /** The hosts that have no certificate. `''` stands for an Ingress that serves every host. */

@@ -10,13 +10,14 @@ import {
   impliedName,
   routeNameOf,
   type WithRequestBuffering,
+  type WithUnmatchedPaths,
   type WithWildcardKinds,
 } from '../apis/ingress/implied-names.js';
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import type { CanaryFeatures, HttpsRedirect, IngressFeatures } from './annotations/ingress-features.js';
 import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
-import { EVERY_HOST, listenerNameOf } from './implied-listeners.js';
+import { listenerNameOf } from './implied-listeners.js';
 import { type IngressHost, wildcardKindsOf } from './ingress-hosts.js';
 import { rewriteOf, redirectedPathOf, toPathMatch } from './path-match.js';
 import type { PathContext } from './path-match.js';
@@ -33,6 +34,8 @@ export interface RouteParts {
   readonly isSecure: boolean;
   /** Whether the host is served over TLS although `spec.tls` omits it. Clients are not redirected there. */
   readonly hasDefault: boolean;
+  /** Only `force-ssl-redirect` redirects the host, even if it has a certificate. */
+  readonly staysPlain: boolean;
   /** A trusted proxy may send requests that came by https as plain HTTP. */
   readonly isBehindProxy: boolean;
   /** The HTTPS listeners to attach to. Defaults to all. */
@@ -43,9 +46,13 @@ export interface RouteParts {
   readonly redirectsUnmatched: boolean;
   /** Serves the requests that no path of the host matches. */
   readonly fallback?: IngressBackend;
+  /** Without `fallback`, set if those requests get the annotations of this Ingress and the operator's default backend. */
+  readonly unmatchedBackends?: readonly HttpBackendRef[];
   readonly serviceOf: (name: string) => Service | undefined;
   readonly features: IngressFeatures;
 }
+
+const EVERY_PATH: HttpRouteRule['matches'] = [{ path: { type: 'PathPrefix', value: '/' } }];
 
 /** The part of a host that one route serves. */
 interface Served {
@@ -60,14 +67,12 @@ export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
   const { className, features, isSecure, listeners } = parts;
   const plain = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className };
   const { httpsRedirect } = features;
-  // Without a certificate for every host, some hosts cannot be redirected to HTTPS.
-  const isPartlySecure = listeners?.includes(EVERY_HOST) === false;
   const rules = rulesOf(parts);
   const set = { group: GATEWAY_GROUP, kind: 'ListenerSet', name: impliedName(className) };
   if (!isSecure) return routesWithoutCertificate(parts, { rules, plain, set });
   const secure = listeners?.map((sectionName) => ({ ...set, sectionName })) ?? [set];
   const overTls = rules.map((rule) => withStrictTransport(rule, features.strictTransport));
-  if (!httpsRedirect || (isPartlySecure && !httpsRedirect.always)) {
+  if (!httpsRedirect || (parts.staysPlain && !httpsRedirect.always)) {
     if (features.strictTransport === undefined)
       return [toRoute(parts, { parentRefs: [plain, ...secure], rules })];
     return [
@@ -153,7 +158,8 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   });
   // The default backend gets the rest of the host.
   if (fallback) rules.push(toRule({ path: '/', pathType: 'Prefix', backend: fallback }, parts));
-  if (host.hasSnippetRoot === true) rules.push({ matches: [{ path: { type: 'PathPrefix', value: '/' } }] });
+  if (parts.unmatchedBackends) rules.push(toUnmatchedRule(parts.unmatchedBackends, parts));
+  else if (host.hasSnippetRoot === true) rules.push({ matches: EVERY_PATH });
   if (features.appRoot !== undefined) rules.push(toPathRedirect('/', withoutQuery(features.appRoot), 302));
   // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
   const bare = new Set(
@@ -211,9 +217,21 @@ function toRule(
   };
 }
 
+function toUnmatchedRule(
+  backendRefs: readonly HttpBackendRef[],
+  { ingress, features }: RouteParts,
+): HttpRouteRule & WithUnmatchedPaths {
+  const filters = filtersAt({ ingress, backend: {} }, features.filters);
+  return {
+    matches: EVERY_PATH,
+    filters,
+    ...(!filters.some(isRedirecting) && { backendRefs, isUnmatched: true }),
+  };
+}
+
 function toHost(hostname: string | undefined, { wwwStatus = 308 }: IngressFeatures): HttpRouteRule {
   return {
-    matches: [{ path: { type: 'PathPrefix', value: '/' } }],
+    matches: EVERY_PATH,
     filters: [
       {
         type: 'RequestRedirect',

@@ -3,11 +3,12 @@ import type { HttpRoute } from '../apis/gateway/index.js';
 import { keyOf } from '../apis/meta.js';
 import type { Memo } from '../graph/memory/memo.js';
 import { toBackendRef } from './backend-reference.js';
-import { type CertificatesByHost, hasCertificate, listenerNameOf } from './implied-listeners.js';
+import { type CertificatesByHost, hasCertificate, listenerNameOf, parentOf } from './implied-listeners.js';
 import { impliedRoutes, type RouteParts } from './implied-route.js';
 import { wantsRegex } from './path-match.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
+import { defaultBackendRefs, getsUnmatched } from './unmatched-paths.js';
 import type { PathContext } from './path-match.js';
 import type { IngressHost } from './ingress-hosts.js';
 
@@ -30,6 +31,8 @@ export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, 
         uses.set(pathKey(host.host, path), 0);
     }
   }
+  if (served.some(({ ingress, hosts }) => hosts.length === 0 && ingress.spec.defaultBackend))
+    uses.set('', (uses.get('') ?? 0) | COVERED);
   const wildcards = served.flatMap(({ ingress: { metadata, spec }, hosts }) =>
     [...hosts.map(({ host }) => host), ...(spec.tls ?? []).flatMap((tls) => tls.hosts ?? [])].flatMap(
       (host) => (host.startsWith('*.') ? [{ host, namespace: metadata.namespace }] : []),
@@ -74,29 +77,25 @@ export function sharedWildcardKey(wildcard: string): string {
   return `shared ${wildcard}`;
 }
 
+interface NamespaceContext {
+  /** With `nginx_strict`, the oldest Ingress of each host. It gets the unmatched paths. */
+  readonly oldestOf: ReadonlyMap<string, ServedIngress['ingress']>;
+  /** With `nginx_strict`, the hosts that `ssl-redirect` applies to. */
+  readonly tlsHosts: ReadonlySet<string>;
+  readonly isBehindProxy: boolean;
+  /** As in ingress-nginx, a default backend beside rules serves only the hosts of those rules. */
+  readonly isStrict: boolean;
+  readonly certificates: CertificatesByHost;
+  /** Hosts that `spec.tls` omits, but that are served over TLS too. */
+  readonly unsecured: CertificatesByHost;
+  readonly uses: Pick<ReadonlyMap<string, HostUse>, 'get'>;
+  readonly services: Services;
+}
+
 /** The HTTPRoutes of an Ingress. */
 export function routesOf(
   { ingress, className, hosts, features, supportsNginx }: ServedIngress & { readonly supportsNginx: boolean },
-  {
-    isStrict,
-    certificates,
-    unsecured,
-    uses,
-    services,
-    isBehindProxy,
-    oldestOf,
-  }: {
-    /** With `nginx_strict`, the oldest Ingress of each host. Its redirect to HTTPS covers the whole host. */
-    readonly oldestOf: ReadonlyMap<string, ServedIngress['ingress']>;
-    readonly isBehindProxy: boolean;
-    /** As in ingress-nginx, a default backend beside rules serves only the hosts of those rules. */
-    readonly isStrict: boolean;
-    readonly certificates: CertificatesByHost;
-    /** Hosts that `spec.tls` omits, but that are served over TLS too. */
-    readonly unsecured: CertificatesByHost;
-    readonly uses: Pick<ReadonlyMap<string, HostUse>, 'get'>;
-    readonly services: Services;
-  },
+  { isStrict, certificates, unsecured, uses, services, isBehindProxy, oldestOf, tlsHosts }: NamespaceContext,
   memory: Memo<readonly HttpRoute[]>,
 ): readonly HttpRoute[] {
   if (features.canary) return [];
@@ -112,8 +111,14 @@ export function routesOf(
     ? [...certificates.keys()].filter((host) => host === '' || uses.get(host) === undefined)
     : [];
   const isUsed = (host: string, use: HostUse): boolean => ((uses.get(host) ?? 0) & use) !== 0;
-  return all.flatMap((host, index) =>
-    rememberedRoutes(memory, {
+  const listeners = [...leftOver, ...(isStrict && unsecured.has('') ? [''] : [])].map(listenerNameOf);
+  const staysPlain = ({ host, standsFor = host }: IngressHost): boolean =>
+    isStrict
+      ? ![standsFor, parentOf(standsFor), parentOf(host)].some((one) => tlsHosts.has(one))
+      : host === '' && !leftOver.includes('');
+  return all.flatMap((host, index) => {
+    const ownsUnmatched = oldestOf.get(host.host) === ingress && !isUsed(host.host, ROOTED | COVERED);
+    const parts: RouteParts = {
       ingress,
       className,
       features,
@@ -123,19 +128,48 @@ export function routesOf(
       isSecure: host.host === '' ? leftOver.length > 0 : hasCertificate(host.host, certificates),
       hasDefault: unsecured.has(host.host),
       isBehindProxy,
-      ...(host.host === '' && { listeners: leftOver.map(listenerNameOf) }),
+      ...(host.host === '' && { listeners }),
+      staysPlain: staysPlain(host),
       contextOf: (path) => pathContextOf(uses, host.host, path),
-      redirectsUnmatched: oldestOf.get(host.host) === ingress && !isUsed(host.host, ROOTED | COVERED),
+      ...unmatchedParts(features, host, ownsUnmatched, services),
       ...(defaultBackend && !isUsed(host.host, ROOTED) && { fallback: defaultBackend }),
       serviceOf: (name) => services.get(`${namespace}/${name}`),
-    }),
-  );
+    };
+    const routes = rememberedRoutes(memory, parts);
+    return ownsUnmatched && host.host === '' ? [...routes, ...unknownHostRoutes(parts)] : routes;
+  });
+}
+
+/** Converted routes can only redirect unmatched paths. */
+function unmatchedParts(
+  features: ServedIngress['features'],
+  host: IngressHost,
+  isOwner: boolean,
+  services: Services,
+): Pick<RouteParts, 'redirectsUnmatched' | 'unmatchedBackends'> {
+  return getsUnmatched(features, host) && (isOwner || host.hasSnippetRoot === true)
+    ? { redirectsUnmatched: false, unmatchedBackends: defaultBackendRefs(features, services) }
+    : { redirectsUnmatched: isOwner && host.host !== '' };
+}
+
+/** The 404 with `add-headers` beside an Ingress without a host. No Ingress can have its name, so no annotation applies. */
+function unknownHostRoutes(parts: RouteParts): readonly HttpRoute[] {
+  const { ingress, className, features } = parts;
+  const set = features.unmatched?.headers ?? [];
+  if (set.length === 0) return [];
+  return impliedRoutes({
+    ...parts,
+    ingress: { ...ingress, metadata: { ...ingress.metadata, name: `${className}_unmatched` } },
+    host: { host: '', paths: [] },
+    features: { filters: [{ type: 'ResponseHeaderModifier', responseHeaderModifier: { set } }] },
+    unmatchedBackends: [],
+  });
 }
 
 /** Routes depend on Services only through their port numbers. */
 function rememberedRoutes(memory: Memo<readonly HttpRoute[]>, parts: RouteParts): readonly HttpRoute[] {
-  const { serviceOf, contextOf, listeners, ...others } = parts;
-  const inputs: unknown[] = [listeners?.join(), ...Object.values(others)];
+  const { serviceOf, contextOf, listeners, unmatchedBackends, ...others } = parts;
+  const inputs: unknown[] = [listeners?.join(), JSON.stringify(unmatchedBackends), ...Object.values(others)];
   for (const { path } of [{ path: '/' }, ...parts.host.paths])
     inputs.push(Object.values(contextOf(path)).join());
   for (const backend of [

@@ -10,6 +10,7 @@ import {
   type CertificatesByHost,
   certificatesOf,
   hostsWithout,
+  hostsWithTls,
   impliedListenerSet,
   ownHandshakesOf,
   tlsOptionsOf,
@@ -18,9 +19,10 @@ import {
 } from './implied-listeners.js';
 import type { ImpliedObject } from './implied-objects.js';
 import { impliedCachePolicy, impliedMirror, impliedTrafficPolicy } from './implied-policies.js';
-import { wildcardKindsOf, isSolverHost } from './ingress-hosts.js';
+import { wildcardKindsOf } from './ingress-hosts.js';
 import { type HostUse, routesOf, sharedWildcardKey } from './ingress-routes.js';
 import type { IngressSettings } from './settings.js';
+import { oldestByHost } from './unmatched-paths.js';
 
 /** The inputs besides the Ingresses themselves. */
 interface Environment {
@@ -66,6 +68,7 @@ export class NamespaceExpander {
     const { certificates, unsecured } = this.#certificatesOf(ordered, { oldest, isStrict }, lookup);
     const around = {
       oldestOf: oldestByHost(isStrict ? ordered : []),
+      tlsHosts: hostsWithTls(isStrict ? ordered : []),
       isBehindProxy,
       isStrict,
       certificates,
@@ -106,7 +109,10 @@ export class NamespaceExpander {
   ): Readonly<Record<'certificates' | 'unsecured', CertificatesByHost>> {
     const { defaultCertificate, supportsNginx, ingress } = oldest;
     const terminating = ordered.filter(({ features }) => !features.passesTls);
-    const given = certificatesOf(terminating, defaultCertificate);
+    const given = new Map(certificatesOf(terminating, defaultCertificate));
+    const standIn = defaultCertificate === undefined ? given.get('') : [defaultCertificate];
+    // ingress-nginx ignores the certificate of an Ingress without a host.
+    if (isStrict) given.delete('');
     const listed = supportsNginx
       ? withoutSharedWildcards(
           given,
@@ -118,12 +124,13 @@ export class NamespaceExpander {
       const key = `${ingress.metadata.namespace}/${name}`;
       return this.#certificateNames?.(key, lookup.find('secrets', key)) ?? [];
     });
-    const certificates = isStrict ? new Map([...listed, ...unlisted]) : listed;
+    const certificates = new Map([...listed, ...(isStrict ? unlisted : [])]);
     const unsecured = new Map(isStrict ? [] : unlisted);
+    const redirected = hostsWithTls(isStrict ? terminating : []);
     // ingress-nginx serves every host over TLS as well.
-    if (defaultCertificate !== undefined && supportsNginx)
+    if (standIn && supportsNginx)
       for (const host of hostsWithout(certificates, ordered))
-        if (!unsecured.has(host)) unsecured.set(host, [defaultCertificate]);
+        if (!unsecured.has(host)) (redirected.has(host) ? certificates : unsecured).set(host, standIn);
     return { certificates, unsecured };
   }
 
@@ -136,18 +143,6 @@ export class NamespaceExpander {
       ),
     ]);
   }
-}
-
-function oldestByHost(ordered: readonly ClaimedIngress[]): ReadonlyMap<string, ClaimedIngress['ingress']> {
-  return new Map(
-    ordered
-      .toReversed()
-      .flatMap(({ hosts, ingress }) =>
-        hosts
-          .filter((one) => one.host !== '' && one.paths.length > 0 && !isSolverHost(one))
-          .map(({ host }) => [host, ingress] as const),
-      ),
-  );
 }
 
 function agedOf({ key, ingress }: ClaimedIngress) {

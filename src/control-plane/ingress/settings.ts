@@ -33,6 +33,8 @@ export interface IngressSettings {
   /** The operator records every request in this way, and no annotation can turn that off. */
   readonly logsEveryRequest?: boolean;
   readonly tracesEveryRequest?: boolean;
+  /** The implied objects will be printed, so they must not depend on fields that real objects lack. */
+  readonly isConverting?: boolean;
   readonly httpPort: number;
   readonly httpsPort: number;
 }

@@ -6,7 +6,7 @@ import {
   suffixed,
 } from '../../shared/causes/problem-message.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
-import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
+import { GATEWAY_NAMESPACE, impliedName, type WithProxyHeader } from '../apis/ingress/implied-names.js';
 import type { IngressClass } from '../apis/ingress/ingress-class.js';
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
@@ -66,7 +66,7 @@ export function streamServices(
       };
       const entry = readEntry({ protocol, port, value }, settings, services, report);
       if (className === undefined) report('is not served, because no IngressClass is: create one');
-      else if (entry) objects.push(...toObjects(entry, className));
+      else if (entry) objects.push(...toObjects(entry, className, settings));
     }
   }
   return { objects, events };
@@ -113,6 +113,7 @@ function isPort(text: string): boolean {
 function toObjects(
   { protocol, port, namespace, backend, sendsProxyHeader }: Entry,
   className: string,
+  { nginxStrict, isConverting }: IngressSettings,
 ): readonly ImpliedObject[] {
   const name = impliedName(`${protocol.toLowerCase()}-services:${port}`);
   const common = { apiVersion: `${GATEWAY_GROUP}/v1`, metadata: { namespace, name } };
@@ -137,11 +138,14 @@ function toObjects(
     kind: 'TricksterTrafficPolicy',
     spec: { targetRefs: [service], backends: { proxyProtocol: 'v1' } },
   };
-  return [
-    listenerSet,
-    protocol === 'TCP' ? { ...common, kind: 'TCPRoute', spec } : { ...common, kind: 'UDPRoute', spec },
-    ...(sendsProxyHeader ? [policy] : []),
-  ];
+  const route: ImpliedObject =
+    protocol === 'TCP' ? { ...common, kind: 'TCPRoute', spec } : { ...common, kind: 'UDPRoute', spec };
+  if (!sendsProxyHeader) return [listenerSet, route];
+  // The policy covers every entry for the Service. In ingress-nginx, each entry decides for itself.
+  const sending: ImpliedObject & WithProxyHeader = { ...route, sendsProxyHeader };
+  return nginxStrict === true && isConverting !== true
+    ? [listenerSet, sending]
+    : [listenerSet, route, policy];
 }
 
 /** The served class whose Gateway gets the listeners: the first by name, preferring those of ingress-nginx. */

@@ -62,6 +62,7 @@ function toHttpRule(
 ): ir.HttpRule {
   const base = describe(rule, toHttpMatches(rule.matches));
   if (rule.fault) return refuse(base, rule.fault, features);
+  if (rule.options.isUnmatched === true) return { ...base, ...toUnmatched(rule, features, upstreams) };
   const { timeouts, retry, buffersRequests, affinityCookie } = rule.options;
   const caching = features.cacheSettings?.find(({ index }) => index === rule.index);
   const settings = features.backendSettings?.get(rule.index);
@@ -92,6 +93,29 @@ function toHttpRule(
       },
     }),
     ...toSessions(rule, { ...base, route }, settings),
+  };
+}
+
+const NO_PATH: ir.WeightedBackend = {
+  weight: 1,
+  filters: [],
+  refusal: { status: 404, reason: 'no path matches' },
+};
+
+/** The default backend does not speak the protocol of the Ingress, and must not overwrite its affinity cookie. */
+function toUnmatched(
+  rule: HttpRuleNode,
+  features: RuleFeatures,
+  upstreams: UpstreamNames,
+): Omit<ir.HttpRule, keyof RuleBase> {
+  const { routingMode } = settingsAt(features.backendSettings?.get(rule.index), 0) ?? {};
+  const backends = rule.backends.map((backend) =>
+    toBackend(backend, (target) => upstreams.http(target, routingMode && { routingMode }), upstreams),
+  );
+  return {
+    filters: toFilters(rule.filters, upstreams),
+    backends: backends.length > 0 ? backends : [NO_PATH],
+    timeouts: toTimeouts({}, features),
   };
 }
 

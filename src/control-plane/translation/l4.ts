@@ -69,7 +69,8 @@ export function toStreamApplication(
     route: route.key,
     backends: route.rules.backends.map((backend, index) =>
       toBackend(backend, (target) => {
-        const own = settings?.backends.get(index) ?? settings?.rule;
+        const given = settings?.backends.get(index) ?? settings?.rule;
+        const own = route.rules.sendsProxyHeader ? { proxyProtocol: 'v1' as const, ...given } : given;
         return isTerminated ? upstreams.terminated(target, own) : upstreams.relayed(target, own);
       }),
     ),

@@ -52,7 +52,9 @@ export class PathConflicts {
 
 function signMatches(route: RouteNode): readonly SignedMatch[] {
   if (route.kind === 'HTTPRoute') {
-    return route.rules.rules.flatMap((rule) => sign(toHttpMatches(rule.matches), rule.index));
+    return route.rules.rules
+      .filter(({ options }) => options.isUnmatched !== true)
+      .flatMap((rule) => sign(toHttpMatches(rule.matches), rule.index));
   }
   if (route.kind !== 'GRPCRoute') return [];
   return route.rules.rules.flatMap((rule) => sign(toGrpcMatches(rule.matches), rule.index));

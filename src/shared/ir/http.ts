@@ -121,7 +121,7 @@ export interface WeightedBackend {
   /** Key into `ProxyConfiguration.upstreams`. */
   readonly upstream?: string;
   /** Given instead of `upstream`. */
-  readonly refusal?: Refusal;
+  readonly refusal?: Refusal | { readonly status: 404; readonly reason: string };
   /** Filters of this backendRef, applied after the rule's. */
   readonly filters: readonly HttpFilter[];
   /** Key into `ProxyConfiguration.policies`: the effective policy of this backend. */

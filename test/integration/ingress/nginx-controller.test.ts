@@ -231,9 +231,12 @@ describe('nginx_strict', function () {
     paths: { '/api/(.*)': 'ImplementationSpecific' },
   });
 
+  fixture.service('pages');
+  fixture.ingress('sticky', '{affinity: cookie, backend-protocol: FCGI}', { paths: { '/app': 'Prefix' } });
+
   before(() =>
     fixture.start({
-      ingress: { nginx_strict: true },
+      ingress: { nginx_strict: true, default_backend_service: 'shop/pages' },
       listeners: { default: { trusted_proxies: ['127.0.0.1'] } },
     }),
   );
@@ -244,6 +247,11 @@ describe('nginx_strict', function () {
     const announced = { 'content-length': 1024 * 1024 + 1, expect: '100-continue' };
     expect((await app.sendRequest('/', { method: 'POST', headers: announced })).status).to.equal(413);
     expect((await fixture.sendRequest({ host: 'unknown.test', path: '/' })).status).to.equal(404);
+  });
+
+  it("sends unmatched paths to the default backend, without the Ingress's protocol and affinity", async () => {
+    const { body, headers } = await sendRequest(fixture.ports, { host: 'sticky.test', path: '/other' });
+    expect([body, headers['set-cookie']]).to.deep.equal(['pages', undefined]);
   });
 
   it('changes what ingress-nginx changes', async () => {

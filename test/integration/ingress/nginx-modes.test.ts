@@ -97,7 +97,29 @@ for (const isStrict of [false, true])
       service: fixture.service('download', replying(200, { 'x-accel-redirect': '/files/1' })),
     });
 
-    before(() => fixture.start({ isMigrated: false, ...(isStrict && { ingress: { nginx_strict: true } }) }));
+    const query = at('query', '/q/(.*)', 'rewrite-target: /find?q=$1?');
+    const fragment = at('fragment', '/(.*)', 'rewrite-target: "https://new.test/#/$1"');
+    const same = at('same', '/(.*)', 'rewrite-target: /$1');
+    const untouched = at('untouched', '/', 'rewrite-target: /');
+    const partial = at('partial', '/app', DENIED);
+    const located = at(
+      'located',
+      '/app',
+      'server-snippet: "location /extra { proxy_pass http://echo.shop.svc; }"',
+    );
+    const through = at('through', '/', `{ssl-passthrough: true, ${DENIED}}`);
+    const unlisted = fixture.ingress('unlisted', '', { service, spec: 'tls: [{hosts: [else.test]}]' });
+    fixture.add(`
+{apiVersion: v1, kind: ConfigMap, metadata: {name: nginx, namespace: shop}, data: {add-headers: shop/added, upstream-vhost: inert.test}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: added, namespace: shop}, data: {X-Frame-Options: DENY}}`);
+
+    before(() =>
+      fixture.start({
+        isMigrated: false,
+        ingress: { nginx_strict: isStrict, nginx_configmap: 'shop/nginx', ssl_passthrough: false },
+      }),
+    );
     after(() => fixture.stop());
 
     it(`select paths and protocols ${isStrict ? 'as the controller does' : 'as earlier releases do'}`, async () => {
@@ -113,6 +135,38 @@ for (const isStrict of [false, true])
       );
       expect((await h2c.sendRequest()).body).to.equal(isStrict ? '1.1 plain' : '2.0 plain');
       expect((await group.sendRequest('/api/a%2Fb%40')).body).to.equal(isStrict ? '/a/b@' : '/a%2Fb%40');
+    });
+
+    it('drop the query after a final ?, and keep a fragment', async () => {
+      expect((await query.sendRequest('/q/a?x=1')).body).to.equal('/find?q=a');
+      expect((await fragment.sendRequest('/a')).headers.location).to.equal('https://new.test/#/a');
+    });
+
+    it('decode a path that rewrite-target reproduces only with nginx_strict', async () => {
+      expect((await same.sendRequest('/a%2Fb//c')).body).to.equal(isStrict ? '/a/b/c' : '/a%2Fb//c');
+      expect((await untouched.sendRequest('/a%2Fb//c')).body).to.equal('/a%2Fb//c');
+    });
+
+    it('ignore the ConfigMap keys that ingress-nginx lacks only with nginx_strict', async () => {
+      await same.sendRequest();
+      expect(service.requests.at(-1)?.headers.host).to.equal(isStrict ? 'same.test' : 'inert.test');
+    });
+
+    it('apply access controls to TLS when ssl_passthrough is off', async () => {
+      expect((await through.sendRequest('/', { isSecure: true })).status).to.equal(403);
+    });
+
+    it('cover unmatched paths and hosts outside tls.hosts only with nginx_strict', async () => {
+      const { status, headers } = await docs.sendRequest('/other');
+      expect([status, headers['x-frame-options']]).to.deep.equal([404, isStrict ? 'DENY' : undefined]);
+      expect((await docs.sendRequest('/healthz')).status).to.equal(200);
+      expect((await partial.sendRequest('/other')).status).to.equal(isStrict ? 403 : 404);
+      expect((await unlisted.sendRequest()).status).to.equal(isStrict ? 308 : 200);
+    });
+
+    it("serve a snippet's location outside their paths", async () => {
+      expect((await located.sendRequest('/extra')).body).to.equal('/extra');
+      expect((await located.sendRequest('/other')).status).to.equal(404);
     });
 
     it('let no second slash pass a lookahead', async () => {

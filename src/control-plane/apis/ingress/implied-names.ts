@@ -71,6 +71,17 @@ export interface WithAffinityCookie {
   readonly affinityCookie?: string;
 }
 
+/** Only the rules of implied routes have this field. */
+export interface WithUnmatchedPaths {
+  /** The rule gets the requests that no path of its host matches. Its backend is the operator's; without one, they get 404. */
+  readonly isUnmatched?: boolean;
+}
+
+/** Only the routes of `tcp-services` have this field. */
+export interface WithProxyHeader {
+  readonly sendsProxyHeader?: boolean;
+}
+
 export const CHALLENGE_PREFIX = '/.well-known/acme-challenge/';
 
 /** The annotation with which the owner of a host lets other namespaces respond to its ACME challenges. */

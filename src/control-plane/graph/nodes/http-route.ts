@@ -7,6 +7,7 @@ import type {
 } from '../../apis/gateway/http-route.js';
 import type {
   WithRequestBuffering,
+  WithUnmatchedPaths,
   WithAffinityCookie,
   WithAnyAppProtocol,
 } from '../../apis/ingress/implied-names.js';
@@ -21,7 +22,7 @@ import { findPatternOverflow } from './pattern-faults.js';
 
 export type HttpRuleNode = RuleNode<HttpRouteMatch, HttpRuleOptions>;
 
-interface HttpRuleOptions extends WithRequestBuffering, WithAffinityCookie {
+interface HttpRuleOptions extends WithRequestBuffering, WithAffinityCookie, WithUnmatchedPaths {
   readonly timeouts?: HttpRouteTimeouts;
   readonly retry?: HttpRouteRetry;
 }
@@ -42,7 +43,7 @@ export function resolveHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: S
 }
 
 function resolveRule(
-  rule: HttpRouteRule & WithAffinityCookie,
+  rule: HttpRouteRule & WithAffinityCookie & WithUnmatchedPaths,
   index: number,
   route: HttpRoute & WithRequestBuffering & WithAnyAppProtocol,
   scope: Scope,
@@ -54,7 +55,7 @@ function resolveRule(
     field,
     allowsAnyAppProtocol: route.allowsAnyAppProtocol,
   } as const;
-  const backends = resolveBackends(rule.backendRefs ?? [], owner, scope);
+  const backends = resolveBackends(rule.backendRefs ?? [], { ...owner, ...referrerOf(rule) }, scope);
   const traffic = trafficSettingsOf(backends, scope);
   const sessionPersistence = rule.sessionPersistence ?? traffic.sessionPersistence;
   return {
@@ -65,10 +66,19 @@ function resolveRule(
     backends: traffic.backends,
     options: {
       ...(rule.timeouts && { timeouts: rule.timeouts }),
+      ...(rule.isUnmatched === true && { isUnmatched: true }),
       ...(rule.retry && { retry: rule.retry }),
       ...(rule.affinityCookie !== undefined && { affinityCookie: rule.affinityCookie }),
       ...(route.buffersRequests === true && { buffersRequests: true }),
     },
     ...(sessionPersistence && { sessionPersistence }),
   };
+}
+
+/** The operator's default backend needs no ReferenceGrant, which would open it to the namespace's other routes too. */
+function referrerOf({ isUnmatched, backendRefs }: HttpRouteRule & WithUnmatchedPaths): {
+  readonly namespace?: string;
+} {
+  const namespace = isUnmatched === true ? backendRefs?.[0]?.namespace : undefined;
+  return namespace === undefined ? {} : { namespace };
 }

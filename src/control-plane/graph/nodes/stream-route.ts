@@ -1,4 +1,5 @@
 import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
+import type { WithProxyHeader } from '../../apis/ingress/implied-names.js';
 import type { Checked } from '../checks/checked.js';
 import type { RuleFaults } from '../checks/rule-faults.js';
 import { checkStreamRoute } from '../checks/stream-route.js';
@@ -7,13 +8,13 @@ import type { BackendNode, RulesVerdict } from './http-rule.js';
 import { evaluateRules, resolveBackends } from './rule.js';
 
 /** The rules of a TLSRoute, TCPRoute or UDPRoute: there is exactly one, and it only has backends. */
-export interface StreamRulesNode extends RulesVerdict {
+export interface StreamRulesNode extends RulesVerdict, WithProxyHeader {
   /** Empty if the rule uses something that cannot be supported. */
   readonly backends: readonly BackendNode[];
 }
 
 export function resolveStreamRules(
-  route: Checked<TlsRoute | TcpRoute | UdpRoute, RuleFaults>,
+  route: Checked<TlsRoute | TcpRoute | UdpRoute, RuleFaults> & WithProxyHeader,
   kind: 'TLSRoute' | 'TCPRoute' | 'UDPRoute',
   scope: Scope,
 ): StreamRulesNode {
@@ -30,6 +31,7 @@ export function resolveStreamRules(
   return {
     backends: nodes.flatMap(({ backends, fault }) => (fault ? [] : backends)),
     ...evaluateRules(asTheyCome),
+    ...(route.sendsProxyHeader === true && { sendsProxyHeader: true }),
     ...(unresolved && { unresolvedAfterTls: unresolved }),
   };
 }

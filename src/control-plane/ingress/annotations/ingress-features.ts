@@ -72,6 +72,13 @@ export interface ErrorService {
   readonly replacesBackends: boolean;
 }
 
+interface UnmatchedPaths {
+  /** The `namespace/name` of the operator's default backend. */
+  readonly service: string | undefined;
+  /** The fixed values of `add-headers`, for unknown hosts. */
+  readonly headers: readonly { readonly name: string; readonly value: string }[];
+}
+
 /** `use-regex` and `rewrite-target` of ingress-nginx. */
 export interface PathFeatures {
   /** The paths of every Ingress of the host are case-insensitive regular expressions, anchored at the start. */
@@ -120,6 +127,8 @@ export interface IngressFeatures {
   readonly grantedServices?: readonly string[];
   readonly snippets?: readonly SnippetPart[];
   readonly errorService?: ErrorService;
+  /** Set if the Ingress gets the unmatched paths of the hosts on which it is the oldest. */
+  readonly unmatched?: UnmatchedPaths;
   /** TLS connections are passed through to the backend. */
   readonly passesTls?: boolean;
   readonly canary?: CanaryFeatures;

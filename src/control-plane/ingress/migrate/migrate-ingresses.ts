@@ -121,7 +121,10 @@ const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
 
 export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
   const { ingress } = settings;
-  const expander = new IngressExpander(ingress, { ...settings, ignoresState: true });
+  const expander = new IngressExpander(
+    { ...ingress, isConverting: true },
+    { ...settings, ignoresState: true },
+  );
   const { implied: all, ingresses, events } = expander.expand(withMissingClasses(given));
   // The content of a Secret is never printed.
   const implied = all.filter((one) => one.kind !== 'Secret');

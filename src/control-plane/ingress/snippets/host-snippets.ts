@@ -13,6 +13,7 @@ import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { IngressHost } from '../ingress-hosts.js';
 import { wantsRegex } from '../path-match.js';
 import type { ServedIngress } from '../served-ingress.js';
+import { getsUnmatched } from '../unmatched-paths.js';
 import { applySnippets, directivesOf } from './apply-snippets.js';
 import { isOverriddenByLocations, isPolicyDirective } from './policy-directives.js';
 import { compareLocations } from '../../../shared/formats/http/location-pattern.js';
@@ -135,7 +136,11 @@ function shareHost(
   );
   const namespace = oldest?.member.ingress.metadata.namespace ?? '';
   return {
-    source: sourceOf(needsRoot ? [...directives, NOT_FOUND] : directives),
+    source: sourceOf(
+      needsRoot && !locations.some(({ member, host }) => getsUnmatched(member.features, host))
+        ? [...directives, NOT_FOUND]
+        : directives,
+    ),
     competing: hasLocations ? { namespace, isRegex } : undefined,
     rootOwner: needsRoot ? oldest?.member : undefined,
   };

@@ -1,4 +1,5 @@
 import { parseObjectKey } from '../../../shared/formats/object-keys.js';
+import { UNMATCHED_PATH } from '../../pipeline/routing/unmatched-path.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../../pipeline/exchange/exchange.js';
@@ -225,7 +226,7 @@ function compileBackend(
     weight: backend.weight,
     ...destinationOf(backend, services),
     requestSteps: joined(
-      filters.requestSteps,
+      backend.refusal?.status === 404 ? [UNMATCHED_PATH] : filters.requestSteps,
       headers.requestSteps.map((step) => reauthorizing(step, owner)),
     ),
     responseSteps: joined(headers.responseSteps, filters.responseSteps),
@@ -258,6 +259,8 @@ function joined<T>(first: readonly T[], second: readonly T[]): readonly T[] {
 type Destination = Pick<BackendEntry, 'upstream' | 'refusal'>;
 
 function destinationOf(backend: WeightedBackend, services: RuleServices): Destination {
+  // An unmatched path is no misconfiguration, so a step responds instead.
+  if (backend.refusal?.status === 404) return { upstream: undefined, refusal: undefined };
   if (backend.refusal) return { upstream: undefined, refusal: backend.refusal };
   const upstream: UpstreamTarget | undefined =
     backend.upstream === undefined ? undefined : services.upstream(backend.upstream);

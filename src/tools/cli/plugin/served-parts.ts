@@ -23,8 +23,9 @@ export function servedParts(configuration: ProxyConfiguration): readonly ServedP
   const [hosts, routes] = [byKey(configuration.virtualHosts), byKey(configuration.routes)];
   const [upstreams, controls] = [byKey(configuration.upstreams), byKey(configuration.accessControls)];
 
+  // A 404 for the unmatched paths of a host is no failure.
   const ofBackends = (backends: readonly WeightedBackend[]): readonly (string | undefined)[] =>
-    backends.length === 0
+    backends.every(({ refusal }) => refusal?.status === 404)
       ? [undefined]
       : backends.map(({ refusal, upstream = '' }) => (refusal ?? upstreams.get(upstream)?.refusal)?.reason);
   // This is how an Ingress fails closed.

@@ -114,6 +114,19 @@ export function readDefaults(
   };
 }
 
+/** ingress-nginx gives each host a location `/` for its default backend, with the annotations of the oldest Ingress. */
+export function readUnmatchedPaths(
+  _annotations: AnnotationReader,
+  _ingress: Ingress,
+  { nginx, settings }: ReadingContext,
+): IngressFeatures {
+  if (settings.nginxStrict !== true || settings.isConverting === true) return {};
+  const headers = Object.entries(nginx?.addHeaders ?? {})
+    .map(([name, value]) => ({ name, value: value.trim() }))
+    .filter(({ value }) => /^[ -#%-~]+$/.test(value));
+  return { unmatched: { service: settings.defaultBackendService, headers } };
+}
+
 /** HSTS is on by default, as in ingress-nginx. */
 function transportSecurity(annotations: AnnotationReader): IngressFeatures {
   const isOn = (name: string, fallback: boolean): boolean =>

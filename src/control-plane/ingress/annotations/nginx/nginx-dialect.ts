@@ -6,7 +6,7 @@ import { readBodySize } from './body-size.js';
 import { readCanary } from './canary.js';
 import { readClientCertificates } from './client-certificates.js';
 import { readCompression } from './compression.js';
-import { readDefaults, readIgnored } from './defaults.js';
+import { readDefaults, readIgnored, readUnmatchedPaths } from './defaults.js';
 import { readFirewall } from './firewall.js';
 import { readHandshakes } from './handshakes.js';
 import { readBlockedHeaders, readCors, readHeaders } from './headers.js';
@@ -54,6 +54,7 @@ export const NGINX_DIALECT: Dialect = {
     readTelemetry,
     readTimeouts,
     readTlsPassthrough,
+    readUnmatchedPaths,
     readSnippets,
     // After the snippets, as in the configuration that ingress-nginx writes.
     readRedirects,

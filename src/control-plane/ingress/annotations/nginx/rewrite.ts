@@ -98,6 +98,7 @@ export function readRewrite(
     return { paths, ...asRewriter(target, prefix) };
   const directives = [
     ...rewriteDirectives(ingress, target, !snippetHas(annotations, /\bif\b/)),
+    ...unmatchedRewrite(annotations, target, settings),
     ...(prefix === undefined ? [] : [toDirective('proxy_set_header', 'X-Forwarded-Prefix', prefix)]),
   ];
   return {
@@ -152,6 +153,19 @@ function rewriteDirectives(ingress: Ingress, target: string, mayUseIf: boolean):
       source: `if ($host !~* "^(?:${names})$" ) { ${rewrite.source} }`,
     };
   });
+}
+
+/** Unmatched paths are rewritten too. That must not catch `/` of `app-root`, or a path that a snippet has rewritten. */
+function unmatchedRewrite(
+  annotations: AnnotationReader,
+  target: string,
+  { nginxStrict, isConverting, defaultBackendService }: ReadingContext['settings'],
+): readonly Directive[] {
+  if (nginxStrict !== true || isConverting === true || snippetHas(annotations, /\brewrite\b/)) return [];
+  const hasEffect = /^https?:/.test(target) || (defaultBackendService !== undefined && /^\/./.test(target));
+  return hasEffect
+    ? [toDirective('rewrite', annotations.has('app-root') ? '^/.' : '^/', target, 'break')]
+    : [];
 }
 
 function withSlash(target: string): string {
