@@ -59,11 +59,11 @@ export function readinessTable(
 }
 
 function toRow(
-  { ingress, findings }: MigratedIngress,
+  { ingress, findings, differences: found }: MigratedIngress,
   faults: readonly ObjectProblem[],
   settings: IngressSettings,
 ): Row {
-  const unreported = findings.filter(({ hasNoEvent }) => hasNoEvent);
+  const unreported = [...findings.filter(({ hasNoEvent }) => hasNoEvent), ...found];
   const deliberate = deliberateDifferences(ingress, settings);
   const differences = [
     ...faults.map(shortened),

@@ -22,6 +22,7 @@ import type { ServedIngress } from '../served-ingress.js';
 import type { IngressSettings } from '../settings.js';
 import { assessIngress } from './assess-ingress.js';
 import { withMissingClasses } from './classes-in-files.js';
+import { findDifferences } from './differences/find-differences.js';
 import type { Finding } from './finding.js';
 import { MissingAuthorities } from './missing-authorities.js';
 import { withPlainCors } from './plain-cors.js';
@@ -93,6 +94,8 @@ export interface MigratedIngress {
   /** Its HTTPRoutes among the objects. */
   readonly routes: readonly PlainObject[];
   readonly findings: readonly Finding[];
+  /** How serving it as it is differs from ingress-nginx, where no Event says so. */
+  readonly differences: readonly Finding[];
 }
 
 export interface PlainObject extends KubernetesObject {
@@ -120,16 +123,14 @@ const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
 const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
 
 export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
-  const { ingress } = settings;
-  const expander = new IngressExpander(
-    { ...ingress, isConverting: true },
-    { ...settings, ignoresState: true },
-  );
+  const ingress = { ...settings.ingress, isConverting: true };
+  const expander = new IngressExpander(ingress, { ...settings, ignoresState: true });
   const { implied: all, ingresses, events } = expander.expand(withMissingClasses(given));
   // The content of a Secret is never printed.
   const implied = all.filter((one) => one.kind !== 'Secret');
   const names = new PlainNames(settings, namesIn(given));
   const authorities = new MissingAuthorities(given.Secret, settings.knowsSecrets);
+  const differences = findDifferences(ingresses, given, settings);
   const toPlain = (object: PrintedObject): PlainObject => ({
     apiVersion: object.apiVersion,
     kind: object.kind,
@@ -156,6 +157,7 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
   const others = KINDS.filter(({ kind }) => !FIRST.includes(kind) && kind !== 'GatewayClass').flatMap(
     ({ kind }) => implied.filter((one) => one.kind === kind),
   );
+  const usesFallback = ingress.defaultCertificate === undefined && settings.hasFallbackCertificate;
   return {
     objects: [
       ...implied
@@ -167,6 +169,7 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
     ],
     served: ingresses.map((served) => ({
       ...factsOf(served),
+      differences: differences.get(served) ?? [],
       routes: routes.get(keyOf(served.ingress)) ?? [],
       findings: [
         ...assessIngress(served, given.Service, settings.allowsExternalNames),
@@ -175,10 +178,7 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
       ],
     })),
     others: notServed(given, ingresses),
-    hostsLosingHttps:
-      ingress.defaultCertificate === undefined && settings.hasFallbackCertificate
-        ? hostsOnFallback(ingresses)
-        : [],
+    hostsLosingHttps: usesFallback ? hostsOnFallback(ingresses) : [],
     events,
   };
 }
@@ -188,7 +188,7 @@ function factsOf({
   className,
   supportsNginx,
   features: { traffic },
-}: ClaimedIngress): Omit<MigratedIngress, 'routes' | 'findings'> {
+}: ClaimedIngress): Omit<MigratedIngress, 'routes' | 'findings' | 'differences'> {
   const isProtected = (traffic?.authentication ?? traffic?.ipACL?.allow) !== undefined;
   return { ingress, className, supportsNginx, isProtected };
 }

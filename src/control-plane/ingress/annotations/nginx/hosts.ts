@@ -29,13 +29,18 @@ function toAlias(name: string): HostAlias | undefined {
     : { host: `*.${domain}`, pattern: name.startsWith('~^') ? body : `.*${body}` };
 }
 
-/** The labels with which every match of a pattern ends. People often leave the dots unescaped. */
-function literalDomainOf(pattern: string): string {
+export function hasUngroupedAlternative(pattern: string): boolean {
   let depth = 0;
   for (const character of pattern.replace(/\\./g, '')) {
     depth += Number(character === '(') - Number(character === ')');
-    if (character === '|' && depth === 0) return '';
+    if (character === '|' && depth === 0) return true;
   }
+  return false;
+}
+
+/** The labels with which every match of a pattern ends. People often leave the dots unescaped. */
+function literalDomainOf(pattern: string): string {
+  if (hasUngroupedAlternative(pattern)) return '';
   const labels = pattern.toLowerCase().split(/\\?\./).slice(1);
   return labels.slice(labels.findLastIndex((label) => !/^[a-z0-9-]+$/.test(label)) + 1).join('.');
 }

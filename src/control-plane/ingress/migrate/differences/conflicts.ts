@@ -1,0 +1,155 @@
+/** Settings that ingress-nginx keeps once for a host or a Service port, and on which Ingresses can therefore disagree. */
+import { isDeepStrictEqual } from 'node:util';
+
+import { hasUngroupedAlternative } from '../../annotations/nginx/hosts.js';
+import type { ClaimedIngress } from '../../claimed-ingresses.js';
+import { wantsRegex } from '../../path-match.js';
+import { annotationOf, type Difference, differs, type IngressesByHost } from './difference.js';
+
+interface SharedSetting {
+  readonly what: string;
+  /** Undefined if the Ingress leaves the decision to the others. */
+  readonly read: (member: ClaimedIngress) => unknown;
+  readonly outcome: string;
+}
+
+const MERGED = 'ingress-nginx uses only one, and the gateway all';
+const SEPARATE = 'ingress-nginx uses one for all, and the gateway that of each Ingress';
+
+const OF_HOST: readonly SharedSetting[] = [
+  {
+    what: 'server-snippet',
+    read: (one) => annotationOf(one, 'server-snippet') || undefined,
+    outcome: MERGED,
+  },
+  { what: 'server-alias', read: ({ features }) => features.aliases, outcome: MERGED },
+  {
+    what: 'auth-tls-…',
+    read: (one) =>
+      annotationOf(one, 'auth-tls-secret') ? (one.features.clientCertificate ?? 'off') : undefined,
+    outcome: MERGED,
+  },
+  {
+    what: 'proxy-ssl-secret',
+    read: (one) => annotationOf(one, 'proxy-ssl-secret') || (one.features.backendTls && ''),
+    outcome: 'ingress-nginx uses the first as the default of the host, and the gateway does not',
+  },
+  {
+    what: 'ssl-passthrough',
+    read: ({ features }) => features.passesTls === true,
+    outcome: 'ingress-nginx passes the whole host through, and the gateway may terminate TLS',
+  },
+];
+
+const OF_SERVICE: readonly SharedSetting[] = [
+  {
+    what: 'upstream-hash-by or load-balance',
+    read: ({ features }) => features.traffic?.backends?.balancing ?? {},
+    outcome: SEPARATE,
+  },
+  {
+    what: 'service-upstream',
+    read: ({ features }) => features.traffic?.backends?.routingMode ?? '',
+    outcome: SEPARATE,
+  },
+  {
+    what: 'session-cookie-…',
+    read: ({ features: { cache, traffic } }) =>
+      cache?.sticky && [cache.stickyKey, cache.stickyTTL, traffic?.backends?.sessionCookie],
+    outcome: SEPARATE,
+  },
+  {
+    what: 'backend-protocol',
+    read: ({ features }) => features.backendTls !== undefined,
+    outcome: 'the gateway uses TLS for all of them, and ingress-nginx does not',
+  },
+];
+
+export function hostConflicts(hosts: IngressesByHost): readonly Difference[] {
+  return [...hosts].flatMap(([host, members]) => [
+    ...disagreements(OF_HOST, members, `host ${host || '*'}`),
+    ...ofRegexHost(host, members),
+    ...ofUnmatchedPaths(host, members),
+  ]);
+}
+
+export function serviceConflicts(members: readonly ClaimedIngress[]): readonly Difference[] {
+  const uses = members.flatMap((member) =>
+    member.hosts
+      .flatMap(({ paths }) => paths)
+      .flatMap(({ backend: { service }, canary }) => {
+        if (!service) return [];
+        const port = `${member.ingress.metadata.namespace}/${service.name}:${service.port.number ?? service.port.name ?? ''}`;
+        return { member, port, canary };
+      }),
+  );
+  return [...Map.groupBy(uses, ({ port }) => port)].flatMap(([port, some]) => [
+    ...disagreements(OF_SERVICE, [...new Set(some.map(({ member }) => member))], `Service ${port}`),
+    ...(some.some(({ canary }) => canary) ? some.filter(({ canary }) => !canary) : []).map(({ member }) =>
+      differs(
+        member,
+        `Service ${port}`,
+        'has a canary on another path, which in ingress-nginx covers all its paths: add them to the canary',
+      ),
+    ),
+  ]);
+}
+
+function disagreements(
+  settings: readonly SharedSetting[],
+  members: readonly ClaimedIngress[],
+  subject: string,
+): readonly Difference[] {
+  return settings.flatMap(({ what, read, outcome }) => {
+    const [first, ...others] = members.filter((one) => read(one) !== undefined);
+    const second = first && others.find((one) => !isDeepStrictEqual(read(one), read(first)));
+    if (!second) return [];
+    const message = `differs between ${first.key} and ${second.key} for ${subject}: ${outcome}. Make them equal`;
+    return members.map((member) => differs(member, what, message));
+  });
+}
+
+function pathsOn(host: string, { hosts }: ClaimedIngress): ClaimedIngress['hosts'][number]['paths'] {
+  return hosts.find((one) => one.host === host)?.paths ?? [];
+}
+
+/** On such a host, the location `/` is a regular expression too, and hides some others. */
+function ofRegexHost(host: string, members: readonly ClaimedIngress[]): readonly Difference[] {
+  if (!members.some((one) => pathsOn(host, one).some(({ path }) => wantsRegex(path, one.features.paths))))
+    return [];
+  const unreachable = 'is served, but is unreachable in ingress-nginx beside regular expressions';
+  return members.flatMap((member) => [
+    ...pathsOn(host, member).flatMap(({ path, pathType, field }) => {
+      if (path === '/' && pathType === 'Exact') return differs(member, field, unreachable);
+      return hasUngroupedAlternative(path)
+        ? differs(
+            member,
+            field,
+            'has an alternative that ingress-nginx matches anywhere in a path: put it in parentheses',
+          )
+        : [];
+    }),
+    ...(/\blocation\s+"?\//.test(annotationOf(member, 'server-snippet'))
+      ? [differs(member, 'A prefix location of server-snippet', unreachable)]
+      : []),
+  ]);
+}
+
+function ofUnmatchedPaths(host: string, members: readonly ClaimedIngress[]): readonly Difference[] {
+  const [oldest] = members;
+  const isRooted = members.some((one) =>
+    pathsOn(host, one).some(({ path, pathType }) => path.length <= 1 && pathType !== 'Exact'),
+  );
+  if (!oldest || isRooted || (oldest.ingress.spec.defaultBackend && host !== '')) return [];
+  const message = `serves the unmatched paths of host ${host || '*'}, which get the controller's default backend in ingress-nginx`;
+  const hasOwnPage =
+    annotationOf(oldest, 'default-backend') !== '' && oldest.features.errorService?.statuses.includes('404');
+  return [
+    ...members
+      .filter(({ ingress }) => ingress.spec.defaultBackend)
+      .map((member) => differs(member, 'spec.defaultBackend', message)),
+    ...(hasOwnPage && oldest.features.nginxMode === 'strict'
+      ? [differs(oldest, 'default-backend', message)]
+      : []),
+  ];
+}

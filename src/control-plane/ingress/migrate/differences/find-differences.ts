@@ -1,0 +1,93 @@
+/** What `migrate --report` says in addition to Events. A running gateway has no reason to warn about any of it. */
+import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
+import { selectedTargets } from '../../../graph/policies/selected-targets.js';
+import { readFlag } from '../../annotations/annotation-reader.js';
+import { PASSTHROUGH_FIX } from '../../annotations/nginx/passthrough.js';
+import type { ClaimedIngress } from '../../claimed-ingresses.js';
+import { classifySettings } from '../../ignored-settings.js';
+import { isSolverHost } from '../../ingress-hosts.js';
+import type { CertificateNames } from '../../namespace-expander.js';
+import type { IngressSettings } from '../../settings.js';
+import { inNginxOrder } from '../../unmatched-paths.js';
+import type { Finding } from '../finding.js';
+import { annotationDifferences } from './annotation-differences.js';
+import { CertificateDifferences } from './certificate-differences.js';
+import { hostConflicts, serviceConflicts } from './conflicts.js';
+import { annotationOf, type Difference, differs, type IngressesByHost } from './difference.js';
+
+export function findDifferences(
+  ingresses: readonly ClaimedIngress[],
+  cluster: ClusterSnapshot,
+  {
+    ingress: settings,
+    certificateNames,
+  }: { readonly ingress: IngressSettings; readonly certificateNames?: CertificateNames },
+): ReadonlyMap<ClaimedIngress, readonly Finding[]> {
+  const members = inNginxOrder(
+    ingresses.filter(({ supportsNginx, features }) => supportsNginx && !features.canary),
+  );
+  const namesOf = (key: string): readonly string[] => certificateNames?.(key, cluster.Secret.get(key)) ?? [];
+  const shared = [...Map.groupBy(members, ({ className }) => className).values()].flatMap((ofClass) => {
+    const hosts = byHost(ofClass);
+    return [
+      ...new CertificateDifferences(ofClass, hosts, settings, namesOf).find(),
+      ...hostConflicts(hosts),
+      ...serviceConflicts(ofClass),
+    ];
+  });
+  const activated = settings.nginxStrict === true ? [] : classifySettings(settings, cluster.ConfigMap).inert;
+  const own = members.flatMap((member) => [
+    ...annotationDifferences(member, cluster.Service),
+    ...ofPassthrough(member, cluster, settings),
+    ...activated
+      .filter((key) => annotationOf(member, key) === '')
+      .map((key) =>
+        differs(
+          member,
+          `ConfigMap ${settings.nginxConfigMap ?? ''}: ${key}`,
+          'is a default here, but ingress-nginx ignores it: remove the key, or set kubernetes.ingress.nginx_strict: true',
+        ),
+      ),
+  ]);
+  return Map.groupBy([...shared, ...own], ({ member }) => member);
+}
+
+function byHost(members: readonly ClaimedIngress[]): IngressesByHost {
+  const uses = members.flatMap((member) =>
+    member.hosts
+      .filter((one) => one.standsFor === undefined && !isSolverHost(one))
+      .map(({ host }) => ({ host, member })),
+  );
+  return new Map(
+    [...Map.groupBy(uses, ({ host }) => host)].map(([host, some]) => [
+      host,
+      some.map(({ member }) => member),
+    ]),
+  );
+}
+
+/** No object shows whether ingress-nginx has the flag, so the report says which case it assumes. */
+function ofPassthrough(
+  member: ClaimedIngress,
+  cluster: ClusterSnapshot,
+  { allowsPassthrough }: IngressSettings,
+): readonly Difference[] {
+  const what = 'ssl-passthrough';
+  if (readFlag(annotationOf(member, what)) !== true) return [];
+  if (allowsPassthrough === false) {
+    const message =
+      'is ignored. If ingress-nginx has --enable-ssl-passthrough, set kubernetes.ingress.ssl_passthrough: true';
+    return [{ member, what, message, effect: 'none' }];
+  }
+  const { namespace, name } = member.ingress.metadata;
+  const bypassed = [...cluster.TricksterTrafficPolicy.values()].find(
+    ({ metadata, spec }) =>
+      metadata.namespace === namespace &&
+      (spec.authentication ?? spec.ipACL ?? spec.waf) !== undefined &&
+      [...(spec.targetRefs ?? []), ...selectedTargets({ metadata, spec }, cluster)].some(
+        (target) => target.kind === 'Ingress' && target.name === name,
+      ),
+  );
+  const outcome = bypassed ? `bypasses TricksterTrafficPolicy ${bypassed.metadata.name}` : 'is applied';
+  return [{ member, what, message: `${outcome}. ${PASSTHROUGH_FIX}`, effect: bypassed ? 'closed' : 'none' }];
+}

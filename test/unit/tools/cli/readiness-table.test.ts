@@ -1,0 +1,130 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect } from 'chai';
+
+import { migrateCommand } from '../../../../src/tools/cli/migrate-command.js';
+
+type Texts = Readonly<Record<string, string>>;
+
+interface Given {
+  readonly annotations?: Texts;
+  readonly namespace?: string;
+  readonly host?: string;
+  readonly secretName?: string;
+  readonly year?: number;
+}
+
+function toIngress(
+  { annotations = {}, namespace = 'shop', host = 'a.shop.test', secretName, year = 2020 }: Given,
+  index: number,
+): object {
+  const backend = { service: { name: 'web', port: { number: 80 } } };
+  const named = Object.entries(annotations).map(
+    ([key, value]) => [key.replace(/^[^/]+$/, 'nginx.ingress.kubernetes.io/$&'), value] as const,
+  );
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: {
+      namespace,
+      name: `i${index}`,
+      creationTimestamp: `${year}-01-01T00:00:00Z`,
+      annotations: Object.fromEntries(named),
+    },
+    spec: {
+      ingressClassName: 'nginx',
+      ...(secretName && { tls: [{ hosts: [host], secretName }] }),
+      rules: [{ host, http: { paths: [{ path: `/${'b'.repeat(index)}`, pathType: 'Prefix', backend }] } }],
+    },
+  };
+}
+
+async function report(ingresses: readonly Given[], data: Texts = {}, settings: object = {}): Promise<string> {
+  const directory = mkdtempSync(join(tmpdir(), 'readiness-'));
+  const config = join(directory, 'config.yaml');
+  writeFileSync(
+    config,
+    JSON.stringify({
+      kubernetes: { ingress: { nginx_strict: true, nginx_configmap: 'infra/nginx', ...settings } },
+    }),
+  );
+  const objects = [
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'infra', name: 'nginx' }, data },
+    ...ingresses.map(toIngress),
+  ];
+  const standardInput = Buffer.from(objects.map((one) => JSON.stringify(one)).join('\n---\n'));
+  try {
+    const options = { gatewayClass: 'trickster', gatewayNamespace: 'infra', output: 'yaml' };
+    return (await migrateCommand(['-'], { ...options, report: true, config, standardInput })).text;
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+describe('the verdict of migrate --report', function () {
+  this.timeout(30_000);
+
+  it('names a ConfigMap key that ingress-nginx ignores', async () => {
+    const data = { 'enable-cors': 'true', 'proxy-body-size': '8m' };
+    expect(await report([{}], data))
+      .to.contain('1 unchanged')
+      .and.contain('enable-cors"] is ignored');
+    expect(await report([{}], data, { nginx_strict: false }))
+      .to.match(/differs +ConfigMap infra\/nginx: enable-cors/)
+      .and.not.contain('proxy-body-size');
+  });
+
+  it('needs action where passthrough bypasses an access control', async () => {
+    const annotations = { 'ssl-passthrough': 'true' };
+    const guard = { 'whitelist-source-range': '192.0.2.0/24' };
+    const both = [{ annotations: { ...annotations, ...guard } }];
+    expect(await report(both)).to.contain('1 needs action');
+    expect(await report([{ annotations }], guard)).to.contain('1 needs action');
+    expect(await report([{ annotations }, { annotations: guard }])).to.contain(
+      'overridden by ssl-passthrough',
+    );
+    expect(await report([{ annotations }])).to.contain('1 unchanged');
+    expect(await report(both, {}, { ssl_passthrough: false })).to.contain('1 unchanged');
+  });
+
+  it('needs action for a wildcard certificate of another namespace', async () => {
+    const wildcard = { host: '*.shop.test', secretName: 'wildcard' };
+    expect(await report([wildcard, { namespace: 'blog' }])).to.match(
+      /blog\/i1 +needs action .*copy the Secret/,
+    );
+    expect(await report([wildcard, { namespace: 'blog', secretName: 'copy' }])).to.contain('2 unchanged');
+    expect(await report([wildcard, {}])).to.contain('2 unchanged');
+  });
+
+  it('differs for two certificates only if their Ingresses have the same age', async () => {
+    expect(await report([{ secretName: 'one' }, { secretName: 'two' }])).to.contain('2 differs');
+    expect(await report([{ secretName: 'one' }, { secretName: 'two', year: 2021 }])).to.contain(
+      '2 unchanged',
+    );
+  });
+
+  for (const [name, ...values] of [
+    ['server-snippet', 'add_header X-A 1;', 'add_header X-A 2;'],
+    ['server-alias', 'one.test', 'two.test'],
+    ['auth-tls-secret', 'shop/one', 'shop/two'],
+    ['upstream-hash-by', '$remote_addr', ''],
+    ['session-cookie-name', 'one', 'two'],
+  ] as const)
+    it(`differs if two Ingresses disagree on ${name}`, async () => {
+      const having = (value: string): Given => ({ annotations: { affinity: 'cookie', [name]: value } });
+      expect(await report(values.map(having))).to.contain('2 differs');
+      expect(await report([having(values[0]), having(values[0])])).to.contain('2 unchanged');
+    });
+
+  it('only mentions an annotation that ingress-nginx ignores too', async () => {
+    const annotations = {
+      'rate-limit': '5',
+      'proxy-read-timeout': '60s',
+      'ingress.kubernetes.io/ssl-redirect': 'true',
+    };
+    const text = await report([{ annotations }]);
+    for (const expected of ['1 unchanged', ...Object.keys(annotations)]) expect(text).to.contain(expected);
+  });
+});
