@@ -19,13 +19,13 @@ export interface Difference {
   readonly annotations: Texts;
 }
 
-type Test = (difference: Difference) => boolean;
+export type Test = (difference: Difference) => boolean;
 
-const all =
+export const all =
   (...tests: readonly Test[]): Test =>
   (one) =>
     tests.every((test) => test(one));
-const any =
+export const any =
   (...tests: readonly Test[]): Test =>
   (one) =>
     tests.some((test) => test(one));
@@ -34,14 +34,12 @@ const matching =
   (pattern: RegExp): Test =>
   (one) =>
     pattern.test(one[key]);
-const [field, theirs, ours, change] = [
-  matching('field'),
-  matching('theirs'),
-  matching('ours'),
-  matching('change'),
-];
-const added = (pattern: RegExp): Test => all(field(pattern), theirs(/^$/));
-const omitted = (pattern: RegExp): Test => all(field(pattern), ours(/^$/));
+export const field = matching('field');
+export const theirs = matching('theirs');
+const ours = matching('ours');
+export const change = matching('change');
+export const added = (pattern: RegExp): Test => all(field(pattern), theirs(/^$/));
+export const omitted = (pattern: RegExp): Test => all(field(pattern), ours(/^$/));
 const annotation =
   (name: string, pattern = /./): Test =>
   ({ annotations }) =>
@@ -62,12 +60,12 @@ const equalWithout = (pattern: RegExp): Test => equalAfter((text) => text.replac
 const decoded = (text: string): string =>
   text.replace(/%(?:25)?([\dA-F]{2})/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
 const plainUrl = (text: string, base?: string): string => decoded(URL.parse(text, base)?.href ?? text);
-const isOwnResponse: Test = ({ result }) => result['body'] === undefined;
+export const isOwnResponse: Test = ({ result }) => result['body'] === undefined;
 const isBehindProxy: Test = ({ setup }) => /^(forwarded|proxy)/.test(setup.profile);
 const isCors = any(field(/^header access-control-/), change(/^(200>204|204>200)$/));
 
 /** By the first cell of the row. */
-const ROWS: Readonly<Record<string, Test>> = {
+export const ROWS: Readonly<Record<string, Test>> = {
   'Forwarding headers of untrusted clients': any(
     omitted(/ x-original-forwarded-(for|host)$/),
     all(
@@ -105,10 +103,10 @@ const ROWS: Readonly<Record<string, Test>> = {
     url(/%7E|%6\w|\/\.\.\//),
     any(change(/^400>/), field(/ (target|x-original-url|x-auth-request-redirect)$/)),
   ),
-  'No path matches': all(
-    isOwnResponse,
+  'Unknown host': all(
+    omitted(/^header /),
     ({ result }) => result['status'] === 404,
-    any(omitted(/^header /), change(/^(302|40[13])>404$/), all(isBehindProxy, change(/^308>404$/))),
+    ({ setup, request }) => setup.ingresses.every(({ hosts }) => !hosts.includes(new URL(request.url).host)),
   ),
   '`Exact` `/`, or an ungrouped alternative, under `use-regex`': all(
     annotation('use-regex'),
@@ -128,14 +126,7 @@ const ROWS: Readonly<Record<string, Test>> = {
       ),
     ),
   ),
-  'A certificate that is missing or for another host': any(
-    all(field(/^certificate$/), theirs(/^fallback$/)),
-    all(change(/^308>200$/), ({ setup, request }) =>
-      setup.ingresses.every(({ tls }) =>
-        tls?.every(({ hosts }) => hosts?.includes(new URL(request.url).host) === false),
-      ),
-    ),
-  ),
+  'A certificate for another host': all(field(/^certificate$/), theirs(/^fallback$/)),
   'Trailing slash in redirects': all(
     field(/^header location$/),
     (one) => `${plainUrl(one.theirs)}/` === plainUrl(one.ours),

@@ -9,10 +9,13 @@ import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import tls from 'node:tls';
 
-import { AUTHORITY, DEAD_POD, POD_PORT, PODS } from './recording.js';
-import type { Clients, RecordedRequest, Reply, Result } from './recording.js';
+import { AUTHORITY, CLIENT_ADDRESS, DEAD_POD, GATEWAY_ADDRESS, POD_PORT, PODS } from './recording.js';
+import type { Clients, RecordedRequest, Reply, Result, Setup } from './recording.js';
 
 type Headers = Readonly<Record<string, string | readonly string[] | number | undefined>>;
+
+type PodRequest = http.IncomingMessage | http2.Http2ServerRequest;
+type PodResponse = http.ServerResponse | http2.Http2ServerResponse;
 
 interface Call {
   readonly service: string;
@@ -24,6 +27,8 @@ interface Response {
   readonly status: number;
   readonly headers: Headers;
   readonly body: string;
+  /** The gRPC status. */
+  readonly trailers?: string | undefined;
 }
 
 interface Outcome extends Response {
@@ -32,6 +37,16 @@ interface Outcome extends Response {
 }
 
 const maxHeaderSize = 128 * 1024;
+const BACKEND_NAME = 'backend.test';
+const BACKEND = AUTHORITY.server([BACKEND_NAME, '*.outside.test']);
+const SERVER_OPTIONS = {
+  maxHeaderSize,
+  keepAliveTimeout: 0,
+  cert: BACKEND.certificate,
+  key: BACKEND.privateKey,
+  requestCert: true,
+  rejectUnauthorized: false,
+};
 
 /** Plays one request at a time. */
 export class Player {
@@ -43,53 +58,76 @@ export class Player {
     this.#clients = clients;
   }
 
-  async startPods(): Promise<void> {
-    const { certificate: cert, privateKey: key } = AUTHORITY.server(['backend.test']);
-    const options = {
-      maxHeaderSize,
-      keepAliveTimeout: 0,
-      cert,
-      key,
-      requestCert: true,
-      rejectUnauthorized: false,
+  async startPods(setups: readonly Setup[]): Promise<void> {
+    const listen = (service: string, address: string, port: number): Promise<unknown> =>
+      once(
+        this.#serverOf(service, port === 443)
+          .listen(port, address)
+          .unref(),
+        'listening',
+      );
+    const clusterIps = new Map(
+      setups
+        .flatMap(({ clusterIPs = {} }) => Object.entries(clusterIPs))
+        .map(([service, address]) => [address, service]),
+    );
+    for (const [address, service] of clusterIps) await listen(service, address, 80);
+    for (const [service, pods] of PODS) {
+      // These two also stand for hosts outside the cluster.
+      const ports = /^(auth|outside)$/.test(service) ? [POD_PORT, 80, 443] : [POD_PORT];
+      for (const pod of pods.filter((one) => one !== DEAD_POD))
+        await Promise.all(ports.map((port) => listen(service, pod, port)));
+    }
+  }
+
+  #serverOf(service: string, isSecure: boolean): net.Server {
+    const serve = (request: PodRequest, response: PodResponse): void => {
+      this.#serve(service, request, response).catch(() => response.destroy());
     };
-    for (const [service, pods] of PODS)
-      for (const pod of pods.filter((one) => one !== DEAD_POD)) {
-        const server: http.Server = service.startsWith('secure')
-          ? https.createServer(options)
-          : http.createServer(options);
-        server.on('request', (request, response) => {
-          this.#serve(service, request, response).catch(() => response.destroy());
-        });
-        server.on('upgrade', (request, socket) => {
-          this.#calls.push(callOf(service, request, 0));
-          const accept = hash(
-            'sha1',
-            `${request.headers['sec-websocket-key'] ?? ''}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`,
-            'base64',
-          );
-          socket.on('error', () => socket.destroy());
-          socket.end(
-            `HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: ${accept}\r\n\r\n`,
-          );
-        });
-        await once(server.listen(POD_PORT, pod).unref(), 'listening');
-      }
+    if (service === 'tcp') return net.createServer(repeatFirstLine);
+    if (service === 'grpc') return http2.createServer(serve);
+    if (service === 'grpcs') return http2.createSecureServer({ ...SERVER_OPTIONS, allowHTTP1: true }, serve);
+    const server: http.Server =
+      isSecure || service.startsWith('secure')
+        ? https.createServer(SERVER_OPTIONS, serve)
+        : http.createServer(SERVER_OPTIONS, serve);
+    if (service === 'auth' || isSecure) return server;
+    return server.on('upgrade', (request, socket) => {
+      this.#calls.push(callOf(service, this.#roleOf(service), request, 0));
+      const accept = hash(
+        'sha1',
+        `${request.headers['sec-websocket-key'] ?? ''}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`,
+        'base64',
+      );
+      socket.on('error', () => socket.destroy());
+      socket.end(
+        `HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: ${accept}\r\n\r\n`,
+      );
+    });
+  }
+
+  #roleOf(service: string): string {
+    if (/^(auth|errors)$/.test(service)) return service;
+    return this.#request?.wait !== undefined && /^(c|copy|outside)$/.test(service) ? 'mirror' : 'backend';
   }
 
   async play(request: RecordedRequest): Promise<Result> {
     if (request.visit) return this.#browse(request, request.visit);
     if (request.times !== undefined) return this.#repeat(request, request.times);
-    const { status, headers, body, calls, certificate } = await this.#send(request);
+    const { status, headers, body, calls, certificate, trailers } = await this.#send(request);
+    if (request.wait !== undefined) await sleep(request.wait);
+    const own = request.own && status < 300 ? body : undefined;
     const origin = /^from \w+/.exec(body)?.[0];
     const type =
-      origin === undefined || String(headers['content-type']) === 'text/plain'
+      (origin ?? own) === undefined || String(headers['content-type']) === 'text/plain'
         ? { 'content-type': undefined }
         : {};
     return {
       status,
       certificate,
       body: origin,
+      text: own && shortened(own),
+      trailers,
       services:
         calls
           .map(({ service }) => service)
@@ -100,17 +138,22 @@ export class Player {
     };
   }
 
-  async #serve(service: string, request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
-    const { status = 200, headers, delay = 0, size = 0 } = this.#replyOf(service, request);
-    this.#calls.push(callOf(service, request, (await buffer(request)).length));
+  async #serve(service: string, request: PodRequest, response: PodResponse): Promise<void> {
+    const { status = 200, headers, delay = 0, size = 0, text: suffix = '' } = this.#replyOf(service, request);
+    this.#calls.push(callOf(service, this.#roleOf(service), request, (await buffer(request)).length));
     if (delay > 0) await sleep(delay);
     response.statusCode = status;
     for (const [name, value] of Object.entries({ 'Content-Type': 'text/plain', ...headers }))
       response.setHeader(name, value);
-    response.end(`from ${service}`.padEnd(size));
+    const call = this.#request?.grpc;
+    if (call && service.startsWith('grpc')) {
+      response.setHeader('Content-Type', 'application/grpc');
+      response.addTrailers({ 'grpc-status': call.status ?? '0' });
+    }
+    response.end(`from ${service}${suffix}`.padEnd(size));
   }
 
-  #replyOf(service: string, { headers }: http.IncomingMessage): Reply {
+  #replyOf(service: string, { headers }: PodRequest): Reply {
     const { reply, authReply, pageStatus = Number(headers['x-code'] ?? 200) } = this.#request ?? {};
     if (service === 'errors') return { status: pageStatus, headers: { 'X-Page': '1' } };
     return (service === 'auth' ? authReply : reply) ?? {};
@@ -118,13 +161,13 @@ export class Player {
 
   /** The host of the URL is only a name. Every connection goes to the gateway. */
   async #send(request: RecordedRequest): Promise<Outcome> {
-    const { url, from = '127.1.0.5', proxy } = request;
+    const { url, from = CLIENT_ADDRESS, proxy } = request;
     const calls: Call[] = (this.#calls = []);
     this.#request = request;
     const isSecure = url.startsWith('https:');
     const socket = net.connect({
-      host: '127.0.0.1',
-      port: isSecure ? 443 : 80,
+      host: GATEWAY_ADDRESS,
+      port: request.port ?? (isSecure ? 443 : 80),
       localAddress: from,
       noDelay: true,
       signal: AbortSignal.timeout(30_000),
@@ -136,6 +179,10 @@ export class Player {
         await new Promise((resolve) =>
           socket.write(`PROXY TCP4 ${proxy[0]} 192.0.2.1 50000 ${proxy[1]}\r\n`, resolve),
         );
+      if (url.startsWith('tcp:')) {
+        socket.write('hello\r\n');
+        return { status: 0, headers: {}, body: await text(socket), calls };
+      }
       const secured = isSecure ? await this.#secure(socket, request) : undefined;
       certificate = secured && secretOf(secured);
       return { ...(await exchange(secured ?? socket, request)), calls, certificate };
@@ -220,21 +267,43 @@ function distinct(values: readonly string[]): string {
 }
 
 function secretOf(socket: tls.TLSSocket): string {
-  return /^CN=secret (.*)/.exec(socket.getPeerX509Certificate()?.subject ?? '')?.[1] ?? 'fallback';
+  const { subject = '', subjectAltName } = socket.getPeerX509Certificate() ?? {};
+  return (
+    /^CN=secret (.*)/.exec(subject)?.[1] ??
+    (subjectAltName?.includes(BACKEND_NAME) ? BACKEND_NAME : 'fallback')
+  );
+}
+
+/** The source port of a PROXY header changes from run to run. */
+function repeatFirstLine(socket: net.Socket): void {
+  socket.on('error', () => socket.destroy());
+  socket.once('data', (data) => {
+    const [line = ''] = String(data).split('\r\n');
+    socket.end(`from tcp ${line.replace(/ \d+(?= \d+$)/, ' PORT')}`);
+  });
+}
+
+function grpcMessage(size: number): Buffer {
+  const message = Buffer.alloc(size);
+  message.writeUInt32BE(size - 5, 1);
+  return message;
 }
 
 function exchange(
   socket: net.Socket,
-  { url, h2, headers, size = 0, method = size > 0 ? 'POST' : 'GET' }: RecordedRequest,
+  { url, h2, headers, grpc, fill = 'x', size = 0, method = size > 0 ? 'POST' : 'GET' }: RecordedRequest,
 ): Promise<Response> {
   // A URL parser would normalize the path.
   const [, host = '', path = ''] = /\/\/([^/]+)(.*)/.exec(url) ?? [];
   const createConnection = (): net.Socket => socket;
-  const content = size > 0 ? 'x'.repeat(size) : undefined;
+  const content = size === 0 ? undefined : grpc ? grpcMessage(size) : Buffer.alloc(size, fill);
+  let trailers: string | undefined;
   return new Promise((resolve, reject) => {
     const finish = (status: unknown, received: Headers, body: Promise<string>): void => {
       resolve(
-        body.catch(() => '').then((whole) => ({ status: Number(status), headers: received, body: whole })),
+        body
+          .catch(() => '')
+          .then((whole) => ({ status: Number(status), headers: received, body: whole, trailers })),
       );
     };
     if (h2) {
@@ -245,6 +314,7 @@ function exchange(
       stream
         .on('error', reject)
         .on('close', reject)
+        .on('trailers', (received: Headers) => (trailers = String(received['grpc-status'])))
         .on('response', (head) => {
           finish(head[':status'], head, text(stream));
         });
@@ -269,22 +339,20 @@ function exchange(
   });
 }
 
-function callOf(
-  service: string,
-  { method, url, headersDistinct, socket }: http.IncomingMessage,
-  bytes: number,
-): Call {
+function callOf(service: string, role: string, request: PodRequest, bytes: number): Call {
+  const { method, url, socket } = request;
   const ofTls = socket instanceof tls.TLSSocket && {
     client: /CN=(.*)/.exec(socket.getPeerX509Certificate()?.subject ?? '')?.[1],
     sni: typeof socket.servername === 'string' ? socket.servername : undefined,
   };
-  const role = /^(auth|errors)$/.test(service) ? service : 'backend';
   const received = inNotation(role, {
     method,
     target: url,
     ...(bytes > 0 && { bytes }),
     ...ofTls,
-    ...headersDistinct,
+    ...('authority' in request
+      ? { authority: request.authority, ...request.headers }
+      : request.headersDistinct),
   });
   return { service, pod: socket.localAddress ?? '', received };
 }
@@ -304,9 +372,13 @@ function inNotation(role: string, headers: Headers): Result {
         .replace(/\b[\da-f]{8}(?:-?[\da-f]{4}){6}\b/g, 'RANDOM'),
     );
     const line = name === 'set-cookie' ? values.map(cookieInNotation).sort().join(' | ') : values.join(', ');
-    result[`${role} ${name}`] = line.length > 400 ? `${line.length} characters` : line;
+    result[`${role} ${name}`] = shortened(line);
   }
   return result;
+}
+
+function shortened(value: string): string {
+  return value.length > 400 ? `${value.length} characters` : value;
 }
 
 function cookieInNotation(line: string): string {

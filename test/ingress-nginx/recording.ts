@@ -12,6 +12,7 @@ export type Result = Record<string, string | number | boolean | undefined>;
 export interface Reply {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string | string[]>>;
+  readonly text?: string;
   readonly delay?: number;
   readonly size?: number;
 }
@@ -21,6 +22,15 @@ export interface RecordedRequest {
   readonly method?: string;
   readonly headers?: Texts;
   readonly size?: number;
+  /** The character of which the body consists. */
+  readonly fill?: string;
+  readonly port?: number;
+  /** The status with which the backend ends the call. */
+  readonly grpc?: { readonly status?: string };
+  /** The body of the response is recorded too. */
+  readonly own?: boolean;
+  /** The ms in which a mirrored request arrives. */
+  readonly wait?: number;
   readonly h2?: boolean;
   readonly sni?: string;
   readonly from?: string;
@@ -40,6 +50,8 @@ export interface RecordedRequest {
 }
 
 interface RecordedIngress {
+  /** The suffix of a further namespace. */
+  readonly namespace?: string;
   readonly annotations: Texts;
   readonly hosts: readonly string[];
   readonly paths: readonly (readonly [path: string, type: string, service: string, port?: number | string])[];
@@ -60,44 +72,64 @@ export interface Setup {
   readonly profile: string;
   readonly ingresses: readonly RecordedIngress[];
   readonly services: readonly string[];
+  /** Further Services. */
+  readonly more?: readonly string[];
+  /** `sample` if it was drawn at random from published Ingresses. */
+  readonly kind?: string;
+  /** All Ingresses were created in one second. */
+  readonly sameTime?: boolean;
+  readonly externalNames?: Readonly<Record<string, object>>;
+  readonly clusterIPs?: Texts;
   readonly appProtocol?: string;
   readonly secrets?: Readonly<Record<string, RecordedSecret>>;
   readonly configMaps?: Readonly<Record<string, Texts>>;
   readonly requests: readonly RecordedRequest[];
 }
 
+/** The ConfigMap of the controller, and the gateway's settings for its arguments. */
+export interface Profile extends Pick<Setup, 'configMaps'> {
+  readonly settings: Texts;
+  readonly listener?: object;
+  readonly ports?: object;
+  readonly passthrough?: boolean;
+  /** The names in the default certificate. */
+  readonly certificate?: readonly string[];
+  /** Further keys are those of `kubernetes`. */
+  readonly gateway?: { readonly default_backend_service?: string; readonly tcp_services_configmap?: string };
+}
+
 export interface Recording {
-  /** The ConfigMap, and the listener settings that go with it. */
-  readonly profiles: Readonly<Record<string, { readonly settings: Texts; readonly listener?: object }>>;
+  readonly profiles: Readonly<Record<string, Profile>>;
   readonly setups: readonly Setup[];
 }
 
+export const GATEWAY_ADDRESS = '127.0.0.9';
+export const CLIENT_ADDRESS = '127.1.0.5';
 export const POD_PORT = 9001;
 /** Nothing listens here. */
-export const DEAD_POD = '127.0.2.1';
-const REPLICAS = {
-  a: 1,
-  b: 1,
-  c: 1,
-  errors: 1,
-  auth: 1,
-  secure: 1,
-  secure2: 1,
-  trio: 3,
-  trio2: 3,
-  half: 1,
-  dead: 0,
+export const DEAD_POD = '10.245.1.99';
+const POD_NUMBERS = {
+  a: [1],
+  b: [2],
+  c: [3],
+  errors: [4],
+  auth: [5],
+  secure: [6],
+  half: [7, 99],
+  secure2: [8],
+  trio: [11, 12, 13],
+  trio2: [14, 15, 16],
+  grpc: [21],
+  grpcs: [22],
+  tcp: [23],
+  outside: [24],
+  copy: [25],
+  dead: [99],
 };
 
-/** The addresses of each Service's pods. */
+/** The addresses of each Service's pods, as they were during the recording. */
 export const PODS: ReadonlyMap<string, readonly string[]> = new Map(
-  Object.entries(REPLICAS).map(([name, length], row) => [
-    name,
-    [
-      ...Array.from({ length }, (_, pod) => `127.0.1.${row * 3 + pod + 1}`),
-      ...(/^(half|dead)$/.test(name) ? [DEAD_POD] : []),
-    ],
-  ]),
+  Object.entries(POD_NUMBERS).map(([name, numbers]) => [name, numbers.map((one) => `10.245.1.${one}`)]),
 );
 
 export const AUTHORITY = new TestAuthority('ca');
@@ -122,15 +154,54 @@ export function issueClients(directory: string): Clients {
   };
 }
 
+/** The objects that a profile refers to, and the Ingress that the guide recommends for `--default-backend-service`. */
+export function sharedSetupOf({ configMaps = {}, certificate, gateway }: Profile): Setup {
+  return {
+    id: 'shared',
+    profile: '',
+    services: ['auth', 'copy', 'errors', 'outside', 'tcp'],
+    ingresses: gateway?.default_backend_service
+      ? [{ annotations: {}, hosts: [], paths: [], defaultBackend: 'errors' }]
+      : [],
+    configMaps,
+    secrets: certificate ? { default: { names: certificate } } : {},
+    requests: [],
+  };
+}
+
+export function namespaceOf({ id }: Setup, { namespace }: RecordedIngress): string {
+  return namespace === undefined ? id : `${id}-${namespace}`;
+}
+
 export function objectsOf(setup: Setup, clients: Clients): readonly object[] {
-  const { id: namespace, appProtocol, secrets = {}, configMaps = {} } = setup;
+  const namespaces = new Set([setup.id, ...setup.ingresses.map((one) => namespaceOf(setup, one))]);
+  return [
+    ...[...namespaces].flatMap((namespace) => referencedObjects(setup, namespace, clients)),
+    ...setup.ingresses.map((one, index) => toIngress(one, namespaceOf(setup, one), index, setup.sameTime)),
+  ];
+}
+
+function referencedObjects(setup: Setup, namespace: string, clients: Clients): readonly object[] {
+  const { appProtocol, secrets = {}, configMaps = {}, externalNames = {}, more = [] } = setup;
   const core = (kind: string, name: string) => ({ apiVersion: 'v1', kind, metadata: { namespace, name } });
   return [
-    ...setup.services.flatMap((name) => [
+    ...Object.entries(externalNames).map(([name, spec]) => ({
+      ...core('Service', name),
+      spec: { type: 'ExternalName', ...spec },
+    })),
+    ...[...setup.services, ...more].flatMap((name) => [
       {
         ...core('Service', name),
         spec: {
-          ports: [{ name: 'web', port: name === 'auth' ? POD_PORT : 80, targetPort: POD_PORT, appProtocol }],
+          clusterIP: setup.clusterIPs?.[name],
+          ports: [
+            {
+              name: 'web',
+              port: /^(auth|copy)$/.test(name) ? POD_PORT : 80,
+              targetPort: POD_PORT,
+              appProtocol,
+            },
+          ],
         },
       },
       {
@@ -153,7 +224,6 @@ export function objectsOf(setup: Setup, clients: Clients): readonly object[] {
       ),
     })),
     ...Object.entries(configMaps).map(([name, data]) => ({ ...core('ConfigMap', name), data })),
-    ...setup.ingresses.map((ingress, index) => toIngress(ingress, namespace, index)),
   ];
 }
 
@@ -172,6 +242,7 @@ function toIngress(
   { annotations, hosts, paths, tls, defaultBackend }: RecordedIngress,
   namespace: string,
   index: number,
+  sameTime = false,
 ): object {
   const backendOf = (name: string, port: number | string = 80) => ({
     service: { name, port: { [typeof port === 'number' ? 'number' : 'name']: port } },
@@ -193,7 +264,7 @@ function toIngress(
     metadata: {
       namespace,
       name: `i${index}`,
-      creationTimestamp: `${2000 + index}-01-01T00:00:00Z`,
+      creationTimestamp: `${2000 + (sameTime ? 0 : index)}-01-01T00:00:00Z`,
       annotations: Object.fromEntries(named),
     },
     spec: {
