@@ -69,6 +69,8 @@ export class CertificateDifferences {
     ours: string,
   ): readonly Difference[] {
     const own = this.#inNginx(standsFor);
+    // An Event reports one host in two namespaces, and a copy of the Secret would not help.
+    if (own && namespaceOf(own.member) !== namespaceOf(member)) return [];
     const source =
       own && (standsFor === host || this.#mayCover(own.secret, host)) ? own : this.#inNginx(parentOf(host));
     const theirs = source?.secret ?? this.#default;
