@@ -4,11 +4,8 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - ../../default
-configMapGenerator:
-  - name: trickster-gateway
-    namespace: trickster-gateway
-    behavior: replace
-    files: [trickster-gateway.yaml]
+components:
+  - short-delay
 patches:
   - target: { kind: Deployment, name: trickster-gateway }
     options: { allowKindChange: true }
