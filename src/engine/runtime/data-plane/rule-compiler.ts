@@ -226,7 +226,7 @@ function compileBackend(
     weight: backend.weight,
     ...destinationOf(backend, services),
     requestSteps: joined(
-      backend.refusal?.status === 404 ? [UNMATCHED_PATH] : filters.requestSteps,
+      isUnmatched(backend) ? [UNMATCHED_PATH] : filters.requestSteps,
       headers.requestSteps.map((step) => reauthorizing(step, owner)),
     ),
     responseSteps: joined(headers.responseSteps, filters.responseSteps),
@@ -250,6 +250,10 @@ function compileBackend(
         filter.type === 'request-headers' ? [...filter.set, ...filter.add] : [],
       ),
   };
+}
+
+function isUnmatched({ refusal }: WeightedBackend): boolean {
+  return refusal?.status === 404;
 }
 
 function joined<T>(first: readonly T[], second: readonly T[]): readonly T[] {

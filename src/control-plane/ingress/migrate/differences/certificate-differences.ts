@@ -71,8 +71,7 @@ export class CertificateDifferences {
     const own = this.#inNginx(standsFor);
     // An Event reports one host in two namespaces, and a copy of the Secret would not help.
     if (own && namespaceOf(own.member) !== namespaceOf(member)) return [];
-    const source =
-      own && (standsFor === host || this.#mayCover(own.secret, host)) ? own : this.#inNginx(parentOf(host));
+    const source = this.#sourceOf(host, own);
     const theirs = source?.secret ?? this.#default;
     const what = `Host ${host || '*'}`;
     if (source && namespaceOf(source.member) !== namespaceOf(member) && ours === this.#default)
@@ -80,6 +79,13 @@ export class CertificateDifferences {
     if (theirs === ours) return [];
     const message = `gets ${this.#describe(ours)}, but ${this.#describe(theirs)} in ingress-nginx: list one valid Secret for it in each of its Ingresses`;
     return [differs(member, what, message)];
+  }
+
+  /** An alias has the certificate of its main host only if that is valid for it. */
+  #sourceOf(host: string, main: Source | undefined): Source | undefined {
+    return main && (this.#hosts.has(host) || this.#mayCover(main.secret, host))
+      ? main
+      : this.#inNginx(parentOf(host));
   }
 
   #ofOtherNamespace(
