@@ -37,6 +37,7 @@ ingressClass:
   name: trickster
 
 # Serve only these namespaces, with a Role in each instead of a ClusterRole. Empty means all.
+# gatewayClass.parameters and the dedicated class need the release's namespace in the list.
 watchNamespaces: []
 # Read Secrets only in these namespaces and the release's own, with a Role in each. Empty means all.
 secretNamespaces: []
@@ -50,7 +51,7 @@ http3: false
 # The Service (namespace/name) whose addresses Gateways report. Defaults to the release's Service.
 publishService: ''
 
-# Merged into the configuration file (docs/configuration.md).
+# Merged into the configuration file (docs/configuration.md). watchNamespaces and secretNamespaces take precedence.
 config: {}
 
 service:

@@ -27,9 +27,15 @@ metadata:
 {{- end }}
 {{- $_ := set $roles $role (dict "rules" $rules "namespaces" ($.Values.watchNamespaces | default (list ""))) }}
 {{- end }}
+{{- /* Pods are not ready before they have read the published Service, even if its namespace is not watched. */}}
+{{- $published := ((include "trickster-gateway.config" . | fromYaml).kubernetes).published_service }}
+{{- if and .Values.watchNamespaces $published }}{{ if not (has $published.namespace .Values.watchNamespaces) }}
+{{- $rule := dict "apiGroups" (list "") "resources" (list "services") "resourceNames" (list $published.name) "verbs" (list "list" "watch") }}
+{{- $_ := set $roles (printf "%s-published" $name) (dict "rules" (list $rule) "namespaces" (list $published.namespace) "isUnwatched" true) }}
+{{- end }}{{ end }}
 {{- range $role, $grant := $roles }}
 {{- range $namespace := $grant.namespaces }}
-{{- if has $namespace ($.Values.watchNamespaces | default $grant.namespaces) }}
+{{- if or $grant.isUnwatched (has $namespace ($.Values.watchNamespaces | default $grant.namespaces)) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ if $namespace }}Role{{ else }}ClusterRole{{ end }}

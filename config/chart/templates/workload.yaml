@@ -44,6 +44,9 @@ spec:
         prometheus.io/scrape: 'true'
         prometheus.io/port: '8481'
         {{- end }}
+        {{- with include "trickster-gateway.scopeChecksum" . }}
+        checksum/scope: {{ quote . }}
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ $name }}

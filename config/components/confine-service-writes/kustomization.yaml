@@ -11,3 +11,10 @@ patches:
       - op: add
         path: /rules/-
         value: { apiGroups: [''], resources: [services], verbs: [create, patch] }
+  # Replaces the pods, like every other change of the role.
+  - target: { group: apps, name: trickster-gateway }
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: { name: trickster-gateway }
+      spec: { template: { metadata: { annotations: { trickstercache.org/service-writes: confined } } } }

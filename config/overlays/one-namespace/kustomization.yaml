@@ -1,5 +1,7 @@
 # Serves only the namespace `shop` and cannot read any other. Replace the name here and in trickster-gateway.yaml.
 # Each additional namespace needs its own copy of the two Roles and their bindings.
+# After a switch from the default, delete the ClusterRoleBindings trickster-gateway and trickster-gateway-status:
+# `kubectl apply` leaves them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

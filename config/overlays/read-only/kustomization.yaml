@@ -1,4 +1,6 @@
 # Serves traffic without write permissions: it writes no statuses, Events or Lease.
+# After a switch from the default, delete the two bindings below yourself:
+# `kubectl apply` leaves them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

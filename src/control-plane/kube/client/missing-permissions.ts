@@ -13,6 +13,14 @@ interface Denial {
   readonly expiry: NodeJS.Timeout;
 }
 
+/** A role may be narrow on purpose, and applying the default roles would undo that. */
+function fixOf(denial: string): string {
+  if (!/^cannot (?:list|watch) resource "secrets"/.test(denial)) return 'Apply the roles of this release.';
+  return denial.includes('in the namespace')
+    ? 'Bind the role in that namespace, or remove the namespace from kubernetes.secret_namespaces or watch_namespaces.'
+    : 'With a narrowed role, list its namespaces in kubernetes.secret_namespaces or watch_namespaces, and restart the pods. Otherwise, apply the roles of this release.';
+}
+
 /** The permissions that the API server has denied to this process and has not granted since. */
 export class MissingPermissions {
   readonly #messages$ = new BehaviorSubject<readonly string[]>([]);
@@ -29,7 +37,7 @@ export class MissingPermissions {
       this.allowed(request);
     }, EXPIRY_MS).unref();
     this.#denials.set(request, {
-      message: `Missing RBAC permission: the gateway's service account ${denial}. Apply the roles of this release.`,
+      message: `Missing RBAC permission: the gateway's service account ${denial}. ${fixOf(denial)}`,
       expiry,
     });
     this.#publish();
