@@ -205,7 +205,8 @@ export function labelValue() {
  * Only this project's annotations. Otherwise another controller's heartbeat annotation would count as a
  * change.
  */
-const OUR_ANNOTATIONS = ['trickstercache.org/'];
+// Those of ingress-nginx are kept to report an access annotation on the wrong kind.
+const KEPT_ANNOTATIONS = ['trickstercache.org/', 'nginx.ingress.kubernetes.io/'];
 
 const metadataOf = (annotations: readonly string[]) => ({
   name: subdomain(),
@@ -223,7 +224,7 @@ interface Kept {
   readonly keepAnnotations?: readonly string[];
 }
 
-export const KEPT_OF_ROUTES: Kept = { keepAnnotations: [...OUR_ANNOTATIONS, ...KONG_ROUTE_ANNOTATIONS] };
+export const KEPT_OF_ROUTES: Kept = { keepAnnotations: [...KEPT_ANNOTATIONS, ...KONG_ROUTE_ANNOTATIONS] };
 
 /** The resource version changes with each status write, so it is no part of what was read. */
 const unreadMetadata = {
@@ -243,7 +244,7 @@ export function namespaced<K extends string, P extends TProperties>(
   kind: K,
   apiVersion: string,
   properties: P,
-  { unread = ['status'], keepAnnotations = OUR_ANNOTATIONS }: Kept = {},
+  { unread = ['status'], keepAnnotations = KEPT_ANNOTATIONS }: Kept = {},
 ) {
   return Type.Object(
     {
@@ -262,7 +263,7 @@ export function clusterScoped<K extends string, P extends TProperties>(
   kind: K,
   apiVersion: string,
   properties: P,
-  { unread = ['status'], keepAnnotations = OUR_ANNOTATIONS }: Kept = {},
+  { unread = ['status'], keepAnnotations = KEPT_ANNOTATIONS }: Kept = {},
 ) {
   return Type.Object(
     {

@@ -1,7 +1,6 @@
 import { type Ingress, type IngressClass, LEGACY_CLASS_ANNOTATION } from '../apis/ingress/index.js';
+import { defaultClassOf } from '../apis/ingress/ingress-class.js';
 import type { IngressSettings } from './settings.js';
-
-const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
 
 /** The class of an Ingress that this controller serves. */
 export interface IngressClaim {
@@ -18,23 +17,11 @@ export function claimIngress(
 ): IngressClaim | undefined {
   const legacy = metadata.annotations?.[LEGACY_CLASS_ANNOTATION];
   // The annotation wins over the field, as in the API server's admission.
-  const className = legacy ?? spec.ingressClassName ?? findDefault(classes);
+  const className = legacy ?? spec.ingressClassName ?? defaultClassOf(classes);
   if (className === undefined) return undefined;
   if (settings.className !== undefined && className !== settings.className) return undefined;
   const ingressClass = classes.get(className);
   if (ingressClass)
     return settings.controllers.has(ingressClass.spec.controller) ? { className, ingressClass } : undefined;
   return legacy !== undefined && settings.className === legacy ? { className } : undefined;
-}
-
-/**
- * Of several default classes the first by name wins. The API server then refuses new Ingresses, and existing ones must
- * keep working.
- */
-function findDefault(classes: ReadonlyMap<string, IngressClass>): string | undefined {
-  const [first] = [...classes.values()]
-    .filter(({ metadata }) => metadata.annotations?.[DEFAULT_ANNOTATION] === 'true')
-    .map(({ metadata }) => metadata.name)
-    .sort();
-  return first;
 }

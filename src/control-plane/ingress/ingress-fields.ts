@@ -1,9 +1,11 @@
 import {
+  grantFix,
   mapProblems,
   type ProblemRecord,
   renameFields,
   type WithMessage,
 } from '../../shared/causes/problem-message.js';
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { withOriginalSecret } from './copied-secrets.js';
 import type { ServedIngress } from './served-ingress.js';
 
@@ -17,10 +19,11 @@ const ANNOTATIONS: readonly (readonly [field: RegExp, annotation: string])[] = [
 
 /** Makes a message about an implied route or policy name the fields and annotations of the Ingress. */
 export function withFieldsOf<T extends WithMessage<ProblemRecord>>(
-  { ingress, hosts }: ServedIngress,
+  served: ServedIngress,
   host: number,
   report: T,
 ): T {
+  const { ingress, hosts } = served;
   const paths = hosts[host]?.paths ?? [];
   const fieldOf = (rule: number, backend: string | undefined): string => {
     // The rules after those of the paths are the default backend, or else copies of them for redirects and canaries.
@@ -38,5 +41,35 @@ export function withFieldsOf<T extends WithMessage<ProblemRecord>>(
     const [, rule, backend] = /^spec\.rules\[(\d+)\](\.backendRefs\[0\])?$/.exec(field) ?? [];
     return rule === undefined ? field : fieldOf(Number(rule), backend);
   };
-  return mapProblems(report, (problem) => renameFields(withOriginalSecret(problem), rename));
+  return mapProblems(report, (problem) =>
+    renameFields(withIngressGrant(withPortName(withOriginalSecret(problem), served), served), rename),
+  );
+}
+
+/** A route has only port numbers, so a name that the Service lacks reaches the graph as a missing port. */
+function withPortName(problem: ProblemRecord, { ingress, hosts }: ServedIngress): ProblemRecord {
+  const { key = '', portNames } = problem.reference ?? {};
+  if (!portNames) return problem;
+  const ofPaths = hosts.flatMap(({ paths }) =>
+    paths.flatMap(({ backend, canary }) => [backend, canary?.backend]),
+  );
+  const unknown = [...ofPaths, ingress.spec.defaultBackend].flatMap((backend) => {
+    const name =
+      backend?.service?.name === parseNamespacedName(key).name ? backend.service.port.name : undefined;
+    return name === undefined || portNames.includes(name) ? [] : [`"${name}"`];
+  });
+  if (unknown.length === 0) return problem;
+  return { ...problem, cause: `Service ${key} has no port named ${[...new Set(unknown)].join(' or ')}` };
+}
+
+/** The Service that an `auth-url` names needs a grant for the Ingress, and none for the implied policy. */
+function withIngressGrant(problem: ProblemRecord, { ingress, features }: ServedIngress): ProblemRecord {
+  const { reference, field } = problem;
+  const isNamed = field.startsWith('spec.authentication.service') && features.authPath === undefined;
+  if (reference?.state !== 'forbidden' || !isNamed) return problem;
+  const from = { group: 'networking.k8s.io', kind: 'Ingress', namespace: ingress.metadata.namespace };
+  return {
+    ...problem,
+    fix: grantFix(from, { group: '', kind: reference.kind, ...parseNamespacedName(reference.key) }),
+  };
 }

@@ -55,7 +55,11 @@ function isAboutDeletedRoute({ id, reference }: ProblemRecord): boolean {
 
 /** The corrected cause, if an object or a grant seems absent while its source is not current. */
 function unknownCause(problem: ProblemRecord, gaps: readonly SourceGap[]): string | undefined {
-  if (!problem.reference || problem.reference.state === 'invalid' || isAboutDeletedRoute(problem))
+  if (
+    !problem.reference ||
+    ['invalid', 'unread'].includes(problem.reference.state) ||
+    isAboutDeletedRoute(problem)
+  )
     return undefined;
   const { kind, key, state } = problem.reference;
   const { namespace, name } = parseNamespacedName(key);

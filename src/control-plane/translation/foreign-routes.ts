@@ -6,7 +6,7 @@ import { isDefaultGateway, usesDefaultGateways } from '../apis/gateway/default-g
 import type { Gateway } from '../apis/gateway/gateway.js';
 import type { BackendObjectReference } from '../apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
-import type { Ingress } from '../apis/ingress/index.js';
+import { classNameOf, type Ingress, lacksClass } from '../apis/ingress/ingress.js';
 import { hasSeveralInstallations } from '../apis/installations.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
 import { keyOf, type KubernetesObject } from '../apis/meta.js';
@@ -86,8 +86,18 @@ export interface EffectInputs {
 /** What a pass reads of a foreign route, which is usually nothing. Versions with the same items give the same outcome. */
 export function effectsOf(route: Route, inputs: EffectInputs): readonly unknown[] {
   if (isTargeted(route, inputs.cluster)) return [route];
-  const effects = [...hostnameEffects(route, inputs), ...ruleEffects(route, inputs)];
+  const effects = [
+    ...hostnameEffects(route, inputs),
+    ...ruleEffects(route, inputs),
+    ...classEffects(route, inputs),
+  ];
   return effects.length === 0 ? effects : [createdAtOf(route), ...effects];
+}
+
+/** `status` and `explain` report an Ingress without a class from the snapshot of the last pass. */
+function classEffects(route: Route, { cluster }: EffectInputs): readonly string[] {
+  if (route.kind !== 'Ingress' || !lacksClass(route, cluster.IngressClass)) return [];
+  return [`class ${classNameOf(route) ?? ''} ${hostnamesOf(route).join()}`];
 }
 
 /** A namespace keeps a recorded hostname while any route has it. A CachePurge waits for other installations that may serve it. */

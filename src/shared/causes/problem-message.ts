@@ -21,8 +21,10 @@ export interface Reference {
   readonly kind: string;
   /** `namespace/name`, or `name`. */
   readonly key: string;
-  /** `forbidden`: no ReferenceGrant permits it. */
-  readonly state: 'absent' | 'forbidden' | 'invalid';
+  /** `forbidden`: no ReferenceGrant permits it. `unread`: the options exclude its namespace. */
+  readonly state: 'absent' | 'forbidden' | 'invalid' | 'unread';
+  /** Set if a reference to a Service has no port number: the names that an Ingress could have used. */
+  readonly portNames?: readonly string[];
 }
 
 type Detected = Partial<ProblemRecord> & Pick<ProblemRecord, 'field' | 'location' | 'cause'>;
@@ -49,10 +51,20 @@ export function toMessage<P extends Detected>(problems: readonly P[]): Required<
   return { message: problems.map(({ location, cause }) => location + cause).join('; '), problems };
 }
 
-/** Sets what the caller knows about each problem. An `id` brings its effect and fix. */
+/**
+ * Sets what the caller knows about each problem. An `id` brings its effect and fix. A reference that is unread or
+ * forbidden keeps its own fix, because no change of the referenced object would help.
+ */
 export function detailed(message: Message, details: Partial<ProblemRecord> = {}): WithMessage {
   const remedy = details.id && remedyOf(details.id);
-  return toMessage(problemsIn(message).map((problem) => ({ ...problem, ...remedy, ...details })));
+  return toMessage(
+    problemsIn(message).map((problem) => {
+      const { fix, reference } = problem;
+      const keepsFix =
+        fix !== undefined && (reference?.state === 'unread' || reference?.state === 'forbidden');
+      return { ...problem, ...remedy, ...(keepsFix && { fix }), ...details };
+    }),
+  );
 }
 
 /** Completes the records for a condition or an Event with this reason. */
@@ -124,11 +136,39 @@ export function invalidObject(kind: string, key: string, rest: string): WithMess
   });
 }
 
-export function absentGrant(namespace: string, kind: string, key: string): WithMessage {
+/** One side of a ReferenceGrant. */
+interface GrantSide {
+  readonly group: string;
+  readonly kind: string;
+  readonly namespace: string;
+}
+
+export function absentGrant(from: GrantSide, to: GrantSide & { readonly name: string }): WithMessage {
+  const { namespace, kind } = to;
+  const key = `${namespace}/${to.name}`;
   return detailed(`no ReferenceGrant in namespace ${namespace} permits ${kind} ${key}`, {
     id: 'RefNotPermitted',
     reference: { kind, key, state: 'forbidden' },
+    fix: grantFix(from, to),
   });
+}
+
+export function grantFix(from: GrantSide, to: GrantSide & { readonly name: string }): string {
+  return `Add a ReferenceGrant in namespace ${to.namespace}, or correct one, with ${grantText([from], [to])}.`;
+}
+
+/** The `spec` of a ReferenceGrant, in the flow style of YAML. */
+export function grantText(
+  from: readonly GrantSide[],
+  to: readonly (Omit<GrantSide, 'namespace'> & { readonly name?: string })[],
+): string {
+  const sources = from.map(
+    (one) => `{group: "${one.group}", kind: ${one.kind}, namespace: ${one.namespace}}`,
+  );
+  const targets = to.map(
+    ({ group, kind, name }) => `{group: "${group}", kind: ${kind}${name ? `, name: ${name}` : ''}}`,
+  );
+  return `from: [${sources.join(', ')}], to: [${targets.join(', ')}]`;
 }
 
 /** `one; another`, with each text once. */

@@ -68,11 +68,11 @@ function describeAbsence(problem: ObjectProblem, { kind, key }: Reference, state
 function severityOf({ id, object, effect, condition, event }: ObjectProblem): FileProblem['severity'] {
   if (NOTES.has(id) || (condition && isNote(condition))) return 'note';
   if (condition) return isBad(condition) ? 'error' : 'warning';
+  // A misplaced annotation has no Event. It may be a harmless leftover, which must not fail `--strict`.
+  if (!event) return 'note';
   if (['Ingress', 'ConfigMap', 'TricksterTrafficPolicy'].includes(object.kind))
     return effect === 'closed' ? 'error' : 'warning';
-  return ['NoEffect', 'HostnameConflict', 'CacheNotBypassed'].includes(event?.reason ?? '')
-    ? 'warning'
-    : 'note';
+  return ['NoEffect', 'HostnameConflict', 'CacheNotBypassed'].includes(event.reason) ? 'warning' : 'note';
 }
 
 /** A cluster may have the grant. If the files have one in that namespace, it was probably meant to permit the reference. */

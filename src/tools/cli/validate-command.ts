@@ -34,6 +34,7 @@ import { statusProblems } from './status-problems.js';
 import { stepOrderWarnings } from './step-order-warnings.js';
 import { unsafeCaching } from './unsafe-caching.js';
 import { reorderedRules } from './reordered-rules.js';
+import { withIgnoredAccessAnnotations } from '../../control-plane/planning/ignored-access-annotations.js';
 import { absentTargets, plannedProblems } from '../../control-plane/planning/planned-problems.js';
 import { remedyText } from '../../shared/causes/object-problems.js';
 import { strictProblems, strictDifferences } from './strict-differences.js';
@@ -95,7 +96,14 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
       state,
       strictDifferences(cluster, ingressSettings(servingControllers(loaded, [NGINX_CONTROLLER]))),
     ),
-    ...statusProblems(plannedProblems(statuses, [...events, ...absentTargets(cluster)]), state),
+    ...statusProblems(
+      withIgnoredAccessAnnotations(
+        plannedProblems(statuses, [...events, ...absentTargets(cluster)]),
+        statuses,
+        cluster,
+      ),
+      state,
+    ),
   ]);
   const numberOf = (wanted: string): number => problems.filter(({ severity }) => severity === wanted).length;
   const [errors, warnings] = [numberOf('error'), numberOf('warning')];

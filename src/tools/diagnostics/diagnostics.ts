@@ -17,6 +17,8 @@ import { objectProblems, type PlannedObjects } from './object-problems.js';
 import { PolicyIndex } from './policy-index.js';
 import { backendSummaries, gatewaySummaries } from './related-objects.js';
 import { RouteIndex } from './route-index.js';
+import { slicePortMismatch } from './slice-port-mismatch.js';
+import { literalPatterns, misspelledClasses, problemsOfHost } from './unmatched-requests.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 
 /** The result of the last pass of the control plane. */
@@ -65,6 +67,9 @@ export class Diagnostics {
       ...this.#backendProblems(served),
       ...this.#expiring(served.configuration).flatMap((entry) => expiryProblems(entry, now())),
       ...ofObjects,
+      ...literalPatterns(served.configuration),
+      // The problems of files include their classes.
+      ...(this.#sources.isStandalone ? [] : misspelledClasses(served)),
       ...this.#refusalProblems(served, ofObjects),
     ].sort(bySeverity);
   }
@@ -106,9 +111,13 @@ export class Diagnostics {
       const policies = [answer.rule, ...(answer.rule?.backends ?? [])].flatMap(
         (part) => part?.policies ?? [],
       );
-      const problems = all.filter(
-        ({ id, subject }) => id && (subject === answer.routeId || policies.some((one) => one.id === subject)),
-      );
+      const problems =
+        answer.routeId === undefined
+          ? problemsOfHost(request.url.hostname, served, all)
+          : all.filter(
+              ({ id, subject }) =>
+                id && (subject === answer.routeId || policies.some((one) => one.id === subject)),
+            );
       return problems.length > 0 ? { ...answer, problems } : answer;
     });
     return { ...explained, answers };
@@ -123,7 +132,10 @@ export class Diagnostics {
     const idle = idleUpstreams(served.configuration);
     const problems = suspects
       .filter(({ key, endpoints }) => endpoints.length > 0 || !idle.has(key))
-      .flatMap((upstream) => backendProblems(upstream, states.of(upstream), this.#sources.isStandalone));
+      .flatMap((upstream) => backendProblems(upstream, states.of(upstream), this.#sources.isStandalone))
+      .map((one) =>
+        one.id === 'NoEndpoints' ? { ...one, ...slicePortMismatch(one.subject, served.cluster) } : one,
+      );
     if (problems.length === 0) return [];
     const index = this.#index(served);
     const uses = index

@@ -1,15 +1,18 @@
 /** Problems that follow from the objects alone, as the management port shows them. */
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
+import { keyOf } from '../../control-plane/apis/meta.js';
 import { isBad, isNote } from '../../control-plane/planning/condition-state.js';
 import { type PlannedEvent, warning } from '../../control-plane/planning/events.js';
+import { withIgnoredAccessAnnotations } from '../../control-plane/planning/ignored-access-annotations.js';
 import {
   absentTargets,
   type ObjectProblem,
   plannedProblems,
 } from '../../control-plane/planning/planned-problems.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
-import { detailed } from '../../shared/causes/problem-message.js';
+import { detailed, grantText } from '../../shared/causes/problem-message.js';
+import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { nearestKey } from '../../shared/util/text/nearest-key.js';
 import type { Problem } from '../management/api/overview.js';
 import { objectId } from './object-ids.js';
@@ -34,7 +37,8 @@ export function objectProblems(
       : [],
   );
   const warnings = [...events, ...withoutAddress, ...absentTargets(cluster)];
-  return plannedProblems(statuses, warnings).map((problem, index) => {
+  const problems = withIgnoredAccessAnnotations(plannedProblems(statuses, warnings), statuses, cluster);
+  return problems.map((problem, index) => {
     const { id, object, field, effect, fix, standaloneFix = fix, listener, condition } = problem;
     const part = listener ? `Listener ${listener}: ` : '';
     return {
@@ -63,7 +67,22 @@ function isError({ object, effect, condition, event }: ObjectProblem): boolean {
   return object.kind === 'Ingress' ? effect === 'closed' : event?.reason === 'Rejected';
 }
 
-function suggestion({ reference }: ObjectProblem, cluster: ClusterSnapshot): string {
+/** Names a grant that trusts the namespace `from`, and so was probably meant to permit the reference. */
+function nearestGrant(from: string, to: string, cluster: ClusterSnapshot): string {
+  const grants = [...cluster.ReferenceGrant.values()].filter(({ spec }) =>
+    spec.from.some(({ namespace }) => namespace === from),
+  );
+  const [different, misplaced] = [to, from].map((one) =>
+    grants.find(({ metadata }) => metadata.namespace === one),
+  );
+  if (different)
+    return ` ReferenceGrant ${keyOf(different)} has ${grantText(different.spec.from, different.spec.to)}.`;
+  return misplaced ? ` ReferenceGrant ${keyOf(misplaced)} is in the wrong namespace.` : '';
+}
+
+function suggestion({ object, reference }: ObjectProblem, cluster: ClusterSnapshot): string {
+  if (reference?.state === 'forbidden')
+    return nearestGrant(object.namespace, parseNamespacedName(reference.key).namespace, cluster);
   // The cause has the suggestion for a Gateway or its class.
   if (reference?.state !== 'absent' || reference.kind.startsWith('Gateway')) return '';
   const kind = KINDS.find((one) => one.kind === reference.kind)?.kind;

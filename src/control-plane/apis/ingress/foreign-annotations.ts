@@ -177,7 +177,8 @@ function isListed(name: string, list = ''): boolean {
     .some((entry) => (entry.endsWith('*') ? name.startsWith(entry.slice(0, -1)) : name === entry));
 }
 
-function isSwitchedOff(name: string, value: string): boolean {
+/** Whether an access annotation, named without its prefix, restricts nothing with this value. */
+export function isSwitchedOff(name: string, value: string): boolean {
   if (value === '') return true;
   if (name === 'scheme') return value === 'internet-facing';
   if (name === 'enable-modsecurity') return value === 'false';

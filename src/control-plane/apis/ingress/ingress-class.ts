@@ -24,6 +24,23 @@ export const IngressClassSchema = clusterScoped(
       { default: {} },
     ),
   },
-  { unread: [], keepAnnotations: ['trickstercache.org/', 'ingressclass.kubernetes.io/'] },
+  {
+    unread: [],
+    keepAnnotations: ['trickstercache.org/', 'ingressclass.kubernetes.io/', 'nginx.ingress.kubernetes.io/'],
+  },
 );
 export type IngressClass = Described<typeof IngressClassSchema>;
+
+const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
+
+/**
+ * Of several default classes the first by name wins. The API server then refuses new Ingresses, and existing ones must
+ * keep working.
+ */
+export function defaultClassOf(classes: ReadonlyMap<string, IngressClass>): string | undefined {
+  const [first] = [...classes.values()]
+    .filter(({ metadata }) => metadata.annotations?.[DEFAULT_ANNOTATION] === 'true')
+    .map(({ metadata }) => metadata.name)
+    .sort();
+  return first;
+}

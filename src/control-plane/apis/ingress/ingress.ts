@@ -11,6 +11,7 @@ import {
   portNumber,
   type Described,
 } from '../schema.js';
+import { defaultClassOf, type IngressClass } from './ingress-class.js';
 import { isOfUnrelatedTool } from './foreign-annotations.js';
 
 /** A Service and a port of it, by number or name; or an object of another kind. */
@@ -81,6 +82,11 @@ export const LEGACY_CLASS_ANNOTATION = 'kubernetes.io/ingress.class';
 
 export function classNameOf({ metadata, spec }: Ingress): string | undefined {
   return metadata.annotations?.[LEGACY_CLASS_ANNOTATION] ?? spec.ingressClassName;
+}
+
+/** Whether the class of an Ingress does not exist. Without a name, that is the default class. */
+export function lacksClass(ingress: Ingress, classes: ReadonlyMap<string, IngressClass>): boolean {
+  return !classes.has(classNameOf(ingress) ?? defaultClassOf(classes) ?? '');
 }
 
 export function serviceNamesOf({ spec }: Ingress): readonly string[] {

@@ -104,7 +104,7 @@ function resolveCaBundle(
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: gateway.metadata.namespace };
   const to = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
   if (!isPermitted(from, to, scope.lookup.find('grants', namespace) ?? [])) {
-    return listenerConditions.refNotPermitted(atRequirement(field, absentGrant(namespace, ref.kind, key)));
+    return listenerConditions.refNotPermitted(atRequirement(field, absentGrant(from, to)));
   }
   const bundle = readCaBundle({ group: ref.group, kind: ref.kind, key }, scope);
   if ('pem' in bundle) return bundle.pem;

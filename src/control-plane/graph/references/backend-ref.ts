@@ -44,7 +44,7 @@ export function resolveBackend(
   const referrer = { group: GATEWAY_GROUP, kind: from.kind, ...from.granted, namespace: from.namespace };
   const referent = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
   if (!isPermitted(referrer, referent, scope.lookup.find('grants', namespace) ?? [])) {
-    return refuse(routeConditions.refNotPermitted, [from.field, absentGrant(namespace, ref.kind, key)]);
+    return refuse(routeConditions.refNotPermitted, [from.field, absentGrant(referrer, referent)]);
   }
   if (ref.group !== '' || ref.kind !== 'Service') {
     return refuse(routeConditions.invalidKind, [
@@ -56,11 +56,27 @@ export function resolveBackend(
   if (!service) return refuse(routeConditions.backendNotFound, [from.field, absentObject('Service', key)]);
   if (service.spec.type === 'ExternalName') return resolveExternalName(service, ref, from, scope);
   const port = findPort(service, ref.port, from.kind);
-  if (!port) {
-    const missing = ref.port === undefined ? 'needs a port in the reference' : `has no port ${ref.port}`;
-    return refuse(routeConditions.backendNotFound, [from.field, `Service ${key} ${missing}`]);
-  }
+  if (!port)
+    return refuse(routeConditions.backendNotFound, [from.field, absentPort(service, ref.port, from.kind)]);
   return checkPort(service, port, from, scope);
+}
+
+function absentPort(service: Service, wanted: number | undefined, kind: RouteKind): Message {
+  const [key, protocol] = [keyOf(service), kind === 'UDPRoute' ? 'UDP' : 'TCP'];
+  const ports = service.spec.ports.filter((one) => one.protocol === protocol);
+  const listed = ports.map(({ port, name }) => `${port}${name && ` (${name})`}`).join(', ');
+  const portNames = ports.flatMap(({ name, targetPort }) =>
+    typeof targetPort === 'string' ? [name, targetPort] : [name],
+  );
+  return detailed(
+    `Service ${key} ${wanted === undefined ? 'needs a port in the reference' : `has no port ${wanted}`}`,
+    {
+      reference: { kind: 'Service', key, state: 'invalid', ...(wanted === undefined && { portNames }) },
+      fix: listed
+        ? `Use a ${protocol} port of the Service: ${listed}.`
+        : `Add a ${protocol} port to the Service.`,
+    },
+  );
 }
 
 function resolveExternalName(

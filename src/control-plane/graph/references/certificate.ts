@@ -42,10 +42,11 @@ function resolveCertificate(
   const namespace = ref.namespace ?? from.namespace;
   const key = `${namespace}/${ref.name}`;
   const grants = scope.lookup.find('grants', namespace) ?? [];
-  if (!isPermitted(from, { group: ref.group, kind: ref.kind, namespace, name: ref.name }, grants)) {
+  const to = { group: ref.group, kind: ref.kind, namespace, name: ref.name };
+  if (!isPermitted(from, to, grants)) {
     return {
       reason: 'RefNotPermitted',
-      ...atField(from.field, absentGrant(namespace, ref.kind, key)),
+      ...atField(from.field, absentGrant(from, to)),
     };
   }
   if (ref.group !== '' || ref.kind !== 'Secret') {

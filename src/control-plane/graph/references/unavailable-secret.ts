@@ -7,7 +7,7 @@ export function unavailableSecret(key: string, libraries: Libraries, field = '')
   if (libraries.isSecretRead?.(key) ?? true) return absent;
   return detailed(absent, {
     cause: `Secret ${key}${field && ` in ${field}`} is not read, because its namespace is not in kubernetes.secret_namespaces`,
-    reference: { kind: 'Secret', key, state: 'invalid' },
+    reference: { kind: 'Secret', key, state: 'unread' },
     fix: 'Add the namespace to kubernetes.secret_namespaces, and let the gateway’s role read its Secrets.',
   });
 }

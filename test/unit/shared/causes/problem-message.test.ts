@@ -16,7 +16,13 @@ describe('the record of a problem', () => {
   const report = reportedAs(
     'Invalid',
     joinMessages([
-      atField('spec.a', absentGrant('auth', 'Service', 'auth/login')),
+      atField(
+        'spec.a',
+        absentGrant(
+          { group: 'example.com', kind: 'Route', namespace: 'shop' },
+          { group: '', kind: 'Service', namespace: 'auth', name: 'login' },
+        ),
+      ),
       aboutField('spec.b', 'is "x; spec.b: Secret a/b does not exist"'),
     ]),
   );
@@ -25,7 +31,8 @@ describe('the record of a problem', () => {
     expect(report.problems[0]).to.include({
       id: 'RefNotPermitted',
       field: 'spec.a',
-      ...PROBLEMS.RefNotPermitted,
+      effect: PROBLEMS.RefNotPermitted.effect,
+      fix: 'Add a ReferenceGrant in namespace auth, or correct one, with from: [{group: "example.com", kind: Route, namespace: shop}], to: [{group: "", kind: Service, name: login}].',
     });
     expect(report.problems[1]).to.include({ id: 'Invalid', field: 'spec.b', ...PROBLEMS.Invalid });
   });

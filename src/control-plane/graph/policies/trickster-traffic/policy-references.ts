@@ -217,9 +217,8 @@ function findServiceFault(
   if (scope.settings.sharedServices?.includes(key)) return undefined;
   const grants = scope.lookup.find('grants', service.namespace) ?? [];
   const from = { group: TRICKSTER_GROUP, kind: 'TricksterTrafficPolicy', namespace };
-  if (!isPermitted(from, { group: '', kind: 'Service', ...service }, grants)) {
-    return absentGrant(service.namespace, 'Service', key);
-  }
+  const to = { group: '', kind: 'Service', ...service };
+  if (!isPermitted(from, to, grants)) return absentGrant(from, to);
   // Its name may lead to a Service of any namespace.
   return scope.lookup.find('services', key)?.spec.type === 'ExternalName'
     ? `Service ${key} is of type ExternalName: use the external name in the URL`

@@ -53,7 +53,7 @@ function readReference(
     return { namespace, name };
   annotations.refuse(
     annotation,
-    `refers to ${kind} ${namespace}/${name} in another namespace: add a ReferenceGrant there for the Ingresses of ${context.namespace}, or set allow-cross-namespace-resources in the ingress-nginx ConfigMap`,
+    `refers to ${kind} ${namespace}/${name} in another namespace: add a ReferenceGrant there for the Ingresses of ${context.namespace} (group networking.k8s.io), or set allow-cross-namespace-resources in the ingress-nginx ConfigMap`,
     GUARD,
   );
   return undefined;

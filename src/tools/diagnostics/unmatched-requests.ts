@@ -1,0 +1,89 @@
+/** Why requests get 404 although an object names their host. No status or Event reports these mistakes. */
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { classNameOf, type Ingress, lacksClass } from '../../control-plane/apis/ingress/ingress.js';
+import { objectRefOf } from '../../control-plane/apis/object-ref.js';
+import { remedyOf } from '../../shared/causes/object-problems.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import { nearest } from '../../shared/util/text/nearest.js';
+import type { Problem } from '../management/api/overview.js';
+import { objectId, routeId } from './object-ids.js';
+import type { PlannedObjects } from './object-problems.js';
+
+/** Parentheses, `+` and `$` alone also occur in ordinary paths, such as `/odata/$metadata`. */
+const PATTERN = /[*^|\\[]|\.\+|\$$/;
+
+/** Paths of Ingresses that look like regular expressions, and are compared as text. */
+export function literalPatterns({ routes }: ProxyConfiguration): readonly Problem[] {
+  const found = new Map<string, Problem>();
+  for (const { key, rules } of routes)
+    for (const { path } of rules.flatMap(({ matches }) => matches)) {
+      const subject = path.type !== 'regex' && PATTERN.test(path.value) ? routeId(key) : '';
+      if (subject.startsWith('Ingress/'))
+        found.set(subject + path.value, {
+          severity: 'warning',
+          subject,
+          cause: `The path ${path.value} is compared as text, so the requests that it describes as a pattern get 404, or match another path.`,
+          fix: 'Use a plain prefix, or set pathType: ImplementationSpecific and the annotation nginx.ingress.kubernetes.io/use-regex: "true". Other classes than those of ingress-nginx need trickstercache.org/use-regex.',
+        });
+    }
+  return [...found.values()];
+}
+
+/** Other controllers serve Ingresses without an IngressClass, so only a name that resembles a class counts as a mistake. */
+export function misspelledClasses(objects: PlannedObjects): readonly Problem[] {
+  return withoutClass(objects)
+    .filter((ingress) => meantClass(ingress, objects.cluster) !== undefined)
+    .map((ingress) => classProblem(ingress, objects.cluster));
+}
+
+/** The problems of the routes and Ingresses that name a host. */
+export function problemsOfHost(
+  host: string,
+  objects: PlannedObjects,
+  known: readonly Problem[],
+): readonly Problem[] {
+  const { cluster } = objects;
+  const covers = (name = ''): boolean =>
+    name === host || (name.startsWith('*.') && host.endsWith(name.slice(1)));
+  const hasHost = ({ spec }: Ingress): boolean => spec.rules?.some((rule) => covers(rule.host)) ?? false;
+  const routes = [...cluster.HTTPRoute.values(), ...cluster.GRPCRoute.values()].filter(({ spec }) =>
+    spec.hostnames?.some(covers),
+  );
+  const subjects = new Set(
+    [...routes, ...[...cluster.Ingress.values()].filter(hasHost)].map((one) =>
+      objectId(objectRefOf(one.kind, one)),
+    ),
+  );
+  return [
+    ...withoutClass(objects)
+      .filter(hasHost)
+      .map((ingress) => classProblem(ingress, cluster)),
+    ...known.filter(({ id, subject }) => subjects.has(subject) && id !== 'ClassNotServed'),
+  ];
+}
+
+function withoutClass({ cluster, statuses }: PlannedObjects): readonly Ingress[] {
+  const lacking = [...cluster.Ingress.values()].filter((one) => lacksClass(one, cluster.IngressClass));
+  if (lacking.length === 0) return [];
+  // The configuration file can name a class that has no object.
+  const served = new Set([...statuses].map(({ object }) => objectId(object)));
+  return lacking.filter((one) => !served.has(objectId(objectRefOf('Ingress', one))));
+}
+
+function meantClass(ingress: Ingress, cluster: ClusterSnapshot): string | undefined {
+  const name = classNameOf(ingress);
+  return name === undefined ? undefined : nearest(name, cluster.IngressClass.keys());
+}
+
+function classProblem(ingress: Ingress, cluster: ClusterSnapshot): Problem {
+  const [name, meant] = [classNameOf(ingress), meantClass(ingress, cluster)];
+  const reason = name === undefined ? 'it names no class' : `IngressClass ${name} does not exist`;
+  const suggestion = meant === undefined ? '' : ` Did you mean ${meant}?`;
+  return {
+    severity: 'warning',
+    subject: objectId(objectRefOf('Ingress', ingress)),
+    cause: `This gateway does not serve the Ingress, because ${reason}.`,
+    ...remedyOf('ClassNotServed'),
+    fix: `Give the Ingress a class of this gateway, unless another controller should serve it.${suggestion}`,
+  };
+}

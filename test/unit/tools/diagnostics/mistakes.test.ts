@@ -1,0 +1,215 @@
+import { expect } from 'chai';
+
+import { effectsOf } from '../../../../src/control-plane/translation/foreign-routes.js';
+import { translate } from '../../../../src/control-plane/translation/translate.js';
+import { remedyText } from '../../../../src/shared/causes/object-problems.js';
+import { Diagnostics } from '../../../../src/tools/diagnostics/diagnostics.js';
+import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
+import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
+import { testInput, testSettings } from '../../../support/translation/settings.js';
+
+const NGINX = 'nginx.ingress.kubernetes.io/';
+const ALLOW = `${NGINX}whitelist-source-range`;
+const OFFICE = '10.0.0.0/8';
+const [NETWORKING, GATEWAY] = ['networking.k8s.io', 'gateway.networking.k8s.io'];
+
+interface Site {
+  readonly annotations?: object;
+  readonly labels?: object;
+  readonly onService?: object;
+  readonly spec?: object;
+  readonly path?: string;
+  readonly port?: object;
+  readonly slicePort?: string;
+  readonly others?: readonly Record<string, unknown>[];
+}
+
+function clusterOf({ annotations = {}, labels = {}, onService = {}, path = '/', ...site }: Site) {
+  const metadata = { namespace: 'shop', name: 'app' };
+  const backend = { service: { name: 'app', port: site.port ?? { number: 80 } } };
+  const rules = [
+    { host: 'shop.test', http: { paths: [{ path, pathType: 'ImplementationSpecific', backend }] } },
+  ];
+  const apiVersion = `${NETWORKING}/v1`;
+  return clusterFrom(
+    [
+      {
+        apiVersion,
+        kind: 'IngressClass',
+        metadata: { name: 'nginx' },
+        spec: { controller: 'k8s.io/ingress-nginx' },
+      },
+      {
+        apiVersion,
+        kind: 'Ingress',
+        metadata: { ...metadata, annotations, labels },
+        spec: { ingressClassName: 'nginx', rules, ...site.spec },
+      },
+      {
+        apiVersion,
+        kind: 'Ingress',
+        metadata: { ...metadata, name: 'other' },
+        spec: { ingressClassName: 'nginx', rules: [{ host: 'other.test' }] },
+      },
+      {
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata: { ...metadata, annotations: onService },
+        spec: { ports: [{ name: 'http', port: 80 }] },
+      },
+      {
+        apiVersion: 'discovery.k8s.io/v1',
+        kind: 'EndpointSlice',
+        metadata: { ...metadata, labels: { 'kubernetes.io/service-name': 'app' } },
+        addressType: 'IPv4',
+        ports: [{ name: site.slicePort ?? 'http', port: 8080 }],
+        endpoints: [{ addresses: ['10.1.0.1'] }],
+      },
+      ...(site.others ?? []),
+    ].map((one) => objectFrom(one)),
+  );
+}
+
+function diagnosticsOf(site: Site): Diagnostics {
+  const cluster = clusterOf(site);
+  const pass = {
+    ...translate(testSettings(), fakeLibraries({ isSecretRead: () => false }), testInput(cluster)),
+    cluster,
+  };
+  const none = (): never[] => [];
+  return new Diagnostics({
+    isStandalone: false,
+    served: () => pass,
+    inputProblems: none,
+    failures: none,
+    impaired: none,
+    tiers: none,
+    storing: none,
+    now: () => 0,
+  });
+}
+
+const statusOf = (site: Site): readonly string[] =>
+  diagnosticsOf(site)
+    .problems()
+    .filter(({ subject }) => subject.includes('/shop/app'))
+    .map((one) => `${one.cause} ${remedyText(one)}`);
+
+const withGrant = (namespace: string, group: string): Site => ({
+  annotations: { [`${NGINX}auth-url`]: 'http://login.auth.svc.cluster.local/' },
+  others: [
+    {
+      apiVersion: `${GATEWAY}/v1`,
+      kind: 'ReferenceGrant',
+      metadata: { namespace, name: 'grant' },
+      spec: { from: [{ group, kind: 'Ingress', namespace: 'shop' }], to: [{ group: '', kind: 'Service' }] },
+    },
+  ],
+});
+
+/** The mistake, its report, and the site after the advised fix. */
+const MISTAKES: Readonly<Record<string, readonly [Site, RegExp, Site]>> = {
+  'a wrong port name': [
+    { port: { name: 'web' } },
+    /no port named "web".*80 \(http\).*requests fail/,
+    { port: { name: 'http' } },
+  ],
+  'another port name in an EndpointSlice': [
+    { slicePort: 'web' },
+    /EndpointSlice shop\/app .*"web".*"http".*requests fail/,
+    {},
+  ],
+  'an unread certificate': [
+    { spec: { tls: [{ hosts: ['shop.test'], secretName: 'tls' }] } },
+    /Add the namespace to kubernetes.secret_namespaces/,
+    {},
+  ],
+  'a misspelled class': [
+    { spec: { ingressClassName: 'ngnix' } },
+    /ngnix does not exist.*mean nginx\?.*requests fail/,
+    {},
+  ],
+  'a pattern without use-regex': [
+    { path: '/api/(.*)' },
+    /404.*use-regex/,
+    { path: '/api/(.*)', annotations: { [`${NGINX}use-regex`]: 'true' } },
+  ],
+  'a grant for another group': [
+    withGrant('auth', GATEWAY),
+    /group: "networking.k8s.io", kind: Ingress.*auth\/grant has .*"gateway/,
+    withGrant('auth', NETWORKING),
+  ],
+  'a grant in the wrong namespace': [
+    withGrant('shop', NETWORKING),
+    /shop\/grant is in the wrong namespace/,
+    withGrant('auth', NETWORKING),
+  ],
+  'an allow list on the Service': [
+    { onService: { [ALLOW]: OFFICE } },
+    /on Service shop\/app, so the site is open.*Move/,
+    { onService: { [ALLOW]: OFFICE }, annotations: { [ALLOW]: OFFICE } },
+  ],
+  'a login in the labels': [
+    { labels: { [`${NGINX}auth-type`]: 'basic' } },
+    /as a label, so the site is open/,
+    {},
+  ],
+};
+
+describe('the report of a mistake in a cluster', () => {
+  for (const [name, [wrong, report, fixed]] of Object.entries(MISTAKES))
+    it(`has the effect and the fix of ${name}`, () => {
+      const status = statusOf(wrong);
+      expect(status, status.join('\n')).to.have.length(1);
+      expect(status[0]).to.match(report);
+      expect(statusOf(fixed)).to.deep.equal([]);
+    });
+
+  for (const [written, meant] of [
+    [`${ALLOW}s`, ALLOW],
+    [`${NGINX}whitelist_source_range`, ALLOW],
+    ['ngnix.ingress.kubernetes.io/whitelist-source-range', ALLOW],
+    ['trickstercache.org/whitelist-source-range', ALLOW],
+    [`${NGINX}blocklist-source-range`, `${NGINX}denylist-source-range`],
+    [`${NGINX}auth-uri`, `${NGINX}auth-url`],
+    ['trickstercache.org/required-policy', 'trickstercache.org/required-policies'],
+  ] as const)
+    it(`says that ${written} leaves the site open`, () => {
+      const status = statusOf({ annotations: { [written]: OFFICE } });
+      expect(status).to.have.length(1);
+      expect(status[0]).to.include('the site is open').and.include(`to ${meant}.`);
+    });
+
+  it('does not call a site open that fails closed, or that nobody meant to restrict', () => {
+    for (const annotations of [
+      { 'ingress.kubernetes.io/whitelist-source-range': OFFICE },
+      { [`${NGINX}auth-typ`]: 'basic', [`${NGINX}auth-secret`]: 'users' },
+      { [`${ALLOW}s`]: '0.0.0.0/0' },
+      { [`${NGINX}limit-whitelist`]: OFFICE, 'example.com/auth-url': 'x', author: 'ann' },
+    ])
+      expect(statusOf({ annotations }).join()).not.to.include('is open');
+  });
+
+  it('names a class that another controller may serve only in explain', () => {
+    const site = { spec: { ingressClassName: 'public' } };
+    const request = { method: 'GET', url: new URL('http://shop.test/'), headers: [] };
+    expect(statusOf(site)).to.deep.equal([]);
+    expect(JSON.stringify(diagnosticsOf(site).explain(request))).to.include(
+      'IngressClass public does not exist',
+    );
+  });
+
+  it('follows the class of an Ingress that is not served, but not its paths', () => {
+    const effects = (ingressClassName: string, path: string): readonly unknown[] => {
+      const cluster = clusterOf({ spec: { ingressClassName }, path });
+      return effectsOf(cluster.Ingress.get('shop/app')!, {
+        cluster,
+        hostRecords: [],
+        usesService: () => false,
+      });
+    };
+    expect(effects('ngnix', '/a'))
+      .to.deep.equal(effects('ngnix', '/b'))
+      .and.not.deep.equal(effects('ngin', '/a'));
+  });
+});
