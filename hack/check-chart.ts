@@ -97,6 +97,7 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
         'Role blog/trickster-gateway-status',
         'Role shop/trickster-gateway',
         'Role shop/trickster-gateway-status',
+        'Role trickster-gateway/trickster-gateway-published',
       ];
       if (!isDeepStrictEqual(names, expected)) throw new Error(names.join(', '));
     },
@@ -120,6 +121,36 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
           .map(({ kind, metadata }) => metadata.namespace ?? kind);
         if (granted.join() !== expected) throw new Error(`${verb} ${resource}: ${granted.join()}`);
       }
+    },
+  ],
+  [
+    'each change of the roles replaces the pods, and a key that is reloaded does not',
+    () => {
+      const checksum = (...values: string[]): string | undefined =>
+        /"checksum\/scope":"(\w+)"/.exec(JSON.stringify(ofKind('Deployment', ...values)))?.[1];
+      const checksums = [
+        'secretNamespaces={shop}',
+        'secretNamespaces={blog}',
+        'watchNamespaces={shop}',
+        'confineServiceWrites=true',
+        'config.kubernetes.read_only=true',
+        'replicas=2',
+      ].map((value) => checksum(value));
+      assert.equal(new Set(checksums).size, checksums.length);
+      assert.equal(checksum('secretNamespaces={shop}', 'config.logging.log_level=debug'), checksums[0]);
+    },
+  ],
+  [
+    'the options have the namespaces of the roles, whatever is left in config',
+    () => {
+      const [file = ''] = render(
+        'watchNamespaces={shop,blog}',
+        'secretNamespaces={shop}',
+        'config.kubernetes.watch_namespaces={old}',
+        'config.kubernetes.secret_namespaces={old}',
+      ).flatMap(({ data }) => data?.['trickster-gateway.yaml'] ?? []);
+      const { watchNamespaces, secretNamespaces } = parseOptions(file, 'chart').kubernetes;
+      assert.deepEqual([watchNamespaces, secretNamespaces], [['shop', 'blog'], ['shop']]);
     },
   ],
   [

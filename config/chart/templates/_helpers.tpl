@@ -25,8 +25,6 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- if ne .Values.controllerName "trickstercache.org/gateway-controller" }}
 {{- $_ := set $kubernetes "gateway_class_controller_name" .Values.controllerName }}
 {{- end }}
-{{- with .Values.watchNamespaces }}{{ $_ := set $kubernetes "watch_namespaces" . }}{{ end }}
-{{- with .Values.secretNamespaces }}{{ $_ := set $kubernetes "secret_namespaces" . }}{{ end }}
 {{- $defaults := dict }}
 {{- if .Values.crossNamespacePaths }}{{ $_ := set $defaults "cross_namespace_paths" true }}{{ end }}
 {{- if .Values.http3 }}{{ $_ := set $defaults "http3" true }}{{ end }}
@@ -38,7 +36,12 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $_ := set $values "caches" (dict "default" (dict "provider" "filesystem" "filesystem" $disk)) }}
 {{- end }}
 {{- if include "trickster-gateway.needsShortDelay" . }}{{ $_ := set $values "mgmt" (dict "shutdown_delay" "5s") }}{{ end }}
-{{- toYaml (mergeOverwrite $file $values (deepCopy .Values.config)) }}
+{{- $merged := mergeOverwrite $file $values (deepCopy .Values.config) }}
+{{- /* The roles follow these values, so a list that is left in `config` must not replace them. */}}
+{{- range $key, $namespaces := dict "watch_namespaces" .Values.watchNamespaces "secret_namespaces" .Values.secretNamespaces }}
+{{- if $namespaces }}{{ $_ := set $merged "kubernetes" (set ($merged.kubernetes | default dict) $key $namespaces) }}{{ end }}
+{{- end }}
+{{- toYaml $merged }}
 {{- end }}
 
 {{- /* Not empty if a new pod waits for the old one's name, ports or disk, or if a given grace period has no room for 15 s. */ -}}
