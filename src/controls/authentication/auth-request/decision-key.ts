@@ -11,6 +11,17 @@ export function isCredential({ type }: RequestPart): boolean {
   return type === 'cookie' || type === 'header' || type === 'query';
 }
 
+const TARGET = (['host', 'method', 'path'] as const).map((type) => ({ type, name: '' }));
+
+/**
+ * The key for a service that never names the user, whose admission of a public path looks like that of a login.
+ * ingress-nginx's usual key, `$remote_user$http_authorization`, spans paths as it does there.
+ */
+export function keyWithTarget(parts: readonly RequestPart[]): readonly RequestPart[] {
+  const names = parts.map(({ type, name }) => `${type}:${name.toLowerCase()}`);
+  return [...new Set(names)].join() === 'host:,header:authorization' ? parts : [...parts, ...TARGET];
+}
+
 /**
  * Returns the same key for all requests that have these parts in common. The key reveals nothing about them.
  *

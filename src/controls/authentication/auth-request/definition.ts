@@ -128,7 +128,7 @@ export const serviceSchema = Type.Optional(
           },
           {
             description:
-              "Caches the service's decisions. A response that sets a cookie is not cached. Without path in the key, neither is a 2xx that has none of the listed responseHeaders.",
+              'Caches decisions that set no cookie. Without path in the key, a 2xx must return userHeader or one of responseHeaders. If neither is set, keys other than [host, header:Authorization] gain host, method and path.',
           },
         ),
       ),

@@ -25,7 +25,7 @@ import type { MethodStep } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { AuthRequest, RequestPart } from './config.js';
-import { decisionKeyOf, isCredential } from './decision-key.js';
+import { decisionKeyOf, isCredential, keyWithTarget } from './decision-key.js';
 import { hasFailed, needsProbe, OutageCheck } from './outage.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 import type { ServiceCredentials } from '../../../shared/ir/access-control.js';
@@ -97,6 +97,9 @@ export class ServiceAuthenticator implements Authenticator {
   readonly #pending = new Map<string, Promise<Outcome>>();
   readonly #outage = new OutageCheck();
   readonly #responseHeaders: readonly string[];
+  /** The headers by which the service names a user. */
+  readonly #userHeaders: readonly string[];
+  readonly #memory: DecisionCache | undefined;
   readonly #responseFields: IdentityFields;
   readonly #snippetHeaders: readonly string[];
   readonly #clientHeaders: readonly string[];
@@ -107,7 +110,10 @@ export class ServiceAuthenticator implements Authenticator {
     this.#options = options;
     this.#responseHeaders = forwardableNames(options.responseHeaders);
     this.#clientHeaders = forwardableNames(options.clientHeaders);
-    const { requestHeaders } = options;
+    const { requestHeaders, userHeader, memory } = options;
+    this.#userHeaders = this.#responseHeaders.concat(userHeader?.toLowerCase() ?? []);
+    this.#memory =
+      memory && this.#userHeaders.length === 0 ? { ...memory, key: keyWithTarget(memory.key) } : memory;
     this.#requestHeaders = requestHeaders && new Set(requestHeaders.map((name) => name.toLowerCase()));
     this.#responseFields = new IdentityFields(this.#responseHeaders);
     this.#snippetHeaders = (options.snippetHeaders ?? []).filter((name) => !this.#responseFields.has(name));
@@ -135,12 +141,12 @@ export class ServiceAuthenticator implements Authenticator {
   }
 
   #responseFor(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
-    const { memory, now } = this.#options;
+    const memory = this.#memory;
     if (!memory) return this.#callService(exchange, run);
     const key = decisionKeyOf(memory.key, exchange, this.#claimsOf(exchange));
     if (key === undefined) return this.#callService(exchange, run);
     return (
-      this.#known.get(key, now()) ??
+      this.#known.get(key, this.#options.now()) ??
       this.#pending
         .get(key)
         ?.then((outcome) =>
@@ -178,7 +184,7 @@ export class ServiceAuthenticator implements Authenticator {
 
   /** A service that names no user may have admitted only the path, as oauth2-proxy does with `--skip-auth-route`. */
   #admitsWithoutIdentity(outcome: Outcome): boolean {
-    const names = this.#responseHeaders;
+    const names = this.#userHeaders;
     if (!('fields' in outcome) || outcome.status >= 300 || names.length === 0) return false;
     return names.every((name) => outcome.fields.getAll(name).join('') === '');
   }

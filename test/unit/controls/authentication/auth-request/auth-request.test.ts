@@ -322,9 +322,12 @@ describe('an authentication service queried about each request', () => {
       readonly second?: Request;
       readonly identity?: string[];
       readonly responseHeaders?: readonly string[];
+      readonly userHeader?: string;
       readonly isShared?: true;
     }
 
+    const UNLISTED = { key: [COOKIE], first: cookie('s=x'), responseHeaders: [] };
+    const ADMIN = { ...cookie('s=x'), target: '/admin' };
     const CASES: Readonly<Record<string, Case>> = {
       'one of the credentials': { key: ALL, first: { target: '/?t=1' }, isShared: true },
       'a key without credentials': { key: [PATH], first: {}, isShared: true },
@@ -342,7 +345,25 @@ describe('an authentication service queried about each request', () => {
         identity: [],
         isShared: true,
       },
-      'no listed headers': { key: [COOKIE], first: cookie('s=x'), responseHeaders: [], isShared: true },
+      'no listed headers': { ...UNLISTED, isShared: true },
+      'no listed headers, for another path': { ...UNLISTED, second: ADMIN },
+      'no listed headers, for another method': { ...UNLISTED, second: { ...cookie('s=x'), method: 'PUT' } },
+      'no listed headers, for another host': {
+        ...UNLISTED,
+        second: { ...cookie('s=x'), authority: 'b.test' },
+      },
+      'only userHeader': { ...UNLISTED, userHeader: 'X-User', second: ADMIN, isShared: true },
+      'an absent userHeader': { ...UNLISTED, userHeader: 'X-User', identity: [] },
+      "ingress-nginx's usual key": {
+        ...UNLISTED,
+        key: [
+          { type: 'host', name: '' },
+          { type: 'header', name: 'Authorization' },
+        ],
+        first: { headers: { authorization: 'a' } },
+        second: { headers: { authorization: 'a' }, target: '/b' },
+        isShared: true,
+      },
     };
 
     for (const [name, one] of Object.entries(CASES))
@@ -355,7 +376,11 @@ describe('an authentication service queried about each request', () => {
             identity = ['x-user', 'alice'],
             responseHeaders = ['X-User'],
           } = one;
-          const guard = guardOf({ responseHeaders, memory: { key, durations: new Map([[200, 1_000]]) } });
+          const guard = guardOf({
+            responseHeaders,
+            userHeader: one.userHeader,
+            memory: { key, durations: new Map([[200, 1_000]]) },
+          });
           const [firstService, other] = [service, new FakeExchange(second)];
           const admitted = run(new FakeExchange(first), guard);
           service = new PlayedService();
