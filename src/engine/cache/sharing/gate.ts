@@ -429,6 +429,8 @@ function needsPublic(policy: CachePolicy, response: Description): boolean {
   const { isCookieless, isAnonymous, lacksAuthorization } = response.terms;
   if (!isCookieless && excludesCookies(policy)) return !parsed(response).directives.has('public');
   if (!policy.cookiesRequirePublic || lacksAuthorization || isAnonymous) return false;
+  // The response is in the policy's scope, so it was stored with this bypass too.
+  if (policy.bypassHeaders?.includes('authorization')) return false;
   const { directives } = parsed(response);
   return !directives.has('public') && consentRefusal(directives, 'authorization') === undefined;
 }

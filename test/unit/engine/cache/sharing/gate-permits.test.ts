@@ -212,6 +212,16 @@ describe('the permission to serve', () => {
     expect(groundsOf(objectOf(headersOf(FRESH)), { requester: BEARER })).to.deep.equal(ALL);
   });
 
+  it('is given under RequirePublic for an s-maxage entry of an earlier release only if Authorization bypasses', () => {
+    const fields = headersOf('s-maxage=60');
+    const terms = { ...termsOf(fields, { requester: ANONYMOUS }) };
+    delete terms.lacksAuthorization;
+    const grounds = [[], ['authorization']].map((bypassHeaders) =>
+      groundsOf(objectOf(fields, { terms }), under({ cookiesRequirePublic: true, bypassHeaders })),
+    );
+    expect(grounds.map((all) => all.length > 0)).to.deep.equal([false, true]);
+  });
+
   const cookiePolicies: readonly (readonly [Partial<CachePolicy>, isStrict: boolean])[] = [
     [{}, false],
     [{ cookiesRequirePublic: true }, true],
