@@ -232,6 +232,14 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         );
       });
 
+      it("gives a CDN no lifetime from the guide's filter", async () => {
+        for (const headers of [{ cookie: 'sid=ann' }, {}, {}]) {
+          const response = await send('lifetime', '/cdn?h.content-type=text/html', { headers });
+          expect(response.status).to.equal(200);
+          expect(response.headers).not.to.have.any.keys('cache-control', 'cdn-cache-control');
+        }
+      });
+
       it('checks a signature before the cache, which shares the file between links', async () => {
         const link = (expires: number): string =>
           `/a?expires=${expires}&signature=${createHmac('sha256', 'k').update(`/a\n${expires}`).digest('base64url')}`;
