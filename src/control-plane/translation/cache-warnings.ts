@@ -37,15 +37,19 @@ function loginEvents({ policies, accessControls }: Served, writer: RouteWriter):
   );
 }
 
-/** A filter's lifetime has the risk of `defaultTTL`. */
+/** A filter's lifetime has the risk of `defaultTTL`. `RequirePublic` does not help if the filter can write `public` itself. */
 function lifetimeEvents({ policies, accessControls }: Served, writer: RouteWriter): readonly PlannedEvent[] {
   const filters = new Map<string, ReturnType<typeof cachingOf>>();
   for (const control of accessControls)
     if (control.type === 'filter') filters.set(control.key, cachingOf(control));
   if (![...filters.values()].some(({ setsLifetime }) => setsLifetime)) return [];
-  const exposed = policies.filter((policy) => policy.handler === 'proxycache' && !isSafeWithCookies(policy));
-  return warningsFor(exposed, writer, (keys) => {
-    const filter = keys.find((key) => filters.get(key)?.setsLifetime);
+  const exposed = policies.filter(
+    (policy) =>
+      policy.handler === 'proxycache' && !isSafeWithCookies({ ...policy, cookiesRequirePublic: false }),
+  );
+  return warningsFor(exposed, writer, (keys, policy) => {
+    const risk = isSafeWithCookies(policy) ? 'writesHeaders' : 'setsLifetime';
+    const filter = keys.find((key) => filters.get(key)?.[risk]);
     if (filter === undefined || keys.some((key) => filters.get(key)?.bypassesCookies)) return undefined;
     return `${filter.replace('filter/', 'TricksterFilter ')} sets a lifetime, so the cache policy ${LIFETIME_RISK}`;
   });
@@ -55,13 +59,13 @@ function lifetimeEvents({ policies, accessControls }: Served, writer: RouteWrite
 function warningsFor(
   policies: readonly CachePolicy[],
   writer: RouteWriter,
-  riskOf: (controlKeys: readonly string[]) => string | undefined,
+  riskOf: (controlKeys: readonly string[], policy: CachePolicy) => string | undefined,
 ): readonly PlannedEvent[] {
-  return policies.flatMap(({ key }) =>
-    writer.usersOfPolicy(key).flatMap(({ ref, route }) => {
+  return policies.flatMap((used) =>
+    writer.usersOfPolicy(used.key).flatMap(({ ref, route }) => {
       for (const rule of route.rules) {
-        const risk = riskOf(rule.accessControls ?? []);
-        if (risk !== undefined && rule.backends.some(({ policy = rule.policy }) => policy === key))
+        const risk = riskOf(rule.accessControls ?? [], used);
+        if (risk !== undefined && rule.backends.some(({ policy = rule.policy }) => policy === used.key))
           return [warning(ref, 'CacheNotBypassed', atField(`spec.rules[${rule.index}]`, risk))];
       }
       return [];

@@ -6,11 +6,20 @@ const SETS_TTL = /\bsetTtl\b(?!\(0\))/;
 const SETS_HEADER =
   /\.(?:set|append)\(['"`](?:(?:cdn-)?cache-control|expires)['"`],(?!['"`](?:private|no-store|no-cache))/i;
 /** A test for one cookie does not count, because it misses the session cookie that its author did not know of. */
-const BYPASSES_COOKIES =
-  /(?:if\(|\|\|)[\w.]{1,64}\.(?:has|get)\(['"`]cookie['"`]\)(?:\|\|[^;{]{1,512})?\)\{?(?:return )?[\w.]{1,64}\.bypass\(\)/i;
+const HAS_COOKIE = String.raw`headers\.(?:has\(.cookie.\)|get\(.cookie.\)(?:!==?null)?)`;
+const OPERANDS = String.raw`(?:[^(){};?,]|\([^()]{0,128}\)){1,512}`;
+/** Only the first statement of `onRequest` is sure to run for every request. */
+const BYPASSES_COOKIES = new RegExp(
+  String.raw`\bonRequest=?\([^()]{1,256}\)(?:=>)?\{` +
+    String.raw`if\((?:${OPERANDS}\|\|)?(?:\w+\.)?${HAS_COOKIE}(?:\|\|${OPERANDS})?\)` +
+    String.raw`\{?(?:return )?(?:\w+\.)?cache\.bypass\(\)`,
+  'i',
+);
+const TTL_WITHOUT_COOKIES = /if\(!req(?:uest)?\.headers\.has\(.cookie.\)\)\{?(?:\w+\.)?cache\.setTtl/gi;
 
 interface FilterCaching {
   readonly setsLifetime: boolean;
+  readonly writesHeaders: boolean;
   readonly bypassesCookies: boolean;
 }
 
@@ -23,9 +32,11 @@ export function cachingOf(filter: Extract<AccessControl, { type: 'filter' }>): F
       .replace(COMMENT, '')
       .replace(/\s+/g, ' ')
       .replace(/ \B|\B /g, '');
+    const precedesCache = filter.hooks.includes('onBackendResponse');
+    const writesHeaders = precedesCache && SETS_HEADER.test(code);
     caching = {
-      setsLifetime:
-        filter.hooks.includes('onBackendResponse') && (SETS_TTL.test(code) || SETS_HEADER.test(code)),
+      setsLifetime: writesHeaders || (precedesCache && SETS_TTL.test(code.replace(TTL_WITHOUT_COOKIES, ''))),
+      writesHeaders,
       bypassesCookies: filter.hooks.includes('onRequest') && BYPASSES_COOKIES.test(code),
     };
     known.set(filter, caching);

@@ -129,10 +129,11 @@ spec: {ingressClassName: trickster, defaultBackend: {service: {name: web, port: 
 
   describe('and filters', function () {
     this.timeout(60_000);
-    const onBackend = (code: string): string => `export function onBackendResponse(r) { ${code} }\n`;
+    const onBackend = (code: string): string => `export function onBackendResponse(r, request) { ${code} }\n`;
     const bypassIf = (test: string): string =>
       `export function onRequest(r) { if (${test}) r.cache.bypass(); }`;
     const TTL = onBackend('r.cache.setTtl(60);');
+    const PUBLIC = onBackend("r.headers.set('cache-control', 'public, max-age=60');");
     const filtered = (source: string): string => `
 apiVersion: trickstercache.org/v1alpha1
 kind: TricksterFilter
@@ -163,6 +164,28 @@ spec: {targetRefs: [{${ROUTE}, sectionName: pages}], phase: Early, filters: [{na
         cached(''),
         false,
       ],
+      ['a header with RequirePublic', PUBLIC, cached('bypass: {requestCookies: RequirePublic}'), true],
+      ['a header with bypass.cookies', PUBLIC, cached("bypass: {cookies: ['*']}"), false],
+      ['a nested bypass', TTL + bypassIf("r.user) if (r.headers.has('cookie')"), cached(''), true],
+      [
+        'a bypass after a return',
+        TTL + bypassIf("r.user) return; if (r.headers.has('cookie')"),
+        cached(''),
+        true,
+      ],
+      [
+        'a bypass with a second condition',
+        TTL + bypassIf("r.user && (r.backend || r.headers.has('cookie') || r.backend)"),
+        cached(''),
+        true,
+      ],
+      ['a comparison with null', TTL + bypassIf("r.headers.get('cookie') !== null"), cached(''), false],
+      [
+        'setTtl only without cookies',
+        onBackend("if (!request.headers.has('cookie')) r.cache.setTtl(60);"),
+        cached(''),
+        false,
+      ],
       ['setTtl with bypass.cookies', TTL, cached("bypass: {cookies: ['*']}"), false],
       ['setTtl with RequirePublic', TTL, cached('bypass: {requestCookies: RequirePublic}'), false],
       ['setTtl on a rule that is not cached', TTL, cached('', `${ROUTE}, sectionName: assets`), false],
@@ -172,6 +195,19 @@ spec: {targetRefs: [{${ROUTE}, sectionName: pages}], phase: Early, filters: [{na
         const warnings = warningsOf(...SITE.split('---').slice(2), cachePolicy, filtered(source));
         expect(warnings.includes('shop rules[1]'), warnings.join()).to.equal(isWarned);
       });
+
+    it("passes the guide's filter with --strict", () => {
+      const filter = filtered(readFileSync('examples/filters/lifetime-by-type.ts', 'utf8'));
+      const site = SITE.replace(
+        'gateway-controller',
+        "$&, parametersRef: {group: '', kind: ConfigMap, name: edge, namespace: default}",
+      );
+      const parameters =
+        "\n{apiVersion: v1, kind: ConfigMap, metadata: {name: edge}, data: {filters: 'true'}}\n";
+      const standardInput = Buffer.from([site, parameters, cached(''), filter].join('---'));
+      const { exitCode, text } = validateCommand(['-'], { standardInput, strict: true });
+      expect(exitCode, text).to.equal(0);
+    });
   });
 
   it('fails with --strict', () => {
