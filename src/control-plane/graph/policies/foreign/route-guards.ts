@@ -5,6 +5,7 @@
 
 import { groupBy, sortedBy } from '../../../../shared/util/collections/collections.js';
 import { changedKeys } from '../../../../shared/util/collections/differences.js';
+import { unobserved } from '../../../../shared/util/collections/versioned-map.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../../apis/cluster-snapshot.js';
 import {
   describeForeignPolicy,
@@ -142,8 +143,9 @@ export class KongAnnotations {
     const countOf = (object: KubernetesObject | undefined): number =>
       object ? kongAnnotationsOf(object).length : 0;
     for (const kind of ['Service', ...ROUTE_KINDS] as const) {
-      const [before, after] = [this.#cluster[kind], cluster[kind]];
-      for (const key of changedKeys<KubernetesObject>(before, after))
+      const before = unobserved<KubernetesObject>(this.#cluster[kind]);
+      const after = unobserved<KubernetesObject>(cluster[kind]);
+      for (const key of changedKeys(before, after))
         this.#count += countOf(after.get(key)) - countOf(before.get(key));
     }
     this.#cluster = cluster;
