@@ -1,8 +1,11 @@
 import type { JWTVerifyGetKey } from 'jose';
 import { jose } from './jose.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { publicKeysOf, type PublicKey } from '../../../shared/formats/credentials/public-keys.js';
-import { waitAtMost } from '../../../shared/util/async/wait-at-most.js';
+import {
+  isEmptyKeySet,
+  publicKeysOf,
+  type PublicKey,
+} from '../../../shared/formats/credentials/public-keys.js';
 import type { KeySetShare } from './known-key-sets.js';
 
 /** The keys that tokens are signed with. */
@@ -74,15 +77,13 @@ const REFRESH_MS = 5 * 60_000;
 const PAUSE_MS = 10_000;
 /** The minimum time between fetches after a failure. */
 const RETRY_MS = 1_000;
-/** How long a request waits for the issuer before it uses the keys of the share. */
-const PATIENCE_MS = 1_000;
 
 /** The keys that an issuer publishes. While the issuer is unreachable, the known keys stay in use. */
 export class RemoteKeys implements SigningKeys {
   revision = 0;
   readonly find: JWTVerifyGetKey;
   readonly #options: RemoteKeysOptions;
-  #text = '';
+  #text: string | undefined;
   #known: JWTVerifyGetKey | undefined;
   #loading: Promise<void> | undefined;
   #refetchAt = -Infinity;
@@ -91,7 +92,7 @@ export class RemoteKeys implements SigningKeys {
   constructor(options: RemoteKeysOptions) {
     this.#options = options;
     this.find = async (header, token) => {
-      if (!this.#known) await this.#awaitKeys();
+      if (!this.#known) await this.#load();
       try {
         return await this.#finder()(header, token);
       } catch (error) {
@@ -111,20 +112,12 @@ export class RemoteKeys implements SigningKeys {
     this.#options.share?.release();
   }
 
-  /** The issuer comes first, because it may have withdrawn a shared key. */
-  async #awaitKeys(): Promise<void> {
-    const loading = this.#load();
-    await waitAtMost(loading, PATIENCE_MS);
-    if (!this.#known) this.#use(this.#options.share?.latest());
-    if (!this.#known) await loading;
-  }
-
-  /** Throws if the text has no keys. */
+  /** Throws if the text is malformed. An empty set withdraws all keys. */
   #use(text: string | undefined): void {
-    if (text === undefined || (this.#known && text === this.#text)) return;
-    const keys = publicKeysOf(text);
+    if (text === undefined || text === this.#text) return;
+    const keys = isEmptyKeySet(text) ? undefined : publicKeysOf(text);
     if (typeof keys === 'string') throw new Error(keys);
-    this.#known = finderOf(keys);
+    this.#known = keys && finderOf(keys);
     this.#text = text;
     this.revision++;
   }
@@ -148,8 +141,10 @@ export class RemoteKeys implements SigningKeys {
     let pauseMs = RETRY_MS;
     try {
       const publish = share?.beginFetch();
-      this.#use(await load());
-      publish?.(this.#text);
+      const text = await load();
+      this.#use(text);
+      publish?.(text);
+      if (!this.#known) throw new Error('no RSA, EC or OKP key found');
       pauseMs = PAUSE_MS;
     } catch (error) {
       onFault(messageOf(error));

@@ -20,6 +20,12 @@ export function publicKeysOf(text: string): readonly PublicKey[] | string {
   return keys.length > 0 ? keys : 'no RSA, EC or OKP key found';
 }
 
+/** Whether the text is a well-formed key set in which no key can verify signatures. */
+export function isEmptyKeySet(text: string): boolean {
+  const keys = keysOfSet(text);
+  return typeof keys !== 'string' && keys.length === 0;
+}
+
 function keysOfSet(text: string): readonly PublicKey[] | string {
   let parsed: unknown;
   try {

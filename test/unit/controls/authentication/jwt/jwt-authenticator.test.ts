@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { expect } from 'chai';
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 
@@ -17,6 +18,9 @@ import { KnownKeySets } from '../../../../../src/controls/authentication/jwt/kno
 import { claimOf } from '../../../../../src/controls/authentication/jwt/claims.js';
 import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { workerBusOf } from '../../../../support/linked-buses.js';
+import { jwtStep } from '../../../../../src/controls/authentication/jwt/step.js';
+import { controlServices } from '../../../../support/engine/access-fixture.js';
+import type { UpstreamTarget } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 
 const NOW_MS = 1_800_000_000_000;
 const NOW = NOW_MS / 1000;
@@ -270,11 +274,52 @@ describe('bearer tokens', () => {
       sendRequest(authenticator({ keys: remoteKeys(load, shareOf(trust)) }), token);
     const refused = () => Promise.reject(new Error('ECONNREFUSED'));
     expect(await verdictWith(refused)).to.include({ allowed: true });
-    expect(await verdictWith(() => new Promise(() => undefined))).to.include({ allowed: true });
     expect(await verdictWith(refused, 'another ca')).to.include({ status: 503 });
-    expect(await verdictWith(() => Promise.resolve(setOf(second)))).to.include({ status: 401 });
+    expect(await verdictWith(() => delay(1_100, setOf(second)))).to.include({ status: 401 });
     expect(await verdictWith(refused)).to.include({ status: 401 });
+    expect(await verdictWith(() => Promise.resolve(setOf(first)))).to.include({ allowed: true });
+    expect(await verdictWith(() => Promise.resolve('<html>'))).to.include({ allowed: true });
+    expect(await verdictWith(() => Promise.resolve('{"keys":[]}'))).to.include({ status: 503 });
+    expect(await verdictWith(refused)).to.include({ status: 503 });
   }).timeout(15_000);
+
+  it('have keys that policies share only with equal namespace, URL and trust', () => {
+    const shares: ReturnType<KnownKeySets['share']>[] = [];
+    const keySets = new KnownKeySets(new BusNode());
+    const share = keySets.share.bind(keySets);
+    keySets.share = (...given) => shares[shares.push(share(...given)) - 1]!;
+    const shareOf = (policy: string, address = {}, ca = 'ca') => {
+      const upstream = () => ({ tls: { ca } }) as unknown as UpstreamTarget;
+      jwtStep.compile(
+        {
+          type: 'jwt',
+          realm: '',
+          audiences: [],
+          algorithms: [],
+          leewayMs: 0,
+          places: [BEARER],
+          requiredClaims: [],
+          scopes: [],
+          claimHeaders: [],
+          userClaim: 'sub',
+          forwardToken: true,
+          keys: { upstream: 'issuer', scheme: 'https', authority: 'issuer.test', path: '/keys', ...address },
+        },
+        {
+          ...controlServices({ keySets, upstream }),
+          key: `authentication/${policy}`,
+          memory: new SharedArrayBuffer(0),
+        },
+      );
+      return shares.at(-1)!;
+    };
+    shareOf('shop/a').beginFetch()('keys');
+    expect(shareOf('shop/b').latest()).to.equal('keys');
+    expect(shareOf('other/a').latest()).to.equal(undefined);
+    expect(shareOf('shop/a', {}, 'another ca').latest()).to.equal(undefined);
+    for (const address of [{ scheme: 'http' }, { authority: 'b.test' }, { path: '/b' }, { upstream: 'b' }])
+      expect(shareOf('shop/a', address).latest()).to.equal(undefined);
+  });
 
   describe('of an issuer that publishes its keys', () => {
     let published: readonly Signer[];
@@ -327,15 +372,16 @@ describe('bearer tokens', () => {
       expect(faults).to.deep.equal(['ECONNREFUSED', 'ECONNREFUSED']);
     });
 
-    it('are bad once it has withdrawn their key', async () => {
-      const token = await first.sign({ exp: NOW + 3600 });
-      expect(await sendRequest(tested, token)).to.include({ allowed: true });
-      published = [second];
-      nowMs += 5 * 60_000;
-      // Finds out that there are other keys, in the background.
-      await sendRequest(tested, token);
-      await new Promise(setImmediate);
-      expect(await sendRequest(tested, token)).to.include({ allowed: false });
-    });
+    for (const isReplaced of [true, false])
+      it(`are bad once it has ${isReplaced ? 'replaced' : 'withdrawn'} their key`, async () => {
+        const token = await first.sign({ exp: NOW + 3600 });
+        expect(await sendRequest(tested, token)).to.include({ allowed: true });
+        published = isReplaced ? [second] : [];
+        nowMs += 5 * 60_000;
+        // Finds out that there are other keys, in the background.
+        await sendRequest(tested, token);
+        await new Promise(setImmediate);
+        expect(await sendRequest(tested, token)).to.include({ allowed: false });
+      });
   });
 });
