@@ -121,6 +121,7 @@ describe('external authorization over gRPC', () => {
         ':path': '/a?b=1',
         ':scheme': 'http',
         'x-envoy-external-address': '192.0.2.7',
+        'x-request-id': seen?.attributes.request.http.id,
         authorization: 'Bearer x',
         'x-name': 'Jürgen',
         'x-list': '1,2',
@@ -130,6 +131,11 @@ describe('external authorization over gRPC', () => {
       address: '192.0.2.7',
       portValue: 4711,
     });
+  });
+
+  it("replaces a client's request ID", async () => {
+    await run(new FakeExchange({ headers: { 'x-request-id': 'forged' } }));
+    expect(seen?.attributes.request.http.headers['x-request-id']).to.match(/^[0-9a-f]{32}$/);
   });
 
   it('tells only the allowed headers', async () => {

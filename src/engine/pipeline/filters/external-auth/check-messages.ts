@@ -42,6 +42,12 @@ export interface Denial {
 /** All checks of a request have one ID. `X-Request-ID` is not used, because a client can choose it. */
 const requestIds = new WeakMap<object, string>();
 
+export function checkIdOf(exchange: object): string {
+  const id = requestIds.get(exchange) ?? newRequestId();
+  requestIds.set(exchange, id);
+  return id;
+}
+
 /** Encodes a `service.auth.v3.CheckRequest` for a request, with the headers that may be forwarded. */
 export function encodeCheckRequest(
   exchange: Pick<AuthExchange, 'client' | 'context' | 'request' | 'startedAt'>,
@@ -50,8 +56,7 @@ export function encodeCheckRequest(
   request = exchange.request,
 ): Buffer {
   const { client, context, startedAt } = exchange;
-  const id = requestIds.get(exchange) ?? newRequestId();
-  requestIds.set(exchange, id);
+  const id = checkIdOf(exchange);
   const { principal, certificate } = peerIdentityOf(context);
   const source = peer(client.address, client.address === context.remoteAddress ? context.remotePort : 0);
   const time = timestamp(performance.now() - startedAt);

@@ -12,6 +12,7 @@ import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport
 import { ServiceCall, type ServiceCallOptions } from '../../exchange/attempts/service-call.js';
 import { authorized, denied, failed } from './authorization-outcome.js';
 import {
+  checkIdOf,
   decodeCheckResponse,
   encodeCheckRequest,
   type AuthorizedChanges,
@@ -97,7 +98,8 @@ export class GrpcAuthorization implements Authenticator {
 const SET_BY_ENVOY = /^x-envoy-(?:internal|external-address|auth-partial-body)$/;
 
 /** The headers as Envoy would report them: with those that the codecs consume, and without a client's `x-envoy-*`. */
-function envoyFields({ client, context, credentials }: AuthExchange, request: RequestHead): Fields {
+function envoyFields(exchange: AuthExchange, request: RequestHead): Fields {
+  const { client, context, credentials } = exchange;
   const flat = ['x-envoy-external-address', client.address];
   if (request.upgrade !== '') flat.push('connection', 'Upgrade', 'upgrade', request.upgrade);
   if (request.acceptsTrailers) flat.push('te', 'trailers');
@@ -105,7 +107,9 @@ function envoyFields({ client, context, credentials }: AuthExchange, request: Re
     const isForged = context.trusted ? SET_BY_ENVOY.test(name) : name.startsWith('x-envoy-');
     if (!isForged) flat.push(name, value);
   });
-  return new FieldList(flat);
+  const fields = new FieldList(flat);
+  if (!context.trusted || !fields.has('x-request-id')) fields.set('x-request-id', checkIdOf(exchange));
+  return fields;
 }
 
 function checkHead(endpoint: UpstreamEndpoint, cdnLoop: string): PlainRequestHead {
