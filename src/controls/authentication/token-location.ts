@@ -5,21 +5,14 @@ import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.j
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import type { TokenLocation } from './jwt/config.js';
 import { onlyValue } from './only-value.js';
-import { PROXY_AUTHORIZATION } from '../../engine/base/http/known-fields.js';
-import { fieldsForService } from '../../engine/pipeline/exchange/client/credentials.js';
+import { fieldsWith } from '../../engine/pipeline/exchange/client/credentials.js';
 
 /** The token at a location, or undefined if there is none. */
 export function tokenAt(location: TokenLocation, request: RequestHead): string | undefined {
   const { fields, path, queryStart } = request;
   switch (location.type) {
     case 'header':
-      return withoutPrefix(
-        onlyValue(
-          location.name === PROXY_AUTHORIZATION ? fieldsForService(request, undefined) : fields,
-          location.name,
-        ),
-        location.prefix,
-      );
+      return withoutPrefix(onlyValue(fieldsWith(location.name, request), location.name), location.prefix);
     case 'cookie':
       return cookieOf(fields.getAll('cookie'), location.name);
     case 'query':

@@ -4,9 +4,10 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange, StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { compilePatternSet, type PatternSet } from '../../engine/pipeline/routing/pattern.js';
 import type { HeaderAcl } from './config.js';
+import { fieldsWith } from '../../engine/pipeline/exchange/client/credentials.js';
 
 /** Denies requests by their headers. */
 export class HeaderGuard implements CompiledControl {
@@ -18,10 +19,11 @@ export class HeaderGuard implements CompiledControl {
     this.#denied = deny.map(({ name, patterns }) => [name.toLowerCase(), compilePatternSet(patterns)]);
   }
 
-  admit(exchange: StepExchange): StepOutcome {
-    const { request } = exchange;
+  admit(exchange: StepExchange & Pick<AuthExchange, 'credentials'>): StepOutcome {
+    const { request, credentials } = exchange;
     for (const [name, patterns] of this.#denied) {
-      const values = name === 'host' ? [request.hostname] : request.fields.getAll(name);
+      const values =
+        name === 'host' ? [request.hostname] : fieldsWith(name, request, credentials).getAll(name);
       if (values.every((value) => patterns.matching(value).length === 0)) continue;
       exchange.refuse('header-denied', `header ${name} is denied by ${this.#key}`);
       return RESPONDED;

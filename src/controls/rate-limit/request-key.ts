@@ -4,6 +4,7 @@ import { cookieOf } from '../../engine/pipeline/exchange/message/cookies.js';
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { KEY_HEADER, WITH_SCHEME } from '../authentication/api-key/config.js';
 import { withoutPrefix } from '../authentication/token-location.js';
+import { fieldsWith } from '../../engine/pipeline/exchange/client/credentials.js';
 
 /** Extracts the rate limit key of a request, or `''` if the request lacks it. */
 export type RequestKey = (exchange: LimitExchange, request: Snapshot) => string;
@@ -46,7 +47,7 @@ function orAddress(valueOf: (exchange: LimitExchange) => string | undefined): Re
 function headerKey(name: string): RequestKey {
   if (name === 'host') return ({ request }) => request.hostname;
   if (name === KEY_HEADER) return apiKey;
-  return (_exchange, { fields }) => fields.get(name) ?? '';
+  return ({ request }, { fields }) => fieldsWith(name, request, undefined, fields).get(name) ?? '';
 }
 
 /** The limit counts before authentication has moved a key out of `Authorization`. */

@@ -46,3 +46,8 @@ export interface SnippetIdentity {
   /** The header of the service's response that names the user. */
   readonly userHeader?: string;
 }
+
+/** Only these two headers have a scheme before the credentials (RFC 9110 sections 11.6.2 and 11.7.2). */
+export function tokenPrefixOf(header: string): string {
+  return /^(?:proxy-)?authorization$/i.test(header) ? 'Bearer ' : '';
+}

@@ -90,6 +90,24 @@ describeOverProtocols('what authenticators receive', function (protocol) {
         authentication: { jwt: { keys: { backendRef: { name: 'issuer', port: 80 }, path } } },
       });
     }
+    fixture.service('challenger', (_, response) =>
+      response.writeHead(407, { 'proxy-authenticate': 'Basic' }).end(),
+    );
+    const backendRef = { name: 'challenger', port: 80 };
+    fixture.route('challenging-backend', [{ backendRefs: [backendRef] }]);
+    fixture.route('challenging-filter', [
+      { filters: [external({ protocol: 'HTTP', backendRef, http: {} })] },
+    ]);
+    for (const [name, policy] of Object.entries({
+      'challenging-service': { authentication: { service: { backendRef } } },
+      jwt: { authentication: { jwt: { keys: issuer.keys, tokenFrom: [`header:${NAME}`] } } },
+      schemes: { authentication: API_KEY },
+      limited: { rateLimits: [{ keys: [`header:${NAME}`], limit: 1, window: '24h' }] },
+      denying: { denyHeaders: [{ name: NAME, patterns: ['bob'] }] },
+    })) {
+      fixture.route(name);
+      fixture.traffic(name, policy);
+    }
     await fixture.start(protocol === 'TCP' ? 2 : 1);
   });
 
@@ -118,6 +136,32 @@ describeOverProtocols('what authenticators receive', function (protocol) {
     expect(forwarded.join()).not.to.include(KEY);
   });
 
+  it('accepts a scheme in Proxy-Authorization', async () => {
+    expect((await send('jwt', `Bearer ${await issuer.sign({ sub: 'ann' })}`)).status).to.equal(200);
+    for (const scheme of ['Bearer', 'ApiKey'])
+      expect((await send('schemes', `${scheme} ${KEY}`)).status).to.equal(200);
+    const headers = { authorization: `ApiKey ${KEY}` };
+    expect((await send('schemes', undefined, { headers })).status).to.equal(401);
+  });
+
+  it('limits and denies by Proxy-Authorization', async () => {
+    const statuses = [];
+    for (const route of ['limited', 'denying'])
+      for (const key of ['ann', 'ann', 'bob']) statuses.push((await send(route, key)).status);
+    expect(statuses).to.deep.equal([200, 429, 200, 200, 200, 403]);
+  });
+
+  it("returns a service's Proxy-Authenticate, but not a backend's", async () => {
+    for (const source of ['service', 'filter', 'backend'])
+      for (const version of versions) {
+        const { status, headers } = await send(`challenging-${source}`, undefined, version);
+        expect([status, headers['proxy-authenticate']]).to.deep.equal([
+          407,
+          source === 'backend' ? undefined : 'Basic',
+        ]);
+      }
+  });
+
   it('tells values of Proxy-Authorization apart in a cache key', async () => {
     const { body } = await send('keyed', 'ann');
     expect((await send('keyed', 'bob')).body).not.to.equal(body);
@@ -135,6 +179,8 @@ describeOverProtocols('what authenticators receive', function (protocol) {
     expect(headers['set-cookie']).to.deep.equal(['state=1', 'nonce=2']);
     expect(http.headers).to.include({ ':path': '/admin?a', 'x-envoy-external-address': '127.0.0.1' });
     expect(http.headers).not.to.have.property('x-envoy-internal');
+    // The peer is a trusted proxy.
+    expect(http.headers['x-request-id']).to.equal('a');
     expect(http.id).to.match(/^[\da-f]{32}$/);
     expect(time.seconds).to.be.closeTo(Date.now() / 1000, 60);
   });

@@ -33,10 +33,10 @@ class ApiKeyAuthenticator implements Authenticator {
   constructor({ users, locations, userHeader, forwardCredentials }: Revealed<ApiKeyAuth>) {
     const direct = locations.filter((one) => one.type !== 'header' || one.prefix !== WITH_SCHEME.prefix);
     this.#acceptsScheme = direct.length < locations.length;
-    // Clients send a key in `Authorization` with or without a scheme.
+    // Clients send a key in `Authorization` or `Proxy-Authorization` with or without a scheme.
     this.#locations = direct.flatMap((location) =>
       location.type === 'header' && location.prefix === 'Bearer '
-        ? [location, WITH_SCHEME, { ...location, prefix: '' }]
+        ? [location, { ...location, prefix: WITH_SCHEME.prefix }, { ...location, prefix: '' }]
         : [location],
     );
     this.#userHeader = userHeader?.toLowerCase();

@@ -40,6 +40,7 @@ import {
   readPart,
 } from '../options.js';
 import type { JwtAuth, TokenLocation } from './config.js';
+import { tokenPrefixOf } from '../../../shared/ir/access-control.js';
 
 export const JWT_ALGORITHMS = [
   'RS256',
@@ -313,9 +314,7 @@ function toJwt(settings: JwtSettings, context: MethodContext): JwtAuth {
 export function toTokenLocation(text: string): TokenLocation {
   const { type, name } = toRequestPart(text);
   if (type === 'cookie' || type === 'query') return { type, name };
-  const header = name.toLowerCase();
-  // Only this header has a scheme before the credentials (RFC 9110 section 11.6.2).
-  return { type: 'header', name: header, prefix: header === 'authorization' ? 'Bearer ' : '' };
+  return { type: 'header', name: name.toLowerCase(), prefix: tokenPrefixOf(name) };
 }
 
 function jwtOf({ jwt, proxy_preserve: forwardToken, config }: Options, readFile: ReadFile): JwtSettings {

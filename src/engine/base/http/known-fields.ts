@@ -111,6 +111,7 @@ export function mayBeProxyClaim(view: DataView, start: number, length: number): 
   return length > 4 && CLAIM_STARTS.includes(view.getInt32(start, true) | 0x20202020);
 }
 
+export const PROXY_AUTHENTICATE = 'proxy-authenticate';
 export const PROXY_AUTHORIZATION = 'proxy-authorization';
 
 /**
@@ -119,7 +120,7 @@ export const PROXY_AUTHORIZATION = 'proxy-authorization';
  */
 export const NEVER_FORWARDED_NAMES: ReadonlySet<string> = new Set([
   'proxy-connection',
-  'proxy-authenticate',
+  PROXY_AUTHENTICATE,
   PROXY_AUTHORIZATION,
   'proxy-authentication-info',
   'trailer',

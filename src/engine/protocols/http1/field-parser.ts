@@ -49,6 +49,7 @@ export class FieldParser {
   acceptsTrailers = false;
   expectsContinue = false;
   keepAliveSeconds = 0;
+  proxyAuthenticate: string[] | undefined = undefined;
   proxyAuthorization: string[] | undefined = undefined;
   /** Valid after `parse` has returned {@link REFUSED}. */
   problem: FieldFault = 'header-name-invalid';
@@ -130,6 +131,7 @@ export class FieldParser {
     this.acceptsTrailers = false;
     this.expectsContinue = false;
     this.keepAliveSeconds = 0;
+    this.proxyAuthenticate = undefined;
     this.proxyAuthorization = undefined;
     this.#nominated = undefined;
     this.#upgrades = 0;
@@ -205,8 +207,7 @@ export class FieldParser {
         this.keepAliveSeconds = keepAliveSecondsOf(buffer.toString('latin1', start, end));
         return;
       case known.NEVER_FORWARDED:
-        if (fields.has(known.PROXY_AUTHORIZATION))
-          (this.proxyAuthorization ??= []).push(buffer.toString('latin1', start, end));
+        this.#keepProxyLogin(fields, buffer.toString('latin1', start, end));
         fields.dropLast();
         return;
       case known.RESULT:
@@ -246,6 +247,12 @@ export class FieldParser {
   #dropForged(name: string, fields: RawFields): void {
     if (known.isForged(name, this.trusted)) fields.dropLast();
     else if (name.includes('_')) fields.recordUnderscored(name);
+  }
+
+  /** Earlier lines with these names were dropped, so only the last field can match. */
+  #keepProxyLogin(fields: RawFields, value: string): void {
+    if (fields.has(known.PROXY_AUTHORIZATION)) (this.proxyAuthorization ??= []).push(value);
+    else if (fields.has(known.PROXY_AUTHENTICATE)) (this.proxyAuthenticate ??= []).push(value);
   }
 }
 

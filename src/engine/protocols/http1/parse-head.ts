@@ -229,6 +229,7 @@ function parseRegularResponse(buffer: Buffer, start: number, end: number, head: 
   head.close = summary.close || (version === 0 && (summary.chunked || !summary.keepAlive));
   head.upgrade = summary.upgradeOption;
   head.keepAliveSeconds = summary.keepAliveSeconds;
+  head.proxyAuthenticate = summary.proxyAuthenticate;
   return behind;
 }
 

@@ -240,6 +240,7 @@ export class RawResponseHead implements ResponseHead {
   upgrade = false;
   /** Seconds of `Keep-Alive: timeout=`, or 0. */
   keepAliveSeconds = 0;
+  proxyAuthenticate: readonly string[] | undefined = undefined;
   /** Valid after the parser has refused the head. */
   problem: ResponseFault = 'response-status-line-invalid';
   readonly shared = undefined;
@@ -251,6 +252,7 @@ export class RawResponseHead implements ResponseHead {
     this.close = false;
     this.upgrade = false;
     this.keepAliveSeconds = 0;
+    this.proxyAuthenticate = undefined;
     this.fields.reset(buffer);
   }
 

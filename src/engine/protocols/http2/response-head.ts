@@ -1,4 +1,4 @@
-import { NEVER_FORWARDED_NAMES } from '../../base/http/known-fields.js';
+import { NEVER_FORWARDED_NAMES, PROXY_AUTHENTICATE } from '../../base/http/known-fields.js';
 import { isConnectionSpecific, parseContentLength } from './field-rules.js';
 
 /** The parsed header block of a response, shared by all responses with an identical block. */
@@ -8,6 +8,7 @@ export interface ResponseTemplate {
   readonly contentLength: number;
   /** The forwarded fields, as alternating names and values. */
   readonly fields: string[];
+  readonly proxyAuthenticate?: readonly string[];
 }
 
 /**
@@ -31,7 +32,13 @@ export function readResponse(fields: readonly string[]): ResponseTemplate | unde
     }
     if (!NEVER_FORWARDED_NAMES.has(name)) kept.push(name, value);
   }
-  return { status, contentLength, fields: kept };
+  return withChallenges({ status, contentLength, fields: kept }, fields);
+}
+
+function withChallenges(template: ResponseTemplate, fields: readonly string[]): ResponseTemplate {
+  if (template.status !== 407) return template;
+  const proxyAuthenticate = fields.filter((_, at) => at % 2 === 1 && fields[at - 1] === PROXY_AUTHENTICATE);
+  return { ...template, proxyAuthenticate };
 }
 
 function readStatus(text: string): number {

@@ -243,7 +243,9 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
       this.#response = new PlainResponseHead(101, fields, -1, '2.0');
       return;
     }
-    this.#response = new PlainResponseHead(status, fields, contentLength, '2.0');
+    const response = new PlainResponseHead(status, fields, contentLength, '2.0');
+    response.proxyAuthenticate = template.proxyAuthenticate;
+    this.#response = response;
     // RFC 9110 §6.4.1: content-length may describe a body that is not sent.
     this.#isBodyless = this.#isHead || status === 304 || status === 204;
     this.expectedLength = this.#isBodyless ? -1 : contentLength;

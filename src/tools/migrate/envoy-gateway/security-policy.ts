@@ -7,6 +7,7 @@ import { corsList, FORWARDED_HEADERS } from '../rule-filters.js';
 import type { SpecReader } from '../spec-reader.js';
 import { convertAuthorization, type TokenRequirement } from './authorization.js';
 import { type BackendReference, convertBackend } from './backend.js';
+import { tokenPrefixOf } from '../../../shared/ir/access-control.js';
 
 /** Envoy's default `clock_skew_seconds`. */
 const CLOCK_SKEW = '60s';
@@ -226,10 +227,10 @@ function handlingOf(provider: SpecReader): Pick<Tokens, 'tokenFrom' | 'claimHead
   const from = provider.child('extractFrom');
   const headers = (from?.children('headers') ?? []).map((header) => {
     const [name = '', prefix = ''] = [header.text('name'), header.text('valuePrefix')];
-    if (prefix !== (name.toLowerCase() === 'authorization' ? 'Bearer ' : ''))
+    if (prefix !== tokenPrefixOf(name))
       header.reject(
         'valuePrefix',
-        'is converted only as "Bearer " in Authorization, or empty in another header',
+        'is converted only as "Bearer " in Authorization and Proxy-Authorization, or empty in another header',
       );
     return `header:${name}`;
   });

@@ -18,6 +18,7 @@ import { BodyStore } from '../body/body-store.js';
 import { Attempts, reportFailure, type Sender } from './attempts.js';
 import { HedgeBudget } from './hedge-budget.js';
 import { attemptsOf, isRepeatable } from './retry-rules.js';
+import { PROXY_AUTHENTICATE } from '../../../base/http/known-fields.js';
 
 /** Its parts must stay unchanged until the call has ended. */
 export interface ServiceRequest {
@@ -338,7 +339,11 @@ export class BufferedCall extends ServiceCall {
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.isOver) return FAILED;
     const { status } = head;
-    this.#head = { status, fields: head.fields.toList() };
+    const fields = head.fields.toList();
+    // Without the challenge of a denial, a client cannot log in (RFC 9110 section 15.5.8).
+    if (status === 407)
+      for (const value of head.proxyAuthenticate ?? []) fields.add(PROXY_AUTHENTICATE, value);
+    this.#head = { status, fields };
     if (this.#call.needsBody(status)) return this.onUpstreamData(chunk);
     this.#finish(false);
     return chunk.last ? WRITTEN : FAILED;

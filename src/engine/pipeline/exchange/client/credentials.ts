@@ -155,3 +155,16 @@ export function fieldsForService(request: RequestHead, credentials: Credentials 
   credentials?.withholdFrom(copy);
   return copy.fields.has(PROXY_AUTHORIZATION) ? complete : fields;
 }
+
+/**
+ * The fields in which to look up a header that a setting names. A reader whose result can reveal the value passes
+ * `credentials`, so that it cannot probe those of a more trusted authenticator.
+ */
+export function fieldsWith(
+  name: string,
+  request: RequestHead,
+  credentials?: Credentials,
+  fields: Fields = request.fields,
+): Fields {
+  return name === PROXY_AUTHORIZATION ? fieldsForService(request, credentials) : fields;
+}

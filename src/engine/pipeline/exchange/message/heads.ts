@@ -61,6 +61,8 @@ export interface ResponseHead {
   readonly protocol: string;
   /** The codecs' cached encoding of the head. Set if other exchanges send the same head. */
   readonly shared: SharedForm | undefined;
+  /** The `Proxy-Authenticate` values. They are not among `fields`, because a backend's challenge is not for the client. */
+  readonly proxyAuthenticate?: readonly string[] | undefined;
 }
 
 export interface RequestHeadInit {
@@ -162,6 +164,7 @@ class SharedForm {
 /** A response head made of strings, for HTTP/2 upstreams, the cache and the gateway's own responses. */
 export class PlainResponseHead implements ResponseHead {
   readonly shared: SharedForm | undefined = undefined;
+  proxyAuthenticate: readonly string[] | undefined = undefined;
 
   constructor(
     public status: number,

@@ -42,4 +42,11 @@ describe('trailers of HTTP/2', () => {
   it('lose what would change the message', () => {
     expect(readTrailers(['content-length', '3', 'x', 'y', 'set-cookie', 'a'])).to.deep.equal(['x', 'y']);
   });
+
+  it('keeps the challenges of a 407 beside its fields', () => {
+    expect(readResponse([':status', '407', 'proxy-authenticate', 'Basic'])).to.deep.include({
+      fields: [],
+      proxyAuthenticate: ['Basic'],
+    });
+  });
 });
