@@ -56,3 +56,10 @@ rules:
       - create
       - get
       - patch
+  - apiGroups:
+      - configuration.konghq.com
+    resources:
+      - kongclusterplugins
+    verbs:
+      - list
+      - watch

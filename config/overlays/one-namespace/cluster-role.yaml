@@ -33,6 +33,9 @@ rules:
   - apiGroups: ['']
     resources: [events]
     verbs: [create, get, patch]
+  - apiGroups: [configuration.konghq.com]
+    resources: [kongclusterplugins]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -12,7 +12,7 @@ import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
 import { systemClock } from '../../shared/util/async/clock.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { productVersion } from '../../shared/util/version.js';
-import { KONG_GROUP } from '../../control-plane/apis/kong.js';
+import { isKongAbsent } from '../../control-plane/kube/discovery/discover-group.js';
 
 const OWN_KINDS: readonly Kind[] = [
   'GatewayClass',
@@ -48,33 +48,34 @@ const RESOURCES = [
 export async function listGatewayObjects(
   location: KubeConfigLocation,
   only?: 'middlewares',
-): Promise<readonly JsonObject[]> {
+): Promise<{ readonly items: readonly JsonObject[]; readonly lacksKong: boolean }> {
   const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
   const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
   try {
     const groups = groupBy(only ? MIDDLEWARES : RESOURCES, (resource) =>
       resource.slice(resource.indexOf('.') + 1),
     );
+    const lacksKong = !only && (await isKongAbsent(client));
     const lists = await Promise.all([
-      ...(only ? [] : [list(client, 'v1', 'Namespace', 'namespaces'), listServices(client)]),
+      ...(only ? [] : [list(client, 'v1', 'Namespace', 'namespaces'), listServices(client, lacksKong)]),
       ...[...groups].map(([group, resources]) => listGroup(client, group, resources)),
     ]);
     const objects = lists.flat();
     const configMaps = await Promise.all(
       [...new Set(objects.flatMap(configMapPathsOf))].map((path) => ifFound(client.get(path))),
     );
-    return [...objects, ...configMaps.filter(isJsonObject)];
+    return { items: [...objects, ...configMaps.filter(isJsonObject)], lacksKong };
   } finally {
     await client.close();
   }
 }
 
 /** Their ports tell which backends need TLS. Unless Kong is installed, they restrict nothing, so a user may lack the permission. */
-async function listServices(client: KubeClient): Promise<readonly JsonObject[]> {
+async function listServices(client: KubeClient, lacksKong: boolean): Promise<readonly JsonObject[]> {
   try {
     return await list(client, 'v1', 'Service', 'services');
   } catch (error) {
-    if (isStatus(error, 403) && (await ifFound(client.get(`/apis/${KONG_GROUP}`))) === undefined) return [];
+    if (isStatus(error, 403) && lacksKong) return [];
     throw error;
   }
 }

@@ -1,5 +1,7 @@
 /** Kong attaches plugins, including logins, through annotations of routes and Services. */
 
+import { isRecord } from '../../shared/util/is-record.js';
+
 export const KONG_GROUP = 'configuration.konghq.com';
 export const KONG_CLUSTER_PLUGINS = 'kongclusterplugins';
 export const KONG_PLURALS: readonly string[] = ['kongplugins', KONG_CLUSTER_PLUGINS];
@@ -17,14 +19,23 @@ export const KONG_ROUTE_ANNOTATIONS: readonly string[] = [
 /** Without these, the same clients are served. Any other plugin may restrict access. */
 const HARMLESS: ReadonlySet<unknown> = new Set(
   `correlation-id cors datadog file-log grpc-gateway grpc-web http-log kafka-log loggly opentelemetry prometheus
-  proxy-cache proxy-cache-advanced rate-limiting rate-limiting-advanced request-size-limiting request-transformer
-  response-ratelimiting response-transformer statsd syslog tcp-log udp-log zipkin`.split(/\s+/),
+  proxy-cache proxy-cache-advanced rate-limiting rate-limiting-advanced request-size-limiting
+  response-ratelimiting statsd syslog tcp-log udp-log zipkin`.split(/\s+/),
 );
 
 export function isKongPluginKind(kind: string, group: string): boolean {
   return group === KONG_GROUP && (kind === 'KongPlugin' || kind === 'KongClusterPlugin');
 }
 
-export function isHarmlessPlugin({ plugin, disabled }: Readonly<Record<string, unknown>>): boolean {
-  return disabled === true || HARMLESS.has(plugin);
+export function isHarmlessPlugin(object: Readonly<Record<string, unknown>>): boolean {
+  const { plugin, disabled, config, configFrom, configPatches } = object;
+  if (disabled === true || HARMLESS.has(plugin)) return true;
+  if (plugin !== 'request-transformer' && plugin !== 'response-transformer') return false;
+  // What a transformer removes or replaces may be forged or secret. Settings in a Secret are unknown.
+  const edits = isRecord(config) ? { ...config, add: undefined, append: undefined } : config;
+  return isEmpty([edits, configFrom, configPatches]);
+}
+
+function isEmpty(value: unknown): boolean {
+  return typeof value === 'object' ? Object.values(value ?? {}).every(isEmpty) : value === undefined;
 }

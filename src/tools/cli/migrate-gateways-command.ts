@@ -24,6 +24,7 @@ import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
 import { count } from './left-alone.js';
 import { DEDICATED_SUFFIX } from './missing-resources.js';
+import { WITHOUT_KONG } from '../../control-plane/apis/foreign-policy.js';
 
 export interface GatewayFlags {
   readonly class?: string;
@@ -46,8 +47,17 @@ export async function readClusterGateways(
   const { listGatewayObjects } = await loadClientOf(
     () => import('../../app/environment/list-gateway-objects.js'),
   );
-  const items = await listGatewayObjects(kubeconfig === undefined ? {} : { kubeconfig }, kinds);
-  return readFiles([STANDARD_INPUT], Buffer.from(items.map((item) => JSON.stringify(item)).join('\n---\n')));
+  const { items, lacksKong } = await listGatewayObjects(
+    kubeconfig === undefined ? {} : { kubeconfig },
+    kinds,
+  );
+  const state = readFiles(
+    [STANDARD_INPUT],
+    Buffer.from(items.map((item) => JSON.stringify(item)).join('\n---\n')),
+  );
+  if (!lacksKong) return state;
+  const foreignPolicies = [...(state.cluster.foreignPolicies ?? []), WITHOUT_KONG];
+  return { ...state, cluster: { ...state.cluster, foreignPolicies } };
 }
 
 export function conversionSettings(options: Options, flags: GatewayFlags): ConversionSettings {

@@ -43,11 +43,12 @@ describe('policies of other implementations in a cluster', () => {
     );
   }
 
-  function watch(): void {
+  function watch(watchedNamespaces?: readonly string[]): void {
     announce(groupVersions);
     subscription = watchForeignPolicies({
       client,
       namespace: 'ns',
+      watchedNamespaces,
       logger: silentLogger,
       intervalMs: 20,
     }).subscribe({
@@ -122,26 +123,27 @@ describe('policies of other implementations in a cluster', () => {
     expect(found).not.to.include('');
   });
 
-  it("include Kong's plugins, and tell whether its CRDs are gone", async () => {
-    let isInstalled = false;
-    const apiVersion = `${KONG}/v1`;
-    const body = JSON.stringify({ versions: [{ groupVersion: apiVersion }] });
-    api.plan(({ path }) => isInstalled && path === `/apis/${KONG}`, { body }, ALWAYS);
-    api.served.set(apiVersion, ['kongclusterplugins']);
-    api.put(`/apis/${apiVersion}/kongclusterplugins/keys`, {
-      apiVersion,
-      kind: 'KongClusterPlugin',
-      plugin: 'key-auth',
+  for (const namespaces of [undefined, ['ns', 'other']])
+    it(`include Kong's cluster plugins, and tell whether its CRDs are gone, in ${namespaces ? 'some' : 'all'} namespaces`, async () => {
+      let isInstalled = false;
+      const apiVersion = `${KONG}/v1`;
+      const body = JSON.stringify({ versions: [{ groupVersion: apiVersion }] });
+      api.plan(({ path }) => isInstalled && path === `/apis/${KONG}`, { body }, ALWAYS);
+      api.served.set(apiVersion, ['kongclusterplugins']);
+      api.put(`/apis/${apiVersion}/kongclusterplugins/keys`, {
+        apiVersion,
+        kind: 'KongClusterPlugin',
+        plugin: 'key-auth',
+      });
+      watch(namespaces);
+      await until(() => found.length > 0);
+      expect(lacksKong).to.equal(true);
+      isInstalled = true;
+      await until(() => found.at(-1) === 'login,keys');
+      expect(lacksKong).to.equal(false);
+      isInstalled = false;
+      await until(() => lacksKong);
     });
-    watch();
-    await until(() => found.length > 0);
-    expect(lacksKong).to.equal(true);
-    isInstalled = true;
-    await until(() => found.at(-1) === 'login,keys');
-    expect(lacksKong).to.equal(false);
-    isInstalled = false;
-    await until(() => lacksKong);
-  });
 
   it("do not take Kong's CRDs for gone if discovery is forbidden", async () => {
     api.plan(({ path }) => path === `/apis/${KONG}`, { status: 403 }, ALWAYS);
@@ -149,6 +151,23 @@ describe('policies of other implementations in a cluster', () => {
     await until(() => found.length > 0);
     expect(lacksKong).to.equal(false);
   });
+
+  for (const [group, plural] of [
+    [KONG, 'kongplugins'],
+    ['networking.gke.io', 'gcpbackendpolicies'],
+  ] as const)
+    it(`are reported if the role omits the installed ${plural}`, async () => {
+      const body = JSON.stringify({ versions: [{ groupVersion: `${group}/v1` }] });
+      const message = `cannot list resource "${plural}" in API group "${group}"`;
+      api.plan(({ path }) => path === `/apis/${group}`, { body }, ALWAYS);
+      api.plan(({ path }) => path.endsWith(plural), { status: 403, message }, ALWAYS);
+      api.served.set(`${group}/v1`, [plural]);
+      watch();
+      await until(() => found.at(-1) === 'login');
+      expect(
+        (await firstValueFrom(client.missingPermissions.messages$, { defaultValue: [] })).join(),
+      ).to.contain(message);
+    });
 
   it('are requested only where a role names them', async () => {
     watch();
@@ -160,6 +179,7 @@ describe('policies of other implementations in a cluster', () => {
         `/apis/${VERSION}`,
         `/apis/${VERSION}/securitypolicies`,
         '/apis/kuadrant.io',
+        '/apis/networking.gke.io',
         `/apis/${KONG}`,
       ]),
     );

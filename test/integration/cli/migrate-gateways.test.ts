@@ -235,12 +235,16 @@ describe('migrate --gateways', () => {
     };
     try {
       api.plan(({ path }) => path.endsWith('/securitypolicies'), { status: 403 });
-      install('gateway.networking.k8s.io/v1', { gateways: edge(), httproutes: siteRoute('app') });
+      const route: Fields = siteRoute('app');
+      const metadata = { ...(route['metadata'] as Fields), annotations: { 'konghq.com/plugins': 'keys' } };
+      install('gateway.networking.k8s.io/v1', { gateways: edge(), httproutes: { ...route, metadata } });
       install(`${GROUP}/v1alpha1`, { securitypolicies: DENY });
       expect(await run().then(() => 'succeeded', String)).to.include('securitypolicies');
-      expect((await run()).stdout)
-        .to.include('name: deny-trickster')
-        .and.to.include('gatewayClassName: mine');
+      const { stdout, stderr } = await run();
+      expect(stderr)
+        .to.match(/DIFFERS.*konghq/)
+        .and.not.to.match(/CLOSED.*konghq/);
+      expect(stdout).to.include('name: deny-trickster').and.to.include('gatewayClassName: mine');
     } finally {
       await api.stop();
       directory.remove();

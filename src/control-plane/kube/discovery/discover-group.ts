@@ -1,6 +1,7 @@
 import { listAt, textAt } from '../client/json.js';
 import { isStatus } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
+import { KONG_GROUP, KONG_PLURALS } from '../../apis/kong.js';
 
 interface InstalledKind {
   /** `group/version`, the preferred first. */
@@ -38,4 +39,10 @@ export async function unless(statuses: readonly number[], response: Promise<unkn
     if (statuses.some((status) => isStatus(error, status))) return undefined;
     throw error;
   }
+}
+
+/** Every account may read discovery, so this does not depend on the role. */
+export async function isKongAbsent(client: KubeClient): Promise<boolean> {
+  const kinds = await unless([403], discoverGroup(client, KONG_GROUP, [404]));
+  return kinds instanceof Map && !KONG_PLURALS.some((plural) => kinds.has(plural));
 }

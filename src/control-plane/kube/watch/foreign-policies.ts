@@ -1,6 +1,6 @@
 /**
  * Watches the policies of other Gateway API implementations. The platform chooses the kinds: those that a role lets this
- * process list by name, as config/rbac does. No other kind is requested.
+ * process list by name, as config/rbac does. Only `ALWAYS_REQUESTED` does not depend on the role.
  */
 
 import type { Logger } from '../../../shared/telemetry/logger.js';
@@ -41,7 +41,7 @@ import { listAt } from '../client/json.js';
 import { isStatus, refusal } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
 import { noKubeMetrics } from '../client/kube-metrics.js';
-import { discoverGroup, unless } from '../discovery/discover-group.js';
+import { discoverGroup, isKongAbsent, unless } from '../discovery/discover-group.js';
 import { confirmDeletions } from './confirm-deletions.js';
 import { GapTracker } from './gap-tracker.js';
 import { KubeListWatch, type ListWatch, type RawList } from './list-watch.js';
@@ -69,6 +69,14 @@ const REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews';
 const NOT_FOUND = [404];
 const NOT_READABLE = [403, 404];
 const OURS: ReadonlySet<string> = new Set(KINDS.map(({ group }) => group));
+/**
+ * The role of an earlier release lacks these, which leaves GKE's Services open and closes routes with harmless plugins.
+ * Their lists are tried wherever they are installed, so that the log and `status` report the missing permission.
+ */
+const ALWAYS_REQUESTED = [
+  [KONG_GROUP, KONG_PLURALS],
+  ['networking.gke.io', ['gcpbackendpolicies']],
+] as const;
 
 type Snapshot = ReadonlyMap<string, ForeignPolicy | KubernetesObject>;
 
@@ -100,7 +108,9 @@ export function watchForeignPolicies(options: ForeignPoliciesOptions): Observabl
       // A starting API server may not know its CRDs yet, so a kind is never dropped.
       mergeMap(({ found, lacksKong }) => {
         if (lacksKong !== undefined) [lackedKong, isKongGone] = [lacksKong, lacksKong && lackedKong];
-        const added = found.filter((one) => !snapshots.has(idOf(one)));
+        const added = [...new Map(found.map((one) => [idOf(one), one])).values()].filter(
+          (one) => !snapshots.has(idOf(one)),
+        );
         for (const one of added) snapshots.set(idOf(one), one.restricts ? undefined : new Map());
         return merge(...added.map(open), of(undefined));
       }),
@@ -234,7 +244,7 @@ interface FoundCollections {
   readonly others$: Observable<readonly Collection[]>;
 }
 
-/** The installed kinds that this process may list. */
+/** The installed kinds to watch. */
 async function findCollections({
   client,
   namespace,
@@ -248,15 +258,15 @@ async function findCollections({
       kind: 'SelfSubjectRulesReview',
       spec: { namespace: scope ?? namespace },
     };
-    for (const [group, plurals] of listable(await unless(NOT_READABLE, client.create(REVIEWS, body))))
-      for (const plural of plurals) allowed.push({ group, plural, namespace: scope });
+    for (const [group, plurals] of requestedKinds(await unless(NOT_READABLE, client.create(REVIEWS, body))))
+      for (const plural of plurals)
+        allowed.push({ group, plural, namespace: plural === KONG_CLUSTER_PLUGINS ? undefined : scope });
   }
   const discover = async (group: string): Promise<readonly Collection[]> => {
     const installed = await discoverGroup(client, group, NOT_READABLE);
     return allowed.flatMap((one) => {
       const found = one.group === group ? installed.get(one.plural) : undefined;
-      // The Role of a namespace can name a cluster-scoped kind, but grants no access to it.
-      if (!found || (one.plural === KONG_CLUSTER_PLUGINS && one.namespace !== undefined)) return [];
+      if (!found) return [];
       const restricts = found.kind === undefined ? hasRestrictingKind(group) : canRestrict(found.kind, group);
       return [{ ...one, versions: found.versions, restricts }];
     });
@@ -276,15 +286,11 @@ async function findCollections({
   };
 }
 
-/** Every account may read discovery, so this does not depend on the role. */
-async function isKongAbsent(client: KubeClient): Promise<boolean> {
-  const kinds = await unless([403], discoverGroup(client, KONG_GROUP, NOT_FOUND));
-  return kinds instanceof Map && !KONG_PLURALS.some((plural) => kinds.has(plural));
-}
-
 /** Plurals by group. */
-function listable(review: unknown): ReadonlyMap<string, ReadonlySet<string>> {
-  const kinds = new Map<string, Set<string>>();
+function requestedKinds(review: unknown): ReadonlyMap<string, ReadonlySet<string>> {
+  const kinds = new Map<string, Set<string>>(
+    ALWAYS_REQUESTED.map(([group, plurals]) => [group, new Set(plurals)]),
+  );
   for (const rule of listAt(review, 'status', 'resourceRules')) {
     if (!listAt(rule, 'verbs').includes('list')) continue;
     for (const group of texts(rule, 'apiGroups'))

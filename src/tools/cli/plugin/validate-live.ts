@@ -47,7 +47,7 @@ import { lostSecrets } from './lost-secrets.js';
 import { strictDifferences } from '../strict-differences.js';
 import { listenerWarnings } from '../../../options/sections/listeners.js';
 import { RouteGuards } from '../../../control-plane/graph/policies/foreign/route-guards.js';
-import { describeForeignPolicy, WITHOUT_KONG } from '../../../control-plane/apis/foreign-policy.js';
+import { describeForeignPolicy } from '../../../control-plane/apis/foreign-policy.js';
 
 type Flags = ValidateOptions & PodFlags;
 
@@ -237,7 +237,7 @@ function watchedPart(
   return withForeignPolicies(
     clusterOf((kind) => new Map([...maps[kind]].filter(([, object]) => isWatched(object)))),
     cluster.foreignPolicies?.filter(
-      (policy) => !watchNamespaces || policy === WITHOUT_KONG || isWatched(policy),
+      (policy) => !watchNamespaces || policy.metadata.namespace === '' || isWatched(policy),
     ),
   );
 }

@@ -22,6 +22,13 @@ const plugin = (id: string, type: string): Fields => ({
   plugin: type,
 });
 const KNOWN = [
+  {
+    ...plugin('shop/adds', 'request-transformer'),
+    config: { add: { headers: ['a:b'] }, remove: { headers: [] } },
+  },
+  { ...plugin('shop/strips', 'request-transformer'), config: { remove: { headers: ['x-admin'] } } },
+  { ...plugin('shop/hides', 'response-transformer'), config: { replace: { json: ['card:0'] } } },
+  { ...plugin('shop/secret', 'request-transformer'), configFrom: { secretKeyRef: { name: 'a', key: 'b' } } },
   plugin('shop/keys', 'key-auth'),
   plugin('shop/cors', 'cors'),
   plugin('metrics', 'prometheus'),
@@ -70,6 +77,11 @@ function closedIn(served: TranslatedManifests): readonly string[] {
 describe('the guards of Kong and GKE', () => {
   const cases: readonly (readonly [Site, closed: readonly string[]])[] = [
     [{ route: { [PLUGINS]: 'cors, keys' } }, PATHS],
+    [{ route: { [PLUGINS]: 'adds' } }, []],
+    [{ route: { [PLUGINS]: 'strips' } }, PATHS],
+    [{ route: { [PLUGINS]: 'hides' } }, PATHS],
+    [{ route: { [PLUGINS]: 'secret' } }, PATHS],
+    [{ route: { [PLUGINS]: 'deleted' } }, PATHS],
     [{ route: { [PLUGINS]: 'elsewhere' } }, PATHS],
     [{ route: { 'konghq.com/methods': 'GET' } }, PATHS],
     [{ route: { [PLUGINS]: 'cors,metrics', 'konghq.com/strip-path': 'true' } }, []],
