@@ -1,5 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
-
 import { type Response, sendRequest, type ThreadMethod } from './send-request.js';
 import { FAULTS, type FaultyRelay } from './faulty-relay.js';
 import { describeDifference, type Result } from './result.js';
@@ -8,8 +6,6 @@ import type { Server } from './server.js';
 export const FAULTY_HOST = 'faulty.test';
 /** Who is kept waiting leaves after it. */
 const TIMEOUT_MS = 1000;
-/** When nobody new waits any more for a request that somebody has left. */
-const FORGOTTEN_MS = 4500;
 const HOUR = 3600;
 
 interface FaultOptions {
@@ -36,7 +32,7 @@ export async function compareFaults({ relay, server, gateway }: FaultOptions): P
       queries.map((seriesQuery) => sendToBoth(seriesQuery, relay.port, gateway, leaves)),
     );
     relay.fault = undefined;
-    if (leaves) await wait(FORGOTTEN_MS);
+    // After silence, these requests wait for the gateway to repeat its fetch, which takes up to 30 s.
     const after = await Promise.all(
       queries.map((seriesQuery) => sendToBoth(seriesQuery, server.port, gateway)),
     );

@@ -24,9 +24,11 @@ describe('sharing of time series', function () {
   /** The headers of the backend's responses. `$` stands for the sender's request ID. */
   let sent: Readonly<Record<string, string>> = {};
   let held: (() => void)[] | undefined;
+  let received = 0;
   const pool = new CachingPool({
     workers: 1,
     origin: (request, response) => {
+      received++;
       const owner = String(request.headers['x-request-id']);
       const respond = (): void => {
         for (const [name, value] of Object.entries(sent)) response.setHeader(name, value.replace('$', owner));
@@ -50,10 +52,12 @@ describe('sharing of time series', function () {
     const waiting: (() => void)[] = (held = []);
     const alice = send(path, 'alice');
     await until(() => waiting.length >= 1);
-    const bob = send(path, 'bob');
-    // A second fetch starts only because a request waits for the first.
-    await until(() => waiting.length >= 2);
     held = undefined;
+    const count = received;
+    const bob = send(path, 'bob');
+    // The only worker has read Bob's request by the time it has served a later one.
+    await send('/-/ready', 'probe');
+    expect(received - count, 'only the probe reaches the backend').to.equal(1);
     waiting[0]?.();
     return Promise.all([alice, bob]);
   }
