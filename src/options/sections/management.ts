@@ -49,7 +49,8 @@ export const managementSection = section(
     shutdown_delay: value(readDuration, {
       default: '0s',
       isLive: true,
-      meaning: 'After SIGTERM, how long the process reports unready but still accepts connections.',
+      meaning:
+        'After SIGTERM, how long the process reports unready but still accepts connections. HTTP clients are asked in turn to reconnect.',
     }),
     shutdown_drain_timeout: value(readDuration, {
       default: '30s',
