@@ -141,16 +141,16 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
-    'the options have the namespaces of the roles, whatever is left in config',
+    'Secrets are read where the roles allow it, and config can still watch fewer namespaces',
     () => {
       const [file = ''] = render(
         'watchNamespaces={shop,blog}',
         'secretNamespaces={shop}',
-        'config.kubernetes.watch_namespaces={old}',
+        'config.kubernetes.watch_namespaces={shop}',
         'config.kubernetes.secret_namespaces={old}',
       ).flatMap(({ data }) => data?.['trickster-gateway.yaml'] ?? []);
       const { watchNamespaces, secretNamespaces } = parseOptions(file, 'chart').kubernetes;
-      assert.deepEqual([watchNamespaces, secretNamespaces], [['shop', 'blog'], ['shop']]);
+      assert.deepEqual([watchNamespaces, secretNamespaces], [['shop'], ['shop']]);
     },
   ],
   [

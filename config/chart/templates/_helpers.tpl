@@ -25,6 +25,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- if ne .Values.controllerName "trickstercache.org/gateway-controller" }}
 {{- $_ := set $kubernetes "gateway_class_controller_name" .Values.controllerName }}
 {{- end }}
+{{- with .Values.watchNamespaces }}{{ $_ := set $kubernetes "watch_namespaces" . }}{{ end }}
 {{- $defaults := dict }}
 {{- if .Values.crossNamespacePaths }}{{ $_ := set $defaults "cross_namespace_paths" true }}{{ end }}
 {{- if .Values.http3 }}{{ $_ := set $defaults "http3" true }}{{ end }}
@@ -37,10 +38,8 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 {{- if include "trickster-gateway.needsShortDelay" . }}{{ $_ := set $values "mgmt" (dict "shutdown_delay" "5s") }}{{ end }}
 {{- $merged := mergeOverwrite $file $values (deepCopy .Values.config) }}
-{{- /* The roles follow these values, so a list that is left in `config` must not replace them. */}}
-{{- range $key, $namespaces := dict "watch_namespaces" .Values.watchNamespaces "secret_namespaces" .Values.secretNamespaces }}
-{{- if $namespaces }}{{ $_ := set $merged "kubernetes" (set ($merged.kubernetes | default dict) $key $namespaces) }}{{ end }}
-{{- end }}
+{{- /* The roles follow this value, so a list that is left in `config` must not replace it. */}}
+{{- with .Values.secretNamespaces }}{{ $_ := set $merged "kubernetes" (set ($merged.kubernetes | default dict) "secret_namespaces" .) }}{{ end }}
 {{- toYaml $merged }}
 {{- end }}
 
