@@ -20,8 +20,8 @@ export const MEMORY_COSTS = {
   patterns: { process: 0, worker: 20 },
 } as const;
 
-/** While a reload or a change of shared settings is applied, this much of the configuration exists twice. */
-const RELOAD_SHARE = 0.5;
+/** While a reload or a change of shared settings is applied, the configuration exists twice, beside the garbage of its translation. */
+const RELOAD_SHARE = 1.2;
 
 type Item = keyof typeof MEMORY_COSTS;
 
