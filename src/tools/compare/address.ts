@@ -53,7 +53,7 @@ export class Address {
   }
 
   /**
-   * Waits out a rate limit if it can, and returns undefined for a 429 that this command has caused. Rejects if the address
+   * Waits out a rate limit if it can, and returns undefined for a refusal that this command has caused. Rejects if the address
    * is wrong or has stopped responding.
    */
   async send(request: ProbeRequest): Promise<ProbeResponse | ProbeFailure | undefined> {
@@ -69,19 +69,23 @@ export class Address {
       }
       const pause = pauseAfter(result, pauses.shift());
       if (pause > MAX_RETRY_AFTER_MS)
-        return (await this.#hasUsedQuota(hostname)) && result.status === 429 ? undefined : result;
+        return (await this.#hasUsedQuota(request, result.status)) ? undefined : result;
       await sleep(pause, undefined, { signal: this.#pacing.signal });
     }
   }
 
-  /** A host that refuses even its first request may share its limit with the previous host, which then refuses too. */
-  async #hasUsedQuota(hostname: string): Promise<boolean> {
-    const previous = [...this.#admitted.values()].at(-1);
+  /**
+   * The quota is used up if a request that was admitted is now refused too. A host that refuses even its first request
+   * may share its limit with the previous host.
+   */
+  async #hasUsedQuota({ url }: ProbeRequest, status: number): Promise<boolean> {
+    const own = this.#admitted.get(url.hostname);
+    const control = own ?? [...this.#admitted.values()].at(-1);
     const hasUsed =
-      this.#admitted.has(hostname) ||
-      (this.#exhausted.get(hostname) ??
-        (previous !== undefined && statusOf(await this.#send(previous)) === 429));
-    this.#exhausted.set(hostname, hasUsed);
+      (own !== undefined && status === 429) ||
+      (this.#exhausted.get(url.hostname) ??
+        (control !== undefined && statusOf(await this.#send(control)) === status));
+    this.#exhausted.set(url.hostname, hasUsed);
     return hasUsed;
   }
 

@@ -20,7 +20,7 @@ export interface Comparison {
   readonly difference: Difference | undefined;
   /** Both addresses served a page. Two refusals prove nothing about what is behind them. */
   readonly isServed: boolean;
-  /** A 429 that this command caused ended the comparison. */
+  /** A rate limit that this command used up ended the comparison. */
   readonly isRateLimited: boolean;
   readonly oldStatus: string | undefined;
 }
@@ -63,7 +63,9 @@ function openedAccess(olds: Samples, news: Samples): Difference | undefined {
   const refusals = olds.filter(({ status }) => status !== '5xx');
   const [before] = refusals;
   if (!before || refusals.some((one) => isSuccess(one) || one.isHttpsRedirect)) return undefined;
-  const isDenied = refusals.every(({ status }) => status === '401' || status === '403');
+  const isDenied = refusals.every(
+    (one) => /^40[13]$/.test(one.status) || (one.status.startsWith('3') && one.isLocalRedirect !== true),
+  );
   // Most applications have no page at a derived path, so their own 404 or redirect shows opened access too.
   const after = news.find(
     (one) =>

@@ -154,6 +154,15 @@ describe('trickster-gateway compare', () => {
     );
   });
 
+  it('does not call a host the same whose limits respond with 503 at both addresses', async () => {
+    const limited = (quota: number): Promise<string> =>
+      serve((_request, response) =>
+        response.writeHead(quota-- > 0 ? 200 : 503, { 'retry-after': '3600' }).end(),
+      );
+    const { stdout } = await runCommand(words(await limited(1), await limited(1), 'a', 'a'));
+    expect(stdout).to.include('UNSEEN   a.test: a rate limit');
+  });
+
   it('follows no redirect, sends no cookie, and fails if it has seen no page', async () => {
     const seen: unknown[] = [];
     const login: RequestListener = ({ url, headers }, response) => {

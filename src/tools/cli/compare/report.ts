@@ -60,7 +60,7 @@ function resultOf(results: readonly Comparison[], planned: number): Omit<HostRes
   if (results.some(({ difference }) => difference)) return { result: 'differs' };
   if (results.length < planned) return { result: 'unseen', reason: 'the comparison ended early' };
   if (results.some(({ isRateLimited }) => isRateLimited))
-    return { result: 'unseen', reason: 'some requests got only 429; try a lower --rate' };
+    return { result: 'unseen', reason: 'a rate limit refused some requests; try a lower --rate' };
   return results.some(({ isServed }) => isServed)
     ? { result: 'same' }
     : { result: 'unseen', reason: 'neither address served a page' };

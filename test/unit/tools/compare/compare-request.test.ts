@@ -65,6 +65,12 @@ describe('the rule of compare', () => {
       { status: 404, headers: { 'x-content-type-options': 'nosniff' } },
       { status: 404 },
     ],
+    [
+      'a redirect behind a lost single sign-on',
+      redirect('https://id.test/'),
+      redirect('/home'),
+      'OPENED 302 https://id.test -> 302 http://a.test',
+    ],
     ['a round-robin over two pods', nextPod, nextPod],
     [
       'a lost certificate',
