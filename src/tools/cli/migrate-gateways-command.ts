@@ -108,8 +108,9 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
 }
 
 /** A broader route or listener would take the requests of one that is left out, without its access policies. */
-function preventsConversion({ severity, isDuplicate, object }: FileProblem): boolean {
-  if (severity === 'error') return true;
+function preventsConversion({ severity, isDuplicate, object, path }: FileProblem): boolean {
+  // A kustomize component names its Namespace `_`, and the overlay supplies the real name.
+  if (severity === 'error') return object?.kind !== 'Namespace' || path !== 'metadata.name';
   return !isDuplicate && /(?:Gateway|ListenerSet|Route|Policy)$/.test(object?.kind ?? '');
 }
 

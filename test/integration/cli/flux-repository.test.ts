@@ -73,6 +73,13 @@ describe('the files of a Flux repository', () => {
     expect(exitCode).to.equal(1);
   });
 
+  it('are converted beside the unnamed Namespace of a kustomize component', async () => {
+    const { report } = await migrate([...SITE, manifest('Namespace v1', '_', {})], undefined, {
+      gateways: true,
+    });
+    expect(report).to.include('Namespace _').and.include('1 route became');
+  });
+
   const omitted = {
     'is a template placeholder': [ingress('wiki.${DOMAIN}')],
     'is defined twice': [ingress('a.test'), ingress('b.test')],
