@@ -36,7 +36,11 @@ function compileRewrite(words: readonly string[], vocabulary: Vocabulary): Rewri
   return {
     type: 'rewrite',
     pattern: vocabulary.pattern(pattern),
-    ...parseReplacement(replacement, (part) => vocabulary.template(part)),
+    ...parseReplacement(
+      replacement.replace(/\?$/, ''),
+      (part) => vocabulary.template(part),
+      !replacement.endsWith('?'),
+    ),
     flag: ABSOLUTE_URL.test(replacement) && flag !== 'permanent' ? 'redirect' : flag,
   };
 }

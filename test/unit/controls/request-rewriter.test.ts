@@ -32,6 +32,7 @@ describe('RequestRewriter', () => {
     { instruction: ['header', 'replace', 'x-a', 'o', 'O'], want: { 'x-a': 'Old' } },
     { instruction: ['header', 'delete', 'x-a'], want: { 'x-a': '' } },
     { instruction: ['header', 'set', 'Host', 'd.test'], want: { authority: 'd.test' } },
+    { instruction: ['path', 'expand', '/new/$2?'], want: { path: '/new/path?a=1&b=2&a=3' } },
     { instruction: ['path', 'expand', '/new/$2'], want: { path: '/new/path?a=1&b=2&a=3' } },
     { instruction: ['path', 'expand', '/?of=${of}&no=$7${none}'], want: { path: '/?of=my&no=&a=1&b=2&a=3' } },
     { instruction: ['header', 'expand', 'X-A', 'from $2'], want: { 'x-a': 'from path' } },

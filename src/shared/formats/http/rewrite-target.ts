@@ -4,14 +4,16 @@
 export interface Replacement<T> {
   readonly path: T;
   readonly query?: T;
-  /** A final `?` drops the query of the request. */
+  /** In a snippet, a final `?` drops the query of the request. */
   readonly keepsQuery: boolean;
 }
 
 /** The replacement is split before it is expanded, so that a captured `?` cannot start a query. */
-export function parseReplacement<T>(given: string, compile: (part: string) => T): Replacement<T> {
-  const keepsQuery = !given.endsWith('?');
-  const text = keepsQuery ? given : given.slice(0, -1);
+export function parseReplacement<T>(
+  text: string,
+  compile: (part: string) => T,
+  keepsQuery = true,
+): Replacement<T> {
   const at = text.indexOf('?');
   return at < 0
     ? { path: compile(text), keepsQuery }

@@ -97,7 +97,13 @@ export function readRewrite(
   )
     return { paths, ...asRewriter(target, prefix) };
   const directives = [
-    ...rewriteDirectives(ingress, target, !snippetHas(annotations, /\bif\b/)),
+    ...rewriteDirectives(ingress, target, {
+      mayUseIf: !snippetHas(annotations, /\bif\b/),
+      keepsHost:
+        settings.nginxStrict !== true &&
+        target.includes('#') &&
+        isPlainTarget(target.replace(/#.*/, ''), prefix),
+    }),
     ...unmatchedRewrite(annotations, target, settings),
     ...(prefix === undefined ? [] : [toDirective('proxy_set_header', 'X-Forwarded-Prefix', prefix)]),
   ];
@@ -114,7 +120,8 @@ const GROUP_AFTER_HOST = /^https?:\/\/[^/?$]*\w\$\d/;
 function isPlainTarget(target: string, prefix = ''): boolean {
   return (
     !OTHER_VARIABLE.test(`${target} ${prefix}`) &&
-    (GROUP_AFTER_HOST.test(target) || !/^https?:\/\/([^/?]*\$|.*#)/.test(target))
+    !/^https?:.*#/.test(target) &&
+    (GROUP_AFTER_HOST.test(target) || !/^https?:\/\/[^/?]*\$/.test(target))
   );
 }
 
@@ -126,17 +133,22 @@ function snippetHas(annotations: AnnotationReader, directive: RegExp): boolean {
 }
 
 /** All hosts of an Ingress share these directives, so each skips the hosts that do not have its path. */
-function rewriteDirectives(ingress: Ingress, target: string, mayUseIf: boolean): readonly Directive[] {
+function rewriteDirectives(
+  ingress: Ingress,
+  target: string,
+  { mayUseIf, keepsHost }: Readonly<Record<'mayUseIf' | 'keepsHost', boolean>>,
+): readonly Directive[] {
   const hosts = hostsOf(ingress).map(({ host, paths }) => ({
     host,
     paths: new Set([...paths.map(({ path }) => path || '/'), ...(ingress.spec.defaultBackend ? ['/'] : [])]),
   }));
   const ordered = [...new Set(hosts.flatMap(({ paths }) => [...paths]))].sort(compareLocations);
   return ordered.map((path, index) => {
+    const [pattern, replacement] = keepsHost ? withFixedHost(path, target) : [path, target];
     const rewrite = toDirective(
       'rewrite',
-      `(?i)^${path}`,
-      path === target ? '$uri' : withSlash(target),
+      `(?i)^${pattern}`,
+      path === target ? '$uri' : withSlash(replacement),
       'break',
     );
     const shadowed = ordered.slice(index + 1).filter((later) => mayOverlap(path, later));
@@ -153,6 +165,17 @@ function rewriteDirectives(ingress: Ingress, target: string, mayUseIf: boolean):
       source: `if ($host !~* "^(?:${names})$" ) { ${rewrite.source} }`,
     };
   });
+}
+
+/** Ends the host of `https://new.test$1` with a slash, unless the group has one. A client could otherwise extend the host. */
+function withFixedHost(path: string, target: string): readonly [pattern: string, target: string] {
+  const number = Number(GROUP_AFTER_HOST.exec(target)?.[0].at(-1));
+  const start = [...path.matchAll(/\\.|\[[^\]]*\]|\((?!\?[^<P])/g)].filter(([text]) => text === '(')[
+    number - 1
+  ]?.index;
+  if (start === undefined || /^\(\/(?![?*{])[^|()]*(\|\$)?\)(\?$|(?![?*{]))/.test(path.slice(start)))
+    return [path, target];
+  return [`${path.slice(0, start)}/?${path.slice(start)}`, target.replace('$', '/$$')];
 }
 
 /** Unmatched paths are rewritten too. That must not catch `/` of `app-root`, or a path that a snippet has rewritten. */
@@ -173,13 +196,15 @@ function withSlash(target: string): string {
 }
 
 /** Unlike a snippet, a rewriter keeps escapes and runs after filters. A target with a host is a redirect. */
-function asRewriter(target: string, prefix: string | undefined): IngressFeatures {
+function asRewriter(given: string, prefix: string | undefined): IngressFeatures {
+  const target = given.replace(/\?$/, '');
   const location = /^https?:/.test(target) ? readLocation(target) : undefined;
   const { path = '/', ...origin } = location ?? { path: withSlash(target) };
   return {
     requestRewriter: [
       // The prefix is built from the path that the client sent, so it comes first.
       ...(prefix === undefined ? [] : [['header', 'expand', 'X-Forwarded-Prefix', prefix]]),
+      ...(given.endsWith('?') ? [['params', 'set', '']] : []),
       ['path', 'expand', location && GROUP_AFTER_HOST.test(target) ? path.slice(1) : path],
     ],
     ...(location && {
