@@ -133,12 +133,24 @@ export function hasCertificate(host: string, certificates: CertificatesByHost): 
   return certificates.has(host) || certificates.has(parentOf(host)) || certificates.has('');
 }
 
-/** ingress-nginx redirects the hosts in the rules of an Ingress with `spec.tls`, whichever hosts that lists. */
+/** The hosts that are redirected: those that `spec.tls` lists and, as in ingress-nginx, those in the rules beside it. */
 export function hostsWithTls(ingresses: readonly ServedIngress[]): ReadonlySet<string> {
   return new Set(
     ingresses
-      .flatMap(({ ingress, hosts }) => (ingress.spec.tls?.length ? hosts : []))
-      .flatMap(({ host, standsFor }) => (host === '' || standsFor !== undefined ? [] : host)),
+      .flatMap(
+        ({
+          ingress: {
+            spec: { tls = [] },
+          },
+          hosts,
+        }) => [
+          ...tls.flatMap((entry) => entry.hosts ?? []),
+          ...(tls.length > 0 ? hosts : []).flatMap(({ host, standsFor }) =>
+            standsFor === undefined ? host : [],
+          ),
+        ],
+      )
+      .filter((host) => host !== ''),
   );
 }
 

@@ -219,13 +219,17 @@ function toRule(
 
 function toUnmatchedRule(
   backendRefs: readonly HttpBackendRef[],
-  { ingress, features }: RouteParts,
+  { ingress, features, host }: RouteParts,
 ): HttpRouteRule & WithUnmatchedPaths {
+  // The locations of a server snippet are served by this rule, and a redirect of the Ingress would take them over.
+  if (host.hasSnippetRoot === true) return { matches: EVERY_PATH, backendRefs, isUnmatched: true };
   const filters = filtersAt({ ingress, backend: {} }, features.filters);
   return {
     matches: EVERY_PATH,
     filters,
-    ...(!filters.some(isRedirecting) && { backendRefs, isUnmatched: true }),
+    ...(!filters.some(isRedirecting) && { backendRefs }),
+    isUnmatched: true,
+    skipsHealthz: true,
   };
 }
 

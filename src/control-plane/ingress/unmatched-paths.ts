@@ -2,12 +2,13 @@
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import type { HttpBackendRef } from '../apis/gateway/index.js';
+import { CHALLENGE_PREFIX } from '../apis/ingress/implied-names.js';
 import type { Ingress } from '../apis/ingress/index.js';
 import { keyOf } from '../apis/meta.js';
 import { createdAtOf } from '../graph/conflicts/precedence.js';
 import type { IngressFeatures } from './annotations/ingress-features.js';
 import { firstPortOf } from './error-services.js';
-import { type IngressHost, isSolverHost } from './ingress-hosts.js';
+import type { IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 
@@ -24,13 +25,13 @@ export function oldestByHost(members: readonly ServedIngress[]): ReadonlyMap<str
       .toReversed()
       .flatMap(({ hosts, ingress }) =>
         hosts
-          .filter((one) => one.paths.length > 0 && !isSolverHost(one))
+          .filter(({ paths }) => paths.some(({ path }) => !path.startsWith(CHALLENGE_PREFIX)))
           .map(({ host }) => [host, ingress] as const),
       ),
   );
 }
 
-/** No annotation applies to the unmatched paths of unknown hosts, where load balancers probe `/healthz`. */
+/** No annotation applies to the unmatched paths of unknown hosts. */
 export function getsUnmatched({ unmatched }: IngressFeatures, { host }: IngressHost): boolean {
   return unmatched !== undefined && host !== '';
 }

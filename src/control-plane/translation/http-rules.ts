@@ -115,6 +115,7 @@ function toUnmatched(
   return {
     filters: toFilters(rule.filters, upstreams),
     backends: backends.length > 0 ? backends : [NO_PATH],
+    ...(rule.options.skipsHealthz === true && { skipsHealthz: true }),
     timeouts: toTimeouts({}, features),
   };
 }

@@ -43,6 +43,8 @@ export interface HttpRule {
   readonly name?: string;
   /** Never empty: a rule without matches has one that matches the prefix `/`. */
   readonly matches: readonly HttpMatch[];
+  /** The rule only gets unmatched paths, so it is no match for `answersHealthz`. */
+  readonly skipsHealthz?: boolean;
   /** Its controls and filters, in the order in which they run. Absent if it has only filters: see `stepsOf`. */
   readonly steps?: readonly RuleStep[];
   /** The keys of the controls among `steps`. */

@@ -40,6 +40,10 @@ export function strictDifferences(
   settings: IngressSettings,
 ): readonly StrictDifference[] {
   const strict = hostPaths(cluster, { ...settings, nginxStrict: true });
+  const unmatched = ({ host }: HostPath): string =>
+    settings.defaultBackendService === undefined || host === ''
+      ? '404'
+      : `the default backend ${settings.defaultBackendService}`;
   const contrast = (requests: string, before: string, after: string): string =>
     settings.nginxStrict === true
       ? `${requests} gets ${after}, as in ingress-nginx; before version 0.9 it got ${before}`
@@ -49,7 +53,7 @@ export function strictDifferences(
       const { requests, before, after } = change;
       const isAccess = changesAccess(change, cluster);
       const message =
-        contrast(requests, describe(before), describe(after)) +
+        contrast(requests, describe(before), before && !after ? unmatched(before) : describe(after)) +
         (isAccess ? '. Their access controls differ' : '');
       const named = before?.member.key === after?.member.key ? [before] : [before, after];
       return named.flatMap((one) => (one ? differenceAt(one, message, isAccess) : []));
@@ -63,7 +67,7 @@ export function strictDifferences(
               `${contrast(exampleOf(one), `Service ${name} over HTTP/2, by its appProtocol`, `Service ${name} over HTTP/1.1`)}. Set backend-protocol: GRPC if the Service needs HTTP/2`,
           ),
           ...canaryProtocolMessages(one),
-          ...lostRawPaths(one, all).map((path) => contrast(urlOf(one, path), describe(one), '404')),
+          ...lostRawPaths(one, all).map((path) => contrast(urlOf(one, path), describe(one), unmatched(one))),
         ].map((message) => differenceAt(one, message, settings.nginxStrict === true)),
       ),
   ]);

@@ -252,6 +252,10 @@ describe('nginx_strict', function () {
   it("sends unmatched paths to the default backend, without the Ingress's protocol and affinity", async () => {
     const { body, headers } = await sendRequest(fixture.ports, { host: 'sticky.test', path: '/other' });
     expect([body, headers['set-cookie']]).to.deep.equal(['pages', undefined]);
+    expect(await fixture.sendRequest({ host: 'sticky.test', path: '/healthz' })).to.include({
+      status: 200,
+      body: '',
+    });
   });
 
   it('changes what ingress-nginx changes', async () => {

@@ -107,8 +107,17 @@ for (const isStrict of [false, true])
       '/app',
       'server-snippet: "location /extra { proxy_pass http://echo.shop.svc; }"',
     );
+    const relocated = at(
+      'relocated',
+      '/old',
+      '{permanent-redirect: "https://new.test/", server-snippet: "location /extra { proxy_pass http://echo.shop.svc; }"}',
+    );
+    const anchored = ['/old(/.*)', '/old(.*)', '/old/(.*)'].map((path, index) =>
+      at(`anchored${index}`, path, 'rewrite-target: "https://new.test$1#top"'),
+    );
+    const covered = at('covered', '/');
     const through = at('through', '/', `{ssl-passthrough: true, ${DENIED}}`);
-    const unlisted = fixture.ingress('unlisted', '', { service, spec: 'tls: [{hosts: [else.test]}]' });
+    const unlisted = fixture.ingress('unlisted', '', { service, spec: 'tls: [{hosts: [covered.test]}]' });
     fixture.add(`
 {apiVersion: v1, kind: ConfigMap, metadata: {name: nginx, namespace: shop}, data: {add-headers: shop/added, upstream-vhost: inert.test}}
 ---
@@ -164,8 +173,27 @@ for (const isStrict of [false, true])
       expect((await unlisted.sendRequest()).status).to.equal(isStrict ? 308 : 200);
     });
 
+    it('respond to probes despite the annotations for unmatched paths', async () => {
+      for (const one of [partial, moved, away])
+        expect(await one.sendRequest('/healthz'), one.name).to.include({ status: 200, body: '' });
+      expect((await site.sendRequest('/healthz')).status).to.equal(403);
+    });
+
+    if (isStrict)
+      it('redirect a host that only another Ingress lists in tls.hosts', async () => {
+        expect((await covered.sendRequest()).status).to.equal(308);
+      });
+    else
+      it('keep the host and the fragment around a group', async () => {
+        for (const one of anchored)
+          expect((await one.sendRequest('/old/.a')).headers.location, one.name).to.equal(
+            'https://new.test/.a#top',
+          );
+      });
+
     it("serve a snippet's location outside their paths", async () => {
       expect((await located.sendRequest('/extra')).body).to.equal('/extra');
+      expect((await relocated.sendRequest('/extra')).body).to.equal('/extra');
       expect((await located.sendRequest('/other')).status).to.equal(404);
     });
 

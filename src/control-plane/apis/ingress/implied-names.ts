@@ -75,6 +75,8 @@ export interface WithAffinityCookie {
 export interface WithUnmatchedPaths {
   /** The rule gets the requests that no path of its host matches. Its backend is the operator's; without one, they get 404. */
   readonly isUnmatched?: boolean;
+  /** No snippet can serve `/healthz` in that rule, so the listener responds to it. */
+  readonly skipsHealthz?: boolean;
 }
 
 /** Only the routes of `tcp-services` have this field. */

@@ -66,7 +66,7 @@ function resolveRule(
     backends: traffic.backends,
     options: {
       ...(rule.timeouts && { timeouts: rule.timeouts }),
-      ...(rule.isUnmatched === true && { isUnmatched: true }),
+      ...(rule.isUnmatched === true && { isUnmatched: true, skipsHealthz: rule.skipsHealthz === true }),
       ...(rule.retry && { retry: rule.retry }),
       ...(rule.affinityCookie !== undefined && { affinityCookie: rule.affinityCookie }),
       ...(route.buffersRequests === true && { buffersRequests: true }),

@@ -70,6 +70,13 @@ const RULES: readonly Rule[] = [
       'gets one slash before the path, and two from ingress-nginx: remove the slash before $request_uri',
   },
   {
+    annotation: 'server-snippet',
+    applies: (_value, { hosts, features: { filters = [] } }) =>
+      hosts.some(({ hasSnippetRoot }) => hasSnippetRoot) &&
+      filters.some(({ type }) => ['RequestRedirect', 'CORS', 'ExternalAuth'].includes(type)),
+    message: 'keeps redirects, CORS and auth-url from applying to unmatched paths, unlike in ingress-nginx',
+  },
+  {
     annotation: 'ssl-passthrough',
     applies: (_value, { features, hosts }) =>
       features.passesTls === true &&

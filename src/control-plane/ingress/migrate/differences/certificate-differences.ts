@@ -46,11 +46,21 @@ export class CertificateDifferences {
       const unlisted = unlistedCertificates(listed, members, (name) => this.#namesOf(`${namespace}/${name}`));
       const certificates = new Map([...listed, ...unlisted]);
       return members.flatMap((member) =>
-        this.#servedHosts(member).flatMap((host) =>
-          this.#compare(member, host, this.#inGateway(host.host, namespace, certificates)),
-        ),
+        this.#servedHosts(member).flatMap((host) => [
+          ...this.#compare(member, host, this.#inGateway(host.host, namespace, certificates)),
+          ...this.#addedRedirect(member, host.host, listed),
+        ]),
       );
     });
+  }
+
+  #addedRedirect(member: ClaimedIngress, host: string, listed: CertificatesByHost): readonly Difference[] {
+    const names = [host, parentOf(host)];
+    if (host === '' || !this.#hosts.has(host) || member.features.httpsRedirect?.always !== false) return [];
+    if (!names.some((name) => listed.has(name)) || names.some((name) => this.#inNginx(name))) return [];
+    const message =
+      'is redirected to HTTPS because of spec.tls in another Ingress, unlike in ingress-nginx: ssl-redirect: "false" prevents that';
+    return [differs(member, `Host ${host}`, message)];
   }
 
   /** A rule without a host also serves the names that only `spec.tls` lists. */

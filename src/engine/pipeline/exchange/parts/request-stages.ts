@@ -82,15 +82,16 @@ export class RequestStages {
     }
   }
 
+  /** A load balancer has no credentials, so its probe precedes the rule for unmatched paths. */
+  #isProbe(route: RouteEntry | number): boolean {
+    const { context, request } = this.#exchange;
+    if (context.settings.answersHealthz !== true || request.path !== '/healthz') return false;
+    return typeof route === 'number' ? route === 404 : route.rule.source?.skipsHealthz === true;
+  }
+
   #refuseUnrouted(status: number): void {
     const exchange = this.#exchange;
-    if (
-      status === 404 &&
-      exchange.context.settings.answersHealthz === true &&
-      exchange.request.path === '/healthz'
-    )
-      exchange.sendResponse(new PlainResponseHead(200, new FieldList(['content-length', '0']), 0));
-    else if (status === 421) exchange.refuse('misdirected-request');
+    if (status === 421) exchange.refuse('misdirected-request');
     else exchange.refuse(exchange.rule ? 'no-route-after-rewrite' : 'no-route');
   }
 
@@ -150,6 +151,10 @@ export class RequestStages {
   /** The only way into a rule: after routing, after the filters of a listener, and after a rewrite. */
   #enter(route: RouteEntry | number): void {
     const exchange = this.#exchange;
+    if (this.#isProbe(route)) {
+      exchange.sendResponse(new PlainResponseHead(200, new FieldList(['content-length', '0']), 0));
+      return;
+    }
     if (typeof route === 'number') {
       this.#refuseUnrouted(route);
       return;
