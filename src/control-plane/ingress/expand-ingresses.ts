@@ -41,6 +41,7 @@ import { serviceGrants } from './service-grants.js';
 import type { IngressSettings } from './settings.js';
 import { HostSnippets } from './snippets/host-snippets.js';
 import { classForStreams, streamServices } from './stream-services.js';
+import { ignoredCertificateEvents } from './tls-warnings.js';
 import { TrackedObjects } from './tracked-objects.js';
 import { routedCanaryPorts } from './canary-tls.js';
 import { withSharedAffinity } from './shared-affinity.js';
@@ -51,7 +52,7 @@ export interface ExpandedCluster {
   readonly ingresses: readonly ClaimedIngress[];
   /** The objects that were added to `cluster`. */
   readonly implied: List<ImpliedObject>;
-  /** Events about the ConfigMaps of ingress-nginx. */
+  /** Events about the ConfigMaps of ingress-nginx, and about ignored certificates. */
   readonly events: readonly PlannedEvent[];
 }
 
@@ -170,7 +171,11 @@ export class IngressExpander {
       ingresses,
       implied,
       guards: annotationPolicies(ingresses, implied),
-      events: [...ignoredSettingEvents(settings, configMaps), ...streams.events],
+      events: [
+        ...ignoredSettingEvents(settings, configMaps),
+        ...streams.events,
+        ...claimed.flatMap(ignoredCertificateEvents),
+      ],
     };
   }
 

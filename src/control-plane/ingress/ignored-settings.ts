@@ -1,6 +1,6 @@
 import { aboutField } from '../../shared/causes/problem-message.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
-import { objectRefOf } from '../apis/object-ref.js';
+import { type ObjectRef, objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import { unreadSettings } from './annotations/read-features.js';
 import { isNginxKey, nginxDefaults } from './nginx-defaults.js';
@@ -37,6 +37,20 @@ const REPLACEMENTS: readonly (readonly [keys: RegExp, option: string])[] = [
   [/^(otlp|otel|jaeger|zipkin|datadog)-/, 'tracing'],
 ];
 
+/** Access controls that ingress-nginx has only as annotations. */
+const ACCESS_KEY =
+  /^auth-(url|type|secret|tls-(secret|match-cn))$|^allowlist-source-range$|^limit-(connections|rp[ms])$|^global-rate-limit$/;
+const GLOBAL_KEYS: Readonly<Record<string, string>> = {
+  'allowlist-source-range': 'whitelist-source-range',
+  'auth-url': 'global-auth-url',
+};
+
+function accessWarning(configMap: ObjectRef, name: string): PlannedEvent {
+  const replacement = GLOBAL_KEYS[name] ?? `the annotation ${name} on each Ingress`;
+  const message = `protects nothing, because it is ignored, as in ingress-nginx: use ${replacement}`;
+  return warning(configMap, 'IgnoredSetting', aboutField(`data["${name}"]`, message), 'AccessSettingIgnored');
+}
+
 /** The keys that the gateway does not read, and the `inert` ones, which it can read but ingress-nginx ignores. */
 export function classifySettings(
   settings: IngressSettings,
@@ -68,6 +82,7 @@ export function ignoredSettingEvents(
         readFlag(configMap.data?.[name] ?? '') !== (settings.hasProxyProtocol ?? false),
     )
     .map((name) => {
+      if (ACCESS_KEY.test(name)) return accessWarning(objectRefOf('ConfigMap', configMap), name);
       const option = REPLACEMENTS.find(([keys]) => keys.test(name))?.[1];
       const reason = inert.includes(name)
         ? 'ingress-nginx ignores it too. To apply it, annotate the Ingresses'

@@ -87,18 +87,22 @@ function* ofListeners(members: readonly ServedIngress[]): Iterable<Override> {
 
 /** Passthrough takes the whole host, including the paths that another Ingress protects. */
 function* ofPassthrough(members: readonly ServedIngress[]): Iterable<Override> {
-  const keysOf = ({ className, ingress, hosts }: ServedIngress): readonly string[] =>
-    hosts.flatMap(({ host }) => (host === '' ? [] : `${className} ${ingress.metadata.namespace} ${host}`));
   const passing = new Map(
     members
       .filter(({ features }) => features.passesTls)
-      .flatMap((one) => keysOf(one).map((key) => [key, one.ingress.metadata.name] as const)),
+      .flatMap((one) => hostKeysOf(one).map((key) => [key, one.ingress.metadata.name] as const)),
   );
   if (passing.size === 0) return;
   for (const member of members.filter(({ features }) => features.passesTls !== true)) {
-    const [name] = keysOf(member).flatMap((key) => passing.get(key) ?? []);
+    const [name] = hostKeysOf(member).flatMap((key) => passing.get(key) ?? []);
     if (name === undefined) continue;
     const by = `ssl-passthrough of Ingress ${name} on the TLS connections that it passes through. ${PASSTHROUGH_FIX}`;
     yield { member, names: /list-source-range$|^auth-(secret|tls-secret|url)$/, by, isBypassed: true };
   }
+}
+
+export function hostKeysOf({ className, ingress, hosts }: ServedIngress): readonly string[] {
+  return hosts.flatMap(({ host }) =>
+    host === '' ? [] : `${className} ${ingress.metadata.namespace} ${host}`,
+  );
 }

@@ -35,7 +35,7 @@ export const EVENT_REASONS = {
   InvalidParameters:
     'The class parameters are invalid. No Gateway of the class is served until you fix them.',
   NoEffect:
-    'A selector of the policy matches nothing, its IP ACL allows every client, it has no settings, or a directive or a user is skipped.',
+    'A selector of the policy matches nothing, its IP ACL allows every client, it has no settings, or a directive, user or certificate is skipped.',
   NoEndpoints: 'A Service has had no ready pod for 30 seconds. Its share of requests gets 503.',
   NoValidCACertificate: "None of the policy's CAs is usable. Requests to its target get 5xx.",
   PathConflict:

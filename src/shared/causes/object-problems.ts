@@ -162,6 +162,8 @@ export const PROBLEMS = {
   IngressClosed: closed('Follow the message. Removing the annotation would remove its restriction.'),
   LocationClosed: closed('Replace or remove the directive.'),
   AccessControlBypassed: degraded('Remove ssl-passthrough, or restrict access in the backend.'),
+  AccessSettingIgnored: ignored('Use the replacement that the message names to restrict access.'),
+  CertificateIgnored: ignored('List the hosts in spec.tls, or set tls.default_certificate.'),
   AnnotationIgnored: degraded('Correct or remove the annotation.'),
   DirectiveIgnored: ignored('Correct or remove the directive.'),
   TuningIgnored: ignored('Remove the directive.'),

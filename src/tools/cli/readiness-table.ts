@@ -81,7 +81,7 @@ function toRow(
 
 function verdictOf({ id, effect }: ObjectProblem): Verdict {
   if (effect === 'closed' || id === 'AccessControlBypassed') return 'needs action';
-  return id === 'AnnotationIgnored' ? 'unchanged' : 'differs';
+  return id === 'AnnotationIgnored' || id === 'CertificateIgnored' ? 'unchanged' : 'differs';
 }
 
 /** With `nginx_strict`, these requests are served as in ingress-nginx, so only a warning changes the verdict. */

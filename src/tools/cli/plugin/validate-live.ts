@@ -58,6 +58,13 @@ interface Loss {
 
 /** The other conditions only inform, or repeat one of these. */
 const DECISIVE: ReadonlySet<string> = new Set(['Accepted', 'Programmed', 'ResolvedRefs', 'PartiallyInvalid']);
+/** Problems that leave every rule served, so that no comparison of rules finds them. */
+const SILENT: ReadonlySet<string> = new Set([
+  'PhaseNotSet',
+  'AccessSettingIgnored',
+  'AccessControlBypassed',
+  'CertificateIgnored',
+]);
 const MAX_LINES_PER_OBJECT = 10;
 
 export function validateLive(flags: Flags & KubectlFlags): Promise<Report> {
@@ -104,7 +111,7 @@ export async function compareWithLive(
   const notes: string[] = [];
   for (const { id, field, message, severity } of orderWarningsOf(next.configuration))
     (severity === 'note' ? notes : warnings).push(`${describeObjectKey(id)}: ${field} ${message}`);
-  warnings.push(...implicitOrders(next));
+  warnings.push(...silentChanges(next));
   const guards = unenforcedGuards(watchedPart(live.cluster, options.kubernetes), next);
   notes.push(...guards.restricting);
   warnings.push(...guards.harmless);
@@ -143,8 +150,10 @@ function unenforcedGuards(
   return { restricting: linesOf(true), harmless: linesOf(false) };
 }
 
-function implicitOrders({ statuses }: Translation): readonly string[] {
-  const problems = plannedProblems(statuses, []).filter(({ id }) => id === 'PhaseNotSet');
+function silentChanges({ statuses, events }: Translation): readonly string[] {
+  const problems = [...plannedProblems(statuses, []), ...plannedProblems([], events)].filter(({ id }) =>
+    SILENT.has(id),
+  );
   return problems.map(
     ({ object, location, cause }) => `${object.kind} ${objectKey(object)}: ${location}${cause}`,
   );

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 
 import { migrateCommand } from '../../../../src/tools/cli/migrate-command.js';
+import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -13,11 +14,12 @@ interface Given {
   readonly namespace?: string;
   readonly host?: string;
   readonly secretName?: string;
+  readonly path?: object;
   readonly year?: number;
 }
 
 function toIngress(
-  { annotations = {}, namespace = 'shop', host = 'a.shop.test', secretName, year = 2020 }: Given,
+  { annotations = {}, namespace = 'shop', host = 'a.shop.test', secretName, path, year = 2020 }: Given,
   index: number,
 ): object {
   const backend = { service: { name: 'web', port: { number: 80 } } };
@@ -36,12 +38,19 @@ function toIngress(
     spec: {
       ingressClassName: 'nginx',
       ...(secretName && { tls: [{ hosts: [host], secretName }] }),
-      rules: [{ host, http: { paths: [{ path: `/${'b'.repeat(index)}`, pathType: 'Prefix', backend }] } }],
+      rules: [
+        { host, http: { paths: [{ path: `/${'b'.repeat(index)}`, pathType: 'Prefix', backend, ...path }] } },
+      ],
     },
   };
 }
 
-async function report(ingresses: readonly Given[], data: Texts = {}, settings: object = {}): Promise<string> {
+async function report(
+  ingresses: readonly Given[],
+  data: Texts = {},
+  settings: object = {},
+  command: 'migrate' | 'validate' = 'migrate',
+): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), 'readiness-'));
   const config = join(directory, 'config.yaml');
   writeFileSync(
@@ -56,6 +65,7 @@ async function report(ingresses: readonly Given[], data: Texts = {}, settings: o
   ];
   const standardInput = Buffer.from(objects.map((one) => JSON.stringify(one)).join('\n---\n'));
   try {
+    if (command === 'validate') return validateCommand(['-'], { config, standardInput }).text;
     const options = { gatewayClass: 'trickster', gatewayNamespace: 'infra', output: 'yaml' };
     return (await migrateCommand(['-'], { ...options, report: true, config, standardInput })).text;
   } finally {
@@ -74,6 +84,21 @@ describe('the verdict of migrate --report', function () {
     expect(await report([{}], data, { nginx_strict: false }))
       .to.match(/differs +ConfigMap infra\/nginx: enable-cors/)
       .and.not.contain('proxy-body-size');
+  });
+
+  it('says, like validate, that an ignored access key protects nothing', async () => {
+    for (const command of ['migrate', 'validate'] as const)
+      expect(await report([{}], { 'auth-url': 'http://login.test/' }, {}, command)).to.match(
+        /protects nothing.*use global-auth-url/,
+      );
+  });
+
+  it('names the default backend for an unmatched path', async () => {
+    const given = [{ path: { path: '/app', pathType: 'ImplementationSpecific' } }];
+    expect(await report(given)).to.contain('gets 404');
+    expect(await report(given, {}, { default_backend_service: 'infra/pages' })).to.contain(
+      'gets the default backend infra/pages',
+    );
   });
 
   it('needs action where passthrough bypasses an access control', async () => {

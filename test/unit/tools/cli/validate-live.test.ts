@@ -94,6 +94,23 @@ function validate(
 }
 
 describe('validate --cluster', () => {
+  it('warns of an access key and a certificate that nginx_strict ignores', async () => {
+    const hostless = manifest('Ingress networking.k8s.io/v1', 'shop/all', {
+      ingressClassName: 'nginx',
+      tls: [{ secretName: 'own' }],
+      defaultBackend: { service: { name: 'web', port: { number: 80 } } },
+    });
+    const live = [hostless, configMap('nginx', { 'auth-url': 'http://login.test/' })];
+    const { text } = await validate(
+      [],
+      live,
+      NGINX.replace(']', '], nginx_strict: true, nginx_configmap: system/nginx'),
+    );
+    expect(text)
+      .to.match(/warning: .*protects nothing.*use global-auth-url/)
+      .and.match(/warning: .*instead of Secret shop\/own/);
+  });
+
   it('names a policy that would be refused, and the route that it would close', async () => {
     const { text, exitCode } = await validate([ROUTE], [ROUTE, invalidPolicy('True')]);
     expect(text).to.contain('HTTPRoute shop/web\n  rule 0 for shop.test on port 80 would fail');

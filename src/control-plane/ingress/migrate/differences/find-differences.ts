@@ -1,6 +1,5 @@
 /** What `migrate --report` says in addition to Events. A running gateway has no reason to warn about any of it. */
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
-import { selectedTargets } from '../../../graph/policies/selected-targets.js';
 import { readFlag } from '../../annotations/annotation-reader.js';
 import { PASSTHROUGH_FIX } from '../../annotations/nginx/passthrough.js';
 import type { ClaimedIngress } from '../../claimed-ingresses.js';
@@ -38,7 +37,7 @@ export function findDifferences(
   const activated = settings.nginxStrict === true ? [] : classifySettings(settings, cluster.ConfigMap).inert;
   const own = members.flatMap((member) => [
     ...annotationDifferences(member, cluster.Service),
-    ...ofPassthrough(member, cluster, settings),
+    ...ofPassthrough(member, settings),
     ...activated
       .filter((key) => annotationOf(member, key) === '')
       .map((key) =>
@@ -69,7 +68,6 @@ function byHost(members: readonly ClaimedIngress[]): IngressesByHost {
 /** No object shows whether ingress-nginx has the flag, so the report says which case it assumes. */
 function ofPassthrough(
   member: ClaimedIngress,
-  cluster: ClusterSnapshot,
   { allowsPassthrough }: IngressSettings,
 ): readonly Difference[] {
   const what = 'ssl-passthrough';
@@ -79,15 +77,5 @@ function ofPassthrough(
       'is ignored. If ingress-nginx has --enable-ssl-passthrough, set kubernetes.ingress.ssl_passthrough: true';
     return [{ member, what, message, effect: 'none' }];
   }
-  const { namespace, name } = member.ingress.metadata;
-  const bypassed = [...cluster.TricksterTrafficPolicy.values()].find(
-    ({ metadata, spec }) =>
-      metadata.namespace === namespace &&
-      (spec.authentication ?? spec.ipACL ?? spec.waf) !== undefined &&
-      [...(spec.targetRefs ?? []), ...selectedTargets({ metadata, spec }, cluster)].some(
-        (target) => target.kind === 'Ingress' && target.name === name,
-      ),
-  );
-  const outcome = bypassed ? `bypasses TricksterTrafficPolicy ${bypassed.metadata.name}` : 'is applied';
-  return [{ member, what, message: `${outcome}. ${PASSTHROUGH_FIX}`, effect: bypassed ? 'closed' : 'none' }];
+  return [{ member, what, message: `is applied. ${PASSTHROUGH_FIX}`, effect: 'none' }];
 }
