@@ -76,6 +76,7 @@ function byHash<M extends Reachable>(
   const hashed = members.map((member) => ({ member, hash: hashText(addressOf(member.endpoint)) }));
   const ranked = highestOnes(hashed, hash, Infinity).map(({ member }) => member);
   if (isRepeat) ranked.reverse();
+  ranked.sort((a, b) => Number(isFrozen(a)) - Number(isFrozen(b)));
   return { isKeyed: true, pick: (isExcluded) => ranked.find((member) => !isExcluded(member)) };
 }
 
@@ -143,6 +144,10 @@ function insteadOfSilent<M extends Reachable>(
   const isNoBetter = (one: M): boolean =>
     rankOf(one, demand) > 0 || !isResponsive(one) || one.reachability?.mayTakeOver(maxBacklog) === false;
   return near?.pick(isNoBetter, subject) ?? member;
+}
+
+function isFrozen({ reachability }: Reachable): boolean {
+  return reachability?.isFrozen === true;
 }
 
 function isAvoided({ reachability }: Reachable): boolean {

@@ -81,7 +81,8 @@ export class WatchedEndpoints<C extends Reachable> {
       const kept = this.#byName.get(preferred);
       if (kept && this.#usable.has(kept)) return kept.connector;
     }
-    const pickers = this.#options.settings.balancing ? this.#pickers : defaultPickers(this.#pickers, subject);
+    const { balancing, slowStartMs = 0 } = this.#options.settings;
+    const pickers = balancing || slowStartMs > 0 ? this.#pickers : defaultPickers(this.#pickers, subject);
     return chooseEndpoint(pickers, tried, subject, slots)?.connector;
   }
 

@@ -12,6 +12,9 @@ const SUSPECT_MS = 15_000;
 /** An endpoint is silent if it has got this many requests since its last response, the first of them this long ago. */
 const SILENT_REQUESTS = 2;
 const SILENT_MS = 100;
+/** The same for a frozen endpoint. One that works on a few heavy queries stays below these, or responds to others meanwhile. */
+const FROZEN_REQUESTS = 4;
+const FROZEN_MS = 20_000;
 const FAILING_RESPONSES = 3;
 
 /** How long after a failed connection the requests that wait for an endpoint try again. */
@@ -85,6 +88,13 @@ export class Reachability {
       Math.max(FIRST_AVOIDED_MS, this.#lastRequestAt - this.#firstRequestAt),
     );
     return now - this.#firstRequestAt >= SILENT_MS && now - this.#lastRequestAt < pauseMs;
+  }
+
+  /** The endpoint has been silent for so long that slow requests hardly explain it. False while a trial is due. */
+  get isFrozen(): boolean {
+    return (
+      this.#requests >= FROZEN_REQUESTS && this.#now() - this.#firstRequestAt >= FROZEN_MS && this.#isSilent
+    );
   }
 
   /** The number of requests since the latest response. */

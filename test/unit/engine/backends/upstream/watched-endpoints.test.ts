@@ -6,6 +6,7 @@ import { EndpointState } from '../../../../../src/engine/backends/upstream/endpo
 import { EndpointStates } from '../../../../../src/engine/backends/upstream/endpoint-states.js';
 import { WatchedEndpoints } from '../../../../../src/engine/backends/upstream/watched-endpoints.js';
 import type { BackendSettings, Ejection } from '../../../../../src/shared/ir/upstream.js';
+import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
 const EJECTION: Ejection = { errors: 3, baseMs: 1_000, maxMs: 5_000, maxPercent: 50 };
 
@@ -55,7 +56,7 @@ describe('WatchedEndpoints', () => {
     const fail = (index: number, times: number): void => {
       for (let time = 0; time < times; time++) reports[index]!.failed(5, 500);
     };
-    return { chosen, fail, reports };
+    return { chosen, fail, reports, endpoints };
   }
 
   it('leaves an endpoint that is about to end to its own sessions, as long as it is healthy', () => {
@@ -138,5 +139,19 @@ describe('WatchedEndpoints', () => {
     expect(states[0]!.inFlight).to.equal(2);
     sharedTable.forget(1);
     expect(states[0]!.inFlight).to.equal(1);
+  });
+
+  it('balances range queries like other requests under slow start', () => {
+    const { client, request } = new FakeExchange();
+    const spread = (settings: BackendSettings): number => {
+      const { endpoints } = watch(settings);
+      return new Set(
+        Array.from({ length: 100 }, () =>
+          endpoints.choose(undefined, undefined, { client, request, queryHash: 1 }),
+        ),
+      ).size;
+    };
+    expect(spread({})).to.equal(1);
+    expect(spread({ slowStartMs: 10_000 })).to.be.above(1);
   });
 });
