@@ -22,6 +22,13 @@ const parse = (yaml: string): CacheSettings => {
 };
 
 describe('parseCacheSettings', () => {
+  for (const value of ['-5s', '30', 'soon', '30 s', '1e3s'])
+    it(`refuses a maxStaleness of "${value}" by name`, () => {
+      expect(() => parse(`provider: prometheus, timeSeries: {maxStaleness: "${value}"}`)).to.throw(
+        'timeSeries.maxStaleness',
+      );
+    });
+
   it('reads every field that is supported', () => {
     expect(
       parse(
