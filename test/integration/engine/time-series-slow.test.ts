@@ -82,5 +82,58 @@ for (const { name, provider, target, response: body } of CASES)
       held?.[0]?.();
       held = undefined;
       expect(new Set((await responses).map(({ status }) => status))).to.deep.equal(new Set([200]));
+      expect(queries).to.have.length(1);
     });
   });
+
+describe('a response that another worker waits for [extended]', function () {
+  this.timeout(60_000);
+  let queries = 0;
+  let release = Promise.resolve();
+  const pool = new CachingPool({
+    workers: 2,
+    policy: { provider: 'prometheus', selfCheck: false },
+    origin: ({ url = '', headers }, response) => {
+      queries++;
+      const id = String(headers['x-request-id']);
+      const metric = { owner: `of-${id}` };
+      const values = [[Number(/end=(\d+)/.exec(url)?.[1]), '1']];
+      const data = { resultType: 'matrix', result: [{ metric, values }] };
+      response.setHeader('set-cookie', `session=${id}`);
+      if (url.includes('private')) response.setHeader('cache-control', 'private');
+      void release.then(() =>
+        response.end(
+          JSON.stringify({
+            status: 'success',
+            data,
+            ...(url.includes('warning') && { warnings: ['partial'] }),
+          }),
+        ),
+      );
+    },
+  });
+
+  before(() => pool.start());
+  after(() => pool.close());
+
+  for (const path of ['query_range', 'query'])
+    for (const kind of ['recent', 'warning', 'private'])
+      it(`is fetched once for those who may share it: ${path}, ${kind}`, async () => {
+        const end = Math.floor(Date.now() / 15_000) * 15;
+        const target = `/api/v1/${path}?query=${kind}&start=${end - 3600}&end=${end}&step=15`;
+        queries = 0;
+        release = until(() => queries >= 2).then(() => setTimeout(1500));
+        const view = async (id: number): Promise<void> => {
+          const { body, headers } = await pool.sendRequest(target, {
+            headers: { 'x-request-id': id, 'x-scope-orgid': id % 2 },
+          });
+          const owner = Number(/of-(\d+)/.exec(body)?.[1]);
+          expect(body.includes('partial')).to.equal(kind === 'warning');
+          expect(owner % 2, 'the tenant').to.equal(id % 2);
+          if (kind === 'private') expect(owner).to.equal(id);
+          expect(headers['set-cookie']).to.deep.equal(owner === id ? [`session=${id}`] : undefined);
+        };
+        await Promise.all(Array.from({ length: 2 * VIEWERS }, (_, id) => view(id)));
+        expect(queries).to.equal(kind === 'private' ? 2 * VIEWERS : 2);
+      });
+});

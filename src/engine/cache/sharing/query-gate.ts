@@ -3,7 +3,7 @@ import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import { hasConnectionLogin } from '../../pipeline/exchange/client/connection-logins.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
-import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import type { CacheKeys } from '../keys/cache-keys.js';
 import { varyNamesOf } from '../keys/vary.js';
@@ -74,6 +74,11 @@ export function permitResult(
   const shared = fields.toList();
   for (const name of withheld) shared.remove(name);
   return { fields: shared } as SharedResult;
+}
+
+/** Restores the permission of a stored result. Its terms show that it had one. */
+export function storedResult(_terms: StoringTerms, fields: string[]): SharedResult {
+  return { fields: new FieldList(fields) } as SharedResult;
 }
 
 /** The terms for storing a result, or a part of it. It is never fresh by the rules of HTTP: the time series cache decides. */

@@ -40,6 +40,9 @@ interface FetchJob<T> {
   /** Convert an outcome to and from the form that is shared with other workers. */
   readonly toWorkers: (outcome: T) => FlightOutcome;
   readonly fromWorker: (outcome: FlightOutcome) => T;
+  /** Pass the response itself to the workers that wait. If there is none to take, `fromWorker` applies. */
+  readonly give?: (outcome: T) => void;
+  readonly take?: () => T | undefined;
   /** Later requests can use the result, so the fetch continues after every client has left. */
   readonly outlivesClients: boolean;
   /** Called before the waiting requests get the outcome. */
@@ -112,7 +115,7 @@ export class CollapsedFetch<T> implements FetchDemand {
 
   #claim(round: number, isAlone: boolean): ((outcome: T) => void) | undefined {
     const { sharedTable, now } = this.#services;
-    const { fetchKey, fromWorker, toWorkers } = this.#job;
+    const { fetchKey, fromWorker, toWorkers, give, take } = this.#job;
     const key = cacheKeyOf(`${String(round)}:${fetchKey}`);
     const isFirst = round === 0;
     this.#lastStartMs = now();
@@ -121,7 +124,10 @@ export class CollapsedFetch<T> implements FetchDemand {
       ? OWN_CLAIM
       : sharedTable.claim(key, (outcome) => {
           this.#joined.delete(key);
-          this.#settle(fromWorker(outcome), { isFirst, isFailure: outcome === NO_RESPONSE });
+          const taken = this.#isOver ? undefined : take?.();
+          // Giving up this worker's running repeat would send the query a third time.
+          if (taken === undefined && outcome === FAILED && isFirst && this.#claims.size > 0) this.#running--;
+          else this.#settle(taken ?? fromWorker(outcome), { isFirst, isFailure: outcome === NO_RESPONSE });
         });
     if (!claim) {
       this.#joined.add(key);
@@ -129,6 +135,7 @@ export class CollapsedFetch<T> implements FetchDemand {
     }
     this.#claims.add(claim);
     return (outcome) => {
+      if (this.#isAwaitedByWorkers) give?.(outcome);
       if (this.#claims.delete(claim)) claim.end(toWorkers(outcome));
       this.#settle(outcome, { isFirst, isFailure: this.#job.isFailure(outcome) });
     };
@@ -146,10 +153,11 @@ export class CollapsedFetch<T> implements FetchDemand {
   }
 
   get isAwaited(): boolean {
-    return (
-      this.#followers.some(({ exchange }) => !exchange.closed) ||
-      [...this.#claims].some(({ isAwaited }) => isAwaited)
-    );
+    return this.#followers.some(({ exchange }) => !exchange.closed) || this.#isAwaitedByWorkers;
+  }
+
+  get #isAwaitedByWorkers(): boolean {
+    return [...this.#claims].some(({ isAwaited }) => isAwaited);
   }
 
   get isOverdue(): boolean {

@@ -2,7 +2,7 @@ import type { Unavailable } from '../../pipeline/exchange/contracts/upstream.js'
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { ProgressHandler, ProgressWatch } from '../../cache/fetch/progress-watch.js';
-import { FAILED, type FlightOutcome, NO_RESPONSE } from '../../cache/flights/flight-table.js';
+import { ALONE, FAILED, type FlightOutcome, NO_RESPONSE } from '../../cache/flights/flight-table.js';
 import { permitResult } from '../../cache/sharing/query-gate.js';
 import type { SharedResult } from '../../cache/sharing/verdicts.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
@@ -237,6 +237,12 @@ export function refuseAfter(exchange: Exchange, { status, shed }: FailedFetch, d
   const refusal = exchange.quota?.refusal;
   if (refusal) exchange.refuse(refusal.cause, refusal.detail, refusal);
   else exchange.refuse(shed?.cause ?? 'shared-fetch-failed', detail, { status, fields: shed?.shedFields });
+}
+
+/** The outcome of another worker's fetch whose response was not handed over. */
+export function fromWorker(outcome: FlightOutcome): Exclude<Recorded, { type: 'response' | 'too-large' }> {
+  if (outcome === NO_RESPONSE) return { type: 'failed', status: 504 };
+  return outcome === ALONE ? { type: 'refused', reason: 'not-shared', status: 200 } : { type: 'lost' };
 }
 
 /** Other workers cannot be given the queue's refusal, so their requests try for themselves. */

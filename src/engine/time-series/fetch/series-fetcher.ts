@@ -1,4 +1,9 @@
-import { FAILED, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
+import {
+  ALONE,
+  FAILED,
+  type FlightOutcome as WorkerOutcome,
+  STORED,
+} from '../../cache/flights/flight-table.js';
 import { resultTerms } from '../../cache/sharing/query-gate.js';
 import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
@@ -16,8 +21,10 @@ import { cropPart, type SeriesPart } from '../store/series-part.js';
 import type { StoredSeries } from '../store/stored-series.js';
 import type { BackendResponse } from './backend-response.js';
 import { CollapsedFetch, type FetchDemand, type FollowerCallback } from './collapsed-fetch.js';
+import { Handover, type HandoverServices } from './handover.js';
 import {
   failureForWorkers,
+  fromWorker,
   type Recorded,
   type RecordingOptions,
   type RecordingServices,
@@ -52,15 +59,7 @@ export interface RequestedRangeQuery extends ClientQuery {
   readonly isSelfCheck?: boolean;
 }
 
-/** The outcomes that are published to other threads. */
-const CLAIM_ENDS = {
-  part: STORED,
-  uncacheable: FAILED,
-  refused: FAILED,
-  lost: FAILED,
-} as const;
-
-interface FetcherOptions extends RecordingServices {
+interface FetcherOptions extends RecordingServices, HandoverServices {
   readonly stored: StoredSeries;
   readonly background: BackgroundFetcher;
   readonly selfCheck: SelfCheck;
@@ -98,15 +97,15 @@ export class SeriesFetcher {
   }
 
   fetch(requested: RequestedRangeQuery, range: StepRange, { isAlone, neighbours, done }: FetchTerms): void {
-    const start = this.#requestFor(requested, subrangeOf(requested, range, neighbours));
-    const { fetch } = this.#add(requested, range, start);
+    const subrange = subrangeOf(requested, range, neighbours);
+    const { fetch } = this.#add(requested, subrange);
     const settle = fetch.begin(requested.exchange, isAlone);
     if (!settle) {
       fetch.follow(requested.exchange, done);
       return;
     }
     fetch.await(done);
-    start(requested.exchange, settle, fetch);
+    this.#requestFor(requested, subrange)(requested.exchange, settle, fetch);
   }
 
   /**
@@ -119,7 +118,7 @@ export class SeriesFetcher {
     onEnd: OutcomeCallback,
   ): SeriesFlight | undefined {
     const whole = subrangeOf(requested);
-    const flight = this.#add(requested, whole.range, this.#requestFor(requested, whole));
+    const flight = this.#add(requested, whole);
     const settle = flight.fetch.begin(requested.exchange, false);
     if (!settle) return flight;
     const done: OutcomeCallback = (outcome) => {
@@ -161,29 +160,49 @@ export class SeriesFetcher {
     };
   }
 
-  #add(
-    { identity: { key, store }, seriesQuery: query, storable }: RequestedRangeQuery,
-    { from, to }: StepRange,
-    start: StartFetch,
-  ): SeriesFlight {
+  #add(requested: RequestedRangeQuery, subrange: Subrange): SeriesFlight {
+    const { identity, seriesQuery: query, storable } = requested;
+    const { key, store } = identity;
+    const { range, sent } = subrange;
+    const { from, to } = range;
     const window = windowOf(query);
+    const handover = new Handover(
+      this.#options,
+      requested,
+      `${String(sent.from)}-${String(sent.to)}${window}`,
+    );
     const fetch = new CollapsedFetch<FlightOutcome>(this.#options, {
       outlivesClients: commonSteps({ from, to }, storable) !== undefined,
       fetchKey: `${key}:${String(from)}-${String(to)}${window}`,
-      start,
+      start: this.#requestFor(requested, subrange),
       isFailure: (outcome) => outcome.type === 'lost' || isOutage(outcome),
       isError: (outcome) => isErrorFrom(400, outcome),
-      toWorkers: (outcome) =>
-        outcome.type === 'failed' ? failureForWorkers(outcome) : CLAIM_ENDS[outcome.type],
-      fromWorker: (outcome) => (outcome === NO_RESPONSE ? { type: 'failed', status: 504 } : { type: 'lost' }),
+      toWorkers,
+      fromWorker,
+      give: (outcome) => {
+        if (outcome.type === 'uncacheable' && outcome.response) handover.give(outcome.response);
+        else if (outcome.type === 'part' && (from < storable.from || to > storable.to))
+          handover.give(outcome.result);
+      },
+      take: () => this.#take(handover, { requested, subrange, since: flight.since }),
       onEnd: () => {
         this.flights.remove(key, flight);
       },
     });
     const common = overlapOf({ from, to }, query.whole ?? { from, to });
-    const flight = { from, to, common, window, since: store.moment, fetch };
+    const flight: SeriesFlight = { from, to, common, window, since: store.moment, fetch };
     this.flights.add(key, flight);
     return flight;
+  }
+
+  /** The worker that has fetched the response has also stored its final steps. */
+  #take(handover: Handover, fetched: Fetched): FlightOutcome | undefined {
+    const taken = handover.take();
+    if (!taken) return undefined;
+    const { response, requestedAtMs } = taken;
+    const requested = { ...fetched.requested, requestedAtMs, storable: NO_STEPS };
+    const outcome = this.#outcomeOf({ type: 'response', response }, { ...fetched, requested });
+    return outcome.type === 'part' ? { ...outcome, isHandedOver: true } : outcome;
   }
 
   #tap(
@@ -250,6 +269,14 @@ export class SeriesFetcher {
       };
     }
   }
+}
+
+function toWorkers(outcome: FlightOutcome): WorkerOutcome {
+  if (outcome.type === 'part') return STORED;
+  if (outcome.type === 'failed') return failureForWorkers(outcome);
+  if (outcome.type === 'lost' || isOutage(outcome)) return FAILED;
+  // Another shared fetch would be discarded as well.
+  return outcome.type === 'refused' || outcome.reason === 'size' ? ALONE : FAILED;
 }
 
 function withoutResponse(recorded: Exclude<Recorded, { type: 'response' }>): FlightOutcome {

@@ -8,7 +8,13 @@ import type { FailedFetch, Recorded } from './recording-tap.js';
 
 /** The result of a request for some steps. */
 export type FlightOutcome =
-  | { readonly type: 'part'; readonly part: SeriesPart; readonly result: BackendResponse }
+  | {
+      readonly type: 'part';
+      readonly part: SeriesPart;
+      readonly result: BackendResponse;
+      /** Another worker has fetched it. */
+      readonly isHandedOver?: boolean;
+    }
   /** A response that cannot be stored; undefined if it could not be kept either. */
   | { readonly type: 'uncacheable'; readonly reason: string; readonly response: BackendResponse | undefined }
   /** A response that is only for the client whose request caused it. */

@@ -1,6 +1,6 @@
 import type { ResultStatus } from '../../cache/cache-result.js';
 import { BypassTap } from '../../cache/fetch/bypass-tap.js';
-import { ALONE, FAILED, type FlightOutcome, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
+import { ALONE, FAILED, STORED } from '../../cache/flights/flight-table.js';
 import { addResult } from '../../cache/semantics/received-fields.js';
 import { resultTerms } from '../../cache/sharing/query-gate.js';
 import { type CacheKey, cacheKeyOf } from '../../cache/stores/cache-key.js';
@@ -18,8 +18,10 @@ import { recentLifetimeMs } from '../check/self-check.js';
 import { describeStored, storedFields } from '../describe-stored.js';
 import type { BackendResponse } from '../fetch/backend-response.js';
 import { CollapsedFetch, type FetchDemand, type Retry } from '../fetch/collapsed-fetch.js';
+import { Handover } from '../fetch/handover.js';
 import {
   refuseAfter,
+  fromWorker,
   failureForWorkers,
   isError,
   isFailure,
@@ -41,6 +43,7 @@ import {
 } from '../query/client-query.js';
 import { accessLifetimeMs } from '../query/confirmed-access.js';
 import type { HeaderMisses } from '../query/header-misses.js';
+import { fetchKeyOf } from '../query/instant-queries.js';
 import { stripConditionalHeaders, subRequestHead } from '../query/query-request.js';
 import { blockKey, copyOf } from '../store/block-store.js';
 import type { ExpiringObjects } from '../store/expiring-objects.js';
@@ -109,7 +112,7 @@ export class ObjectResponder {
     if (client.permit.isReload) return this.#fetch(requested, false);
     if (this.#respondStored(requested)) return TAKEN;
     const { below } = client.store;
-    if (!below || this.#fetches.has(identity.key)) return this.#fetch(requested, false);
+    if (!below || this.#fetches.has(this.#fetchKey(requested))) return this.#fetch(requested, false);
     void this.#searchTier(requested, below);
     return TAKEN;
   }
@@ -119,17 +122,21 @@ export class ObjectResponder {
     const { exchange, identity, key } = requested;
     const isFound = await loadFromTier(identity, key);
     const isStored = (): boolean => this.#fresh(requested) !== undefined;
-    const mustFetch = !exchange.closed && !isStored() && !this.#fetches.has(identity.key);
+    const mustFetch = !exchange.closed && !isStored() && !this.#fetches.has(this.#fetchKey(requested));
     const check = async (): Promise<boolean> =>
       isStored() || ((await loadFromTier(identity, key)) && isStored());
     const end = mustFetch ? await below.claim({ key: key.text, uri: identity.uri }, check) : undefined;
     this.#resume(requested, false, isFound || end === 'found' ? below.name : undefined);
     if (end === undefined || end === 'found') return;
-    const fetch = this.#fetches.get(identity.key)?.fetch;
+    const fetch = this.#fetches.get(this.#fetchKey(requested))?.fetch;
     if (!fetch) end(false);
     fetch?.await(({ type }) => {
       end(type !== 'lost' && !isStored());
     });
+  }
+
+  #fetchKey({ identity, seriesQuery }: RequestedObject): string {
+    return fetchKeyOf(identity.key, seriesQuery, this.#options.now());
   }
 
   #fresh(requested: RequestedObject): StoredObject | undefined {
@@ -145,8 +152,8 @@ export class ObjectResponder {
   /** After waiting for the second tier or for another worker. */
   #resume(requested: RequestedObject, isAlone: boolean, tier?: string): void {
     if (requested.exchange.closed || this.#respondStored(requested, tier)) return;
-    const { exchange, identity } = requested;
-    const cannotLead = !this.#fetches.has(identity.key) && exchange.quota?.isExhausted === true;
+    const { exchange } = requested;
+    const cannotLead = !this.#fetches.has(this.#fetchKey(requested)) && exchange.quota?.isExhausted === true;
     const verdict = cannotLead ? this.#prepare(requested, () => undefined) : this.#fetch(requested, isAlone);
     if (verdict === FETCH) exchange.forward();
   }
@@ -171,11 +178,12 @@ export class ObjectResponder {
   /** Waits for a fetch in progress. Otherwise the client's own request is sent, and its response is recorded as it passes. */
   #fetch(requested: RequestedObject, isAlone: boolean): CacheVerdict {
     const { exchange, identity } = requested;
-    const known = this.#fetches.get(identity.key);
+    const fetchKey = this.#fetchKey(requested);
+    const known = this.#fetches.get(fetchKey);
     // A fetch that started before a purge may return purged data.
     if (known && identity.store.hasPurged({ tags: [], ...identity }, known.since))
       return this.#prepare(requested, () => undefined);
-    const fetch = known?.fetch ?? this.#create(requested);
+    const fetch = known?.fetch ?? this.#create(requested, fetchKey);
     const done = known ? undefined : fetch.begin(exchange, isAlone);
     if (!done) {
       fetch.follow(exchange, (outcome, retry) => {
@@ -228,12 +236,13 @@ export class ObjectResponder {
     return FETCH;
   }
 
-  #create(requested: RequestedObject): CollapsedFetch<Recorded> {
+  #create(requested: RequestedObject, fetchKey: string): CollapsedFetch<Recorded> {
     const { exchange, body, identity } = requested;
     const head = subRequestHead(exchange, { path: exchange.request.path, body }, true);
+    const handover = new Handover(this.#options, requested, fetchKey);
     const fetch = new CollapsedFetch<Recorded>(this.#options, {
       outlivesClients: false,
-      fetchKey: identity.key,
+      fetchKey,
       start: (like, done, demand) => {
         this.#options.background.fetch(
           like,
@@ -247,9 +256,18 @@ export class ObjectResponder {
       toWorkers: (outcome) =>
         outcome.type === 'failed' ? failureForWorkers(outcome) : CLAIM_ENDS[outcome.type],
       fromWorker,
-      onEnd: () => this.#fetches.delete(identity.key),
+      give: (outcome) => {
+        const isStoredForAll =
+          requested.seriesQuery.sharedAtMs === undefined && this.#fresh(requested) !== undefined;
+        if (outcome.type === 'response' && !isStoredForAll) handover.give(outcome.response);
+      },
+      take: () => {
+        const response = handover.take()?.response;
+        return response && { type: 'response', response };
+      },
+      onEnd: () => this.#fetches.delete(fetchKey),
     });
-    this.#fetches.set(identity.key, { fetch, since: identity.store.moment });
+    this.#fetches.set(fetchKey, { fetch, since: identity.store.moment });
     return fetch;
   }
 
@@ -348,11 +366,6 @@ const CLAIM_ENDS = {
   refused: ALONE,
   lost: FAILED,
 } as const;
-
-function fromWorker(outcome: FlightOutcome): Recorded {
-  if (outcome === NO_RESPONSE) return { type: 'failed', status: 504 };
-  return outcome === ALONE ? { type: 'refused', reason: 'not-shared', status: 200 } : { type: 'lost' };
-}
 
 function describe(
   { exchange, plan, identity }: RequestedObject,

@@ -219,7 +219,14 @@ export class RangeResponse {
     }
   }
 
-  #addFetched(range: StepRange, { part, result }: Extract<FlightOutcome, { type: 'part' }>): void {
+  #addFetched(
+    range: StepRange,
+    { part, result, isHandedOver }: Extract<FlightOutcome, { type: 'part' }>,
+  ): void {
+    if (isHandedOver === true) {
+      this.#wasShared = true;
+      this.#uncount(range);
+    }
     this.#parts.push(cropPart(part, range, this.#requested.seriesQuery));
     if (part.fetchedAtMs < (this.#oldestFetch?.startMs ?? Infinity))
       this.#oldestFetch = { startMs: part.fetchedAtMs, result };
@@ -235,10 +242,14 @@ export class RangeResponse {
   }
 
   #lookAgain(range: StepRange, collapseScope: CollapseScope, stored = this.#findStored(range)): void {
-    const at = this.#fetched.indexOf(range);
-    if (at >= 0) this.#fetched.splice(at, 1);
+    this.#uncount(range);
     if (this.#requested.exchange.closed) this.#end({ type: 'failed', status: 502 });
     else this.#cover(range, stored, collapseScope);
+  }
+
+  #uncount(range: StepRange): void {
+    const at = this.#fetched.indexOf(range);
+    if (at >= 0) this.#fetched.splice(at, 1);
   }
 
   #close(): void {

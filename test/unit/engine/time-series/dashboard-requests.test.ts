@@ -32,6 +32,7 @@ class Lab {
   nowMs = START * 1000 + 1;
   queryMs = 0;
   padding = '';
+  readonly duringNextFetch: (() => unknown)[] = [];
   /** The `Accept-Encoding` of each fetch. */
   readonly fetches: (string | undefined)[] = [];
   readonly store = privateStore({ maxSizeBytes: 1 << 20, maxObjectBytes: 1 << 16 });
@@ -74,6 +75,7 @@ class Lab {
     const coding = fields.get('accept-encoding');
     const body = coding ? gzipSync(text) : Buffer.from(text);
     this.fetches.push(coding);
+    this.duringNextFetch.shift()?.();
     this.nowMs += this.queryMs;
     tap.onHead(
       exchange,
@@ -168,4 +170,22 @@ describe('maxStaleness', () => {
     lab.send(TARGETS.instant((lab.nowMs += maxStalenessMs)));
     expect(lab.store.statistics.objects).to.equal(1);
   });
+
+  it('does not share the result of a viewer whose clock is fast', () => {
+    const lab = new Lab({ maxStalenessMs });
+    lab.send(TARGETS.instant(lab.nowMs + 15_000));
+    expect(lab.send(TARGETS.instant((lab.nowMs += 300))).atMs).to.equal(lab.nowMs);
+  });
+
+  for (const [agoMs, waits] of [
+    [500, true],
+    [10_000, false],
+  ] as const)
+    it(`${waits ? 'joins' : 'does not join'} a fetch for a time ${agoMs} ms later`, () => {
+      const lab = new Lab({ maxStalenessMs });
+      lab.nowMs += 15_000;
+      lab.duringNextFetch.push(() => lab.send(TARGETS.instant(lab.nowMs - agoMs)));
+      lab.send(TARGETS.instant(lab.nowMs));
+      expect(lab.fetches).to.have.length(waits ? 1 : 2);
+    });
 });

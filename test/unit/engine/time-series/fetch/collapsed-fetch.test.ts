@@ -180,4 +180,14 @@ describe('CollapsedFetch', () => {
     bench.requests[0]?.respond('ok');
     expect(bench.outcomes).to.deep.equal(['collapsed', 'ok']);
   });
+
+  it('keeps a running repeat when the fetch of another worker brings nothing', () => {
+    bench.begin();
+    bench.follow(bench.begin());
+    advance(35_000);
+    bench.requests[0]?.respond('look again');
+    advance(30_000);
+    bench.requests[1]?.respond('ok');
+    expect([bench.outcomes, bench.times, bench.cancelled]).to.deep.equal([['ok'], [0, 30_000], 0]);
+  });
 });
