@@ -17,6 +17,7 @@ import { CLIENT_ADDRESS } from './recording.js';
 /** The rows of the manual on which neither a client nor an application acts. */
 const HARMLESS_ROWS = [
   'Added by the gateway',
+  '`auth-cache-key` without `auth-response-headers`',
   'CORS headers',
   'Missing Service; failed connection; failed `auth-url`',
   'Requests to `auth-url` and error pages',

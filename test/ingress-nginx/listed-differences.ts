@@ -135,6 +135,10 @@ export const ROWS: Readonly<Record<string, Test>> = {
     change(/^302>401$/),
     ({ request }) => request.headers?.['Sec-Fetch-Mode'] !== undefined,
   ),
+  '`auth-cache-key` without `auth-response-headers`': all(
+    annotation('auth-cache-key'),
+    any(added(/^auth /), (one) => one.field === 'services' && one.ours === `${one.theirs},auth`),
+  ),
   'Response of `auth-url`': any(
     all(({ result }) => result['body'] === 'from auth', any(change(/^500>/), added(/^(body|header )/))),
     all(

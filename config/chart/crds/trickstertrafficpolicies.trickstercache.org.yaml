@@ -1467,8 +1467,7 @@ spec:
                             - url
                         cache:
                           description: Caches decisions that set no cookie. Without path in the key, a 2xx must return userHeader or one
-                            of responseHeaders. If neither is set, keys other than [host,
-                            header:Authorization] gain host, method and path.
+                            of responseHeaders. If neither is set, the key gains host, method and path.
                           type: object
                           properties:
                             key:

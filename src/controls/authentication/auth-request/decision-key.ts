@@ -13,13 +13,9 @@ export function isCredential({ type }: RequestPart): boolean {
 
 const TARGET = (['host', 'method', 'path'] as const).map((type) => ({ type, name: '' }));
 
-/**
- * The key for a service that never names the user, whose admission of a public path looks like that of a login.
- * ingress-nginx's usual key, `$remote_user$http_authorization`, spans paths as it does there.
- */
+/** The key for a service that never names the user, whose admission of a public path looks like that of a login. */
 export function keyWithTarget(parts: readonly RequestPart[]): readonly RequestPart[] {
-  const names = parts.map(({ type, name }) => `${type}:${name.toLowerCase()}`);
-  return [...new Set(names)].join() === 'host:,header:authorization' ? parts : [...parts, ...TARGET];
+  return [...parts, ...TARGET];
 }
 
 /**

@@ -362,7 +362,6 @@ describe('an authentication service queried about each request', () => {
         ],
         first: { headers: { authorization: 'a' } },
         second: { headers: { authorization: 'a' }, target: '/b' },
-        isShared: true,
       },
     };
 
