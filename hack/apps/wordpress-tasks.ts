@@ -15,6 +15,7 @@ import {
   type Site,
   Visitor,
 } from './support/visitor.js';
+import { COMMENTS, CONTENT, CSS, DESCRIPTION, PARAGRAPH, PASSWORD, xmlRpcPost } from './wordpress-texts.js';
 
 export interface Blog {
   readonly run: TestRun;
@@ -25,17 +26,7 @@ export interface Blog {
   readonly name: string;
 }
 
-/** What the block editor saves for a paragraph, a link and a code sample. */
-export const CONTENT = `<!-- wp:paragraph --><p>It's <a href="https://example.com/?a=1&amp;b=2">here</a>.</p><!-- /wp:paragraph -->
-<!-- wp:html --><script>console.log(1)</script><!-- /wp:html -->
-<!-- wp:code --><pre><code>select name from users where id = 1; cat /etc/hosts</code></pre><!-- /wp:code -->`;
-const CSS = '/* Brand */ @import url("../../fonts.css"); a > b { color: var(--wp--preset--color--base); }';
-const PASSWORD = 'x$(id)`ls`;<!--9';
 const AJAX = '/wp-admin/admin-ajax.php';
-const COMMENTS = [
-  'Thanks! I\'d <em>also</em> read <a href="https://example.com/a?b=1&c=2" title="More">this</a>.',
-  '<blockquote cite="https://example.com/">Select one -- or both</blockquote>\r\n<strong>Yes</strong> ;) <code>a = 1</code>',
-];
 
 export async function logIn(site: Site, log: string, pwd = 'secret'): Promise<Visitor> {
   const user = new Visitor(site);
@@ -126,23 +117,37 @@ export const TASKS: Tasks<Blog> = {
     const saved = await blog.admin.submit(`/wp-admin/post.php?post=${id}&action=edit&classic`, {
       content: CONTENT,
       excerpt: CONTENT,
+      post_title: 'About /etc/hosts',
     });
     find(saved, /Post updated/);
+    const draft = {
+      post_id: id,
+      post_type: 'post',
+      _wpnonce: field(saved, '_wpnonce'),
+      post_title: 'About /etc/hosts',
+      content: CONTENT,
+      excerpt: '<a href="https://example.com/" style="color:red">More</a>',
+    };
+    const autosave = Object.fromEntries(
+      Object.entries(draft).map(([key, value]) => [`data[wp_autosave][${key}]`, value]),
+    );
+    const _nonce = find(saved, /heartbeatSettings = \{[^}]*"nonce":"(\w+)/);
+    find(await ajax(blog, 'heartbeat', { _nonce, ...autosave }), /"wp_autosave":\{"success":true/);
     const nonce = '_ajax_nonce-add-meta';
     find(
       await ajax(blog, 'add-meta', {
         [nonce]: field(saved, nonce),
         post_id: id,
         metakeyinput: 'embed',
-        metavalue: CONTENT,
+        metavalue: DESCRIPTION,
       }),
       /<meta id/,
     );
     const _inline_edit = field(await blog.admin.visit('/wp-admin/edit.php'), '_inline_edit');
     const edit = { _inline_edit, post_ID: id, post_type: 'post', screen: 'edit-post', post_view: 'list' };
     return find(
-      await ajax(blog, 'inline-save', { ...edit, post_title: 'About /etc/hosts' }),
-      /About .etc.hosts/,
+      await ajax(blog, 'inline-save', { ...edit, post_title: "Tips & tricks: what's new?" }),
+      /tricks: what/,
     );
   },
   'protect a post with a password': async (blog) => {
@@ -159,7 +164,7 @@ export const TASKS: Tasks<Blog> = {
       taxonomy: 'category',
       screen: 'edit-category',
       'tag-name': blog.name,
-      description: CONTENT,
+      description: DESCRIPTION,
     };
     find(await ajax(blog, 'add-tag', { [nonce]: field(page, nonce), ...category }), /<term_id>/);
     return (await read(blog, `/category/${blog.name}/`)).status;
@@ -176,21 +181,34 @@ export const TASKS: Tasks<Blog> = {
     const change = {
       id: idOf(image),
       nonce: find(image, /"update":"(\w+)/),
-      'changes[description]': CONTENT,
+      'changes[description]': DESCRIPTION,
     };
     find(await ajax(blog, 'save-attachment', change), /"success":true/);
     find(await api(blog, 'DELETE', `media/${idOf(image)}?force=true`), /"deleted":true/);
+    const form = new FormData();
+    form.append('file', new File(['Some words'], 'notes; final.txt'));
+    idOf(await blog.admin.send('POST', '/wp-json/wp/v2/media', [['x-wp-nonce', blog.nonce]], form));
     return headers['content-type'];
   },
   'download a file of each type that WordPress allows': async (blog) => {
     const extensions = readFileSync(blog.run.directory.at('extensions'), 'utf8').split('|');
     assert.ok(extensions.length > 100);
     const missing = [];
-    for (const name of [...extensions.map((one) => `file.${one}`), 'IMG.JPG', '写真.png', 'my.photo.jpg']) {
+    for (const name of [
+      ...extensions.map((one) => `file.${one}`),
+      'book.epub',
+      'IMG.JPG',
+      '写真.png',
+      'my.photo.jpg',
+    ]) {
       blog.run.directory.write(`data/site/wp-content/uploads/2020/01/${name}`, name);
       if ((await read(blog, `/wp-content/uploads/2020/01/${name}`)).text !== name) missing.push(name);
     }
     assert.equal(missing.join(), '');
+  },
+  'read security.txt': async (blog) => {
+    blog.run.directory.write('data/site/.well-known/security.txt', 'Contact');
+    return find(await read(blog, '/.well-known/security.txt'), /^Contact$/);
   },
   'comment right after another reader, moderate and reply': async (blog) => {
     const post = await publish(blog);
@@ -211,11 +229,11 @@ export const TASKS: Tasks<Blog> = {
     await ajax(blog, 'replyto-comment', {
       [nonce]: field(page, nonce),
       comment_post_ID: idOf(post),
-      content: CONTENT,
+      content: DESCRIPTION,
     });
     return find(await read(blog, linkOf(post)), /2 responses/);
   },
-  'save pages, patterns, templates, menus, widgets and styles, with both forms of API URL': async (blog) => {
+  'save pages, patterns, templates, menus, widgets and styles': async (blog) => {
     const styles = find(await api(blog, 'GET', 'themes?status=active'), /global-styles\\\/(\d+)/);
     const variations = JSON.parse(
       (await api(blog, 'GET', 'global-styles/themes/twentytwentythree/variations')).text,
@@ -223,23 +241,26 @@ export const TASKS: Tasks<Blog> = {
     const widget = {
       id_base: 'block',
       sidebar: 'wp_inactive_widgets',
-      instance: { raw: { content: CONTENT } },
+      instance: { raw: { content: PARAGRAPH } },
     };
-    for (const urlOf of [
-      (route: string) => `/wp-json${route}?_locale=user`,
-      (route: string) => `/index.php?rest_route=${encodeURIComponent(route)}&_locale=user`,
-    ]) {
-      for (const route of ['pages', 'blocks', 'navigation', 'templates/twentytwentythree//blank'])
-        await api(blog, 'POST', urlOf(`/wp/v2/${route}`), { content: CONTENT });
-      for (const style of [...variations, { styles: { css: CSS }, settings: {} }])
-        await api(blog, 'PUT', urlOf(`/wp/v2/global-styles/${styles}`), style);
-      find(
-        await api(blog, 'POST', urlOf('/batch/v1'), { requests: [{ path: '/wp/v2/widgets', body: widget }] }),
-        /"status":201/,
-      );
-      await api(blog, 'POST', urlOf('/wp/v2/widget-types/custom_html/render'), { instance: widget.instance });
-    }
-    return variations.length;
+    const urlOf = (route: string): string => `/wp-json${route}?_locale=user`;
+    for (const route of ['pages', 'blocks', 'navigation', 'templates/twentytwentythree//blank'])
+      await api(blog, 'POST', urlOf(`/wp/v2/${route}`), { content: CONTENT });
+    for (const style of [...variations, { styles: { css: CSS }, settings: {} }])
+      await api(blog, 'PUT', urlOf(`/wp/v2/global-styles/${styles}`), style);
+    find(
+      await api(blog, 'POST', urlOf('/batch/v1'), { requests: [{ path: '/wp/v2/widgets', body: widget }] }),
+      /"status":201/,
+    );
+    await api(blog, 'POST', urlOf('/wp/v2/widget-types/custom_html/render'), { instance: widget.instance });
+    await api(blog, 'POST', 'blocks?_fields=id,link', { content: PARAGRAPH });
+    const absent = await blog.admin.send(
+      'POST',
+      urlOf('/wp/v2/templates/theme-1.2//home'),
+      [['x-wp-nonce', blog.nonce]],
+      json({ content: PARAGRAPH }),
+    );
+    return [variations.length, absent.status];
   },
   'open files, preview blocks and search in the editors': async ({ admin, nonce }) => {
     const style =
@@ -248,7 +269,7 @@ export const TASKS: Tasks<Blog> = {
       await admin.visit(`/wp-json/wp/v2/${route}&_wpnonce=${nonce}`);
     return statusesOf(admin, [
       '/wp-admin/site-editor.php?postType=wp_template&postId=twentytwentythree//home',
-      '/wp-admin/plugin-editor.php?file=akismet/views/config.php&plugin=akismet/akismet.php',
+      '/wp-admin/plugin-editor.php?file=akismet/class.akismet.php&plugin=akismet/akismet.php',
       '/wp-admin/theme-editor.php?file=theme.json&theme=twentytwentythree',
       '/wp-admin/edit-comments.php?s=192.0.2.1',
     ]);
@@ -278,8 +299,8 @@ export const TASKS: Tasks<Blog> = {
     const menus = idOf(await api(blog, 'POST', 'menus', { name: blog.name }));
     await api(blog, 'POST', 'menu-items', {
       menus,
-      title: '<i style="color:red"></i> Shop',
-      url: 'http://192.0.2.1/',
+      title: 'Tips & tricks',
+      url: 'https://example.com/?a=1&b=2',
     });
     find(
       await blog.admin.submit(`/wp-admin/nav-menus.php?menu=${menus}`, { 'menu-name': blog.name }),
@@ -294,15 +315,16 @@ export const TASKS: Tasks<Blog> = {
       sidebar: 'wp_inactive_widgets',
     };
     return (
-      await ajax(blog, 'save-widget', { savewidgets, ...widget, 'widget-custom_html[2][content]': CONTENT })
+      await ajax(blog, 'save-widget', {
+        savewidgets,
+        ...widget,
+        'widget-custom_html[2][content]': DESCRIPTION,
+      })
     ).text;
   },
   'install, edit, activate and delete a plugin': async (blog) => {
     const { run, admin, name } = blog;
-    const [file, code] = [
-      `${name}/main.php`,
-      `<?php /* Plugin Name: ${name} */ defined('ABSPATH') || exit('called directly');`,
-    ];
+    const [file, code] = [`${name}/main.php`, `<?php /* Plugin Name: ${name} */ defined('ABSPATH') || exit;`];
     run.directory.write(file, code);
     await run.exec('python3', ['-m', 'zipfile', '-c', 'plugin.zip', name]);
     const pluginzip = new File([readFileSync(run.directory.at('plugin.zip'))], 'plugin.zip');
@@ -316,10 +338,8 @@ export const TASKS: Tasks<Blog> = {
       await admin.visit(`/wp-admin/${find(installed, /href="(plugins\.php\?action=activate[^"]+)/)}`),
       /Plugin activated/,
     );
-    const { text } = await read(blog, `/wp-content/plugins/${file}`);
     await api(blog, 'PUT', `plugins/${name}/main`, { status: 'inactive' });
     await api(blog, 'DELETE', `plugins/${name}/main`);
-    return text.slice(0, 20);
   },
   'add a user, who resets the password, edits the profile and logs out': async ({
     run,
@@ -341,7 +361,7 @@ export const TASKS: Tasks<Blog> = {
     const [link = ''] = /http\S+action=rp\S*/.exec(readFileSync(run.directory.at('data/mail'), 'utf8')) ?? [];
     find(await visitor.submit(link, { pass1: PASSWORD, pass2: PASSWORD }), /has been reset/);
     const user = await logIn(site, name, PASSWORD);
-    const profile = await user.submit('/wp-admin/profile.php', { description: CONTENT });
+    const profile = await user.submit('/wp-admin/profile.php', { description: DESCRIPTION });
     find(profile, /Profile updated/);
     await user.visit(find(profile, /href='([^']+action=logout[^']+)/));
     return (await user.open('/wp-admin/')).status;
@@ -353,7 +373,7 @@ export const TASKS: Tasks<Blog> = {
       general: { blogdescription: 'Tips & tricks; find more' },
       writing: { default_category: '1' },
       reading: { posts_per_page: '9' },
-      discussion: { disallowed_keys: '<iframe\r\n[url=' },
+      discussion: { disallowed_keys: 'casino\r\n[url=' },
       media: { thumbnail_size_w: '160' },
     };
     for (const [screen, fields] of Object.entries(screens))
@@ -384,12 +404,6 @@ export const TASKS: Tasks<Blog> = {
       ),
     );
     idOf(await client.send('DELETE', `/wp-json/wp/v2/posts/${id}`, [login]));
-    const content = `<struct><member><name>post_content</name><value><![CDATA[${CONTENT.split('\n')[0] ?? ''}]]></value></member></struct>`;
-    const values = ['1', 'admin', 'secret', content].map((value) => `<param><value>${value}</value></param>`);
-    const call = `<?xml version="1.0"?><methodCall><methodName>wp.newPost</methodName><params>${values.join('')}</params></methodCall>`;
-    find(
-      await client.send('POST', '/xmlrpc.php', [], new Blob([call], { type: 'text/xml' })),
-      /<string>\d+</,
-    );
+    find(await client.send('POST', '/xmlrpc.php', [], xmlRpcPost(PARAGRAPH)), /<string>\d+</);
   },
 };

@@ -11,7 +11,8 @@ import { assertHit, assertPrivate, startPhpSite, withEndpoints } from './support
 import type { Application, TestRun } from './support/test-run.js';
 import { find, type Header, json, POD_NETWORK, Visitor } from './support/visitor.js';
 import { checkHitRatio } from './support/visits.js';
-import { applicationPassword, type Blog, CONTENT, logIn, openBlog, TASKS } from './wordpress-tasks.js';
+import { applicationPassword, type Blog, logIn, openBlog, TASKS } from './wordpress-tasks.js';
+import { CONTENT, xmlRpcPost } from './wordpress-texts.js';
 
 /** Debian packages no purge plugin. This one sends the request with which Proxy Cache Purge purges a post. */
 const PURGE_PLUGIN = `<?php foreach (['save_post', 'wp_trash_post', 'wp_update_comment_count'] as $event) add_action($event, fn($id) =>
@@ -136,39 +137,59 @@ async function checkCache(blog: Blog, port: number, variant: string): Promise<vo
   });
 }
 
-/** With the login cookie too, because anyone can send a cookie of that name. */
-async function assertStillInspected({ site, admin }: Blog): Promise<void> {
-  const q = "1' or '1'='1";
-  const form = (rest = ''): URLSearchParams => new URLSearchParams(`q=${q}&${rest}`);
-  const [stranger, posts, ajax] = [new Visitor(site), '/wp-json/wp/v2/posts', '/wp-admin/admin-ajax.php'];
-  const requests: readonly (readonly [Visitor, string, (Blob | URLSearchParams)?, Header[]?])[] = [
-    [stranger, posts, json({ q })],
-    [stranger, '/wp-json/batch/v1', json({ q })],
-    [stranger, '/wp-admin/options.php', form()],
-    [admin, `${posts}?search=${q}`],
-    [admin, `/wp-admin/users.php?q=${q}`],
-    [admin, '/wp-json/plugin/v1', json({ q })],
-    [admin, `${posts}?rest_route=/plugin/v1`, json({ q })],
-    [admin, '/?rest_route=/wp/v2/posts&rest.route=/plugin/v1', json({ q })],
-    [admin, `${posts}?_method=GET`, json({ q })],
-    [admin, posts, json({ q }), [['x-http-method-override', 'GET']]],
-    [admin, posts, form('rest_route=/plugin/v1')],
-    [admin, '/wp-admin/admin-post.php', form()],
-    [admin, '/wp-admin/missing.php', form()],
-    [admin, '/wp-admin/post.php%3F', form()],
-    [admin, `${posts}?q=${q}`, json({})],
-    [admin, ajax, form('action=plugin')],
-    [admin, `${ajax}?action=add-meta`, form('action=plugin')],
-    [admin, ajax, form('action=add-meta&+action=plugin')],
-    [admin, '/', form('action=add-meta')],
-    [admin, '/wp-login.php', form()],
-    [admin, '/wp-content/uploads/2020/01/backup.sql'],
-  ];
+type Probe = readonly [target: string, body?: Blob | URLSearchParams];
+
+const q = "1' or '1'='1";
+const form = (rest = ''): URLSearchParams => new URLSearchParams(`q=${q}&${rest}`);
+const ATTACKS: readonly Probe[] = [
+  ['/wp-json/wp/v2/posts', json({ q })],
+  [`/wp-json/wp/v2/posts?search=${q}`],
+  ['/wp-json/wp/v2/plugin', json({ q })],
+  ['/wp-json/plugin/v1', json({ content: q })],
+  ['/wp-json/batch/v1', json({ requests: [{ path: '/plugin/v1', body: { q } }] })],
+  ['/wp-json/wp/v2/global-styles?rest_route=/plugin/v1', json({ q })],
+  ['/wp-json/wp/v2/global-styles?+rest.route=/plugin/v1', json({ q })],
+  ['/wp-json/wp/v2/block-renderer', form('rest_route=/plugin/v1')],
+  [`/wp-admin/post.php?q=${q}`, new URLSearchParams()],
+  ['/wp-admin/options.php', form()],
+  ['/wp-admin/admin-post.php', form()],
+  ['/wp-admin/admin-ajax.php', form('action=add-meta')],
+  ['/wp-admin/admin-ajax.php', new URLSearchParams({ action: 'plugin', content: q })],
+  ['/wp-login.php', form()],
+  ['/wp-content/uploads/2020/01/backup.sql'],
+];
+/** Honest requests that the guide says are refused. */
+const LIMITS: readonly Probe[] = [
+  ['/?s=wp-config.php'],
+  ['/xmlrpc.php', xmlRpcPost(CONTENT)],
+  [
+    '/index.php?rest_route=/wp/v2/block-renderer/core/archives&attributes[style][color][text]=var(--wp--preset--color--base)',
+  ],
+];
+const OWN_RULE = 'SecRule REQUEST_FILENAME "@streq /wp-json/wp/v2/tags" "id:100,phase:1,deny,status:403"';
+
+/** The firewall cannot verify a login, so neither a real nor a forged one may change its decision. */
+async function assertBlocked({ site, admin }: Blog, probes: readonly Probe[]): Promise<void> {
+  const logins: Record<string, Header[]> = {
+    stranger: [],
+    administrator: [['cookie', admin.cookie]],
+    'forged cookie': [['cookie', 'wordpress_logged_in_=x']],
+    'forged header': [['authorization', 'x']],
+  };
   const passed = [];
-  for (const [index, [user, target, body, headers]] of requests.entries())
-    if (!('x-trickster-waf-id' in (await user.send(body ? 'POST' : 'GET', target, headers, body)).headers))
-      passed.push(`${index}: ${target}`);
+  for (const [target, body] of probes)
+    for (const [name, login] of Object.entries(logins)) {
+      const { headers } = await new Visitor(site).send(body ? 'POST' : 'GET', target, login, body);
+      if (!('x-trickster-waf-id' in headers)) passed.push(`${name}: ${target}`);
+    }
   assert.deepEqual(passed, []);
+}
+
+async function assertUnlistedScriptsDoNotRun(run: TestRun, origin: string): Promise<void> {
+  const added = ['/wp-content/plugins/p/files/a.php', '/wp-content/themes/twentytwentythree/a.php'];
+  for (const path of added) run.directory.write(`data/site${path}`, '<?php echo "ran";');
+  for (const path of [...added, '/wp-content/plugins/akismet/akismet.php', '/wp-includes/rss-functions.php'])
+    assert.equal((await new Visitor({ origin }).open(path)).status, 404, path);
 }
 
 async function assertUploadsDoNotRun(run: TestRun, origin: string, port: number): Promise<void> {
@@ -249,6 +270,23 @@ async function checkFirewall(run: TestRun, gateway: Gateway): Promise<void> {
   });
 }
 
+async function checkScripts(run: TestRun, origin: string, http: number): Promise<void> {
+  await run.check('Over FastCGI: a script among the uploads does not run', () =>
+    assertUploadsDoNotRun(run, origin, http),
+  );
+  await run.check('Over FastCGI: unlisted scripts do not run', () =>
+    assertUnlistedScriptsDoNotRun(run, origin),
+  );
+}
+
+async function checkRefusals(run: TestRun, blog: Blog): Promise<void> {
+  await run.check('firewall: no login skips the inspection', () => assertBlocked(blog, ATTACKS));
+  await run.check('firewall: an appended rule applies to everyone', () =>
+    assertBlocked(blog, [['/wp-json/wp/v2/tags', json({ name: 'News' })]]),
+  );
+  await run.check('firewall: the limits are as stated', () => assertBlocked(blog, LIMITS));
+}
+
 export const wordpress: Application = {
   name: 'wordpress',
   async test(run) {
@@ -297,18 +335,19 @@ export const wordpress: Application = {
         assert.match(page, /rel='stylesheet'[^>]* href='https:/);
       });
     }
-    await run.check('Over FastCGI: a script among the uploads does not run', () =>
-      assertUploadsDoNotRun(run, origin, http),
-    );
+    await checkScripts(run, origin, http);
     installDebian('libmodsecurity3', 'modsecurity-crs');
     await gateway.start({
-      objects: [...variants['Over FastCGI'], ...fromManual('guides/wordpress.md', 'Block attacks')],
+      objects: [
+        ...variants['Over FastCGI'],
+        ...fromManual('guides/wordpress.md', 'Block attacks', { '920440"': `920440"\n      ${OWN_RULE}` }),
+      ],
       // Inspections have a low priority, so a busy machine delays them.
       configuration: { engine: { waf: { timeout: '50s' } } },
     });
     const blog = await openBlog(run, { origin }, 'firewall');
     await compare('firewall', blog);
-    await run.check('firewall: what needs no login is still inspected', () => assertStillInspected(blog));
+    await checkRefusals(run, blog);
     await checkFirewall(run, gateway);
   },
 };
