@@ -78,6 +78,8 @@ export interface RangeQuery {
    * fetched each time. Empty (`to` before `from`) if there is none. Default: all steps.
    */
   readonly whole?: StepRange;
+  /** Identifies the exact window. Needed if its subquery contains the current time, which would prevent collapsing. */
+  readonly windowKey?: string;
   /** How many of the first steps precede the client's window. They count towards no limit. Default: 0. */
   readonly leadingSteps?: number;
   /** How far into the future of its own time a step reads, in ms. */

@@ -64,6 +64,8 @@ for (const { name, provider, target, response: body } of CASES)
     it('cancels a query when its last client leaves', async () => {
       const first = view(1);
       await until(() => queries.length === 1);
+      // Subqueries for Graphite contain the current second, which must not keep viewers apart.
+      await setTimeout(1000);
       const others = view(VIEWERS);
       // Both pauses outlast several checks of the demand.
       await setTimeout(1000);

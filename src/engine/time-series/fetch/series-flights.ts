@@ -96,6 +96,7 @@ export function broughtBy(
 /** Two queries for the same steps may want different parts of the buckets at their ends. */
 export function windowOf(query: RangeQuery): string {
   if (!query.whole) return '';
+  if (query.windowKey !== undefined) return `@${query.windowKey}`;
   const { path, body } = query.toSubQuery(query.steps);
   return `${path}\n${body?.toString('latin1') ?? ''}`;
 }

@@ -139,6 +139,7 @@ function queryOf(request: QueryRequest, render: RenderRequest, window: RenderWin
     grid,
     steps,
     whole: window.whole,
+    windowKey: [render.looksBack ? render.from : Math.floor(render.from / interval), window.end].join(),
     // A point in an older archive aggregates all data received up to the next point.
     lookaheadMs: 2 * grid.stepMs + OWN_CACHE_MS,
     pinnedMs: undefined,
