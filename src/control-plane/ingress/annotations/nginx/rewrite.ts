@@ -170,7 +170,7 @@ function rewriteDirectives(
 /** Ends the host of `https://new.test$1` with a slash, unless the group has one. A client could otherwise extend the host. */
 function withFixedHost(path: string, target: string): readonly [pattern: string, target: string] {
   const number = Number(GROUP_AFTER_HOST.exec(target)?.[0].at(-1));
-  const start = [...path.matchAll(/\\.|\[[^\]]*\]|\((?!\?[^<P])/g)].filter(([text]) => text === '(')[
+  const start = [...path.matchAll(/\\.|\[[^[\]]*\]|\((?!\?[^<P])/g)].filter(([text]) => text === '(')[
     number - 1
   ]?.index;
   if (start === undefined || /^\(\/(?![?*{])[^|()]*(\|\$)?\)(\?$|(?![?*{]))/.test(path.slice(start)))
