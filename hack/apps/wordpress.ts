@@ -155,6 +155,7 @@ const ATTACKS: readonly Probe[] = [
   ['/wp-admin/admin-post.php', form()],
   ['/wp-admin/admin-ajax.php', form('action=add-meta')],
   ['/wp-admin/admin-ajax.php', new URLSearchParams({ action: 'plugin', content: q })],
+  ['/xmlrpc.php/x?rest_route=/plugin/v1', json({ q: '<script>alert(1)</script>' })],
   ['/wp-login.php', form()],
   ['/wp-content/uploads/2020/01/backup.sql'],
 ];
