@@ -51,7 +51,7 @@ http3: false
 # The Service (namespace/name) whose addresses Gateways report. Defaults to the release's Service.
 publishService: ''
 
-# Merged into the configuration file (docs/configuration.md). watchNamespaces and secretNamespaces take precedence.
+# Merged into the configuration file (docs/configuration.md). It overrides watchNamespaces, but not secretNamespaces.
 config: {}
 
 service:
