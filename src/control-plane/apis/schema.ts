@@ -179,6 +179,8 @@ export interface MapOptions {
   readonly maxProperties?: number;
   readonly description?: string;
   readonly keepKeys?: readonly string[];
+  /** Further prefixes, whose entries are dropped without an error unless they are text. */
+  readonly keepTextKeys?: readonly string[];
   readonly 'x-kubernetes-validations'?: readonly Validation[];
 }
 
@@ -205,8 +207,9 @@ export function labelValue() {
  * Only this project's annotations. Otherwise another controller's heartbeat annotation would count as a
  * change.
  */
-// Those of ingress-nginx are kept to report an access annotation on the wrong kind.
-const KEPT_ANNOTATIONS = ['trickstercache.org/', 'nginx.ingress.kubernetes.io/'];
+const KEPT_ANNOTATIONS = ['trickstercache.org/'];
+/** Kept only to report an access annotation on the wrong kind, so they must not make the object invalid. */
+const REPORTED_ANNOTATIONS = ['nginx.ingress.kubernetes.io/'];
 
 const metadataOf = (annotations: readonly string[]) => ({
   name: subdomain(),
@@ -215,7 +218,7 @@ const metadataOf = (annotations: readonly string[]) => ({
   creationTimestamp: Type.Optional(Type.String()),
   deletionTimestamp: Type.Optional(Type.String()),
   labels: Type.Optional(mapOf(labelValue())),
-  annotations: Type.Optional(textMap({ keepKeys: annotations })),
+  annotations: Type.Optional(textMap({ keepKeys: annotations, keepTextKeys: REPORTED_ANNOTATIONS })),
 });
 
 /** What is not kept of an object, and what more of its annotations is. */

@@ -26,7 +26,7 @@ export const IngressClassSchema = clusterScoped(
   },
   {
     unread: [],
-    keepAnnotations: ['trickstercache.org/', 'ingressclass.kubernetes.io/', 'nginx.ingress.kubernetes.io/'],
+    keepAnnotations: ['trickstercache.org/', 'ingressclass.kubernetes.io/'],
   },
 );
 export type IngressClass = Described<typeof IngressClassSchema>;

@@ -116,12 +116,15 @@ function reportRepeated(
 }
 
 function projectMap(node: SchemaNode, project: Projection): Projection {
-  const prefixes = node.keepKeys;
+  const { keepKeys = [''], keepTextKeys = [] } = node;
+  const ofText = [...keepKeys, ...keepTextKeys];
   return (value, path, problems) => {
     if (!isRecord(value)) return value;
     const kept = Object.entries(value).filter(
       ([key, item]) =>
-        item !== null && item !== undefined && (prefixes?.some((prefix) => key.startsWith(prefix)) ?? true),
+        item !== null &&
+        item !== undefined &&
+        (typeof item === 'string' ? ofText : keepKeys).some((prefix) => key.startsWith(prefix)),
     );
     // Not an assignment per key: the key may be `__proto__`.
     return Object.fromEntries(
