@@ -5,11 +5,12 @@
 import { BoundedMap } from '../../shared/util/collections/bounded-map.js';
 import { editDistance } from '../../shared/util/text/nearest.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { isSwitchedOff } from '../apis/ingress/foreign-annotations.js';
+import { controllerOfAnnotation, isSwitchedOff } from '../apis/ingress/foreign-annotations.js';
 import { classNameOf, type Ingress, serviceNamesOf } from '../apis/ingress/ingress.js';
 import { keyOf, type KubernetesObject } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
 import { ignoredPoliciesOf } from '../graph/policies/foreign/foreign-targets.js';
+import { selectedTargets } from '../graph/policies/selected-targets.js';
 import type { ObjectProblem } from './planned-problems.js';
 import type { StatusPlan } from './status-plan.js';
 
@@ -70,7 +71,7 @@ function locationOf({ kind, namespace, name }: ObjectRef, field = ''): string {
 function mistakesOf({ kind, namespace, name }: ObjectRef, cluster: ClusterSnapshot): readonly Mistake[] {
   const key = `${namespace}/${name}`;
   const ingress = kind === 'Ingress' ? cluster.Ingress.get(key) : undefined;
-  if (ingress) return [...misspelled(ingress), ...misplaced(ingress, cluster)];
+  if (ingress) return [...misspelled(ingress, cluster), ...misplaced(ingress, cluster)];
   const object = kind === 'Gateway' || kind.endsWith('Route') ? cluster[kind].get(key) : undefined;
   return accessAnnotationsOf(object)
     .filter(({ meant }) => meant !== REQUIRED_POLICIES)
@@ -81,13 +82,13 @@ function mistakesOf({ kind, namespace, name }: ObjectRef, cluster: ClusterSnapsh
     }));
 }
 
-function misspelled(ingress: Ingress): readonly Mistake[] {
+function misspelled(ingress: Ingress, cluster: ClusterSnapshot): readonly Mistake[] {
   return accessAnnotationsOf(ingress)
-    .filter(({ meant }) => !hasAnnotation(ingress, meant))
+    .filter(({ meant }) => !hasAnnotation(ingress, meant) && !hasPolicy(ingress, meant, cluster))
     .map(({ field, meant }) => ({
       field,
       cause: `${field} is not an annotation that the gateway applies, ${OPEN}`,
-      fix: `Rename the annotation to ${meant}.`,
+      fix: `Rename the annotation to ${meant}.${classHint(meant)}`,
     }));
 }
 
@@ -100,16 +101,43 @@ function misplaced(ingress: Ingress, cluster: ClusterSnapshot): readonly Mistake
   ].filter((one) => one !== undefined);
   const places = [
     ...neighbors.map((one) => ({ place: `on ${one.kind} ${keyOf(one)}`, found: accessAnnotationsOf(one) })),
-    { place: 'as a label', found: accessAnnotationsOf(ingress, labels) },
+    {
+      place: 'as a label',
+      found: accessAnnotationsOf(ingress, labels).filter(({ key }) => key.includes('/')),
+    },
   ];
   return places.flatMap(({ place, found }) =>
     found
-      .filter(({ key, meant }) => !hasAnnotation(ingress, meant) && !ignoredPoliciesOf(ingress).includes(key))
+      .filter(
+        ({ key, meant }) =>
+          !hasAnnotation(ingress, meant) &&
+          !hasPolicy(ingress, meant, cluster) &&
+          !ignoredPoliciesOf(ingress).includes(key),
+      )
       .map(({ key, meant }) => ({
         field: '',
         cause: `${key} has no effect ${place}, ${OPEN}`,
-        fix: `Move it to the annotations of the Ingress${key === meant ? '' : `, as ${meant}`}.`,
+        fix: `Move it to the annotations of the Ingress${key === meant ? '' : `, as ${meant}`}.${classHint(meant)}`,
       })),
+  );
+}
+
+function classHint(key: string): string {
+  return key === REQUIRED_POLICIES
+    ? ''
+    : ' Unless the class is one of ingress-nginx, also set kubernetes.ingress.nginx_annotations: true.';
+}
+
+/** Whether a policy on the Ingress replaces the annotation. An address list does not replace a login. */
+function hasPolicy({ metadata }: Ingress, key: string, cluster: ClusterSnapshot): boolean {
+  if (!/source-range$|auth-(?!tls)/.test(key)) return false;
+  return [...cluster.TricksterTrafficPolicy.values()].some(
+    (policy) =>
+      policy.metadata.namespace === metadata.namespace &&
+      policy.spec[key.endsWith('source-range') ? 'ipACL' : 'authentication'] !== undefined &&
+      [...(policy.spec.targetRefs ?? []), ...selectedTargets(policy, cluster)].some(
+        ({ kind, name }) => kind === 'Ingress' && name === metadata.name,
+      ),
   );
 }
 
@@ -140,6 +168,8 @@ const knownKeys = new BoundedMap<string>(1_000);
 /** Returns `''` for a key that resembles no access annotation. */
 function meantAnnotation(key: string): string {
   if (isNear(key.replace(/policy$/, 'policies'), REQUIRED_POLICIES)) return REQUIRED_POLICIES;
+  // These have their own report, and their values may be invalid for ingress-nginx.
+  if (controllerOfAnnotation(key)) return '';
   const start = key.lastIndexOf(key.includes('/') ? '/' : '.') + 1;
   // Other tools have annotations such as `example.com/auth-url`.
   if (start > 0 && !/nginx|ingress|trickster/i.test(key.slice(0, start))) return '';

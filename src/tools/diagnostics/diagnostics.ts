@@ -115,8 +115,9 @@ export class Diagnostics {
         answer.routeId === undefined
           ? problemsOfHost(request.url.hostname, served, all)
           : all.filter(
-              ({ id, subject }) =>
-                id && (subject === answer.routeId || policies.some((one) => one.id === subject)),
+              ({ id, severity, subject }) =>
+                (id !== undefined || severity === 'warning') &&
+                (subject === answer.routeId || policies.some((one) => one.id === subject)),
             );
       return problems.length > 0 ? { ...answer, problems } : answer;
     });

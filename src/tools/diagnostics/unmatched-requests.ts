@@ -1,10 +1,9 @@
 /** Why requests get 404 although an object names their host. No status or Event reports these mistakes. */
-import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { classNameOf, type Ingress, lacksClass } from '../../control-plane/apis/ingress/ingress.js';
 import { objectRefOf } from '../../control-plane/apis/object-ref.js';
 import { remedyOf } from '../../shared/causes/object-problems.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
-import { nearest } from '../../shared/util/text/nearest.js';
+import { editDistance } from '../../shared/util/text/nearest.js';
 import type { Problem } from '../management/api/overview.js';
 import { objectId, routeId } from './object-ids.js';
 import type { PlannedObjects } from './object-problems.js';
@@ -31,9 +30,10 @@ export function literalPatterns({ routes }: ProxyConfiguration): readonly Proble
 
 /** Other controllers serve Ingresses without an IngressClass, so only a name that resembles a class counts as a mistake. */
 export function misspelledClasses(objects: PlannedObjects): readonly Problem[] {
+  const classes = servedClasses(objects);
   return withoutClass(objects)
-    .filter((ingress) => meantClass(ingress, objects.cluster) !== undefined)
-    .map((ingress) => classProblem(ingress, objects.cluster));
+    .filter((ingress) => meantClass(ingress, classes) !== undefined)
+    .map((ingress) => classProblem(ingress, classes));
 }
 
 /** The problems of the routes and Ingresses that name a host. */
@@ -57,7 +57,7 @@ export function problemsOfHost(
   return [
     ...withoutClass(objects)
       .filter(hasHost)
-      .map((ingress) => classProblem(ingress, cluster)),
+      .map((ingress) => classProblem(ingress, servedClasses(objects))),
     ...known.filter(({ id, subject }) => subjects.has(subject) && id !== 'ClassNotServed'),
   ];
 }
@@ -70,13 +70,27 @@ function withoutClass({ cluster, statuses }: PlannedObjects): readonly Ingress[]
   return lacking.filter((one) => !served.has(objectId(objectRefOf('Ingress', one))));
 }
 
-function meantClass(ingress: Ingress, cluster: ClusterSnapshot): string | undefined {
-  const name = classNameOf(ingress);
-  return name === undefined ? undefined : nearest(name, cluster.IngressClass.keys());
+function servedClasses({ cluster, statuses }: PlannedObjects): readonly string[] {
+  const own = [...cluster.IngressClass.values()]
+    .filter(({ spec }) => spec.controller.startsWith('trickstercache.org/'))
+    .map(({ metadata }) => metadata.name);
+  const used = [...statuses].flatMap(({ object: { kind, namespace, name } }) => {
+    const ingress = kind === 'Ingress' ? cluster.Ingress.get(`${namespace}/${name}`) : undefined;
+    return (ingress && classNameOf(ingress)) ?? [];
+  });
+  return [...new Set([...own, ...used])];
 }
 
-function classProblem(ingress: Ingress, cluster: ClusterSnapshot): Problem {
-  const [name, meant] = [classNameOf(ingress), meantClass(ingress, cluster)];
+/** Allows one wrong letter or two swapped ones. With more, nginx-internal would count as a typo of nginx-external. */
+function meantClass(ingress: Ingress, classes: readonly string[]): string | undefined {
+  const name = classNameOf(ingress)?.toLowerCase();
+  if (name === undefined) return undefined;
+  const letters = (word: string): string => word.split('').sort().join('');
+  return classes.find((one) => editDistance(name, one) <= (letters(name) === letters(one) ? 2 : 1));
+}
+
+function classProblem(ingress: Ingress, classes: readonly string[]): Problem {
+  const [name, meant] = [classNameOf(ingress), meantClass(ingress, classes)];
   const reason = name === undefined ? 'it names no class' : `IngressClass ${name} does not exist`;
   const suggestion = meant === undefined ? '' : ` Did you mean ${meant}?`;
   return {

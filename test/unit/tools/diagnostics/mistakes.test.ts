@@ -190,6 +190,60 @@ describe('the report of a mistake in a cluster', () => {
       expect(statusOf({ annotations }).join()).not.to.include('is open');
   });
 
+  it('drops an ingress-nginx annotation of a route that is not text', () => {
+    const annotations = { [`${NGINX}ssl-redirect`]: false, [ALLOW]: OFFICE };
+    const metadata = { namespace: 'shop', name: 'app', annotations };
+    const cluster = clusterOf({
+      others: [{ apiVersion: `${GATEWAY}/v1`, kind: 'HTTPRoute', metadata, spec: {} }],
+    });
+    expect(cluster.HTTPRoute.get('shop/app')?.metadata.annotations).to.deep.equal({ [ALLOW]: OFFICE });
+  });
+
+  it('accepts a policy in place of an annotation with the same purpose', () => {
+    const spec = {
+      targetRefs: [{ group: NETWORKING, kind: 'Ingress', name: 'app' }],
+      ipACL: { allow: [OFFICE] },
+    };
+    const metadata = { namespace: 'shop', name: 'office' };
+    const others = [
+      { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterTrafficPolicy', metadata, spec },
+    ];
+    expect(statusOf({ others, onService: { [ALLOW]: OFFICE } })).to.deep.equal([]);
+    expect(statusOf({ others, onService: { [`${NGINX}auth-type`]: 'basic' } }).join()).to.include('is open');
+  });
+
+  it('advises no renaming that would close the site', () => {
+    expect(
+      statusOf({ annotations: { 'alb.ingress.kubernetes.io/auth-type': 'cognito' } }).join(),
+    ).not.to.include('Rename');
+    expect(statusOf({ annotations: { [`${ALLOW}s`]: OFFICE } }).join()).to.include('nginx_annotations: true');
+  });
+
+  it('ignores ordinary labels', () => {
+    expect(statusOf({ labels: { 'auth-type': 'oidc', allow: 'monitoring', block: 'b' } })).to.deep.equal([]);
+  });
+
+  it('suggests no class that is foreign or more than a typo away', () => {
+    const others = [
+      {
+        apiVersion: `${NETWORKING}/v1`,
+        kind: 'IngressClass',
+        metadata: { name: 'alb' },
+        spec: { controller: 'ingress.k8s.aws/alb' },
+      },
+    ];
+    for (const ingressClassName of ['nlb', 'nginx-b'])
+      expect(statusOf({ others, spec: { ingressClassName } })).to.deep.equal([]);
+  });
+
+  it('explains a literal pattern when another path of the Ingress matches', () => {
+    const backend = { service: { name: 'app', port: { number: 80 } } };
+    const paths = ['/api/.*', '/'].map((path) => ({ path, pathType: 'ImplementationSpecific', backend }));
+    const diagnostics = diagnosticsOf({ spec: { rules: [{ host: 'shop.test', http: { paths } }] } });
+    const request = { method: 'GET', url: new URL('http://shop.test/api/x'), headers: [] };
+    expect(JSON.stringify(diagnostics.explain(request))).to.include('compared as text');
+  });
+
   it('names a class that another controller may serve only in explain', () => {
     const site = { spec: { ingressClassName: 'public' } };
     const request = { method: 'GET', url: new URL('http://shop.test/'), headers: [] };
