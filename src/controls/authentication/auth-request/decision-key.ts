@@ -11,11 +11,10 @@ export function isCredential({ type }: RequestPart): boolean {
   return type === 'cookie' || type === 'header' || type === 'query';
 }
 
-const TARGET = (['host', 'method', 'path'] as const).map((type) => ({ type, name: '' }));
-
-/** The key for a service that never names the user, whose admission of a public path looks like that of a login. */
-export function keyWithTarget(parts: readonly RequestPart[]): readonly RequestPart[] {
-  return [...parts, ...TARGET];
+/** Identifies the host, method, path and query. An admission that names no user may depend on any of them. */
+export function targetKeyOf(exchange: SnippetExchange): string {
+  const host = valuesOf({ type: 'host', name: '' }, exchange);
+  return hash('sha256', JSON.stringify([host, exchange.request.method, exchange.originalPath]), 'base64');
 }
 
 /**

@@ -128,7 +128,7 @@ export const serviceSchema = Type.Optional(
           },
           {
             description:
-              'Caches decisions that set no cookie. Without path in the key, a 2xx must return userHeader or one of responseHeaders. If neither is set, the key gains host, method and path.',
+              'Caches decisions that set no cookie. A 2xx that returns neither userHeader nor one of responseHeaders applies only to the same host, method, path and query.',
           },
         ),
       ),

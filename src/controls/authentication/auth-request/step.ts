@@ -25,7 +25,7 @@ import type { MethodStep } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { AuthRequest, RequestPart } from './config.js';
-import { decisionKeyOf, isCredential, keyWithTarget } from './decision-key.js';
+import { decisionKeyOf, isCredential, targetKeyOf } from './decision-key.js';
 import { hasFailed, needsProbe, OutageCheck } from './outage.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 import type { ServiceCredentials } from '../../../shared/ir/access-control.js';
@@ -94,12 +94,11 @@ export class ServiceAuthenticator implements Authenticator {
   readonly strip: ((request: RequestHead) => void) | undefined;
   readonly #options: AuthRequestOptions;
   readonly #known = new ExpiringMap<AuthOutcome>(MAX_REMEMBERED);
-  readonly #pending = new Map<string, Promise<Outcome>>();
+  readonly #pending = new Map<string, { readonly target: string; readonly learnt: Promise<Outcome> }>();
   readonly #outage = new OutageCheck();
   readonly #responseHeaders: readonly string[];
   /** The headers by which the service names a user. */
   readonly #userHeaders: readonly string[];
-  readonly #memory: DecisionCache | undefined;
   readonly #responseFields: IdentityFields;
   readonly #snippetHeaders: readonly string[];
   readonly #clientHeaders: readonly string[];
@@ -110,10 +109,8 @@ export class ServiceAuthenticator implements Authenticator {
     this.#options = options;
     this.#responseHeaders = forwardableNames(options.responseHeaders);
     this.#clientHeaders = forwardableNames(options.clientHeaders);
-    const { requestHeaders, userHeader, memory } = options;
+    const { requestHeaders, userHeader } = options;
     this.#userHeaders = this.#responseHeaders.concat(userHeader?.toLowerCase() ?? []);
-    this.#memory =
-      memory && this.#userHeaders.length === 0 ? { ...memory, key: keyWithTarget(memory.key) } : memory;
     this.#requestHeaders = requestHeaders && new Set(requestHeaders.map((name) => name.toLowerCase()));
     this.#responseFields = new IdentityFields(this.#responseHeaders);
     this.#snippetHeaders = (options.snippetHeaders ?? []).filter((name) => !this.#responseFields.has(name));
@@ -141,23 +138,28 @@ export class ServiceAuthenticator implements Authenticator {
   }
 
   #responseFor(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
-    const memory = this.#memory;
+    const { memory } = this.#options;
     if (!memory) return this.#callService(exchange, run);
-    const key = decisionKeyOf(memory.key, exchange, this.#claimsOf(exchange));
-    if (key === undefined) return this.#callService(exchange, run);
-    return (
-      this.#known.get(key, this.#options.now()) ??
-      this.#pending
-        .get(key)
-        ?.then((outcome) =>
-          this.#isShared(outcome, memory.key) || exchange.closed ? outcome : this.#callService(exchange, run),
-        ) ??
-      this.#learn(key, this.#callService(exchange, run), memory)
-    );
+    const listed = decisionKeyOf(memory.key, exchange, this.#claimsOf(exchange));
+    if (listed === undefined) return this.#callService(exchange, run);
+    const target = targetKeyOf(exchange);
+    // Without identity headers, the admission of a public path looks like that of a login.
+    const key = this.#userHeaders.length === 0 ? listed + target : listed;
+    const nowMs = this.#options.now();
+    const known = this.#known.get(key, nowMs) ?? this.#known.get(key + target, nowMs);
+    if (known) return known;
+    const pending = this.#pending.get(key);
+    if (!pending) return this.#learn(key, target, this.#callService(exchange, run), memory);
+    return pending.learnt.then((outcome) => {
+      const applies =
+        this.#isShared(outcome, memory.key) &&
+        (pending.target === target || !this.#admitsWithoutIdentity(outcome));
+      return applies || exchange.closed ? outcome : this.#callService(exchange, run);
+    });
   }
 
   /** Requests with the same key wait for the same response. */
-  #learn(key: string, response: Promise<Outcome>, memory: DecisionCache): Promise<Outcome> {
+  #learn(key: string, target: string, response: Promise<Outcome>, memory: DecisionCache): Promise<Outcome> {
     const learnt = response.then((outcome) => {
       this.#pending.delete(key);
       const durationMs = memory.durations.get(outcome.status) ?? 0;
@@ -168,10 +170,14 @@ export class ServiceAuthenticator implements Authenticator {
         !setsCookie(outcome) &&
         this.#isShared(outcome, memory.key)
       )
-        this.#known.set(key, outcome, this.#options.now() + durationMs);
+        this.#known.set(
+          this.#admitsWithoutIdentity(outcome) ? key + target : key,
+          outcome,
+          this.#options.now() + durationMs,
+        );
       return outcome;
     });
-    this.#pending.set(key, learnt);
+    this.#pending.set(key, { target, learnt });
     return learnt;
   }
 

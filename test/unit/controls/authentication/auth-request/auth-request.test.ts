@@ -328,6 +328,8 @@ describe('an authentication service queried about each request', () => {
 
     const UNLISTED = { key: [COOKIE], first: cookie('s=x'), responseHeaders: [] };
     const ADMIN = { ...cookie('s=x'), target: '/admin' };
+    const BY_PATH = { key: [COOKIE, PATH], first: cookie('s=x') };
+    const OTHER_QUERY = { ...cookie('s=x'), target: '/?admin=1' };
     const CASES: Readonly<Record<string, Case>> = {
       'one of the credentials': { key: ALL, first: { target: '/?t=1' }, isShared: true },
       'a key without credentials': { key: [PATH], first: {}, isShared: true },
@@ -345,6 +347,15 @@ describe('an authentication service queried about each request', () => {
         identity: [],
         isShared: true,
       },
+      'no identity, after a preflight': {
+        ...BY_PATH,
+        identity: [],
+        first: { ...cookie('s=x'), method: 'OPTIONS' },
+        second: cookie('s=x'),
+      },
+      'no identity, for another query': { ...BY_PATH, identity: [], second: OTHER_QUERY },
+      'an identity, for another query': { ...BY_PATH, second: OTHER_QUERY, isShared: true },
+      'no listed headers, for another query': { ...UNLISTED, second: OTHER_QUERY },
       'no listed headers': { ...UNLISTED, isShared: true },
       'no listed headers, for another path': { ...UNLISTED, second: ADMIN },
       'no listed headers, for another method': { ...UNLISTED, second: { ...cookie('s=x'), method: 'PUT' } },
