@@ -11,7 +11,3 @@ export function onBackendResponse({ status, headers, cache }: BackendResponse): 
     cache.addTag('assets');
   } else if (type.startsWith('text/html')) cache.setTtl(60);
 }
-
-export function onResponse({ headers }: FilterResponse): void {
-  headers.delete('cdn-cache-control'); // Hides the lifetime from CDNs.
-}

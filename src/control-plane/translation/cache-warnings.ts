@@ -37,7 +37,7 @@ function loginEvents({ policies, accessControls }: Served, writer: RouteWriter):
   );
 }
 
-/** A filter's lifetime has the risk of `defaultTTL`. `RequirePublic` does not help if the filter can write `public` itself. */
+/** A filter's lifetime has the risk of `defaultTTL`. `RequirePublic` does not help, because personal pages may say `public, max-age=0`. */
 function lifetimeEvents({ policies, accessControls }: Served, writer: RouteWriter): readonly PlannedEvent[] {
   const filters = new Map<string, ReturnType<typeof cachingOf>>();
   for (const control of accessControls)
@@ -47,9 +47,8 @@ function lifetimeEvents({ policies, accessControls }: Served, writer: RouteWrite
     (policy) =>
       policy.handler === 'proxycache' && !isSafeWithCookies({ ...policy, cookiesRequirePublic: false }),
   );
-  return warningsFor(exposed, writer, (keys, policy) => {
-    const risk = isSafeWithCookies(policy) ? 'writesHeaders' : 'setsLifetime';
-    const filter = keys.find((key) => filters.get(key)?.[risk]);
+  return warningsFor(exposed, writer, (keys) => {
+    const filter = keys.find((key) => filters.get(key)?.setsLifetime);
     if (filter === undefined || keys.some((key) => filters.get(key)?.bypassesCookies)) return undefined;
     return `${filter.replace('filter/', 'TricksterFilter ')} sets a lifetime, so the cache policy ${LIFETIME_RISK}`;
   });
@@ -59,12 +58,12 @@ function lifetimeEvents({ policies, accessControls }: Served, writer: RouteWrite
 function warningsFor(
   policies: readonly CachePolicy[],
   writer: RouteWriter,
-  riskOf: (controlKeys: readonly string[], policy: CachePolicy) => string | undefined,
+  riskOf: (controlKeys: readonly string[]) => string | undefined,
 ): readonly PlannedEvent[] {
   return policies.flatMap((used) =>
     writer.usersOfPolicy(used.key).flatMap(({ ref, route }) => {
       for (const rule of route.rules) {
-        const risk = riskOf(rule.accessControls ?? [], used);
+        const risk = riskOf(rule.accessControls ?? []);
         if (risk !== undefined && rule.backends.some(({ policy = rule.policy }) => policy === used.key))
           return [warning(ref, 'CacheNotBypassed', atField(`spec.rules[${rule.index}]`, risk))];
       }

@@ -19,7 +19,6 @@ const TTL_WITHOUT_COOKIES = /if\(!req(?:uest)?\.headers\.has\(.cookie.\)\)\{?(?:
 
 interface FilterCaching {
   readonly setsLifetime: boolean;
-  readonly writesHeaders: boolean;
   readonly bypassesCookies: boolean;
 }
 
@@ -33,10 +32,9 @@ export function cachingOf(filter: Extract<AccessControl, { type: 'filter' }>): F
       .replace(/\s+/g, ' ')
       .replace(/ \B|\B /g, '');
     const precedesCache = filter.hooks.includes('onBackendResponse');
-    const writesHeaders = precedesCache && SETS_HEADER.test(code);
     caching = {
-      setsLifetime: writesHeaders || (precedesCache && SETS_TTL.test(code.replace(TTL_WITHOUT_COOKIES, ''))),
-      writesHeaders,
+      setsLifetime:
+        precedesCache && (SETS_HEADER.test(code) || SETS_TTL.test(code.replace(TTL_WITHOUT_COOKIES, ''))),
       bypassesCookies: filter.hooks.includes('onRequest') && BYPASSES_COOKIES.test(code),
     };
     known.set(filter, caching);

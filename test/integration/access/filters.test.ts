@@ -98,6 +98,8 @@ describeOverProtocols('TricksterFilter', function (protocol) {
     ];
     fixture.route('split', [{ filters: [using('split')], backendRefs }]);
     fixture.cache('split');
+    for (const name of ['bypassing', 'uncached']) fixture.route(name, [{ filters: [using('share')] }]);
+    fixture.cache('bypassing', { bypass: { cookies: ['*'], headers: ['X-Token'] } });
     fixture.route('members', [{ filters: [using('share')] }]);
     fixture.traffic('members', { authentication: { basic: BASIC } });
     fixture.cache('members');
@@ -232,11 +234,20 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         );
       });
 
-      it("gives a CDN no lifetime from the guide's filter", async () => {
-        for (const headers of [{ cookie: 'sid=ann' }, {}, {}]) {
-          const response = await send('lifetime', '/cdn?h.content-type=text/html', { headers });
+      it('gives a CDN no lifetime for a request that bypasses the cache', async () => {
+        const [page, ann] = ['/cdn?h.content-type=text/html', { cookie: 'sid=ann' }];
+        for (const [route, path, headers, expected] of [
+          ['lifetime', page, ann, undefined],
+          ['lifetime', page, {}, 'max-age=60'],
+          ['lifetime', `${page}&h.cdn-cache-control=max-age=0`, ann, 'max-age=0'],
+          ['bypassing', '/', ann, undefined],
+          ['bypassing', '/', { 'x-token': 'ann' }, undefined],
+          ['bypassing', '/', {}, 'max-age=600, public'],
+          ['uncached', '/?bypass', ann, 'max-age=600, public'],
+        ] as const) {
+          const response = await send(route, path, { headers });
           expect(response.status).to.equal(200);
-          expect(response.headers).not.to.have.any.keys('cache-control', 'cdn-cache-control');
+          expect(response.headers['cdn-cache-control'], route + path).to.equal(expected);
         }
       });
 

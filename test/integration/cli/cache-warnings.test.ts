@@ -187,7 +187,7 @@ spec: {targetRefs: [{${ROUTE}, sectionName: pages}], phase: Early, filters: [{na
         false,
       ],
       ['setTtl with bypass.cookies', TTL, cached("bypass: {cookies: ['*']}"), false],
-      ['setTtl with RequirePublic', TTL, cached('bypass: {requestCookies: RequirePublic}'), false],
+      ['setTtl with RequirePublic', TTL, cached('bypass: {requestCookies: RequirePublic}'), true],
       ['setTtl on a rule that is not cached', TTL, cached('', `${ROUTE}, sectionName: assets`), false],
     ] as const)
       it(`${isWarned ? 'warns of' : 'accepts'} ${name}`, () => {

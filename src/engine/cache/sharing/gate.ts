@@ -46,7 +46,7 @@ export type ServePermit = Permit<StoredObject>;
 
 /** Returns why the policy, a snippet or a filter keeps a request from the cache altogether. */
 export function bypassOf(
-  { request, cacheDirectives }: Exchange,
+  { request, cacheDirectives }: Pick<Exchange, 'request' | 'cacheDirectives'>,
   rules: Bypass | undefined,
 ): CacheReason | undefined {
   if (cacheDirectives?.bypass !== undefined) return cacheDirectives.bypass;

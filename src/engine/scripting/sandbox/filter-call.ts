@@ -7,6 +7,7 @@ import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { FilterHook } from '../../../shared/ir/filter-program.js';
 import { backendNameOf } from '../../../shared/ir/upstream.js';
+import { Bypass } from '../../cache/semantics/request-rules.js';
 import { hasOwnKey } from '../../cache/sharing/requester-rules.js';
 import { isVerifiedHeader } from '../../pipeline/exchange/client/caller.js';
 import { directivesOf } from '../../pipeline/exchange/contracts/cache-directives.js';
@@ -19,7 +20,7 @@ import { toFieldValue } from '../../pipeline/filters/literal.js';
 import { isForged } from '../../base/http/known-fields.js';
 import { normalisePath } from '../../base/http/normalise-path.js';
 import { OPERATION, RESPONSE_HEADERS } from './prelude.js';
-import { isPrivate } from '../../cache/sharing/gate.js';
+import { bypassOf, isPrivate } from '../../cache/sharing/gate.js';
 import {
   type Audience,
   concernsPrivacy,
@@ -380,9 +381,18 @@ export class FilterCall implements MessageHost {
     if (!/^\d{1,9}$/.test(value) || Number(value) > MAX_TTL_SECONDS)
       return `the TTL must be a whole number of seconds from 0 to ${MAX_TTL_SECONDS}`;
     this.#original ??= this.response?.fields.toList();
-    this.#ttl = Number(value);
+    const seconds = Number(value);
+    // The response to a bypassed request may be personal, and a CDN would store it for this lifetime.
+    this.#ttl = seconds > 0 && bypassesCache(this.#subject) ? undefined : seconds;
     return undefined;
   }
+}
+
+function bypassesCache(subject: FilterSubject): boolean {
+  const policy = subject.backend?.policy;
+  if (policy?.handler !== 'proxycache') return false;
+  const reason = bypassOf(subject, Bypass.of(policy));
+  return reason !== undefined && reason !== 'proxy-cache-off';
 }
 
 /** As in a URL of the web, the default port is left out. */
