@@ -35,3 +35,6 @@ export const OVERLAP_DIFFERS = 'overlap-differs';
 
 /** A response that is sent only to its client and never stored: partial, with warnings, an error, or not understood. */
 export class UncacheableResponse extends Error {}
+
+/** The response has a warning, or other content that cannot be joined from parts. */
+export const MORE_THAN_A_MATRIX = 'more-than-a-matrix';

@@ -83,7 +83,7 @@ describe('time series when the backend fails', function () {
     expect((await sendRequest(partial, 'nothing', 60)).status).to.equal(503);
   });
 
-  it('fetches the whole range when the missing half comes with a warning', async () => {
+  it('fetches the whole range after a warning, until a response has none', async () => {
     await sendRequest(pool, 'warned', 40);
     const warn = (reply: string): { status: number; body: string } => ({
       status: 200,
@@ -94,7 +94,11 @@ describe('time series when the backend fails', function () {
     expect(warned.body).to.equal(
       rightResponse('warned', 60).replace(/\}$/, ',"warnings":["a store is away"]}'),
     );
-    expect((await sendRequest(pool, 'warned', 60)).body).to.equal(rightResponse('warned', 60));
+    prometheus.faults.push(warn);
+    expect((await sendRequest(pool, 'warned', 61)).body).to.include('a store is away');
+    for (const points of [30, 60, 70])
+      expect((await sendRequest(pool, 'warned', points)).body).to.equal(rightResponse('warned', points));
+    expect(prometheus.requests).to.deep.equal([40, 20, 60, 61, 60, 10]);
   });
 
   for (const coding of ['gzip', 'zstd']) {

@@ -118,6 +118,17 @@ describe('a response that another worker waits for [extended]', function () {
   before(() => pool.start());
   after(() => pool.close());
 
+  it('is fetched once for each window of a query that has warned', async () => {
+    const target = (start: number): string =>
+      `/api/v1/query_range?query=warning_again&start=${start}&end=${start + 3600}&step=15`;
+    // Each worker learns of the warning separately.
+    await pool.requestAll(2 * VIEWERS, target(0));
+    queries = 0;
+    release = until(() => queries >= 2).then(() => setTimeout(1500));
+    await Promise.all([15, 30].map((start) => pool.requestAll(VIEWERS, target(start))));
+    expect(queries).to.equal(2);
+  });
+
   for (const path of ['query_range', 'query'])
     for (const kind of ['recent', 'warning', 'private'])
       it(`is fetched once for those who may share it: ${path}, ${kind}`, async () => {

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import {
   ALONE,
   FAILED,
@@ -15,7 +16,7 @@ import type { ClientQuery, SeriesIdentity } from '../query/client-query.js';
 import type { ConfirmedAccess } from '../query/confirmed-access.js';
 import { subRequestHead } from '../query/query-request.js';
 import { describingFields } from '../respond/describing-fields.js';
-import { OVERLAP_DIFFERS, type SeriesResponse, UncacheableResponse } from '../series.js';
+import { MORE_THAN_A_MATRIX, OVERLAP_DIFFERS, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { commonSteps, lengthOf, overlapOf, type StepRange, timeOf } from '../step-grid.js';
 import { cropPart, type SeriesPart } from '../store/series-part.js';
 import type { StoredSeries } from '../store/stored-series.js';
@@ -44,6 +45,8 @@ const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 /** Up to this many steps are requested without compression. */
 const FEW_STEPS = 100;
+
+const MAX_WARNED_QUERIES = 1000;
 
 const NO_STEPS: StepRange = { from: 0, to: -1 };
 
@@ -90,10 +93,16 @@ interface FetchTerms extends Pick<Subrange, 'neighbours'> {
 /** Fetches steps from backends, for every request that waits for them, and stores those that are final. */
 export class SeriesFetcher {
   readonly flights = new SeriesFlights();
+  readonly #warned = new BoundedMap<true>(MAX_WARNED_QUERIES);
   readonly #options: FetcherOptions;
 
   constructor(options: FetcherOptions) {
     this.#options = options;
+  }
+
+  /** True from a response with a warning until the next fetch of a whole window ends without one. */
+  hasWarned({ key }: SeriesIdentity): boolean {
+    return this.#warned.has(key);
   }
 
   fetch(requested: RequestedRangeQuery, range: StepRange, { isAlone, neighbours, done }: FetchTerms): void {
@@ -227,7 +236,17 @@ export class SeriesFetcher {
     });
   }
 
-  #outcomeOf(recorded: Recorded, { requested, subrange, since }: Fetched): FlightOutcome {
+  #outcomeOf(recorded: Recorded, fetched: Fetched): FlightOutcome {
+    const { identity, seriesQuery } = fetched.requested;
+    const outcome = this.#parseAndStore(recorded, fetched);
+    if (outcome.type === 'uncacheable' && outcome.reason === MORE_THAN_A_MATRIX)
+      this.#warned.set(identity.key, true);
+    else if (lengthOf(fetched.subrange.range) === lengthOf(seriesQuery.steps))
+      this.#warned.delete(identity.key);
+    return outcome;
+  }
+
+  #parseAndStore(recorded: Recorded, { requested, subrange, since }: Fetched): FlightOutcome {
     if (recorded.type !== 'response') return withoutResponse(recorded);
     const { response } = recorded;
     const { seriesQuery, identity, requestedAtMs, storable, plan } = requested;

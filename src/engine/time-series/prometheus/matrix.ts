@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 
-import { type Series, type SeriesResponse, UncacheableResponse } from '../series.js';
+import { MORE_THAN_A_MATRIX, type Series, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { JsonReader, OPEN_ARRAY, OPEN_OBJECT } from '../syntax/json-reader.js';
 import { MAX_TIME_LENGTH } from './points.js';
 import { isAnnotationList, readAnnotations } from './query-annotations.js';
@@ -38,7 +38,7 @@ export function readMatrix(body: Buffer): SeriesResponse {
   });
   const frame = { head, tail: `${tail.slice(0, -1)}${annotations}}${reader.end()}` };
   if (frame.head.length + frame.tail.length > MAX_FRAME_LENGTH)
-    throw new UncacheableResponse('more-than-a-matrix');
+    throw new UncacheableResponse(MORE_THAN_A_MATRIX);
   return { frame, series };
 }
 
@@ -59,7 +59,7 @@ const DATA_MEMBERS: Members = new Map([
 
 function member(reader: JsonReader, name: string, known: Members): string {
   const isPlain = known.get(name);
-  if (!isPlain) throw new UncacheableResponse('more-than-a-matrix');
+  if (!isPlain) throw new UncacheableResponse(MORE_THAN_A_MATRIX);
   const value = reader.verbatim();
   if (!isPlain(new JsonReader(value).raw().toString())) throw new UncacheableResponse('no-plain-matrix');
   return `"${name}":${value.toString()}`;
@@ -101,7 +101,7 @@ function readSeries(reader: JsonReader): readonly Series[] {
     if (name in found) throw new UncacheableResponse('no-plain-matrix');
     if (name === 'metric' && reader.peek() === OPEN_OBJECT) found.metric = labelsOf(reader.raw());
     else if (name === 'values' || name === 'histograms') found[name] = readPoints(reader, name);
-    else throw new UncacheableResponse('more-than-a-matrix');
+    else throw new UncacheableResponse(MORE_THAN_A_MATRIX);
   });
   const { metric, values, histograms } = found;
   if (metric === undefined || (!values && !histograms))

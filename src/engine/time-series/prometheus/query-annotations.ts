@@ -2,7 +2,7 @@
  * Remarks about the query rather than the response: `"infos":["PromQL info: metric might not be a counter …"]`. Thanos and older
  * versions put them among the warnings. They are the last members in the tail of a frame.
  */
-import { type SeriesFrame, UncacheableResponse } from '../series.js';
+import { MORE_THAN_A_MATRIX, type SeriesFrame, UncacheableResponse } from '../series.js';
 import { JsonReader, OPEN_ARRAY } from '../syntax/json-reader.js';
 
 const LISTS = ['infos', 'warnings'];
@@ -22,9 +22,9 @@ export function isAnnotationList(name: string): boolean {
 export function readAnnotations(reader: JsonReader): readonly string[] {
   const annotations: string[] = [];
   if (reader.peek() === OPEN_ARRAY) reader.items(() => annotations.push(reader.raw().toString()));
-  else if (reader.raw().toString() !== 'null') throw new UncacheableResponse('more-than-a-matrix');
+  else if (reader.raw().toString() !== 'null') throw new UncacheableResponse(MORE_THAN_A_MATRIX);
   if (!annotations.every((record) => HARMLESS.test(record)))
-    throw new UncacheableResponse('more-than-a-matrix');
+    throw new UncacheableResponse(MORE_THAN_A_MATRIX);
   return annotations;
 }
 

@@ -92,15 +92,25 @@ export class RangeResponse {
     this.#done = done;
   }
 
-  /** Returns false, and does nothing, if nothing is stored and no fetch is in flight. */
+  /** Returns false, and does nothing, if neither stored steps nor fetches in flight are of use. */
   begin(): boolean {
     const { seriesQuery: query, identity } = this.#requested;
     const { steps } = query;
     const stored = this.#findStored(steps);
     const flights = this.#services.fetcher.flights.find(identity);
+    if (this.#expectsWarning && missingRanges(steps, stored).length > 0) {
+      const same = flights.find(({ from, to }) => from === steps.from && to === steps.to);
+      if (same) this.await(same);
+      return same !== undefined;
+    }
     if (stored.length === 0 && !flights.some((flight) => broughtBy(flight, query, steps))) return false;
     this.#cover(steps, stored, 'threads');
     return true;
+  }
+
+  /** A part with a warning is discarded, so splitting only adds a query. `servePartial` needs the parts for an outage. */
+  get #expectsWarning(): boolean {
+    return !this.#requested.servePartial && this.#services.fetcher.hasWarned(this.#requested.identity);
   }
 
   #findStored(range: StepRange): readonly SeriesPart[] {
@@ -211,8 +221,10 @@ export class RangeResponse {
   #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
     if (outcome.type === 'part') this.#addFetched(range, outcome);
     else if (outcome.type === 'lost') this.#replaceLost(range);
-    else if (outcome.type === 'uncacheable' && outcome.response && !isMeant) this.#lookAgain(range, 'none');
-    else {
+    else if (outcome.type === 'uncacheable' && outcome.response && !isMeant) {
+      if (this.#expectsWarning) this.#end({ type: 'whole', reason: outcome.reason, isLasting: false });
+      else this.#lookAgain(range, 'none');
+    } else {
       this.#refusal ??= endOf(outcome, range, this.#requested.seriesQuery);
       if (this.#requested.servePartial && isOutage(outcome)) this.#failed.push(range);
       else this.#end(this.#refusal);
