@@ -38,7 +38,7 @@ function withoutAbsent(schema: TSchema | undefined, given: unknown): unknown {
   return Object.fromEntries(
     Object.entries(given).flatMap(([key, value]) => {
       const member = memberOf(schema, key);
-      // A name is one even when there is nothing to say about it.
+      // A named entry with a null value gets all defaults.
       const present = value === null && isNamed && TypeGuard.IsObject(member) ? {} : value;
       return present === null ? [] : [[key, withoutAbsent(member, present)]];
     }),

@@ -1,4 +1,4 @@
-/** What the gateway and `validate` load with the real library in order to report mistakes. */
+/** Selects the rules that the gateway and `validate` compile with libmodsecurity in order to report errors. */
 import { existsSync } from 'node:fs';
 
 import { revealed } from '../../shared/util/revealed.js';

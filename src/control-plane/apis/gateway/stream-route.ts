@@ -22,7 +22,7 @@ export const UdpRouteSchema = namespaced(
 );
 export type UdpRoute = Described<typeof UdpRouteSchema>;
 
-/** Before it was v1 host names were optional: none at all may come, for all those of the listener. */
+/** Before v1, `hostnames` was optional. A route without any inherits the listener's hostname. */
 export const TlsRouteSchema = namespaced(
   'TLSRoute',
   'gateway.networking.k8s.io/v1',
