@@ -1,8 +1,8 @@
 /**
- * Checks of the final request, with its body, that a backend must not receive it without.
+ * Checks, such as the WAF, that the final request and its body must pass before a backend receives them.
  *
- * A step adds a check. The exchange runs it only when something is about to be sent: the request itself, a mirrored
- * copy, or a fetch of the cache on its behalf. A cache hit therefore costs nothing.
+ * A step adds a check. The exchange runs it only when something is about to be sent: the request itself, a
+ * mirrored request, or a background fetch for it. A cache hit therefore costs nothing.
  */
 import type { Failure } from './contracts/failure.js';
 import type { WafFinding } from '../../../shared/ir/waf-finding.js';
@@ -20,17 +20,17 @@ export interface CheckSubject {
   readonly backend: BackendInfo | undefined;
 }
 
-/** A copy that stays valid after the exchange has ended. */
+/** A copy of the request that stays valid after the exchange has ended. */
 export interface CheckedRequest extends CheckSubject {
   /** The part of the body that has arrived. It is shorter than `bodyLimit` only if it is whole or memory is short. */
   readonly body: Buffer;
   readonly isWholeBody: boolean;
-  /** False once nothing depends on the result. */
+  /** Returns false once the result is no longer needed, for example because the client has disconnected. */
   readonly isWaiting: () => boolean;
 }
 
 export interface CheckResult {
-  /** Its detail is shown to the client. */
+  /** Set if the check rejects the request. The failure's detail is shown to the client. */
   readonly refusal?: Failure | undefined;
   readonly finding?: WafFinding | undefined;
 }
@@ -40,20 +40,25 @@ export interface BackendCheck {
   readonly precedesCache: boolean;
   /** How many bytes of the body to read before `run`. */
   bodyLimit(subject: CheckSubject): number;
-  /** Must not reject. */
+  /** Checks the request. The promise must never reject. */
   run(request: CheckedRequest): Promise<CheckResult>;
 }
 
 /** The checks of one exchange, and their result. */
 export class BackendChecks {
-  /** For the live tail. */
+  /** What the WAF found, for the `tail` command. */
   finding: WafFinding | undefined = undefined;
   refusal: Failure | undefined = undefined;
   isPassed = false;
-  /** Set from the moment that the checks start. The fetches of one request share it. */
+  /**
+   * Resolves when the checks have finished. Set when they start, and shared by all fetches for one request.
+   */
   outcome: Promise<void> | undefined = undefined;
   readonly #checks: BackendCheck[];
-  /** The results by request, so that one that a mirror and the backend both get is checked once. Undefined without mirrors. */
+  /**
+   * Memoizes the results, so that an identical request to a mirror and to the backend is checked once.
+   * Undefined without mirrors.
+   */
   #results: Map<string, CheckResult> | undefined = undefined;
 
   constructor(first: BackendCheck) {
@@ -79,7 +84,10 @@ export class BackendChecks {
     this.isPassed = !refusal;
   }
 
-  /** Whether a mirror may get this request. The result does not concern the client, who may get a cache hit. */
+  /**
+   * Whether a mirror may get this request. A rejection does not affect the client, which may still get a
+   * cache hit.
+   */
   async allowsCopy(checked: CheckedRequest): Promise<boolean> {
     this.#results ??= new Map();
     return !(await this.#resultOf(checked)).refusal;
@@ -100,7 +108,10 @@ export class BackendChecks {
   }
 }
 
-/** The gateway writes `CDN-Loop` for each recipient. */
+/**
+ * The key for `#results`. It omits `CDN-Loop`, which the gateway writes separately for the backend and each
+ * mirror.
+ */
 function keyOf({ method, authority, path, fields }: RequestHead): string {
   const lines = [method, authority, path];
   fields.forEach((name, value) => {

@@ -1,13 +1,19 @@
 import type { RefusalFailure } from './contracts/failure.js';
 
-/** A rate limit that counts only backend requests, bound to the key that a request had at the limit's step. */
+/**
+ * A rate limit that counts only requests that reach a backend. Its key was computed when the limit's step
+ * ran.
+ */
 export interface BackendLimit {
   /** Returns the refusal that `take` would return now, and counts nothing. */
   peek(): RefusalFailure | undefined;
   take(): RefusalFailure | undefined;
 }
 
-/** Decides once whether a request may cause backend requests. The fetches of the cache on its behalf share the decision. */
+/**
+ * Decides once whether a request's rate limits allow it to reach a backend. The cache's background fetches
+ * for that request share the decision.
+ */
 export class BackendQuota {
   /** Set once the request has been refused. */
   refusal: RefusalFailure | undefined = undefined;
@@ -17,7 +23,10 @@ export class BackendQuota {
     this.#undecided.push(limit);
   }
 
-  /** Whether `charge` would refuse. Such a request should not start a fetch that others wait for. */
+  /**
+   * Whether `charge` would refuse. Such a request should not start a fetch that other requests are collapsed
+   * onto.
+   */
   get isExhausted(): boolean {
     return this.refusal !== undefined || this.#undecided.some((limit) => limit.peek());
   }

@@ -57,7 +57,7 @@ export interface ExchangeRecord extends ReceivedRequest {
   /** Undefined unless a step has added a check. */
   readonly checks?: BackendChecks | undefined;
   readonly termination: Termination;
-  /** Set if the gateway has refused or ended the request. */
+  /** Set if the gateway has rejected or aborted the request. */
   readonly cause?: CauseId | undefined;
   /** Set once a gRPC call has its status. */
   readonly grpc?: GrpcOutcome | undefined;
@@ -65,7 +65,7 @@ export interface ExchangeRecord extends ReceivedRequest {
   readonly detail: string;
 }
 
-/** How an exchange ends, and what that means for docs/reference/access-log.md. */
+/** The ways in which an exchange can end. The descriptions appear in docs/reference/access-log.md. */
 export const TERMINATIONS = {
   complete: 'The whole response was sent.',
   gateway: 'The gateway sent its own error response.',
@@ -81,15 +81,15 @@ export type Termination = keyof typeof TERMINATIONS;
 export interface ExchangeObserver {
   onExchangeEnd(record: ExchangeRecord): void;
   /**
-   * Called once for each fetch, whatever its number of attempts. `ownStatus` is set if the fetch does not end with a client's
-   * request. It is 0 if the fetch was cancelled.
+   * Called once for each backend fetch, however many attempts it took. `ownStatus` is set if the fetch is not
+   * reported together with a client's request, as for a background fetch. It is 0 if the fetch was cancelled.
    */
   onFetchEnd?(record: ExchangeRecord, ownStatus: number | undefined): void;
   /** An attempt at `record.endpoint` got no response. The exchange may go on with a retry or a stale response. */
   onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
-  /** The configuration makes a request fail. */
+  /** Called when a request fails because of a configuration error. */
   onMisconfigured?(rule: RuleInfo, failure: Failure): void;
-  /** The configuration has a result that its author may not expect. */
+  /** Called when a rule behaves in a way that its author may not expect. */
   onRuleWarning?(rule: RuleInfo, detail: string, fix: string): void;
   /** A request that a codec refused before there was an exchange: malformed, too large, too slow. */
   onRequestRefused(context: DownstreamContext, status: number, problem: string, cause: RefusalId): void;

@@ -23,7 +23,7 @@ export interface ExchangeServices {
   challenges?: ReadonlyMap<string, string> | undefined;
   /** If undefined, nothing is cached. */
   readonly cache: ResponseCache | undefined;
-  /** Tells whether an access control was edited since a `performance.now()`. */
+  /** Tells whether an access control was edited after `time`, which is a value of `performance.now()`. */
   readonly controls?: { changedSince(key: string, time: number): boolean };
   readonly sampler?: ExchangeSampler;
   readonly queues?: BackendQueues;
@@ -32,10 +32,10 @@ export interface ExchangeServices {
   readonly wheel: TimerWheel;
 }
 
-/** Samples traffic for `advise`. */
+/** Samples traffic for the `advise` command. */
 export interface ExchangeSampler {
   /** While this is false, callers skip {@link observe}. */
   readonly isActive: boolean;
-  /** Called where the cache would be. It may set `exchange.tap` if the backend has no cache policy. */
+  /** Called just before the cache lookup. It may set `exchange.tap` if the backend has no cache policy. */
   observe(exchange: Exchange): void;
 }

@@ -38,8 +38,9 @@ import type { QueuedMirror } from './mirror-queue.js';
 import type { StepHistory } from './client/step-history.js';
 
 /**
- * What every step may use of an exchange: the two requests, decisions for the later stages, and the ways to
- * respond. A step cannot reach a backend, a streamed response or the client's connection.
+ * The part of an exchange that every step may use: the received and the outgoing request, settings for later
+ * stages, and the methods that respond. A step cannot reach a backend, a streamed response or the client's
+ * connection.
  */
 export interface StepExchange extends ReceivedRequest, CpuAccount {
   /** The request that is being sent. Steps change it in place, and keep no copy to send later. */
@@ -58,14 +59,17 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
 
   /** Set by filters, and by snippets that have cache directives. */
   cacheDirectives?: CacheDirectives | undefined;
-  /** The `Host` that steps have derived from nothing but the configuration and the URL. Any other is part of cache keys. */
+  /**
+   * A rewritten `Host` that depends only on the configuration and the URL. Any other rewritten `Host` becomes
+   * part of the cache key.
+   */
   urlDerivedAuthority?: string | undefined;
   /** A snippet has selected a location with `proxy_pass`. The rule's path rewrites are for its own backends, and are skipped. */
   hasProxyPass?: boolean;
 
   /**
-   * Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable.
-   * A response that refuses the request has a `cause`.
+   * Sends a response that the gateway generates, through the rule's response steps. With `isError`, the steps
+   * cannot make it cacheable. `cause` is set if the response rejects the request.
    */
   sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean, cause?: RefusalId): void;
   /** Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` replaces the cause's text in logs. */
@@ -94,11 +98,17 @@ export interface LimitExchange extends StepExchange {
    * starts.
    */
   limitPace(pace: ResponsePace): void;
-  /** True only the first time for each key, so that a step counts a request once although a rewrite runs it again. */
+  /**
+   * Returns true only on the first call for each key. A rewrite can run a step again, which must not count
+   * the request twice.
+   */
   isFirstPass(key: string): boolean;
   /** Calls back once, when the exchange is over, however it ends. */
   atEnd(callback: () => void): void;
-  /** No backend receives the request, a copy of it or a fetch on its behalf before the check has passed. */
+  /**
+   * Adds a check, such as the WAF, that must pass before the request, a mirror of it or a background fetch
+   * for it is sent to a backend.
+   */
   addCheck(check: BackendCheck): void;
 }
 
@@ -110,7 +120,10 @@ export interface MirrorExchange extends StepExchange {
    * Passes every chunk of the request body to the tap, from the first byte. Call it before the first attempt.
    */
   tapBody(tap: RequestBodyTap): void;
-  /** Like `sendResponse`, for an allowed request that needs no backend. Its mirrors still get it. */
+  /**
+   * Like `sendResponse`, for a step that responds to an allowed request in place of the backend. Mirrors are
+   * still sent.
+   */
   respondForBackend(head: ResponseHead, body?: Buffer): void;
 }
 
@@ -118,30 +131,38 @@ export interface MirrorExchange extends StepExchange {
 export interface AuthExchange extends StepExchange {
   /** Set by the step that authenticates the request. */
   caller: Caller | undefined;
-  /** `Set-Cookie` values by the step that issued them. See `addSessionCookies`. */
+  /**
+   * Session `Set-Cookie` values for the response, keyed by the step that issued them. See
+   * `addSessionCookies`.
+   */
   sessionCookies: Map<object, readonly string[]> | undefined;
-  /** Removes a secret from the URL that logs, cache keys and services get. It is the only change to the received request. */
+  /**
+   * Removes a secret from `originalPath`, which logs, cache keys and external services use. Nothing else may
+   * change the received request.
+   */
   redactUrl(redact: (url: string) => string): void;
   /**
-   * Collects the request body, at most `limit` bytes, then calls back once with it, or with undefined when it is
-   * larger (the first `limit` bytes and the rest are still forwarded) or the client left. It is also undefined when the memory
-   * budget is used up; `requestBytes` is within the limit then. `start` is what has arrived of a body that was not
-   * collected. Only while suspended.
+   * Buffers up to `limit` bytes of the request body, then calls `done` once. Call it only while the request
+   * is suspended.
+   *
+   * `body` is undefined if the body exceeds `limit`, the client disconnected, or the memory budget ran out
+   * (`requestBytes` is then within the limit). `start` is the part that has arrived in that case. An
+   * oversized body is still forwarded in full.
    */
   collectBody(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): void;
-  /** Lists a warning about the rule in `status`. */
+  /** Reports a warning about the rule, which the `status` command shows. */
   warnAboutRule(detail: string, fix: string): void;
   /** Continues after a step returned `SUSPENDED`. */
   proceed(): void;
 }
 
-/** For TricksterFilters. */
+/** The part of an exchange that TricksterFilters may use. */
 export interface FilterExchange extends StepExchange {
-  /** Those of the listener's filters, once the request has passed them. */
+  /** The access controls among the listener's filters, once the request has passed them. */
   readonly listenerGuards?: RuleGuards | undefined;
   /** Set by TricksterFilters. */
   filterEffects: FilterEffects<FilterExchange, BackendEntry> | undefined;
-  /** The rule that the request would match as it is now. The exchange stays with its own. */
+  /** Returns the rule that the modified request would match now, without rerouting the exchange. */
   matchingRule(): RuleEntry | undefined;
 }
 
@@ -159,21 +180,30 @@ export interface SnippetExchange extends AuthExchange {
   reroute(): boolean;
 }
 
-/** What the pipeline passes to steps. Each step declares only the role that it needs. */
+/**
+ * The exchange that the pipeline passes to steps. Each step declares only the narrower interface that it
+ * needs.
+ */
 export interface PipelineExchange extends LimitExchange, MirrorExchange, FilterExchange, SnippetExchange {
   caller: Caller | undefined;
-  /** Undefined unless an authenticator of the rule has credentials to withhold. */
+  /**
+   * Undefined unless an authenticator of the rule hides the client's credentials from other steps and the
+   * backend.
+   */
   credentials: Credentials | undefined;
-  /** The request was repeated on another version after a 404. Its session stays where it is. */
+  /**
+   * The request was retried on another version of the backend after a 404. Session persistence must not move
+   * the client there.
+   */
   readonly isOnOtherVersion?: boolean;
   trace: TraceContext | undefined;
-  /** Pages for errors that the client gets; set before anything can refuse the request. */
+  /** The custom error pages. They are set before any step can reject the request. */
   errorPages: ErrorPages | undefined;
 }
 
-/** What the caches may use in addition: the fetch from the backend, and streamed responses. */
+/** The exchange as the caches see it: it adds control of the backend fetch, and streamed responses. */
 export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof PipelineExchange> {
-  /** The client has not accepted the last write yet. */
+  /** Backpressure: the last write to the client is still pending. */
   readonly isHeldUp: boolean;
   /** Set by the cache. */
   cacheResult: string;
@@ -184,12 +214,21 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
 
   /** Sends the request to the backend although the cache returned `TAKEN`. */
   forward(): void;
-  /** Doubles the route's request timeout, because the request waits for the fetch of another one. */
+  /**
+   * Doubles the route's request timeout, because the request waits for another request's fetch (request
+   * collapsing).
+   */
   extendTimeout(): void;
-  /** Starts the route's request timeout again, because the cache has spent the time in vain. The total is at most doubled. */
+  /**
+   * Restarts the route's request timeout when a request must fetch for itself after waiting in the cache. The
+   * total is at most doubled.
+   */
   restartTimeout(): void;
 
-  /** Set if the backend's queue turned the request away: the refusal for every client that waited for its response. */
+  /**
+   * Set if the backend's queue rejected the request. Requests that were collapsed onto this one get the same
+   * error.
+   */
   readonly shed?: Unavailable | undefined;
 
   /** Streams a response that another layer produces (the cache); response steps are applied to the head. */
@@ -197,25 +236,34 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
   /** Like `respondHead`, with a head that other exchanges share. Response steps get a copy of it. */
   respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
   respondData(chunk: BodyChunk): WriteOutcome;
-  /** See `DownstreamStream.sendFile`. After undefined, the caller reads the bytes and uses `respondData`. */
+  /**
+   * Sends part of a file; see `DownstreamStream.sendFile`. If it returns undefined, the caller must read the
+   * bytes and use `respondData`.
+   */
   respondFile(span: FileSpan): WriteOutcome | undefined;
-  /** During `ResponseTap.onData`: this chunk and the later ones go to the tap alone, and `source` continues the response. */
+  /**
+   * Call during `ResponseTap.onData`. From this chunk on, the backend's response goes only to the tap, and
+   * `source` supplies the rest of the client's response.
+   */
   divert(source: ResponseSource): void;
-  /** The tap is no longer behind, so the backend's response may flow again. */
+  /** Resumes reading from the backend after `ResponseTap.isBehind` has paused it. */
   resumeBackend(): void;
   /**
-   * During `ResponseTap.onHead`, before it intercepts: the backend's response no longer shares the fate of the client's. It
-   * continues for the tap after the client's response is complete, and only the tap learns of its failure.
+   * Makes the backend fetch independent of the client's response. The fetch continues for the tap after that
+   * response is complete, and its failure is reported only to the tap. Call it during `ResponseTap.onHead`,
+   * before returning `INTERCEPT`.
    */
   separateFetch(): void;
-  /** Separates the fetch, and completes the client's response with this head, which the caller must not reuse. */
+  /**
+   * Calls `separateFetch`, and sends the client this head without a body. The caller must not reuse the head.
+   */
   respondWithoutBody(head: ResponseHead): void;
   /** Aborts the backend request and its tap, but not the response to the client. `forward` may follow. */
   abandonFetch(): void;
   /** Repeats the backend request, with the same tap, on an endpoint that has not been tried. Returns false if there is none. */
   forwardElsewhere(): boolean;
   respondTrailers(fields: Fields): void;
-  /** The response cannot be completed: the client must notice. */
+  /** Aborts a response that cannot be completed, so that the client does not take it for complete. */
   respondAbort(cause: RefusalId, detail?: string): void;
 }
 
@@ -233,9 +281,12 @@ export interface ResponseSource {
 export interface StoredBody {
   /** Switches to the stored copy in a coding and returns its length; undefined if there is none. */
   useEncoded(coding: ContentCoding): number | undefined;
-  /** Makes such a copy and calls `done` later, also if that failed. Returns false if none can be made now. */
+  /**
+   * Compresses the body into the cache and calls `done` later, even on failure. Returns false if it cannot
+   * start now.
+   */
   encode(coding: ContentCoding, done: () => void): boolean;
-  /** Starts again at the first byte. */
+  /** Rewinds the body and returns its first chunk. */
   firstChunk(): BodyChunk;
 }
 
@@ -262,8 +313,9 @@ export interface InboundExchange {
    */
   onRequestAbort(detail: string, cause?: CauseId): void;
   /**
-   * The client's connection has ended. Returns true if the exchange goes on to deliver the request, and then needs no
-   * `onRequestAbort`: it ends when it fails to send the response.
+   * Called when the client's connection has ended. Returns true if the exchange still delivers the request to
+   * the backend. The codec then omits `onRequestAbort`, and the exchange ends when writing the response
+   * fails.
    */
   outlivesClient?(): boolean;
   /** The `PENDING` write has been sent. */
@@ -273,7 +325,7 @@ export interface InboundExchange {
 /** Wraps the stream to the client. Its writes run under the CPU meter. */
 export type BodyFilter = (stream: DownstreamStream) => DownstreamStream;
 
-/** One match of a rule. */
+/** The result of routing: a rule, and how the request's path matched it. */
 export interface RouteEntry {
   readonly rule: RuleEntry;
   /** The value of the prefix that matched (`''` for `/`). Undefined for exact and regex matches. */
@@ -285,13 +337,16 @@ export interface RouteEntry {
 }
 
 export interface RuleEntry extends RuleInfo {
-  /** If set, this response is sent regardless of the other fields. */
+  /** Set if the rule is invalid. Every request then gets this error, and the other fields are ignored. */
   readonly refusal: Refusal | undefined;
-  /** Runs first of all, removes the client's identity headers, and tells `exchange.credentials` what the rule's authenticators read. */
+  /**
+   * Runs before all steps. Removes identity headers that the client sent, and tells `exchange.credentials`
+   * which credentials the rule's authenticators read.
+   */
   readonly claimCredentials?: ((exchange: PipelineExchange) => void) | undefined;
-  /** Undefined if nothing protects the rule. */
+  /** Undefined if the rule has no access control. */
   readonly guards?: RuleGuards | undefined;
-  /** In order; empty for a plain rule. */
+  /** The steps in the order in which they run. Empty for a rule without filters or policies. */
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
   /** Stands in for `BackendEntry.ownResponseSteps` if the gateway responds before a backend is chosen. */
@@ -319,9 +374,15 @@ export interface BackendEntry extends BackendInfo {
   readonly responseSteps: readonly ResponseStep[];
   /** Replaces `responseSteps` for responses that the gateway generates, which do not pass the cache. */
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
-  /** The headers that filters of the rule and the backend give every request. Only set with a cache policy. */
+  /**
+   * The request headers that filters of the rule and the backend set to a fixed value. Only set with a cache
+   * policy.
+   */
   readonly constantHeaders?: readonly HeaderValue[] | undefined;
-  /** Only set with a cache policy. It returns the same object until the owner changes. */
+  /**
+   * Returns the configuration's part of the cache key, as the same object until it changes. Only set with a
+   * cache policy.
+   */
   readonly cacheOwner?: (() => CacheOwner) | undefined;
   /** The backend has no steps but those of its cache policy. */
   readonly isUnfiltered?: boolean;
@@ -355,15 +416,18 @@ export interface ResponseStep {
 
 /** Session persistence (GEP-1619). */
 export interface Affinity {
-  /** Before the choice by weight. The entry must be one of the rule's; `endpoint` is `address:port`. */
+  /**
+   * Returns the backend and endpoint (`address:port`) of the request's session, if any. It runs before the
+   * weighted choice, and must return one of the rule's backends.
+   */
   find(exchange: StepExchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined;
-  /** The endpoint within a backend that `find` did not choose. */
+  /** Returns the session's endpoint within a backend that was selected by other means than `find`. */
   endpointIn?(backend: BackendEntry, exchange: StepExchange): string | undefined;
   /** Called with the response head. `exchange.endpoint` is the endpoint that responded. */
   remember(exchange: StepExchange, head: ResponseHead): void;
 }
 
-/** Observes a backend's response. Exactly one of `onEnd` and `onAbort` is called last. */
+/** Lets the cache observe a backend's response. Exactly one of `onEnd` and `onAbort` is called last. */
 export interface ResponseTap {
   /**
    * Receives the backend's head, without hop-by-hop headers and before the response steps. It may change the
@@ -376,7 +440,9 @@ export interface ResponseTap {
   onData(chunk: BodyChunk): void;
   /** The response is complete. */
   onEnd(trailers: Fields | undefined): void;
-  /** No (complete) response: connect failures, timeouts, truncation, refusals. */
+  /**
+   * Called if there is no complete response: after a connect failure, a timeout, a truncation or a rejection.
+   */
   onAbort(): void;
   /**
    * No attempt produced a response head, and the gateway is about to respond with `status` for `cause`. Returns true if
@@ -384,18 +450,24 @@ export interface ResponseTap {
    */
   onFailure(exchange: Exchange, status: number, cause?: CauseId): boolean;
   /**
-   * The client's quota has refused the fetch, which says nothing about the backend. Returns true if the tap has responded
-   * to the client itself (stale-if-error). `onAbort` is called afterwards.
+   * Called if the client's rate limit for backend requests has rejected the fetch. Returns true if the tap
+   * has responded to the client itself (stale-if-error). `onAbort` is called afterwards.
    */
   onOverQuota?(): boolean;
-  /** The client's quota neither counts nor refuses this background fetch. */
+  /** This background fetch is exempt from the client's rate limit for backend requests. */
   readonly isOutsideQuota?: boolean;
   /** The same query is still running and may hang, so this fetch should go to another endpoint. */
   readonly isRepeat?: boolean;
   /** Whether `onFailure` would serve a stale response now. */
   readonly hasFallback?: boolean;
-  /** Called when the client disconnects. Returns true to continue the fetch for the store. */
+  /**
+   * Called when the client disconnects. Returns true to continue the fetch, so that the response can be
+   * cached.
+   */
   wantsRest(): boolean;
-  /** The fetch has no client from now on. `cancel` acts like a client that disconnects, and is for later use. */
+  /**
+   * Called when the fetch continues without a client. The tap may call `cancel` later, which has the effect
+   * of a client disconnecting.
+   */
   onDetached?(cancel: () => void): void;
 }

@@ -51,8 +51,9 @@ import { Tunnel } from './tunnel.js';
 import type { StepHistory } from './client/step-history.js';
 
 /**
- * The implementation of {@link Exchange}. It holds the record of a request, receives its body and ends it. Everything else
- * is left to its parts. The fetch and the clock are created on first use, so a cache hit has neither.
+ * The implementation of {@link Exchange}. It holds the log record, receives the request body and ends the
+ * exchange. It delegates the rest to `RequestStages`, `BackendFetch`, `ClientResponse` and `ExchangeClock`.
+ * The fetch and the clock are created on first use, so a cache hit has neither.
  */
 export class HttpExchange implements ExchangeState, InboundExchange {
   readonly context: DownstreamContext;
@@ -113,7 +114,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   #clock: ExchangeClock | undefined = undefined;
   /** The codec has paused the body, or waits for the signal to deliver it. */
   #isBodyPaused: boolean;
-  /** The codec received `PENDING` and must be resumed. */
+  /** `onRequestData` returned `PENDING`, so the codec is paused until `resumeBody` is called. */
   #owesResume = false;
   #isBeginning = false;
   #onEnd: (() => void) | undefined = undefined;
@@ -128,7 +129,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.originalAuthority = request.authority;
     this.originalPath = request.path;
     this.startedAt = performance.now();
-    // The bytes after an upgrade are counted as the body.
+    // An upgrade request needs its own `InboundBody`, because the tunnel's bytes are counted there.
     const hasNone = first.last && first.length === 0 && request.upgrade === '';
     this.body = hasNone ? NO_BODY : new InboundBody(first, this);
     this.#isBodyPaused = request.expectContinue;
@@ -145,7 +146,10 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     if (!this.closed && !this.#fetch?.stream && !this.response.responded) this.pauseBody();
   }
 
-  /** Sends a request of the cache to the backend of `like`, whose steps have run. */
+  /**
+   * Starts a background fetch with the route and backend of the original request, `like`. The request steps
+   * do not run again.
+   */
   beginLike(like: Exchange, tap: ResponseTap): void {
     this.client = like.client;
     this.route = like.route;
@@ -154,7 +158,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.queryHash = like.queryHash;
     if (like.queryHash !== undefined && like instanceof HttpExchange) this.preferred = like.preferred;
     this.filterEffects = like.filterEffects;
-    // Filters decide by the caller whether a response is private.
+    // Filters use the authenticated caller to decide whether a response is private.
     if (like.filterEffects) this.caller = like.caller;
     this.tap = tap;
     this.recorded = true;
@@ -162,7 +166,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.checks = like.checks;
     if (tap.isOutsideQuota !== true) this.quota = like.quota;
     if (this.quota && this.#refusesOverQuota(this.quota)) return;
-    // The head of an exchange that has ended may belong to another request, so the fetch itself is checked then.
+    // If the original exchange has ended, its request head may have been reused. Check this fetch's own
+    // request then.
     const client = like instanceof HttpExchange && !like.closed ? like : this;
     if (this.checks && this.#forwardAfterChecks(client)) this.body.detach();
     else this.forward();
@@ -261,7 +266,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   #refusesOverQuota(quota: BackendQuota): boolean {
     const refusal = quota.charge();
     if (!refusal) return false;
-    // The tap hands its fetch to a collapsed request, which may be refused in turn. That must not recurse.
+    // Aborting the tap hands the fetch to the next collapsed request, which may be over its quota too. Defer,
+    // so that a long chain of them cannot overflow the stack.
     queueMicrotask(() => {
       if (this.closed || this.response.responded) return;
       const { tap } = this;
@@ -289,7 +295,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   }
 
   resumeBackend(): void {
-    // A client that has not taken a relayed chunk still uses the backend's buffer.
+    // Do not resume while a write to the client is pending: that chunk still points into the backend's read
+    // buffer.
     if (this.fetch.isIntercepted || !this.isHeldUp) this.fetch.stream?.resume();
   }
 
@@ -327,7 +334,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     if (this.closed || this.response.awaitsPage) return WRITTEN;
     if (this.tunnel) return this.#sendIntoTunnel(this.tunnel, chunk);
     const { fetch } = this;
-    // A step that has collected the body may start the first attempt within `receive`, and that attempt has this chunk.
+    // Read the stream before `receive`. A step that collects the body may start the first attempt inside that
+    // call, and the chunk would then be sent twice.
     const upstream = fetch.stream;
     this.body.receive(chunk, fetch.retention());
     if (!this.#stages.checkBodySize()) return WRITTEN;
@@ -346,7 +354,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   onRequestTrailers(received: Fields): void {
     if (this.closed || this.response.awaitsPage) return;
     const trailers = withoutForgedTrailers(received);
-    // As with a chunk, an attempt that starts within `receiveTrailers` has them already.
+    // Read the stream first: an attempt that starts inside `receiveTrailers` sends the trailers itself.
     const upstream = this.#fetch?.stream;
     this.body.receiveTrailers(trailers, new BodyChunk().clear(true));
     if (!upstream) return;
@@ -377,7 +385,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.tunnel?.join(this.stream, this.fetch.stream);
   }
 
-  /** A tunnel lives as long as its ends. Request timeouts do not apply to it. */
+  /** Switches to tunnel mode after a 101. Request timeouts do not apply to a tunnel. */
   enterTunnel(): void {
     this.tunnel = new Tunnel();
     this.count(TUNNELS_ACTIVE, 1);
@@ -405,9 +413,11 @@ export class HttpExchange implements ExchangeState, InboundExchange {
 
   fail(failure: Failure): void {
     const { shed } = this;
-    // The refusal describes its own limit, not the others that the request has passed.
+    // A rate-limit error has its own headers. Drop the `RateLimit` values of the other limits that the
+    // request passed.
     if (failure.cause === 'rate-limited') this.rateLimit = '';
-    // The cache would report a response that it must revalidate as 504, but the queue's 503 tells the client what to do.
+    // If the queue rejected the fetch, send its 503 and headers, which tell the client when to retry. The
+    // cache would otherwise report a failed revalidation as 504.
     this.response.refuse(shed ? failureOf(shed.cause, shed.reason, { fields: shed.shedFields }) : failure);
   }
 
@@ -453,13 +463,15 @@ export class HttpExchange implements ExchangeState, InboundExchange {
 
   respondWithoutBody(head: ResponseHead): void {
     this.separateFetch();
-    // The client's connection may start its next request at once, while the backend's is still delivering a chunk.
+    // Defer the response. Completing it can start the client's next request synchronously, while the
+    // backend's connection is still in the middle of delivering a chunk.
     queueMicrotask(() => this.respondHead(head, new BodyChunk().clear(true), UNTIL_DRAINED));
   }
 
   onResponseDrain(): void {
     if (!this.response.drained()) return;
-    // Read before the source resumes, because it may send the end only then.
+    // Read `isSent` before resuming the source, which may write its last chunk during `resume`. That write
+    // has not drained yet.
     const { isSent, source } = this.response;
     if (source) source.resume();
     else this.#fetch?.stream?.resume();
@@ -504,7 +516,9 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.#abortFetch();
   }
 
-  /** The client's part is over, and the fetch continues for the store. */
+  /**
+   * Ends the exchange for the client, but lets the backend fetch continue so that the response can be cached.
+   */
   #detach(termination: Termination, detail: string): void {
     const { stream, response, fetch } = this;
     const { source } = response;
@@ -515,7 +529,8 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.#offerCancellation();
     if (fetch.isSeparate) this.stopClock();
     stream.release();
-    // A source that waits for the client would never release its body.
+    // The client's connection will never drain now, so a source that waits for it would never release its
+    // buffers.
     if (fetch.isIntercepted) {
       response.source = undefined;
       source?.cancel();
@@ -552,7 +567,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   }
 
   #close(termination: Termination, detail: string, now: number): void {
-    // An aborted tap may have ended the exchange.
+    // Aborting the tap in `finish` may have ended the exchange already.
     if (this.closed) return;
     this.closed = true;
     this.stopClock();

@@ -1,7 +1,10 @@
 import { type Counters, REQUESTS_SHED } from '../../../shared/telemetry/engine-counters.js';
 import type { Overload } from '../../transport/overload.js';
 
-/** Shares are judged by up to this many requests, which also bounds the number of namespaces that are counted. */
+/**
+ * Each namespace's share of the traffic is measured over at most this many requests. That also bounds the
+ * size of the map.
+ */
 const WINDOW_REQUESTS = 4096;
 
 type OverloadState = Pick<Overload, 'isShedding' | 'countRequest' | 'skipsOptionalWork'>;
@@ -27,7 +30,10 @@ export class LoadShedder {
     return this.#overload.isShedding && this.#refusesLate(namespace);
   }
 
-  /** Spares a namespace with less than half the average share. All of those together send less than half the requests. */
+  /**
+   * Refuses a request during overload, unless its namespace sends less than half the average share. The
+   * exempt namespaces together send less than half of all requests, so shedding stays effective.
+   */
   #refusesLate(namespace: string): boolean {
     if (this.#total >= WINDOW_REQUESTS) this.#halveCounts();
     const count = (this.#byNamespace.get(namespace) ?? 0) + 1;

@@ -1,10 +1,13 @@
-/** Mirrors wait here until every step has allowed the request, so that a mirror changes no verdict and evades none. */
+/**
+ * A mirror that waits until every step has allowed the request, so that it neither bypasses an access control
+ * nor affects its decision.
+ */
 import { PlainRequestHead, type RequestHead } from './message/heads.js';
 
 export interface QueuedMirror {
-  /** Changes the copy before the checks see it. */
+  /** Changes the mirrored request before the backend checks see it. */
   readonly address?: (copy: RequestHead) => void;
-  /** Takes over the copy. The body is available through `tapBody`. */
+  /** Sends the mirrored request, and owns `copy` from then on. The body is available through `tapBody`. */
   readonly send: (copy: PlainRequestHead) => void;
 }
 
@@ -22,8 +25,9 @@ export class MirrorQueue {
   }
 
   /**
-   * Gives the mirrors that have no copy yet the request as it is now, and returns all copies. Those of a rule are made
-   * before the steps of its backend, which may add credentials for that backend alone.
+   * Copies the current request for each mirror that has no copy yet, and returns all copies. A rule's mirrors
+   * are copied before the backend's steps run, because those may add credentials meant for that backend
+   * alone.
    */
   copy(request: RequestHead): readonly MirrorCopy[] {
     for (const { address, send } of this.#waiting.splice(0)) {

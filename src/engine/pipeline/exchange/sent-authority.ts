@@ -1,7 +1,10 @@
-/** Tells a rewritten `Host` that is the same for all requests for a URL from one that may select a user or tenant. */
+/**
+ * Distinguishes a rewritten `Host` that is the same for all requests for a URL from one that may select a
+ * user or tenant. The cache key must include the second kind.
+ */
 import type { StepExchange } from './exchange.js';
 
-/** Only for steps that give every request for the URL this `Host`. */
+/** Rewrites `Host`. Use it only in steps that set the same value for every request for the URL. */
 export function setUrlDerivedAuthority(exchange: StepExchange, authority: string): void {
   exchange.request.authority = authority;
   exchange.urlDerivedAuthority = authority;

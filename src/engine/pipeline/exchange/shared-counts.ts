@@ -6,13 +6,13 @@
 import type { HttpFilter } from '../../../shared/ir/http-filter.js';
 import type { HttpRoute, RetryBudgetPolicy } from '../../../shared/ir/http.js';
 
-/** The number of 32-bit cells for each part. */
+/** The number of 32-bit cells for each retry budget or mirror filter. */
 const CELLS = 16;
 const PART_BYTES = CELLS * Int32Array.BYTES_PER_ELEMENT;
 
 const joined = new WeakMap<object, Int32Array>();
 
-/** Undefined for a route that counts nothing. */
+/** Allocates the shared memory for a route's mirror counters. Returns undefined if the route needs none. */
 export function memoryOfCounts(route: HttpRoute): SharedArrayBuffer | undefined {
   const { length } = countingParts(route);
   return length === 0 ? undefined : new SharedArrayBuffer(length * PART_BYTES);
@@ -39,12 +39,17 @@ export function joinBudget(budget: RetryBudgetPolicy, memory: SharedArrayBuffer)
   joined.set(budget, new Int32Array(memory));
 }
 
-/** Returns the counters of a part of a route. They are private if no other thread knows the route. */
+/**
+ * Returns the counters of a mirror filter or retry budget. They are local to this thread if no shared memory
+ * was attached.
+ */
 export function countsOf(part: object): Int32Array {
   return joined.get(part) ?? new Int32Array(CELLS);
 }
 
-/** Returns the parts in an order that is the same in every thread. */
+/**
+ * Returns the mirror filters that copy only a fraction of the requests, in the same order in every thread.
+ */
 function countingParts({ rules }: HttpRoute): readonly object[] {
   return rules.flatMap(({ filters, backends }) => [
     ...filters.filter(isShare),

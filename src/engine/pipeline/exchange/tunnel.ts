@@ -26,7 +26,7 @@ export class Tunnel {
     return this.#bytes?.[SENT] ?? 0;
   }
 
-  /** Joins the ends once neither has buffered bytes. */
+  /** Connects the two sockets directly, bypassing the codecs, once neither codec has buffered bytes. */
   join(client: TunnelStream, backend: TunnelStream | undefined): void {
     if (this.joined) return;
     const clientEnd = client.tunnelEnd();

@@ -1,6 +1,7 @@
 /**
- * The one way to a backend: wait for a usable endpoint and a slot, send, classify the outcome, repeat. Routes, fetches of the
- * cache, service calls, mirrors and relays differ only in their {@link Sender}, which moves the bytes.
+ * The retry loop for all backend traffic: wait for a usable endpoint and a concurrency slot, send, classify
+ * the outcome, repeat. Client requests, background fetches, service calls, mirrors and L4 relays differ only
+ * in their {@link Sender}, which transfers the bytes.
  */
 import type { RetryPolicy, UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
@@ -29,10 +30,16 @@ import {
   statusOf,
 } from './retry-rules.js';
 
-/** Refused connections cost no time, so without a policy this many do not count as attempts, within this time of the first failure. */
+/**
+ * A refused connection fails quickly. Without a retry policy, up to `MAX_FREE_ATTEMPTS` connect failures
+ * within `QUICK_MS` of the first one therefore do not count against the attempt limit.
+ */
 const MAX_FREE_ATTEMPTS = 7;
 const QUICK_MS = 1_000;
-/** Shorter than the silence after which a connection is reported, so that an earlier response proves nothing. */
+/**
+ * An endpoint counts as alive if it has responded within this time. It is shorter than the delay before a
+ * connection is reported as silent, so a response from before the silence does not count.
+ */
 const RECENT_MS = 2_000;
 /** How often a waiting request looks for a usable endpoint. */
 export const RECHECK_MS = 100;
@@ -44,21 +51,30 @@ const NO_UPSTREAM: Unavailable = {
 };
 const ALL_TRIED: Unavailable = { cause: 'no-endpoint', status: 503, reason: 'no endpoint is usable' };
 
-/** The optional members are needed only with a retry policy or a queue. */
+/**
+ * Sends one attempt on behalf of `Attempts`. The optional members are needed only with a retry policy or a
+ * queue.
+ */
 export interface Sender<C> {
   /** Connects if necessary, and sends the request. */
   sendTo(connector: C): void;
   readonly retryPolicy?: RetryPolicy | undefined;
-  /** Whether the backend's `waitForEndpoints` applies. Otherwise the sender has a fallback, which should not wait. */
+  /**
+   * Whether the request may wait for an endpoint (`waitForEndpoints`). False if the sender has a fallback to
+   * use instead.
+   */
   readonly mayWait?: boolean;
   /** Whether there is time and budget for a retry. If so, the retry is charged to the budget. */
   takeRetry?(): boolean;
-  /** `sendTo` or `onUnavailable` follows after a backoff, or a wait in the queue. */
+  /**
+   * Called when the request starts to wait for a backoff or in the queue. `sendTo` or `onUnavailable`
+   * follows.
+   */
   onWait?(): void;
   onUnavailable?(reason: Unavailable): void;
 }
 
-/** A request's place in the queue of its backend, and then its slot. */
+/** A request's place in its backend's queue, and later its slot under the concurrency limit. */
 export interface Admission<C> {
   /** Returns undefined if the request waits. The queue then calls `Attempts.resume`. */
   acquire(): C | Unavailable | undefined;
@@ -68,7 +84,6 @@ export interface Admission<C> {
 type Cause = RetryDecision | 'first';
 type FailedAttempt = Omit<AttemptOutcome, 'attempts' | 'replaced'>;
 
-/** A timer with a callback. */
 export class Pause extends Timer {
   constructor(override readonly expire: () => void) {
     super();
@@ -102,12 +117,18 @@ export class Attempts<C extends Reachable> {
     this.#subject = subject;
   }
 
-  /** The number of the current attempt. Free attempts and the replacement of a dead connection do not count. */
+  /**
+   * The number of the current attempt. Quick connect failures (`MAX_FREE_ATTEMPTS`) and the replacement of a
+   * dead connection do not count.
+   */
   get #number(): number {
     return (this.#tried?.length ?? 0) + 1 - this.#freeAttempts;
   }
 
-  /** Returns the reason if the request is neither sent nor waiting. The sender gets no call then. */
+  /**
+   * Starts the first attempt. If the request can neither be sent nor wait, returns the reason without calling
+   * the sender.
+   */
   begin(
     upstream: EndpointSource<C> | undefined,
     preferred?: string,
@@ -118,7 +139,7 @@ export class Attempts<C extends Reachable> {
     return this.#acquire('first', preferred);
   }
 
-  /** Every attempt starts here, so a retry waits for whatever a first attempt waits for. */
+  /** Gets an endpoint for any attempt, so retries go through the same queue and waits as first attempts. */
   #acquire(cause: Cause, preferred?: string): Unavailable | undefined {
     this.#cause = cause;
     this.#preferred = preferred;
@@ -155,10 +176,11 @@ export class Attempts<C extends Reachable> {
     const tried = this.#cause === 'first' ? undefined : this.#tried;
     const choice = upstream.choose(this.#preferred, tried, this.#subject, slots);
     if (this.#waitMs > 0 && !mayConnect(choice)) {
-      // A session or a retry does not wait for one endpoint while another works.
+      // If the chosen endpoint cannot be connected to yet, use any other that can, even for a sticky session
+      // or a retry.
       const other = upstream.choose(undefined, undefined, this.#subject, slots);
       if (mayConnect(other)) return other;
-      // An endpoint that has failed before the wait may be the one that returns.
+      // Ignore the tried endpoints after the wait, because the one that failed may be the first to recover.
       this.#cause = 'first';
       return undefined;
     }
@@ -179,7 +201,8 @@ export class Attempts<C extends Reachable> {
   }
 
   #mayFailOverTo({ endpoint, reachability }: C): boolean {
-    // In an outage of all endpoints, a request makes no more than the usual attempts.
+    // Past the default number of attempts, do not try endpoints that are known to be failing. Otherwise a
+    // total outage would multiply the connection attempts.
     if ((this.#tried?.length ?? 0) >= attemptsOf(undefined) && reachability?.isAvoided === true) return false;
     return this.#tried?.some((one) => isSameEndpoint(one, endpoint)) !== true;
   }
@@ -189,7 +212,7 @@ export class Attempts<C extends Reachable> {
     this.#sender.onWait?.();
   }
 
-  /** Ends the wait. */
+  /** Ends the wait, and sends the request or reports that no endpoint is available. */
   resume(choice: C | Unavailable): void {
     this.isWaiting = false;
     if (isUnavailable(choice)) this.#sender.onUnavailable?.(choice);
@@ -199,7 +222,7 @@ export class Attempts<C extends Reachable> {
     }
   }
 
-  /** Gives up the wait or the slot. */
+  /** Cancels the wait, or frees the concurrency slot. */
   release(): void {
     this.isWaiting = false;
     if (this.#pause) this.#wheel.remove(this.#pause);
@@ -225,7 +248,7 @@ export class Attempts<C extends Reachable> {
 
   // — the next attempt —
 
-  /** What follows a failure, if the sender still has the whole request. */
+  /** Decides whether and how to retry after a failure. The sender must still have the whole request. */
   decide(outcome: FailedAttempt): RetryDecision {
     const attempts = this.#number;
     return decideRetry(this.#sender.retryPolicy, { ...outcome, attempts, replaced: this.#hasReplaced });
@@ -238,14 +261,18 @@ export class Attempts<C extends Reachable> {
     return this.#freeAttempts < MAX_FREE_ATTEMPTS && now - this.#firstFailureAt < QUICK_MS;
   }
 
-  /** Returns false if there is no further attempt. `failed` is not the latest one if attempts run side by side. */
+  /**
+   * Starts another attempt if allowed, and returns false otherwise. With hedging, `failed` may be an earlier
+   * attempt's endpoint.
+   */
   repeatAfter(outcome: FailedAttempt, failed: C | undefined = this.current): boolean {
     const isUnconnected = outcome.failure.kind === 'connect';
     if (isUnconnected) failed?.reachability?.pauseConnecting();
     const mayWait = isUnconnected && this.#hasTimeToWait();
     if (this.#isFree(outcome)) this.#freeAttempts++;
     if (this.follow(this.decide(outcome), failed)) return true;
-    // Nothing was sent, so the request waits as if it had found no endpoint. That needs no retry.
+    // The connection failed before anything was sent, so the request may wait for an endpoint without using
+    // up a retry.
     if (mayWait) this.#acquireOrFail('first');
     return mayWait;
   }
@@ -264,7 +291,8 @@ export class Attempts<C extends Reachable> {
       this.#countAttempt();
       return !this.#acquire(decision);
     }
-    // The end of an idle connection says nothing about the endpoint, and a session or hash key belongs there.
+    // Retry on the same endpoint: a closed keep-alive connection is no sign of failure, and a sticky session
+    // or hash key maps there.
     this.#hasReplaced = true;
     return !this.#acquire(decision, addressOf(failed.endpoint));
   }
@@ -280,7 +308,10 @@ export class Attempts<C extends Reachable> {
     return true;
   }
 
-  /** A pod that has crashed is soon no longer listed. The remaining retries must still cover its restart. */
+  /**
+   * Keeps retrying while the backend has no endpoints. A crashed pod soon leaves the endpoint list, and the
+   * remaining retries must still span its restart.
+   */
   #retriesWithoutEndpoint({ status }: Unavailable): boolean {
     const policy = this.#sender.retryPolicy;
     if (!policy || status !== 503 || this.#upstream?.endpointCount !== 0) return false;
@@ -294,8 +325,9 @@ export class Attempts<C extends Reachable> {
   }
 
   /**
-   * The connection is silent. Lost packets may flow again, so the request only moves to an endpoint that is responding now,
-   * and `abort` is called first. `isPinned` rules out other endpoints.
+   * Called when the backend stops acknowledging packets. The connection may recover, so the request is sent
+   * again only to an endpoint that has responded recently, which may be the same one. `abort` is called
+   * first. With `isPinned`, no other endpoint is used.
    */
   leaveSilent(isPinned: boolean, abort: () => void): void {
     const { current } = this;
@@ -323,7 +355,7 @@ function mayConnect(choice: Reachable | Unavailable): boolean {
   return !isUnavailable(choice) && choice.reachability?.mayConnect !== false;
 }
 
-/** Records what the failure of a completely sent request says about its endpoint. */
+/** Updates an endpoint's passive health state after a fully sent request has failed. */
 export function reportFailure(
   failed: Reachable | undefined,
   { failure, method, reused }: FailedAttempt,

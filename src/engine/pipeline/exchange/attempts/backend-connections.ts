@@ -1,9 +1,9 @@
 /**
- * The backend connections of a thread, and the namespace that each one works for.
+ * A backend connection, with the namespace that its file descriptor is charged to.
  *
- * The pools enter their connections here, so a connection counts whatever made the request: a client of any protocol, a
- * mirror, an authentication subrequest or a cache refresh. A request only leaves its namespace on the connection, and
- * nothing is added up until descriptors run short.
+ * The pools register every connection, so it counts whatever made the request: a client of any protocol, a
+ * mirror, an authentication subrequest or a cache refresh. A request only sets `namespace`. The totals are
+ * computed only when descriptors run short.
  */
 import { Roster, type RosterMember } from '../../../../shared/util/collections/roster.js';
 import type { UpstreamFailure } from '../contracts/upstream.js';
@@ -11,13 +11,19 @@ import type { UpstreamFailure } from '../contracts/upstream.js';
 export interface BackendConnection extends RosterMember {
   /** The namespace of the request in progress. Undefined while idle, and for the gateway's own requests. */
   readonly namespace: string | undefined;
-  /** A body has moved lately, or waits for a slow client. Such a connection is not shed. */
+  /**
+   * Body data was transferred recently, or is waiting for a slow client. Such a connection is not closed to
+   * free its descriptor.
+   */
   readonly isTransferring?: boolean;
   /** Closes the connection to free its descriptor, and fails its requests. */
   shed(): void;
 }
 
-/** `truncated` is never retried. */
+/**
+ * The failure of a request whose connection was closed to free a descriptor. It is local, so it is never
+ * retried.
+ */
 export const SHED: UpstreamFailure = {
   kind: 'truncated',
   cause: 'open-files-share',
@@ -50,5 +56,8 @@ class BackendConnections extends Roster<BackendConnection> {
   }
 }
 
-/** Descriptors belong to the process, so this is not passed around, like the memory budget. */
+/**
+ * A module-level singleton, like the memory budget, because file descriptors are a resource of the whole
+ * process.
+ */
 export const backendConnections = new BackendConnections();

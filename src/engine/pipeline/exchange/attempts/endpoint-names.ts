@@ -22,7 +22,7 @@ export function backendIdentities(upstreams: readonly (string | undefined)[]): r
   });
 }
 
-/** The objects of an endpoint differ between revisions. */
+/** Compares by address and port, because each configuration revision creates new endpoint objects. */
 export function isSameEndpoint(a: UpstreamEndpoint, b: UpstreamEndpoint): boolean {
   return a.port === b.port && a.address === b.address;
 }

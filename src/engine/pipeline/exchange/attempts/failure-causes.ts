@@ -15,7 +15,7 @@ const BY_KIND: Readonly<Record<UpstreamFailure['kind'], RefusalId>> = {
   truncated: 'backend-incomplete-response',
 };
 
-/** By the system's error code. */
+/** More specific causes for connect failures, by system error code. */
 const CONNECT_CAUSES: readonly (readonly [RegExp, RefusalId])[] = [
   [/^ECONNREFUSED$/, 'backend-refused'],
   [/^ETIMEDOUT$/, 'backend-connect-timeout'],
@@ -23,10 +23,10 @@ const CONNECT_CAUSES: readonly (readonly [RegExp, RefusalId])[] = [
   [/UNREACH$/, 'backend-unroutable'],
 ];
 
-/** For a connection that could not be opened. */
+/** Returns the cause to report for a connection that could not be opened. */
 export function connectCauseOf(kind: UpstreamFailure['kind'], error: TransportError | undefined): RefusalId {
   if (!error || kind === 'exhausted') return BY_KIND[kind];
-  // OpenSSL has dozens of codes for certificates, and only their words in common.
+  // OpenSSL has dozens of error codes for certificates, so match their wording instead of listing them.
   if (kind === 'tls' && /cert|verify/i.test(error.code + error.message)) return 'backend-certificate';
   return CONNECT_CAUSES.find(([pattern]) => pattern.test(error.code))?.[1] ?? BY_KIND[kind];
 }
@@ -38,8 +38,8 @@ const GRPC_UNAVAILABLE = 14;
 export function failureOfAttempt(failure: UpstreamFailure, status = statusOf(failure)): Failure {
   const general = BY_KIND[failure.kind];
   const { cause = general, detail } = failure;
-  // grpc-js cancels its calls when it shuts down, and clients retry only UNAVAILABLE. Ejection still sees CANCELLED, because
-  // any client can cause that reset with a short deadline.
+  // grpc-js cancels its calls when it shuts down, but clients retry only UNAVAILABLE, so report that. Outlier
+  // ejection still sees CANCELLED, because any client can cause that reset with a short deadline.
   const grpcCode = failure.grpcCode === GRPC_CANCELLED ? GRPC_UNAVAILABLE : failure.grpcCode;
   return { cause, status, detail, grpcCode, error: CAUSES[cause].error ?? CAUSES[general].error };
 }

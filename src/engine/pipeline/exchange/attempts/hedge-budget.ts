@@ -1,8 +1,8 @@
 import type { UpstreamTarget } from '../contracts/upstream.js';
 
 /**
- * Bounds the hedged calls to one service. Hedging helps while other endpoints respond promptly. If none does, the
- * service may be overloaded, and more calls would keep it so.
+ * Limits the hedged calls to one service. Hedging helps while other endpoints respond promptly. If none does,
+ * the service may be overloaded, and extra calls would prolong the overload.
  */
 export class HedgeBudget {
   static readonly #all = new WeakMap<UpstreamTarget, HedgeBudget>();
@@ -21,7 +21,10 @@ export class HedgeBudget {
     this.#promptAt = now;
   }
 
-  /** An idle service has no recent responses, so one call in each `timeoutMs` is hedged without them. */
+  /**
+   * Allows hedging if an endpoint has responded promptly since the call began. An idle service has no such
+   * responses, so one call per `timeoutMs` is hedged regardless.
+   */
   allows(call: object, startedAt: number, timeoutMs: number): boolean {
     if (this.#promptAt >= startedAt || this.#spentOn?.deref() === call) return true;
     if (startedAt < this.#spentUntil) return false;

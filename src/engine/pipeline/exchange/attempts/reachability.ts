@@ -1,32 +1,44 @@
 import { doubledMs } from '../../../../shared/util/async/backoff.js';
 
-/** After this long without an accepted connection, the kernel has had to repeat a SYN. */
+/** A connection that takes this long to open has needed a SYN retransmission. */
 export const SLOW_CONNECT_MS = 1_000;
 /** How long an endpoint is avoided. The time doubles with each failed trial. */
 const FIRST_AVOIDED_MS = 1_000;
 const MAX_AVOIDED_MS = 10_000;
-/** More than one, so that a single request that breaks every endpoint does not get them avoided. */
+/**
+ * An endpoint is avoided after this many consecutive requests without a response. It is more than one, so
+ * that a single request that fails everywhere cannot get all endpoints avoided.
+ */
 const UNANSWERED_LIMIT = 3;
-/** Longer than any avoidance, so that an idempotent request is the trial if there is one. */
+/**
+ * How long an endpoint stays `suspect`, which steers non-idempotent requests away. It exceeds
+ * `MAX_AVOIDED_MS`, so that the trial after an avoidance is an idempotent request if possible.
+ */
 const SUSPECT_MS = 15_000;
-/** An endpoint is silent if it has got this many requests since its last response, the first of them this long ago. */
+/**
+ * An endpoint is `silent` if it has received `SILENT_REQUESTS` requests since its last response, the first of
+ * them at least `SILENT_MS` ago.
+ */
 const SILENT_REQUESTS = 2;
 const SILENT_MS = 100;
-/** The same for a frozen endpoint. One that works on a few heavy queries stays below these, or responds to others meanwhile. */
+/**
+ * The corresponding thresholds for `isFrozen`. An endpoint that is only busy with a few slow queries stays
+ * below them, or responds to other requests meanwhile.
+ */
 const FROZEN_REQUESTS = 4;
 const FROZEN_MS = 20_000;
 const FAILING_RESPONSES = 3;
 
-/** How long after a failed connection the requests that wait for an endpoint try again. */
+/** How long after a connect failure the requests that are waiting for an endpoint try it again. */
 const RECONNECT_MS = 250;
 
 /**
- * What a worker knows about an endpoint. A successful attempt makes it `healthy`.
+ * The passive health state of an endpoint in one worker. A successful attempt makes it `healthy`.
  *
- * - `silent`: requests have been waiting for a moment, so it may hang.
- * - `suspect`: it has lost a request.
- * - `avoided`: it accepts no connections, or has lost several requests in a row.
- * - `recovering`: its time of avoidance is over, and its next request is a trial.
+ * - `silent`: several requests are waiting without any response, so it may hang.
+ * - `suspect`: a recent request got no response.
+ * - `avoided`: it accepts no connections, or several requests in a row got no response.
+ * - `recovering`: the avoidance period is over, and its next request is a trial.
  */
 export type EndpointHealth = 'healthy' | 'silent' | 'suspect' | 'avoided' | 'recovering';
 
@@ -46,14 +58,19 @@ export class Reachability {
   /** Consecutive requests without a response. */
   #unanswered = 0;
   #suspectUntil = 0;
-  /** The timeouts of earlier requests must not postpone the next trial again and again. */
+  /**
+   * Set once the endpoint has been marked `suspect` since its latest request or response. Otherwise each
+   * timeout of an older request would postpone the next trial.
+   */
   #wasSuspected = false;
   /** Consecutive responses with an error status. */
   #errors = 0;
   #respondedAt = 0;
-  /** The requests whose clients have left since the latest response, and the last of their deadlines. */
+  /** The number of requests since the latest response whose clients have disconnected. */
   #abandoned = 0;
-  /** Not 0, because a field that turns from an integer into a fraction discards the code that reads its object. */
+  /**
+   * The latest deadline of those requests. Starts as a double rather than 0, to avoid a V8 deoptimization.
+   */
   #abandonedDueAt = -Infinity;
   /** The requests since the latest response, and the times of the first and the last of them. */
   #requests = 0;
@@ -64,7 +81,9 @@ export class Reachability {
   /** Consecutive periods of avoidance. */
   #failures = 0;
   #avoidedUntil = 0;
-  /** The time that connections have waited since the last verdict: up to `#countedAt`, and on while any is waiting. */
+  /**
+   * The time spent with a connect pending since the last `succeeded` or `failed`, counted up to `#countedAt`.
+   */
   #waitedMs = 0;
   #countedAt = 0;
 
@@ -79,7 +98,10 @@ export class Reachability {
     return this.#isSilent ? 'silent' : 'healthy';
   }
 
-  /** The endpoint may hang, which would take a whole timeout to show. It may also just be slow, so trials follow at doubling intervals. */
+  /**
+   * Whether requests are piling up without a response. This detects a hang sooner than a timeout would. The
+   * endpoint may only be slow, so the state lapses at doubling intervals to let a trial request through.
+   */
   get #isSilent(): boolean {
     if (this.#requests < SILENT_REQUESTS) return false;
     const now = this.#now();
@@ -90,7 +112,9 @@ export class Reachability {
     return now - this.#firstRequestAt >= SILENT_MS && now - this.#lastRequestAt < pauseMs;
   }
 
-  /** The endpoint has been silent for so long that slow requests hardly explain it. False while a trial is due. */
+  /**
+   * Whether the endpoint has been silent for too long to be merely slow. False while a trial request is due.
+   */
   get isFrozen(): boolean {
     return (
       this.#requests >= FROZEN_REQUESTS && this.#now() - this.#firstRequestAt >= FROZEN_MS && this.#isSilent
@@ -102,12 +126,15 @@ export class Reachability {
     return this.#requests;
   }
 
-  /** Whether the endpoint may get a request in place of a silent one. Errors are often fast, which must not attract requests. */
+  /**
+   * Whether the endpoint may get a request in place of a silent one. An endpoint that keeps returning errors
+   * may not, because fast errors would make it look responsive.
+   */
   mayTakeOver(maxBacklog = Infinity): boolean {
     return this.#errors < FAILING_RESPONSES && this.#requests <= maxBacklog;
   }
 
-  /** After a failed connection, the requests that can wait try one at a time, with a pause. */
+  /** After a connect failure, waiting requests reconnect one at a time, `RECONNECT_MS` apart. */
   get mayConnect(): boolean {
     return this.#reconnectAt === 0 || (this.#connecting === 0 && this.#now() >= this.#reconnectAt);
   }
@@ -116,7 +143,10 @@ export class Reachability {
     this.#reconnectAt = this.#now() + RECONNECT_MS;
   }
 
-  /** Unlike `state`, it does not read the clock while the endpoint is reachable and no connection is being opened. */
+  /**
+   * Cheaper than `state`: it does not read the clock while the endpoint is reachable and no connect is
+   * pending.
+   */
   get isAvoided(): boolean {
     if (this.#connecting === 0) return this.#failures > 0 && this.#now() < this.#avoidedUntil;
     return this.#failures > 0 || this.#waitedMs + this.#now() - this.#countedAt >= SLOW_CONNECT_MS;
@@ -126,20 +156,29 @@ export class Reachability {
     return this.#respondedAt > 0 && this.#now() - this.#respondedAt < ms;
   }
 
-  /** A connection is being opened. `endConnecting` must follow exactly once, after the verdict if there is one. */
+  /**
+   * Call when a connect starts. `endConnecting` must follow exactly once, after any call to `succeeded` or
+   * `failed`.
+   */
   beginConnecting(): void {
     this.#count();
     this.#connecting++;
   }
 
-  /** Connections that are abandoned count by their waiting time, so that impatient clients cannot hide a silent endpoint. */
+  /**
+   * Cancelled connects add their waiting time too. Otherwise an endpoint that drops SYNs would go unnoticed
+   * if clients always gave up before the connect timeout.
+   */
   endConnecting(): void {
     this.#count();
     this.#connecting--;
     if (this.#waitedMs >= SLOW_CONNECT_MS) this.failed();
   }
 
-  /** A trial counts as failed until its response arrives, because a hanging endpoint takes a whole timeout to show. */
+  /**
+   * Records that a request was sent. A trial request counts as failed until its response arrives, so that a
+   * hanging endpoint gets no more traffic during the timeout.
+   */
   requested(now = this.#now()): void {
     if (this.#requests++ === 0) this.#firstRequestAt = now;
     this.#lastRequestAt = now;
@@ -162,8 +201,9 @@ export class Reachability {
   }
 
   /**
-   * The endpoint got a whole request, and has closed the connection or let the request time out.
-   * @param sentAt for a timeout, which says nothing about an endpoint that has responded since then
+   * Records that the endpoint received a whole request, and then closed the connection or timed out.
+   * @param sentAt when a timed-out request was sent. The timeout is ignored if the endpoint has responded
+   * since.
    */
   unanswered(sentAt = Infinity): void {
     if (sentAt >= this.#respondedAt) this.#countUnanswered();
@@ -174,14 +214,20 @@ export class Reachability {
     if (++this.#unanswered === UNANSWERED_LIMIT) this.failed();
   }
 
-  /** A client has left `leftMs` before its deadline. The request counts as unanswered unless any response comes by then. */
+  /**
+   * Records that a client disconnected `leftMs` before its request's deadline. The request counts as
+   * unanswered unless the endpoint sends some response by then.
+   */
   abandoned(leftMs: number): void {
     if (leftMs === Infinity || this.#abandoned >= UNANSWERED_LIMIT) return;
     const dueAt = this.#now() + leftMs;
     this.#abandonedDueAt = this.#abandoned++ === 0 ? dueAt : Math.max(this.#abandonedDueAt, dueAt);
   }
 
-  /** A request was lost, although perhaps only to the end of an idle connection. */
+  /**
+   * Marks the endpoint `suspect` because a request got no response, even if only a keep-alive connection was
+   * closed.
+   */
   suspect(): void {
     if (this.#wasSuspected) return;
     this.#wasSuspected = true;

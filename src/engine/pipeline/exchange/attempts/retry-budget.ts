@@ -2,7 +2,7 @@ import type { RetryBudgetPolicy } from '../../../../shared/ir/http.js';
 
 type BudgetPolicy = Omit<RetryBudgetPolicy, 'service'>;
 
-/** The counters of an interval, as offsets of its cells. */
+/** The offsets of an interval's three cells: its number, its request count and its retry count. */
 const INTERVAL = 0;
 const REQUESTS = 1;
 const RETRIES = 2;
@@ -56,8 +56,8 @@ export class RetryBudget {
   }
 
   /**
-   * The cells of an interval. The first worker to arrive clears them, and a concurrent count by another is
-   * lost.
+   * Returns the offset of an interval's cells. The first worker to reach a new interval resets them, which
+   * may lose another worker's concurrent increment.
    */
   #begin(interval: number): number {
     const at = cellOf(interval);

@@ -54,7 +54,6 @@ export function attemptsOf(policy: RetryPolicy | undefined): number {
   return 1 + (policy?.attempts ?? MAX_FAILOVERS);
 }
 
-/** An attempt that was begun. */
 interface BegunAttempt {
   readonly policy: RetryPolicy | undefined;
   readonly method: string;
@@ -100,7 +99,7 @@ export function isRepeatable({ method, isQuery }: Pick<AttemptOutcome, 'method' 
   return isQuery === true || isIdempotent(method);
 }
 
-/** Whether the endpoint is to blame that no connection was made. */
+/** Whether the connection could not be opened through the endpoint's fault, rather than the gateway's. */
 export function isUnreachable(kind: UpstreamFailure['kind'] | undefined): boolean {
   return kind === 'connect' || kind === 'tls';
 }
@@ -110,7 +109,7 @@ function isDropped({ kind, isLocal }: UpstreamFailure): boolean {
   return isLocal !== true && (kind === 'early' || kind === 'protocol' || kind === 'truncated');
 }
 
-/** Whether the attempt failed for want of a connection. */
+/** Whether the attempt failed before a connection was open, so that nothing was sent. */
 export function isUnsent({ kind }: UpstreamFailure): boolean {
   return isUnreachable(kind) || kind === 'exhausted';
 }
@@ -127,14 +126,14 @@ export function isRetriedStatus(
   }: { readonly status: number; readonly method: string; readonly attempts: number },
 ): boolean {
   if (!policy || attempts > policy.attempts || !policy.codes.includes(status)) return false;
-  // Retries would multiply at each pass of a loop.
+  // Never retry 508 Loop Detected, because the retries would multiply at each hop of the loop.
   if (status === LOOP_DETECTED) return false;
   return !policy.onlyIdempotent || isIdempotent(method);
 }
 
 /**
- * Whether the endpoint has left a request without a response. It may close an idle connection at any time.
- * An invalid response does not count, because one URL can cause it on every endpoint.
+ * Whether the failure counts as the endpoint not responding. A close of a reused connection does not count,
+ * because it may be an idle timeout. Nor does an invalid response, which one URL can cause on every endpoint.
  */
 export function isUnanswered({ kind, isLocal }: UpstreamFailure, reused: boolean): boolean {
   return kind === 'timeout' || (kind === 'early' && isLocal !== true && !reused);
@@ -153,7 +152,10 @@ export function statusOf(failure: UpstreamFailure): number {
   }
 }
 
-/** A gRPC client sets its own deadline, and could have any endpoint ejected with a shorter one. */
+/**
+ * A shorter `grpc-timeout` does not count against the endpoint. Otherwise any client could get endpoints
+ * ejected by setting tiny deadlines.
+ */
 const MIN_CLIENT_DEADLINE_MS = 1_000;
 
 /** Whether a request that timed out after `elapsedMs` counts against the endpoint. `routeMs` is the route's timeout, or 0. */

@@ -20,7 +20,7 @@ import { HedgeBudget } from './hedge-budget.js';
 import { attemptsOf, isRepeatable } from './retry-rules.js';
 import { PROXY_AUTHENTICATE } from '../../../base/http/known-fields.js';
 
-/** Its parts must stay unchanged until the call has ended. */
+/** The request of a service call. The caller must not change its members until the call has ended. */
 export interface ServiceRequest {
   readonly upstream: UpstreamTarget;
   /** Returns the head for an attempt. */
@@ -39,7 +39,10 @@ export interface ServiceCallOptions extends Pick<OutboundRequest, 'isExclusive'>
   readonly onAttempt?: (endpoint: UpstreamEndpoint) => void;
   /** The call changes nothing, so it may be repeated whatever its method. */
   readonly isQuery?: boolean;
-  /** An error response would admit the client, so it counts only if no other attempt is open. */
+  /**
+   * The caller allows the client's request if the call fails. An error response is therefore accepted only if
+   * no other hedged attempt is still open.
+   */
   readonly failsOpen?: boolean | undefined;
 }
 
@@ -57,7 +60,10 @@ class Attempt implements UpstreamHandler {
     this.stream = connector.open(request, this);
   }
 
-  /** Ends an attempt whose endpoint has had its time. With `sentAt`, any response since then excuses the endpoint. */
+  /**
+   * Aborts the attempt and counts a timeout against its endpoint. With `sentAt`, the timeout does not count
+   * if the endpoint has responded to another request since then.
+   */
   timeOut(sentAt?: number): void {
     this.stream.abort(true);
     this.connector.reachability?.unanswered(sentAt);
@@ -80,7 +86,7 @@ class Attempt implements UpstreamHandler {
   }
 
   onUpstreamDrain(): void {
-    // The body was sent whole.
+    // Nothing to resume: the whole body was passed to `open`.
   }
 
   onUpstreamFailure(failure: UpstreamFailure): void {
@@ -92,11 +98,12 @@ class Attempt implements UpstreamHandler {
  * A request from the gateway itself to a service. It completes once, with the subclass's result or with
  * `failed`.
  *
- * A call that may be repeated is hedged: if an endpoint responds to no call at all for a share of the timeout, the call
- * is also sent to another endpoint. Earlier attempts stay open, so a service that is merely slow still has the whole
- * timeout. No attempt follows a denial, because another endpoint must not overturn it.
+ * A call that is safe to repeat is hedged: if its endpoint responds to no call at all for a fraction of the
+ * timeout, the call is also sent to another endpoint. Earlier attempts stay open, so a service that is merely
+ * slow still has the whole timeout. A denial (3xx or 4xx) is final, so that another endpoint cannot overturn
+ * it.
  *
- * A call takes no slot of a concurrency limit: it would wait behind the very requests that depend on it.
+ * A call bypasses the backend's concurrency limit, or it would queue behind the requests that depend on it.
  */
 export abstract class ServiceCall extends Timer implements Sender<EndpointConnector> {
   /** See `ServiceFault.isDropped`. */
@@ -106,11 +113,11 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   readonly #startedAt = performance.now();
   #request: ServiceRequest | undefined;
   #method = '';
-  /** The attempt that the next one would follow. */
+  /** The most recently started attempt. */
   #latest: Attempt | undefined;
-  /** Oldest first. */
+  /** The attempts in progress, oldest first. */
   #open: readonly Attempt[] = [];
-  /** The attempt whose response is the call's. */
+  /** The attempt whose response is used. */
   #winner: Attempt | undefined;
   /** Undefined if the call is not hedged. */
   #budget: HedgeBudget | undefined;
@@ -128,7 +135,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     return this.#isOver;
   }
 
-  /** Returns the reason if the service has no endpoint. Nothing is called back then. */
+  /** Starts the call. If the service has no endpoint, returns the reason and makes no callback. */
   begin(request: ServiceRequest): Unavailable | undefined {
     const { upstream } = request;
     this.#request = request;
@@ -162,7 +169,10 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     this.#open = [...this.#open, this.#latest];
   }
 
-  /** A check that fails closed has nothing better to do. Other calls have a fallback. */
+  /**
+   * Only a check that fails closed waits for an endpoint, since its alternative is to reject the client.
+   * Other calls have a fallback.
+   */
   get mayWait(): boolean {
     return this.#options.isQuery === true && this.#options.failsOpen !== true && this.#open.length === 0;
   }
@@ -186,7 +196,10 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     else this.#fail(504, 'timed out waiting for a response');
   }
 
-  /** An endpoint that responds to other calls is busy, and more calls would only add to the service's load. */
+  /**
+   * Do not hedge if the endpoint is responding to other calls. It is only busy, and more calls would add to
+   * the service's load.
+   */
   #mayHedge(): boolean {
     if (this.#winner || this.#attempts.isWaiting) return false;
     if (
@@ -224,7 +237,10 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     return FAILED;
   }
 
-  /** Lower statuses are denials, which stand even if the Service's policy lists them. */
+  /**
+   * Retries a 5xx if the Service's policy says so. A lower status may be a denial, so it is never retried,
+   * even if the policy lists it.
+   */
   #isRetried(status: number): boolean {
     if (status < 500 || this.#open.length > 1) return false;
     const method = this.#options.isQuery === true ? 'GET' : this.#method;
@@ -234,8 +250,9 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   }
 
   /**
-   * Returns whether the attempt's response is the call's. The first response wins, but an error does not end an earlier
-   * attempt. Only the attempts that began before the winner count against their endpoints.
+   * Returns whether this attempt's response is used. The first response wins, except that an error is ignored
+   * while an earlier attempt is still open. Of the losing attempts, only those that began before the winner
+   * count against their endpoints.
    */
   #settle(attempt: Attempt, isError: boolean): boolean {
     const open = this.#open;
@@ -257,7 +274,8 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   onAttemptFailed(attempt: Attempt, failure: UpstreamFailure): void {
     if (this.#isOver) return;
     const { status, kind, cause } = failure;
-    // In HTTP/2, `connect` also stands for a request that was waiting on a connection which another one has ended.
+    // Any failure but a timeout counts as dropped. That includes `connect`, which in HTTP/2 is also reported
+    // for a request that was queued on a connection when another request caused it to close.
     this.isDropped ||= kind !== 'timeout' && cause !== 'backend-connect-timeout';
     const { isQuery } = this.#options;
     const outcome = { failure, method: this.#method, isQuery, reused: attempt.stream.reused };
@@ -302,7 +320,7 @@ export interface ServiceResponse {
   readonly status: number;
   readonly fields: FieldList;
   readonly body: Buffer;
-  /** The body was longer, broke off, or the memory budget had no room for it. */
+  /** The body is incomplete: it exceeded the limit, was truncated, or did not fit in the memory budget. */
   readonly isCut: boolean;
 }
 
@@ -310,7 +328,10 @@ export interface ServiceResponse {
 export interface ServiceFault {
   readonly status: number;
   readonly detail: string;
-  /** An attempt has ended otherwise than by a timeout: it was refused, closed, reset or got an invalid response. */
+  /**
+   * An attempt failed for another reason than a timeout: the connection was refused, closed or reset, or the
+   * response was invalid.
+   */
   readonly isDropped?: boolean;
 }
 
@@ -318,7 +339,7 @@ export interface BufferedCallOptions extends ServiceCallOptions {
   readonly maxBytes: number;
   /** Whether the caller needs the body of a response with this status. */
   readonly needsBody: (status: number) => boolean;
-  /** A response whose needed body breaks off or stalls still counts, without the body. */
+  /** If the body is truncated or times out, the response is still delivered, without its body. */
   readonly isBodyOptional?: boolean;
   /** Called once, never within `begin`. */
   readonly done: (outcome: ServiceResponse | ServiceFault) => void;
@@ -340,7 +361,8 @@ export class BufferedCall extends ServiceCall {
     if (this.isOver) return FAILED;
     const { status } = head;
     const fields = head.fields.toList();
-    // Without the challenge of a denial, a client cannot log in (RFC 9110 section 15.5.8).
+    // Restore the hop-by-hop Proxy-Authenticate header, without which the client cannot log in (RFC 9110
+    // section 15.5.8).
     if (status === 407)
       for (const value of head.proxyAuthenticate ?? []) fields.add(PROXY_AUTHENTICATE, value);
     this.#head = { status, fields };
@@ -369,7 +391,7 @@ export class BufferedCall extends ServiceCall {
     const { done, isBodyOptional, needsBody } = this.#call;
     const known = this.#head?.status ?? received;
     if (known !== undefined && isBodyOptional === true && needsBody(known)) {
-      // A redirect is of no use without its headers.
+      // If the headers never arrived, a redirect has no Location, so report 403 instead.
       const head = this.#head ?? { status: known < 400 ? 403 : known, fields: new FieldList() };
       done({ ...head, body: Buffer.alloc(0), isCut: true });
     } else done({ status, detail, isDropped: this.isDropped });

@@ -1,10 +1,13 @@
-/** During a rollout, a page of one version names scripts that the other lacks. A 404 is therefore tried on the other versions. */
+/**
+ * During a rollout, a page from one version of an application may refer to assets that the other version
+ * lacks. A request that gets 404 is therefore retried on the other versions.
+ */
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { type EndpointConnector, isUnavailable, type Unavailable } from '../contracts/upstream.js';
 import type { BackendEntry, Exchange, RuleEntry } from '../exchange.js';
 import { addressOf, isSameEndpoint } from './endpoint-names.js';
 
-/** The attempts on other versions, including those that get no response. */
+/** The maximum number of attempts on other versions, including attempts that get no response. */
 const MAX_ATTEMPTS = 3;
 
 /** How long a terminating pod may take to begin its response. */
@@ -58,14 +61,17 @@ export class VersionSearch {
     );
   }
 
-  /** Returns undefined if the 404 is final. */
+  /** Returns the next attempt after a 404, or undefined if the 404 is final. */
   afterNotFound(): VersionAttempt | undefined {
     const { backend, endpoint } = this.#exchange;
     this.#lacking.push({ upstream: backend?.upstream, version: endpoint?.version });
     return this.#hasReturned ? undefined : this.#next();
   }
 
-  /** A pod that is shutting down must not turn a 404 into a 503, so the last resort is the first endpoint. */
+  /**
+   * Returns the next attempt after a failure on another version. The last resort is the first endpoint again,
+   * so that a terminating pod cannot turn a 404 into a 503.
+   */
   afterFailure(): VersionAttempt | undefined {
     if (!this.isOnOtherVersion) return undefined;
     const next = this.#next();
@@ -96,7 +102,8 @@ export class VersionSearch {
     const { endpoints } = upstream;
     const candidates = endpoints.filter((one) => this.#isCandidate(upstream, one));
     const excluded = endpoints.filter((one) => !this.#isCandidate(upstream, one));
-    // A terminating pod is chosen only by its address. It may be the last one that has the files of its version.
+    // The load balancer returns a terminating pod only if it is requested by address. Try those too, because
+    // one may be the last pod with its version's files.
     const preferences = [
       ...(candidates.some(({ isLeaving }) => !isLeaving) ? [undefined] : []),
       ...candidates
@@ -121,7 +128,7 @@ export class VersionSearch {
   }
 }
 
-/** The other backends of a weighted rule that would have got the same request. */
+/** The other backends of a weighted rule that would receive an identical request. */
 export function siblingsOf(rule: RuleEntry, own: BackendEntry): readonly BackendEntry[] {
   if (!isInterchangeable(own)) return [];
   return rule.backends.entries.filter(
@@ -133,7 +140,10 @@ export function siblingsOf(rule: RuleEntry, own: BackendEntry): readonly Backend
   );
 }
 
-/** A request that changes its backend would bypass that backend's filters and concurrency limit. */
+/**
+ * Backends with their own filters or concurrency limit are excluded, because switching backends would bypass
+ * those.
+ */
 function isInterchangeable({ isUnfiltered, upstream }: BackendEntry): boolean {
   return isUnfiltered === true && upstream?.hasQueue !== true;
 }

@@ -1,20 +1,26 @@
 import type { CacheReason } from '../../../../shared/ir/cache-reasons.js';
 import type { Fields } from '../message/fields.js';
 
-/** The configuration's part of a cache key: see `cacheOwnerOf`. */
+/**
+ * The part of a cache key that comes from the configuration: a digest of the rule and its cache policy. See
+ * `cacheOwnerOf`.
+ */
 export interface CacheOwner {
   readonly current: string;
   /** The rule matches more than the path, so other rules may serve the same URLs. */
   readonly sharesUrls?: boolean;
-  /** The owner in 0.7.0, if it differs. */
+  /** The digest that release 0.7.0 used for this configuration, if it differs from `current`. */
   readonly previous?: string | undefined;
-  /** The owner under which releases before 0.7.0 stored the responses of this configuration. */
+  /** The digest that releases before 0.7.0 used for this configuration. */
   readonly former?: string | undefined;
 }
 
-/** How the `proxy_cache…` directives of snippets store a response. */
+/**
+ * Applies the `proxy_cache…` directives of nginx snippets, which decide whether and how long a response is
+ * stored.
+ */
 export interface SnippetStoring {
-  /** Whether `storing` may depend on the request. */
+  /** Whether the result of `storing` may depend on the request. */
   readonly hasConditions: boolean;
   /** The snippet's lifetimes replace those of the policy. */
   readonly setsLifetime: boolean;
@@ -35,13 +41,22 @@ export class CacheDirectives {
   refusal: CacheReason | undefined = undefined;
   /** A digest of the variables in `proxy_cache_key`; `''` if the URL is the whole key. */
   snippetKey = '';
-  /** The versions of the filters, a digest of what they have added to the key, and the client's location. */
+  /**
+   * The part of the cache key that holds the filters' versions, a digest of the values that they added, and
+   * the client's GeoIP values.
+   */
   filterKey: string | undefined = undefined;
-  /** The path and query that stand for the request in the key, and those of the request when a filter chose them. */
+  /**
+   * Set if a filter chose another URL for the cache key. `target` is that path and query, and `sent` is the
+   * request's path and query at that moment.
+   */
   keyUrl: { readonly target: string; readonly sent: string } | undefined = undefined;
   snippet: SnippetStoring | undefined = undefined;
 
-  /** Adds a GeoIP value that the backend may get to the key, whether or not the backend sends `Vary`. */
+  /**
+   * Adds a GeoIP value to the cache key. The backend may receive the value, and may use it without sending
+   * `Vary`.
+   */
   addLocation(name: string, value: string): void {
     const part = `g${JSON.stringify([name, value])}`;
     if (this.filterKey?.includes(part) !== true) this.filterKey = (this.filterKey ?? '') + part;

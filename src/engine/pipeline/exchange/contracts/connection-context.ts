@@ -31,7 +31,6 @@ export interface ConnectionContextInit {
   readonly offersHttp3?: DownstreamContext['offersHttp3'];
 }
 
-/** The plain implementation of {@link DownstreamContext}. */
 export class ConnectionContext implements DownstreamContext {
   readonly listener: string;
   readonly settings: ListenerSettings;
@@ -80,8 +79,8 @@ export class ConnectionContext implements DownstreamContext {
 
   addForwarded(fields: Fields, authority: string): void {
     if (this.trusted || this.isTlsOffloaded) mergeForwarded(fields, this.#forwarded(authority));
-    // Prepared only for a repeated authority, because preparing costs more. A first use is usually the only one, or
-    // comes from a client that addresses many hosts.
+    // Serializing the headers into a `FieldBlock` costs more than adding them once, so that is done only when
+    // a connection repeats an authority.
     else if (authority === this.#lastAuthority) fields.addBlock(this.#preparedFor(authority));
     else {
       this.#lastAuthority = authority;
@@ -117,7 +116,9 @@ function withoutMapping(address: string): string {
   return address.startsWith('::') ? address.replace(/^::ffff:(?=\d+\.)/i, '') : address;
 }
 
-/** Appends this hop to the lists. The scheme and host from a trusted proxy are preserved. */
+/**
+ * Appends this hop to `Forwarded` and `X-Forwarded-For`. Keeps the scheme and host that a trusted proxy sent.
+ */
 function mergeForwarded(fields: Fields, flat: readonly string[]): void {
   for (let i = 0; i + 1 < flat.length; i += 2) {
     const name = flat[i] ?? '';

@@ -9,7 +9,7 @@ import type { Handshake } from './handshake.js';
 
 /** The properties that all requests of one client connection share. */
 export interface DownstreamContext {
-  /** `Listener.key`. */
+  /** The `Listener.key` of the listener that accepted the connection. */
   readonly listener: string;
   readonly settings: ListenerSettings;
   /** TLS terminated here, so the scheme is `https`. */
@@ -22,7 +22,10 @@ export interface DownstreamContext {
    * `followListener` changes it.
    */
   sniServer: string | undefined;
-  /** The peer, or the source in its PROXY header. It may be a proxy: features read `Client.address` instead. */
+  /**
+   * The address of the TCP peer, or the source address in its PROXY header. It may be a proxy's address, so
+   * features read `Client.address` instead.
+   */
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly localAddress: string;
@@ -38,7 +41,7 @@ export interface DownstreamContext {
   readonly offersHttp3?: (() => boolean) | undefined;
   /** Set once the client has sent NTLM or Negotiate credentials to a backend. */
   logins?: ConnectionLogins | undefined;
-  /** See `SocketProgress.stalledMs`. */
+  /** How long the connection has made no progress in sending, in ms. See `SocketProgress.stalledMs`. */
   stalledMs?(): number;
   /** Adds `X-Forwarded-*` or `Forwarded` to a request to this authority. */
   addForwarded(fields: Fields, authority: string): void;
@@ -64,7 +67,10 @@ export interface DownstreamStream {
    */
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
   sendData(chunk: BodyChunk): WriteOutcome;
-  /** See `Connection.sendFile`. It never ends the response. A stream that has to see the bytes omits it or returns undefined. */
+  /**
+   * Sends part of a file as body data, without ending the response; see `Connection.sendFile`. A stream that
+   * must frame or transform the bytes omits this method or returns undefined.
+   */
   sendFile?(span: FileSpan): WriteOutcome | undefined;
   /** Ends the response. If the client does not support trailers, they are dropped and the response ends normally. */
   sendTrailers(fields: Fields): void;
@@ -78,13 +84,13 @@ export interface DownstreamStream {
   /** Pauses the request body. Chunks that were already read may still arrive. */
   pauseBody(): void;
   /**
-   * After 101, the tunnel end that bypasses the codec. Undefined while the codec still has bytes in transit,
-   * or if the tunnel shares its connection.
+   * After a 101, returns the client's connection so that the tunnel can bypass the codec. Returns undefined
+   * while the codec still has buffered bytes, or if other streams share the connection.
    */
   tunnelEnd(): TunnelEnd | undefined;
   /**
-   * The last call of every exchange for which `begin` returned, made after its record was taken. The head may then be
-   * reused, and the connection's next request may begin.
+   * The exchange calls this last, after it has been logged. The codec may then reuse the request head and
+   * begin the connection's next request.
    */
   release(): void;
 }

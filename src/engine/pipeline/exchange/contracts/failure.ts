@@ -1,13 +1,16 @@
 import type { ProxyError } from '../../../../shared/causes/cause.js';
 import { CAUSES, type CauseId, type RefusalId, statusOfCause } from '../../../../shared/causes/causes.js';
 
-/** What a refusal may add to its cause, or change. */
+/** Optional additions to the error response that a cause produces by default. */
 export interface FailureOptions {
-  /** For settings and services that choose the status. */
+  /** Overrides the cause's default status, for example with one from a policy or an authorization service. */
   readonly status?: number | undefined;
   /** Response headers: name, value, … */
   readonly fields?: readonly string[] | undefined;
-  /** A more exact fix for a fault of the configuration. `status` and the log show it. */
+  /**
+   * Advice for correcting a configuration error, more specific than the cause's own. The `status` command and
+   * the log show it.
+   */
   readonly fix?: string | undefined;
 }
 
@@ -19,11 +22,11 @@ export interface Failure extends FailureOptions {
   readonly detail: string;
   /** For `grpc-status`, which otherwise follows from `status`. */
   readonly grpcCode?: number | undefined;
-  /** For `Proxy-Status`, if the cause has none. */
+  /** The error type for the `Proxy-Status` header (RFC 9209), if the cause defines none. */
   readonly error?: ProxyError | undefined;
 }
 
-/** A failure whose cause has a response. */
+/** A failure for which the gateway sends an error response, rather than only closing the connection. */
 export interface RefusalFailure extends Failure {
   readonly cause: RefusalId;
 }

@@ -11,26 +11,34 @@ export class StepFailure extends Error {
 
 /** What the TricksterFilters of a request have decided about the later stages. */
 export interface FilterEffects<Exchange, Backend> {
-  /** Replaces the choice by weight and by session. */
+  /** The backend that a filter selected. It overrides weights and session persistence. */
   backend: Backend | undefined;
-  /** Those of the client's exchange. The fetches that the cache makes for it reach them through this member. */
+  /** The cache directives of the client's request. Background fetches for that request read them here. */
   readonly cache: CacheDirectives;
   /** A filter has changed or removed the client's `Authorization`. */
   hadAuthorization: boolean;
   /** The values of `request.state` as JSON, by filter and name. */
   states: Map<string, Map<string, string>> | undefined;
-  /** They change a backend's response before the cache sees it. Each returns why it has failed. */
+  /**
+   * Hooks that change a backend's response before the cache sees it. A hook returns a `StepFailure` if it
+   * fails.
+   */
   readonly backendHooks: ((
     exchange: Exchange,
     head: { readonly status: number; readonly fields: Fields },
   ) => StepFailure | undefined)[];
 }
 
-/** What protects the requests of a rule. */
+/** Describes the access controls of a rule. */
 export interface RuleGuards {
-  /** One name for each access control and ExternalAuth filter. A rule that serves nothing has one that no other has. */
+  /**
+   * One name for each access control and ExternalAuth filter. A rule that rejects every request gets a unique
+   * name.
+   */
   readonly names: readonly string[];
-  /** Whether an authenticator of the rule or its host owns this request header. */
+  /**
+   * Whether an authenticator of the rule or its host uses this request header to pass the caller's identity.
+   */
   readonly isIdentityHeader: (name: string) => boolean;
   /** Whether an access control may read credentials from this request header. */
   readonly isCredentialHeader?: (name: string) => boolean;

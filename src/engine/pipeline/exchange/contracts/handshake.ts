@@ -15,7 +15,8 @@ export function handshakeOf(serverName: string, { tls, ingress }: Server): Hands
   return {
     serverName,
     clientValidation: tls?.clientValidation?.mode,
-    // The bundle of an Ingress class has the CAs of all its namespaces, so it vouches for nobody.
+    // The CA bundle of an Ingress class merges the CAs of all its namespaces, so a certificate that it
+    // verifies is not proof for any particular route.
     clientCa: ingress ? undefined : tls?.clientValidation?.caBundle,
     parameters: tls?.parameters,
   };

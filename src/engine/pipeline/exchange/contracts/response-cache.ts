@@ -14,15 +14,18 @@ export type CacheVerdict = typeof PASS | typeof FETCH | typeof TAKEN;
 
 /** The cache as the exchange sees it. It is consulted if the backend's policy is `proxycache`. */
 export interface ResponseCache {
-  /** Before the first attempt, after all request steps. May change `exchange.request` (add a condition). */
+  /**
+   * Looks the request up, after all request steps and before the first backend attempt. May change
+   * `exchange.request`, for example to add `If-None-Match`.
+   */
   admit(exchange: Exchange): CacheVerdict;
 }
 
 /** Makes background fetches for the cache (stale-while-revalidate). */
 export interface BackgroundFetcher {
   /**
-   * Sends `head` and an optional body to the backend of `like`, without a client. The tap observes the
-   * response.
+   * Starts a background request with the same route and backend as the exchange `like`. Only `tap` receives
+   * the response.
    */
   fetch(like: Exchange, head: RequestHead, tap: ResponseTap, body?: Buffer): void;
 }

@@ -1,5 +1,5 @@
 /** No virtual host or rule matches. */
 export const NO_ROUTE = 404;
 
-/** The server that SNI chose is not the one that the authority chooses (RFC 9110 section 15.5.20). */
+/** SNI and the request's authority select different virtual hosts (RFC 9110 section 15.5.20). */
 export const MISDIRECTED = 421;

@@ -5,32 +5,32 @@ import type { UpstreamTarget } from './upstream.js';
 
 /** The information about a rule for logs, metrics and traces. */
 export interface RuleInfo {
-  /** `HttpRoute.key`. */
+  /** The `HttpRoute.key` of the rule's route. */
   readonly route: string;
   /** The namespace of the route. */
   readonly namespace: string;
   readonly index: number;
   readonly name: string | undefined;
-  /** What it was compiled from. */
+  /** The configuration from which the rule was compiled. */
   readonly source?: HttpRule;
   readonly isUnlogged?: boolean | undefined;
-  /** See `HttpRule.buffersRequests`. */
+  /** The request body is read before the request goes to a backend. See `HttpRule.buffersRequests`. */
   readonly buffersRequests?: boolean | undefined;
   /** The rule belongs to an ingress-nginx class. See `HttpRule.matchesDecodedPath`. */
   readonly followsNginx?: boolean | undefined;
-  /** See `HttpTimeouts.sendMs`. */
+  /** How long a backend may stop accepting the request body. See `HttpTimeouts.sendMs`. */
   readonly sendTimeoutMs?: number | undefined;
 }
 
 /** The information about a backend for logs, metrics and traces. */
 export interface BackendInfo {
-  /** Undefined exactly when `refusal` is given. */
+  /** Undefined if, and only if, the backend is invalid, so that `BackendEntry.refusal` is set. */
   readonly upstream: UpstreamTarget | undefined;
   /**
    * The effective policy: the backend's, otherwise the rule's. Undefined or `handler: 'proxy'` bypasses the
    * cache.
    */
   readonly policy: CachePolicy | undefined;
-  /** The budget of its Service, which all routes share. */
+  /** The retry budget of the backend's Service, which all routes share. */
   readonly retryBudget?: RetryBudget | undefined;
 }

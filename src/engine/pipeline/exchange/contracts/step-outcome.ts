@@ -1,8 +1,9 @@
-/** The response goes on to the client. */
+/** A result of `ResponseTap.onHead`: the backend's response is relayed to the client. */
 export const RELAY = 0;
 /**
- * The response is for the tap alone (a 304 to its own conditional request). The tap responds to the client
- * through the exchange's `respond…` methods, at the earliest within `onHead`.
+ * A result of `ResponseTap.onHead`: only the tap gets the response, such as a 304 to the cache's own
+ * conditional request. The tap responds to the client through the exchange's `respond…` methods, during
+ * `onHead` or later.
  */
 export const INTERCEPT = 1;
 export type TapVerdict = typeof RELAY | typeof INTERCEPT;

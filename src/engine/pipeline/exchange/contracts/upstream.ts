@@ -10,10 +10,10 @@ import type { BodyChunk } from '../body/body-chunk.js';
 import type { TunnelEnd } from '../tunnel.js';
 import type { UpstreamTls } from '../../../../shared/ir/tls.js';
 
-/** The way to one endpoint, in any protocol. */
+/** An endpoint and its passive health state, for any protocol. */
 export interface Reachable {
   readonly endpoint: UpstreamEndpoint;
-  /** If absent, the endpoint is never avoided. */
+  /** If absent, failures never make the load balancer avoid the endpoint. */
   readonly reachability?: Reachability | undefined;
 }
 
@@ -28,18 +28,20 @@ export interface EndpointConnector extends Reachable {
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream;
   /** Stops accepting requests. Idle connections close now, and busy ones when their last request has ended. */
   retire(): void;
-  /** Ends everything at once; open requests fail. */
+  /** Closes all connections at once. Requests in progress fail. */
   close(): void;
 }
 
 /**
- * Which connection may carry a request. Only a new one, because a previous connection closed during the
- * request.
+ * A `Reuse` mode: the request needs a new connection, because a pooled one closed during an earlier attempt.
  */
 export const FRESH = 0;
-/** One that the backend is certain to keep open, for requests that must not be sent twice. */
+/**
+ * A `Reuse` mode: a pooled connection is used only if the backend's idle timeout cannot be about to close it.
+ * For requests that must not be sent twice.
+ */
 export const CERTAIN = 1;
-/** Any open connection. */
+/** A `Reuse` mode: any pooled connection will do. */
 export const ANY = 2;
 export type Reuse = typeof FRESH | typeof CERTAIN | typeof ANY;
 
@@ -53,13 +55,16 @@ export interface RequestSender {
   cause?: CauseId | undefined;
 }
 
-/** One attempt. The object may be reused by its owner after `open` returned. */
+/** One attempt to send a request. The caller may reuse the object after `open` has returned. */
 export interface OutboundRequest extends ConnectLimits {
   readonly head: RequestHead;
   /** The first part of the body. `last` is set if it is the whole body. */
   readonly chunk: BodyChunk;
   readonly reuse: Reuse;
-  /** No other request shares its connection meanwhile, so none can make it fail. That always holds in HTTP/1.1. */
+  /**
+   * The request gets a connection to itself, so that no other request can make it fail. That is always so in
+   * HTTP/1.1.
+   */
   readonly isExclusive?: boolean | undefined;
   /** The namespace that the connection is charged to; undefined for a request that no route causes. */
   readonly namespace: string | undefined;
@@ -67,7 +72,7 @@ export interface OutboundRequest extends ConnectLimits {
   readonly sender?: RequestSender;
 }
 
-/** The time that a request has, which matters if it opens a connection. */
+/** The request's time limits, which apply if it has to open a new connection. */
 export interface ConnectLimits {
   /** Shortens the backend's connect timeout. */
   readonly connectLimitMs?: number | undefined;
@@ -82,11 +87,11 @@ export interface UpstreamStream {
    * backend.
    */
   readonly reused: boolean;
-  /** Some of what the stream was given still waits for the connection, and `abort` would lose it. */
+  /** Part of the request is still buffered for the connection, and `abort` would lose it. */
   readonly isSending?: boolean;
   /**
-   * The backend may discard what it has not processed yet when the stream is aborted. Otherwise it reads all that was
-   * sent, and then sees the close.
+   * After `abort`, the backend may discard request data that it has not processed yet. If false, the backend
+   * reads everything that was sent before it sees the close.
    */
   readonly isAbortLossy?: boolean;
   /** The request still waits for a connection, so the backend cannot process it after an `abort`. */
@@ -97,13 +102,16 @@ export interface UpstreamStream {
    * direction.
    */
   sendData(chunk: BodyChunk): WriteOutcome;
-  /** See `SocketProgress.stalledMs`. Absent if the request shares its socket with others. */
+  /**
+   * How long the connection has made no progress in sending; see `SocketProgress.stalledMs`. Absent if other
+   * requests share the socket.
+   */
   stalledMs?(): number;
   /** Ends the request. */
   sendTrailers(fields: Fields): void;
   /** Resumes reading after the handler has consumed a `PENDING` chunk. */
   resume(): void;
-  /** See `DownstreamStream.tunnelEnd`. */
+  /** After a 101, returns the backend's connection for a tunnel. See `DownstreamStream.tunnelEnd`. */
   tunnelEnd(): TunnelEnd | undefined;
   /**
    * Abandons the request at once. The handler gets no further calls. `isLate` means that it timed out, which
@@ -111,13 +119,14 @@ export interface UpstreamStream {
    */
   abort(isLate?: boolean): void;
   /**
-   * Replaces `abort` when the client has left. The request may stay open until its deadline has shown whether the endpoint
-   * hangs. `timeoutMs` is the time left for the response to start, or `Infinity`.
+   * Called instead of `abort` when the client has disconnected. The request may stay open until its deadline,
+   * to detect an endpoint that hangs. `timeoutMs` is the time left for the response to start, or `Infinity`.
    */
   onClientLeft?(timeoutMs: number): void;
   /**
-   * Tells the backend that the client of a completely sent request has left. The handler still gets the response or the
-   * close, which shows that the backend has stopped working. `timeoutMs` is as for `onClientLeft`.
+   * Closes the sending direction, to tell the backend that the client of a fully sent request has
+   * disconnected. The handler still gets the response or the close, which shows that the backend has
+   * finished. `timeoutMs` is as for `onClientLeft`.
    */
   halfClose?(timeoutMs: number): void;
 }
@@ -129,8 +138,8 @@ export interface UpstreamHandler {
   /** 1xx other than 100 (which codecs drop) and 101. */
   onUpstreamInformational(head: ResponseHead): void;
   /**
-   * The final head, or 101: then a tunnel follows. For HEAD, 204, 304 the chunk is empty and last. The head may be
-   * a view of the chunk's buffer directly before the chunk: it is valid during the call.
+   * Receives the final head, or a 101, after which a tunnel follows. For HEAD, 204 and 304 the chunk is empty
+   * and last. The head may point into the read buffer, so it is valid only during the call.
    */
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
   onUpstreamData(chunk: BodyChunk): WriteOutcome;
@@ -139,7 +148,10 @@ export interface UpstreamHandler {
   /** The request body may flow again. */
   onUpstreamDrain(): void;
   onUpstreamFailure(failure: UpstreamFailure): void;
-  /** Called every second while the backend's host acknowledges nothing. The request stays open unless it is aborted. */
+  /**
+   * Called every second while the backend's host sends no TCP acknowledgments. The request stays open unless
+   * the handler aborts it.
+   */
   onUpstreamSilent?(): void;
 }
 
@@ -164,7 +176,10 @@ export interface UpstreamFailure {
   readonly status?: number | undefined;
   /** The status of a gRPC call that the backend has reset. */
   readonly grpcCode?: number | undefined;
-  /** The request body so far, if the stream has kept it and the backend has processed none of it. */
+  /**
+   * The request body sent so far, for a retry. Set only if the stream kept a copy and the backend processed
+   * none of it.
+   */
   readonly unsentBody?: Buffer | undefined;
 }
 
@@ -176,9 +191,14 @@ export type BalancingSubject =
   | { readonly client: Client; readonly request: RequestHead; readonly queryHash?: number | undefined }
   | { readonly address: string };
 
-/** How the slots of a concurrency limit are spread over the endpoints. */
+/**
+ * Tells the load balancer how the in-flight requests under a concurrency limit are spread over the endpoints.
+ */
 export interface SlotUsage {
-  /** Whether the endpoint holds its share of the slots `among` so many endpoints, and does not respond while others do. */
+  /**
+   * Whether the endpoint occupies its full share of the limit and has stopped responding, while others still
+   * respond. `among` is the number of endpoints that share the limit.
+   */
   isStalled(endpoint: UpstreamEndpoint, among: number): boolean;
 }
 
@@ -186,12 +206,15 @@ export interface SlotUsage {
 export interface EndpointSource<C extends Reachable> {
   /** The number of endpoints that accept new clients. */
   readonly endpointCount?: number;
-  /** How long a request may wait while no endpoint is ready and accepts connections. Absent or 0: not at all. */
+  /**
+   * How long a request may wait for an endpoint that is ready and accepts connections. Absent or 0 means no
+   * wait.
+   */
   readonly endpointWaitMs?: number;
   /**
-   * Returns the next endpoint, or a substitute for one. `preferred` is the `address:port` from session
-   * persistence, used while it exists and is healthy. `tried` is undefined for the first attempt, and comes from
-   * `Attempts` for the others. Those endpoints are used only if there is no other.
+   * Returns the next endpoint, or the reason why there is none. `preferred` is the `address:port` from
+   * session persistence, used while it exists and is healthy. `tried` lists the endpoints of earlier
+   * attempts, which are used again only if there is no other. It is undefined for the first attempt.
    */
   choose(
     preferred: string | undefined,
@@ -201,16 +224,16 @@ export interface EndpointSource<C extends Reachable> {
   ): C | Unavailable;
 }
 
-/** A backend as rules refer to it; the same object through every revision of its endpoints. */
+/** A backend as rules refer to it. The object stays the same when its endpoints change. */
 export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly key: string;
-  /** Whether an edit has removed it from the configuration. */
+  /** Whether a configuration change has removed this backend. */
   readonly isRemoved?: boolean;
-  /** The value from the backend's `BackendSettings`. */
+  /** How long the backend may stop accepting a request body. It comes from `BackendSettings`. */
   readonly sendTimeoutMs?: number | undefined;
-  /** How its endpoints are verified. */
+  /** The TLS settings with which the backend's endpoints are verified. */
   readonly tls?: UpstreamTls | undefined;
-  /** See `BackendSettings.callRetry`. */
+  /** The retry policy for the gateway's own calls to this backend. See `BackendSettings.callRetry`. */
   readonly callRetry?: RetryPolicy | undefined;
   /** Whether its endpoints speak HTTP/2, as gRPC requires. */
   readonly isHttp2?: boolean;
@@ -220,18 +243,26 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly hasQueue?: boolean;
   /** `endpointCount` without the endpoints that health checks or ejection have removed. */
   readonly usableCount?: number;
-  /** Includes those that are terminating. */
+  /** All endpoints, including terminating ones. */
   readonly endpoints?: readonly UpstreamEndpoint[];
-  /** The `Upstream.versions` that have a ready endpoint, or the last ones that had. Undefined if there has been none. */
+  /**
+   * The rollout versions (`Upstream.versions`) that have a ready endpoint. While no endpoint is ready, the
+   * previous list stays. Undefined if no version has ever been ready.
+   */
   readonly versions?: readonly string[] | undefined;
 }
 
-/** There is no endpoint (503), or no request may be sent (the status of the refusal). */
+/**
+ * Why a request cannot be sent to a backend, with the status for the client: for example 503 if there is no
+ * endpoint.
+ */
 export interface Unavailable {
   readonly cause: RefusalId;
   readonly status: number;
   readonly reason: string;
-  /** Set if the backend's queue has turned the request away: the headers of the response (name, value, …). */
+  /**
+   * Set if the backend's queue has rejected the request: the headers of the error response (name, value, …).
+   */
   readonly shedFields?: readonly string[];
 }
 

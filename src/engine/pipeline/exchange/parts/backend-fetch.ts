@@ -36,15 +36,21 @@ import type { ExchangeState } from './exchange-state.js';
 import { followBackendEdit } from './follow-backend-edit.js';
 import type { RuleEntry } from '../exchange.js';
 
-/** The longest time that a request keeps its slot after its client has left, and how often its endpoint is checked. */
+/**
+ * After its client disconnects, a request keeps its concurrency slot for at most `MAX_ABANDONED_MS`. Its
+ * endpoint is checked every `ABANDONED_CHECK_MS` meanwhile.
+ */
 const MAX_ABANDONED_MS = 60_000;
 const ABANDONED_CHECK_MS = 1_000;
-/** Some backends close on a half-close and go on working, so an ordinary request gets time to finish first. */
+/**
+ * The delay before the backend connection of a disconnected client is half-closed. Some backends react by
+ * closing the connection while they keep working, which would free the slot too early.
+ */
 const HALF_CLOSE_AFTER_MS = 2_000;
 
 const LARGE_BODY_BYTES = 64 * 1024;
 
-/** Passed down within one call, never kept. */
+/** Reused to avoid an allocation per request. A callee must not keep it after it returns. */
 const scratch = new BodyChunk();
 
 /**
@@ -63,20 +69,28 @@ type FetchState = 'unsent' | 'sent' | 'sending' | 'intercepted' | 'separating' |
 export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler {
   /** The attempt in progress. */
   stream: UpstreamStream | undefined = undefined;
-  /** Set if the backend's queue has turned the request away. */
+  /** Set if the backend's queue has rejected the request. */
   shed: Unavailable | undefined = undefined;
-  /** The status of a fetch that the observer has yet to count. 0 before its outcome is known. */
+  /**
+   * The status of a fetch that has not been reported to the metrics yet. It is 0 until the outcome is known.
+   */
   #uncountedStatus: number | undefined = undefined;
   readonly #exchange: ExchangeState;
   readonly #response: ClientResponse;
   readonly #attempts: Attempts<EndpointConnector>;
   #queueEntry: QueueEntry | undefined = undefined;
-  /** Undefined until a backend that follows rollouts has responded with 404. */
+  /** Retries a 404 on the backend's other versions during a rollout. Undefined until the first such 404. */
   #search: VersionSearch | undefined = undefined;
   #state: FetchState = 'unsent';
-  /** The stream was given a large body at once. It is kept until it is sent, so that the budget covers the stream's copy. */
+  /**
+   * A large body was passed to the stream in one write. The body stays charged to the memory budget until it
+   * is sent, to account for the stream's copy.
+   */
   #isSendingWhole = false;
-  /** The attempt that outlives the exchange to keep its slot. */
+  /**
+   * An attempt whose client has disconnected. It stays open and keeps its concurrency slot while the backend
+   * works.
+   */
   #abandoned: { readonly stream: UpstreamStream; readonly timer: Pause } | undefined = undefined;
 
   constructor(exchange: ExchangeState, response: ClientResponse) {
@@ -85,7 +99,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.#attempts = new Attempts(this, exchange.services.wheel, exchange);
   }
 
-  /** Whether a response has started, for any recipient, so that no further attempt is possible. */
+  /** Whether a response has started, to the client or to the cache, so that no retry is possible. */
   get isCommitted(): boolean {
     return this.#response.responded || this.isIntercepted;
   }
@@ -112,7 +126,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   // — the request —
 
-  /** The cache may begin again after it has intercepted a response. */
+  /** Starts the first attempt. The cache may call this again after it has intercepted a response. */
   begin(): void {
     if (this.stream || this.#attempts.isWaiting) return;
     const exchange = this.#exchange;
@@ -141,13 +155,17 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const binding = services.queues?.bindingOf(target);
     if (!binding || this.#queueEntry?.state === 'active') return;
     this.#useUpstream(binding.target);
-    // A collapsed request has already waited for the fetches before it. The time of an upload is the client's own.
+    // Time spent waiting for another request's fetch (request collapsing) counts as queue time. Time spent
+    // uploading a body does not.
     const spentMs = body.bytes === 0 ? performance.now() - startedAt : 0;
     this.#queueEntry =
       binding.queue && new QueueEntry(binding.queue, this.#attempts, binding.target, spentMs);
   }
 
-  /** The policy may have been edited since the request was routed. */
+  /**
+   * Switches to the queue's current upstream, because the policy may have changed since the request was
+   * routed.
+   */
   #useUpstream(upstream: UpstreamTarget): void {
     const { backend } = this.#exchange;
     if (backend && backend.upstream !== upstream) this.#exchange.backend = { ...backend, upstream };
@@ -163,7 +181,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   sendTo(connector: EndpointConnector): void {
     const exchange = this.#exchange;
     if (this.#queueEntry) {
-      // The cache may have responded during the wait.
+      // The cache may have responded to the client while the request was queued.
       if (this.#response.responded && this.#state === 'unsent') {
         this.release();
         return;
@@ -221,12 +239,13 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return this.#mayReplay(this.stream) ? 'for-retry' : 'none';
   }
 
-  /** The body is buffered while another attempt is possible. */
+  /** Returns whether the request body must be kept for another attempt. */
   #mayReplay(stream: UpstreamStream): boolean {
     const { body, request } = this.#exchange;
     if (mayReplay(body, { policy: this.retryPolicy, method: request.method, reused: stream.reused }))
       return true;
-    // A connection that is being opened pauses the client, which bounds the body.
+    // Keep the body while connecting, so that a connect failure can be retried. The client is paused
+    // meanwhile, which bounds the memory.
     const isKept = body.bytes > 0 && (stream.isConnecting === true || this.#isSendingWhole);
     if (this.#state === 'sent' || this.#state === 'sending') this.#state = isKept ? 'sending' : 'sent';
     return isKept;
@@ -250,7 +269,11 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return this.#exchange.rule?.retry;
   }
 
-  /** A stale response does not wait for a crashed pod. A start from zero needs the waiting request as its signal. */
+  /**
+   * Whether the request may wait in the queue for an endpoint. A request with a stale response to fall back
+   * on does not wait for a crashed pod. With no endpoints at all it does wait, so that an autoscaler sees
+   * demand.
+   */
   get mayWait(): boolean {
     if (!this.#queueEntry) return false;
     return this.#queueEntry.target.endpointCount === 0 || this.#exchange.tap?.hasFallback !== true;
@@ -278,7 +301,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   onUpstreamSilent(): void {
     const { body, closed, request, preferred, upstreamStartedAt } = this.#exchange;
     if (closed || this.isCommitted || this.#search || !body.done || !body.isComplete) return;
-    // The kernel may still deliver the abandoned copy, so a PUT or DELETE could undo a later write.
+    // Only safe methods are sent again. The kernel may still deliver the first copy later, and a late PUT or
+    // DELETE could undo a newer write.
     if (!isSafe(request.method)) return;
     this.#attempts.leaveSilent(preferred !== undefined, () => {
       this.#abortStream(true);
@@ -309,7 +333,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
       this.#response.breakOff(failureOf('backend-timeout', detail), 'timeout');
       return;
     }
-    // Whichever timeout has passed, a request that has not left may go to another endpoint.
+    // A request that is still connecting was never sent. Report a connect failure, whichever timeout expired,
+    // so that it can go to another endpoint.
     const failure: UpstreamFailure =
       this.stream?.isConnecting === true
         ? { kind: 'connect', cause: 'backend-connect-timeout', detail }
@@ -333,7 +358,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
       this.#giveUp(failureOfAttempt(failure, status));
   }
 
-  /** Returns false if there is no such attempt. */
+  /**
+   * Sends the request to another version of the backend during a rollout. Returns false if `next` is
+   * undefined.
+   */
   #tryVersion(next: VersionAttempt | undefined, isOver = true): boolean {
     if (!next) return false;
     this.#discardResponse(isOver);
@@ -349,7 +377,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.#giveUp(failureOf(unavailable.cause, unavailable.reason, { status: unavailable.status }));
   }
 
-  /** No attempt has produced a response. The cache may send a stale one. */
+  /**
+   * Called when no attempt has produced a response. Sends the error, unless the cache serves a stale
+   * response.
+   */
   #giveUp(failure: Failure): void {
     const exchange = this.#exchange;
     const { tap } = exchange;
@@ -382,7 +413,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.#queueEntry?.queue.recordResponse(this.#queueEntry, head);
     if (status === 101) {
       exchange.enterTunnel();
-      // A WebSocket would hold its slot for hours.
+      // Free the concurrency slot, which a WebSocket would otherwise hold for hours.
       this.release();
     } else if (chunk.last) this.#endStream();
     const outcome = this.#relayHead(head, chunk);
@@ -390,7 +421,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return outcome;
   }
 
-  /** Whether another connection, another version or a retry may give a better response, and is tried. */
+  /**
+   * Returns true if the response is discarded and the request is sent again: on a new connection after a 408,
+   * to another version during a rollout, or by the retry policy.
+   */
   #isRepeated(head: ResponseHead, isOver: boolean): boolean {
     const { status } = head;
     if (status === 408 && this.#isIdleTimeout(head, isOver)) return true;
@@ -427,7 +461,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return this.#search?.afterNotFound();
   }
 
-  /** Every response of a backend passes here, also one that the cache has requested. */
+  /**
+   * Runs the filters' backend hooks on every backend response, including those to background fetches. Returns
+   * false if a hook failed.
+   */
   #passesFilters(head: ResponseHead, isOver: boolean): boolean {
     const failed = applyBackendHooks(this.#exchange, head);
     if (!failed) return true;
@@ -458,7 +495,10 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     return this.isIntercepted;
   }
 
-  /** The tap comes first, so by the time the client has the last byte, other clients get the same response. */
+  /**
+   * The cache's tap gets each chunk before the client does, so the response is available to other clients by
+   * the time this one has the last byte.
+   */
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     const exchange = this.#exchange;
     if (exchange.closed) return FAILED;
@@ -506,12 +546,14 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (exchange.recorded && this.isIntercepted) exchange.finish('complete', '');
   }
 
-  /** Gives up the wait for the backend, or the slot. */
+  /** Leaves the backend's queue, or frees the concurrency slot. */
   release(): void {
     if (!this.#abandoned) this.#attempts.release();
   }
 
-  /** Ends the attempt or the wait for it. A slot is kept, because the cache may begin again. */
+  /**
+   * Aborts the attempt, or the wait for it. A concurrency slot is kept, because the cache may fetch again.
+   */
   abort(): void {
     if (this.#attempts.isWaiting) this.release();
     this.#abortStream();
@@ -522,7 +564,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.stream = undefined;
   }
 
-  /** The client has left, and the response is not needed. It may still show whether the endpoint hangs. */
+  /** Called when the client has disconnected. The attempt may stay open, to detect an endpoint that hangs. */
   onClientLeft(): void {
     const { stream } = this;
     if (!stream) return;
@@ -536,7 +578,11 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.stream = undefined;
   }
 
-  /** Many backends go on working when a connection closes, so a free slot would exceed their limit. HTTP/2 has cancellation. */
+  /**
+   * Whether the request keeps its concurrency slot after its client has disconnected. Many backends keep
+   * working when the connection closes, so freeing the slot would exceed their limit. HTTP/2 can cancel the
+   * request instead.
+   */
   #keepsSlot({ endpoint, isConnecting, isSending }: UpstreamStream): boolean {
     return (
       !isConnecting &&
@@ -583,7 +629,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 }
 
-/** The shorter of a rule's timeouts, or 0. */
+/** The rule's timeout for one attempt, or else its request timeout. 0 means none. */
 function attemptTimeoutMs(rule: RuleEntry | undefined): number {
   return rule ? rule.backendRequestMs || rule.requestMs : 0;
 }

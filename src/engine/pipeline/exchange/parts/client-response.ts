@@ -32,17 +32,17 @@ import { CPU_LIMIT_EXCEEDED } from '../../../../shared/util/cpu-meter.js';
 import { MeteredStream } from '../body/metered-stream.js';
 import type { StepFailure } from '../contracts/filter-effects.js';
 
-/** Passed down within one call, never kept. */
+/** Reused to avoid an allocation per response. A callee must not keep it after it returns. */
 const scratch = new BodyChunk();
 
 /**
- * Sends the response of an exchange to the client. The response is generated here, streamed by another layer,
- * or comes from a backend. The exchange ends with the response.
+ * Sends the response of an exchange to the client, whether the gateway generates it, the cache streams it or
+ * a backend returns it. The exchange ends with the response.
  */
 export class ClientResponse implements Carrier {
   isHeldUp = false;
   source: ResponseSource | undefined = undefined;
-  /** A response was begun towards the client. */
+  /** The response to the client has started. */
   responded = false;
   /** Everything was written, but the client has not accepted the last chunk, which the source still owns. */
   isSent = false;
@@ -90,11 +90,15 @@ export class ClientResponse implements Carrier {
     }
   }
 
-  /** Every refusal passes here, so none that the configuration causes goes unreported. */
+  /**
+   * Sends the gateway's error response. Every error passes through here, so all configuration errors are
+   * reported.
+   */
   refuse(failure: Failure): void {
     const exchange = this.#exchange;
     const { cause, status, detail, fields = NO_FIELDS, error = proxyErrorOf(cause, status) } = failure;
-    // Error pages and response steps may belong to a lower trust level.
+    // Hide the client's credentials first, because error pages and response steps may come from a less
+    // trusted policy.
     exchange.credentials?.seal();
     if (exchange.rule && error === 'proxy_configuration_error')
       exchange.services.observer.onMisconfigured?.(exchange.rule, failure);
@@ -122,7 +126,10 @@ export class ClientResponse implements Carrier {
     return errorPages && rule?.followsNginx ? errorPages.asInNginx(own, cause) : own;
   }
 
-  /** A 413 names the setting to change, and a check writes its refusal for the client. Other details are only logged. */
+  /**
+   * The failure's detail is shown to the client only for a 413, which names the setting to change, and for a
+   * rejection by a backend check such as the WAF. Other details are only logged.
+   */
   #pageOf(failure: Failure, cause: PageCause): ErrorResponse {
     const { errorPages, checks } = this.#exchange;
     const isPublic = failure.status === 413 || checks?.refusal === failure;
@@ -130,8 +137,8 @@ export class ClientResponse implements Carrier {
   }
 
   /**
-   * Sends the page once its service has returned it. A failure of that service never triggers another page
-   * request.
+   * Fetches a custom error page from its service and sends it. If that fails, `page` is sent, and no further
+   * page is requested.
    */
   #awaitPage(page: ErrorResponse, cause: PageCause, send: (page: ErrorResponse) => void): void {
     const exchange = this.#exchange;
@@ -173,7 +180,7 @@ export class ClientResponse implements Carrier {
     else exchange.finish(termination, detail, exchange.responseHeadAt);
   }
 
-  // — a response from another layer —
+  // — a response from the cache —
 
   respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
     if (this.#exchange.closed || this.responded) return FAILED;
@@ -246,7 +253,10 @@ export class ClientResponse implements Carrier {
       : this.#sendHead(head, chunk);
   }
 
-  /** Fails closed: the response steps that were cut short may remove or add headers that protect the client. */
+  /**
+   * Sends an error because a response step failed. The skipped steps might have added or removed security
+   * headers, so the original response must not be sent.
+   */
   #refuseInstead({ failure }: StepFailure, isOver: boolean): WriteOutcome {
     if (isOver) this.source = undefined;
     this.responded = false;
@@ -265,7 +275,8 @@ export class ClientResponse implements Carrier {
     this.isHeldUp = outcome === PENDING;
     if (outcome === FAILED) this.#writeFailed();
     else if (isOver) this.#complete(exchange.responseHeadAt);
-    // A stored response is complete, so only the connection limits how slowly it is read.
+    // A cached response is already complete, so request timeouts no longer apply. Only the connection's
+    // limits apply to a slow reader.
     else if (this.source?.stored) exchange.stopClock();
     else this.#watchIdleness();
     return outcome;
@@ -273,7 +284,7 @@ export class ClientResponse implements Carrier {
 
   #recordGrpcStatus(fields: Fields): void {
     const { request } = this.#exchange;
-    // Every call is a POST, which spares most requests the lookup of a header.
+    // gRPC always uses POST, so checking the method first saves most requests a header lookup.
     if (request.method === 'POST' && isGrpc(request)) this.#exchange.grpc = grpcOutcomeIn(fields);
   }
 
@@ -299,9 +310,10 @@ export class ClientResponse implements Carrier {
     const heads = CompressibleHead.of(compression, head);
     const coding = heads && codingFor(compression, exchange.request);
     if (!coding) return this.#sendHead(heads?.plain ?? head, chunk);
-    // RFC 9110 §9.3.2: HEAD gets the headers of GET, without a length that only compressing would tell.
+    // RFC 9110 §9.3.2: HEAD gets the same headers as GET, but no Content-Length, which is unknown without
+    // compressing the body.
     if (exchange.originalMethod === 'HEAD') return this.#sendHead(heads.encoded(coding, -1), chunk);
-    // A stored compressed copy has the unfiltered body.
+    // The cache's compressed copy was made before the body filter, so it cannot be used with one.
     const stored = this.#bodyFilter ? undefined : this.source?.stored;
     if (!stored) return this.#compress(heads, coding, chunk);
     return this.#sendEncoded(heads, coding, stored) ?? this.#awaitEncoded(heads, coding, stored);
@@ -350,9 +362,9 @@ export class ClientResponse implements Carrier {
     return this.#sendHead(heads.encoded(coding, body.length), scratch.set(body, 0, body.length, true));
   }
 
-  /** Sends a page instead of a response that has arrived. The body of that response is discarded. */
+  /** Replaces a backend's or cached response with a custom error page, and discards its body. */
   #sendPage(page: ErrorResponse, { status, fields }: ResponseHead, isOver: boolean): WriteOutcome {
-    // Without the challenge, a client cannot log in (RFC 9110 section 15.5.2).
+    // Keep WWW-Authenticate, without which the client cannot log in (RFC 9110 section 15.5.2).
     const challenges = status === 401 ? fields.getAll('www-authenticate') : [];
     if (isOver) this.source = undefined;
     this.responded = false;
@@ -367,7 +379,10 @@ export class ClientResponse implements Carrier {
     return isOver ? WRITTEN : FAILED;
   }
 
-  /** The client has taken the last write. Returns false if pacing or compression still has bytes to send. */
+  /**
+   * Called when the client's connection has drained. Returns false if pacing or compression still has bytes
+   * to send.
+   */
   drained(): boolean {
     if (this.#paced?.drained() === false || this.#compressed?.drained() === false) return false;
     this.isHeldUp = false;
@@ -423,7 +438,10 @@ export class ClientResponse implements Carrier {
 
   // — ends —
 
-  /** The response cannot be completed, and the client must see that. */
+  /**
+   * Aborts a response that cannot be completed, so that the client does not take it for complete. Sends an
+   * error response instead if none has started.
+   */
   breakOff(failure: Failure, termination: Termination = 'upstream'): void {
     const exchange = this.#exchange;
     if (!this.responded) {
@@ -435,7 +453,8 @@ export class ClientResponse implements Carrier {
     const trailers =
       exchange.status === 200 && !this.isSent ? grpcTrailers(exchange.request, failure) : undefined;
     if (trailers) exchange.grpc = grpcOutcomeOf(failure);
-    // The stream copies the chunk that it still sends, so its producer must not have released it yet.
+    // Abort the stream before cancelling the source: the stream copies its pending chunk now, and the source
+    // owns that buffer.
     exchange.stream.abort(trailers);
     exchange.abandon();
     exchange.cause = cause;
@@ -444,7 +463,10 @@ export class ClientResponse implements Carrier {
 }
 
 const NO_FIELDS: readonly string[] = [];
-/** A source keeps the exchange, and with it its share of the memory budget, until the client has taken the last byte. */
+/**
+ * A source that does nothing. Setting it keeps the exchange open, and its memory charged to the budget, until
+ * the last byte has been written to the client.
+ */
 export const UNTIL_DRAINED: ResponseSource = { resume: () => undefined, cancel: () => undefined };
 const NO_PACES: readonly ResponsePace[] = [];
 const EMPTY: Buffer = Buffer.alloc(0);

@@ -6,7 +6,10 @@ import { grpcTimeoutOf } from '../message/grpc-timeout.js';
 import { isGrpc } from '../responses/grpc-response.js';
 
 const SLOWEST_BYTES_PER_MS = 64;
-/** A backend's host takes a body of this size at once, whether or not the backend reads it. */
+/**
+ * A body up to this size fits in the backend's socket buffer, so it is delivered even if the backend does not
+ * read.
+ */
 const SOCKET_BYTES = 65_536;
 
 interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend' | 'startedAt'> {
@@ -20,7 +23,8 @@ interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend
 
 /** The deadlines of an exchange on one timer, in ms of `performance.now()`. 0 means unset. */
 export class ExchangeClock implements WheelEntry {
-  // Most requests create a clock, and V8 inlines its creation only if the class has no base class.
+  // These fields repeat those of `Timer` instead of inheriting them. Most requests create a clock, and V8
+  // inlines the constructor only if the class has no base class.
   dueTick = 0;
   armedTick = 0;
   slotTick = 0;
@@ -35,7 +39,10 @@ export class ExchangeClock implements WheelEntry {
   #drain = 0;
   /** When the request timeout was restarted. */
   #restartedAt = 0;
-  /** The request is a gRPC call, whose caller sets the deadline. */
+  /**
+   * The request is a gRPC call. It may be idle for a long time, so the response head and idle timeouts do not
+   * apply.
+   */
   #mayBeQuiet = false;
   /** The caller's `grpc-timeout` ends before the rule's timeout. */
   #isClientDeadline = false;
@@ -55,7 +62,7 @@ export class ExchangeClock implements WheelEntry {
     const { request, startedAt } = this.#exchange;
     let ms = requestMs;
     if (request.acceptsTrailers && isGrpc(request)) {
-      // A stream may be quiet for a long time before its first message, and servers send no head before that message.
+      // A gRPC server sends no headers before its first message, which may take a long time on a stream.
       this.#mayBeQuiet = true;
       ms = earlier(ms, grpcTimeoutOf(request));
     }
@@ -64,12 +71,15 @@ export class ExchangeClock implements WheelEntry {
     this.#arm(startedAt);
   }
 
-  /** The timer may fire later than that of a backend with the same `grpc-timeout`, which may round it down to whole ms. */
+  /**
+   * Whether the client's `grpc-timeout` has expired, with 1 ms of tolerance. The backend gets the same
+   * timeout and may round it down, so its reset can arrive before our timer fires.
+   */
   get isPastClientDeadline(): boolean {
     return this.#isClientDeadline && isDue(this.#request, performance.now() + 1);
   }
 
-  /** The total is at most doubled. */
+  /** Restarts the request timeout from `at`, but never allows more than twice the rule's timeout in total. */
   restartRequest(at: number): void {
     const requestMs = this.#exchange.rule?.requestMs ?? 0;
     if (this.#request === 0 || requestMs === 0 || this.#mayBeQuiet) return;
@@ -98,12 +108,15 @@ export class ExchangeClock implements WheelEntry {
     if (this.#head > 0) this.#head = performance.now() + this.#headMs();
   }
 
-  /** A buffered body is written at once, so its progress cannot be seen. The wait for the head ends later until it is sent. */
+  /**
+   * Extends the response head timeout by the time that a slow backend needs to read the body. A buffered body
+   * is written in one call, so its progress cannot be observed.
+   */
   allowForBody(bytes: number): void {
     if (this.#head > 0) this.#head += bytes / SLOWEST_BYTES_PER_MS;
   }
 
-  /** Ends the allowance of `allowForBody`. */
+  /** Called when the buffered body has been sent. Ends the extension from `allowForBody`. */
   bodySent(): void {
     this.requestSent();
     this.#arm(performance.now());
@@ -131,7 +144,10 @@ export class ExchangeClock implements WheelEntry {
     if (!this.#mayBeQuiet) this.#idleWatch = new IdleWatch(carrier, this.#wheel, idleMs);
   }
 
-  /** The time until the response head is late by the route's own timeouts, or `Infinity`. A client's deadline does not count. */
+  /**
+   * The time left until the route's timeouts expire for the response head, or `Infinity`. The client's
+   * `grpc-timeout` is ignored.
+   */
   timeLeftMs(): number {
     const { rule, startedAt } = this.#exchange;
     const request = rule && rule.requestMs > 0 ? (this.#restartedAt || startedAt) + rule.requestMs : 0;
@@ -160,7 +176,10 @@ export class ExchangeClock implements WheelEntry {
     if (detail !== undefined) fetch.attemptTimedOut(detail);
   }
 
-  /** The wait for the response head begins when the kernel has delivered the body, which a slow backend delays by minutes. */
+  /**
+   * Whether the request body is still being delivered, which postpones the response head timeout. A slow
+   * backend can take minutes to read what is in the kernel's send buffer.
+   */
   #awaitsBody(): boolean {
     const { done, bytes } = this.#exchange.body;
     const wasUploading = this.#wasUploading;
@@ -191,7 +210,8 @@ export class ExchangeClock implements WheelEntry {
 
   #arm(now: number): void {
     const due = earlier(earlier(this.#request, this.#attempt), earlier(this.#head, this.#drain));
-    // The difference is nearly always whole. A rare fraction would discard the compiled code of the request path.
+    // Round to an integer. The difference is nearly always one, and a rare fraction would cause a V8
+    // deoptimization on the request path.
     if (due > 0) this.#wheel.arm(this, Math.max(Math.ceil(due - now), 0));
   }
 }

@@ -9,7 +9,10 @@ import type { ExchangeClock } from './exchange-clock.js';
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The exchange as its parts see it. They fill in the record, which steps and caches only read. */
+/**
+ * The writable view of an exchange for `RequestStages`, `BackendFetch` and `ClientResponse`. They fill in the
+ * log record, which steps and caches only read.
+ */
 export interface ExchangeState
   extends Writable<Exchange>, Pick<InboundExchange, 'onRequestAbort' | 'onResponseDrain'> {
   readonly services: ExchangeServices;
@@ -19,12 +22,15 @@ export interface ExchangeState
   readonly clock: ExchangeClock;
   /** Set after a 101. */
   readonly tunnel: Tunnel | undefined;
-  /** The record was reported, although a fetch may continue. */
+  /** The exchange has been reported to the log and metrics, although its backend fetch may continue. */
   readonly recorded: boolean;
   /** The endpoint that session persistence prefers. */
   preferred: string | undefined;
 
-  /** `performance.now()`, or `startedAt` while the request has not had to wait. */
+  /**
+   * Returns `performance.now()`, or `startedAt` during the synchronous start of the request, to save a clock
+   * read.
+   */
   now(): number;
   startClock(rule: RuleEntry): void;
   stopClock(): void;
@@ -36,7 +42,7 @@ export interface ExchangeState
   count(cell: number, by: number): void;
   /** Cancels the producer of the response, because the rest is not needed. */
   abandon(): void;
-  /** Like `refuse`. */
+  /** Sends an error response, like `refuse`, for an existing `Failure`. */
   fail(failure: Failure): void;
   finish(termination: Termination, detail: string, now?: number): void;
 }

@@ -7,9 +7,9 @@ import { PlainRequestHead, type RequestHead } from '../message/heads.js';
 import type { ExchangeState } from './exchange-state.js';
 
 /**
- * Collecting a body can take longer than the endpoints of a removed backend stay valid. Such a request goes to the backend
- * that its rule has now, provided that the rule still has the steps that the request has passed. Returns false if the
- * request is left with a removed backend.
+ * Moves a request to its rule's current backend if a configuration change removed the original one while the
+ * body was being buffered. The removed backend's endpoints may be gone by then. The request moves only if the
+ * rule still has the same steps, so that it skips no check. Returns false if it could not move.
  */
 export function followBackendEdit(exchange: ExchangeState): boolean {
   const { backend, otherBackend, filterEffects } = exchange;
@@ -25,7 +25,7 @@ function currentRule(exchange: ExchangeState): RuleEntry | undefined {
   const original = PlainRequestHead.of(exchange.request);
   original.authority = exchange.originalAuthority;
   original.path = exchange.originalPath;
-  // A rewrite either follows the choice of the rule, or has led to it.
+  // Try both URLs: a rewrite may have run after the rule was matched, or may have caused the match.
   return equivalentRule(exchange, original) ?? equivalentRule(exchange, exchange.request);
 }
 
@@ -41,7 +41,7 @@ function equivalentRule(
   return isDeepStrictEqual(treatmentOf(rule.source), treatmentOf(former.source)) ? rule : undefined;
 }
 
-/** What a rule does to a request before a backend gets it. */
+/** The parts of a rule that process a request before it is forwarded, in a form that can be compared. */
 function treatmentOf(rule: HttpRule): unknown {
   const { steps, filters, trustLevels, policy, backends } = rule;
   const ofBackends = hasUniformBackends(rule)
@@ -56,7 +56,10 @@ function hasUniformBackends({ backends: [first, ...others] }: HttpRule): boolean
   );
 }
 
-/** The same backend with other settings, or else the rule's own choice. */
+/**
+ * Returns the same backend with its new settings if the rule still has it. Otherwise the rule selects
+ * another.
+ */
 function replacementOf(
   { key }: UpstreamTarget,
   { backends, source }: RuleEntry,
@@ -70,7 +73,10 @@ function replacementOf(
   return backends.next(exchange)?.upstream;
 }
 
-/** A control keeps its key when it is edited, so equal steps do not show that the request would still pass. */
+/**
+ * Whether an access control changed after the request began. An edited control keeps its key, so comparing
+ * the rules' steps would miss the change.
+ */
 function hasEditedControl(
   { accessControls = [] }: HttpRule,
   { services, startedAt }: ExchangeState,

@@ -1,4 +1,7 @@
-/** Reads a request body before the backend gets the request, so that a slow client occupies no process of the backend. */
+/**
+ * An exchange whose request body is read before the request is forwarded, so that a slow upload does not
+ * occupy a backend process.
+ */
 import { mayBuffer } from '../body/buffering.js';
 import { PlainRequestHead } from '../message/heads.js';
 import { isGrpc } from '../responses/grpc-response.js';
@@ -30,8 +33,9 @@ export function fetchAfterBody(exchange: BufferedExchange, stages: RequestStages
 }
 
 /**
- * A request that is left with a removed backend connects while it still can, as a streamed one has. Without a length it
- * keeps waiting, because the backend may be unable to read a chunked body.
+ * Whether to keep buffering. If the backend was removed and has no replacement, the request is forwarded now,
+ * while its endpoints may still work. A request without Content-Length keeps buffering, because the backend
+ * may not support chunked bodies.
  */
 function mayGoOn(exchange: ExchangeState): boolean {
   const { body, rule, request } = exchange;
@@ -39,7 +43,10 @@ function mayGoOn(exchange: ExchangeState): boolean {
   return mayBuffer(body.bytes, rule?.namespace);
 }
 
-/** As behind nginx, a backend that cannot read a chunked body gets one with a length. */
+/**
+ * Sets Content-Length on a fully buffered chunked request, as nginx does, for backends that cannot read
+ * chunked bodies.
+ */
 function announceLength(exchange: ExchangeState, length: number): void {
   const head = PlainRequestHead.of(exchange.request);
   head.contentLength = length;

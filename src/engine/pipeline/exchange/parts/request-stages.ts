@@ -18,7 +18,7 @@ import { PROXY_AUTHORIZATION } from '../../../base/http/known-fields.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
-/** The cache was consulted, or does not apply. */
+/** The last stage: all request steps have run, and only the cache lookup and forwarding remain. */
 const ADMITTED = 2;
 
 const SHORTAGE_CAUSES = { 'open-files': 'namespace-throttled', memory: 'memory-limit' } as const;
@@ -37,7 +37,7 @@ export class RequestStages {
   #proceeded = false;
   #mirrors: MirrorQueue | undefined = undefined;
   #passed: string[] | undefined = undefined;
-  /** The setting that `maxBodyBytes` comes from. */
+  /** The name of the setting that `#maxBodyBytes` comes from, for the 413 response. */
   #bodySetting = 'max_request_body_size_bytes';
 
   /** A negative value means no limit. */
@@ -51,7 +51,8 @@ export class RequestStages {
 
   findRoute(): void {
     const exchange = this.#exchange;
-    // A CA has no credentials and connects from unknown addresses, so its challenges precede all rules.
+    // ACME challenges are served before routing, because the CA has no credentials and connects from unknown
+    // addresses.
     const proof = exchange.services.challenges?.get(exchange.request.path);
     if (proof === undefined) this.#runMetered(false);
     else exchange.sendResponse(challengeHead(proof), Buffer.from(proof, 'latin1'));
@@ -62,7 +63,7 @@ export class RequestStages {
     else if (!this.#exchange.closed && !this.#exchange.response.responded) this.#runMetered(true);
   }
 
-  /** Routing and request steps run only from here. */
+  /** Runs routing and request steps under the request's CPU limit. They must not be run any other way. */
   #runMetered(isRouted: boolean): void {
     const exchange = this.#exchange;
     const outer = cpuMeter.switchTo(exchange);
@@ -74,7 +75,7 @@ export class RequestStages {
       }
     } catch (error) {
       if (!(error instanceof CpuLimitExceeded)) throw error;
-      // Fails closed: the work that was cut short may be what guards the request.
+      // Fail closed, because the interrupted step may have been an access control.
       this.#stepping = false;
       exchange.refuse('cpu-limit', error.message);
     } finally {
@@ -82,7 +83,10 @@ export class RequestStages {
     }
   }
 
-  /** A load balancer has no credentials, so its probe precedes the rule for unmatched paths. */
+  /**
+   * Whether this is a load balancer's `/healthz` probe that no route matches. It is served before the rule
+   * for unmatched paths, which may require credentials.
+   */
   #isProbe(route: RouteEntry | number): boolean {
     const { context, request } = this.#exchange;
     if (context.settings.answersHealthz !== true || request.path !== '/healthz') return false;
@@ -132,7 +136,8 @@ export class RequestStages {
   checkBodySize(): boolean {
     const maxBytes = this.#maxBodyBytes;
     if (maxBytes < 0) return true;
-    // Whoever has collected the body may have ended the exchange, which releases its request.
+    // The callback of `collectBody` may have ended the exchange, and the request head must not be read after
+    // that.
     if (this.#exchange.closed) return false;
     if (this.#exchange.request.contentLength <= maxBytes && this.#exchange.body.bytes <= maxBytes)
       return true;
@@ -148,7 +153,7 @@ export class RequestStages {
     else exchange.refuse('body-too-large', detail);
   }
 
-  /** The only way into a rule: after routing, after the filters of a listener, and after a rewrite. */
+  /** Starts processing a rule. Called after routing, after the filters of a listener, and after a rewrite. */
   #enter(route: RouteEntry | number): void {
     const exchange = this.#exchange;
     if (this.#isProbe(route)) {
@@ -165,7 +170,8 @@ export class RequestStages {
     exchange.rule = rule;
     if (isFirst) exchange.cdnLoop = readCdnLoop(exchange.request.fields);
     else this.#leaveRule();
-    // The cache must know what steps have hidden from it.
+    // Record the headers that steps remove, so that the cache still knows whether the client sent
+    // credentials.
     const { fields, proxyAuthorization } = exchange.request;
     fields.recordRemovals();
     if (proxyAuthorization) fields.setRemovedValues(PROXY_AUTHORIZATION, proxyAuthorization);
@@ -191,7 +197,8 @@ export class RequestStages {
   /** Returns false if the request was refused. */
   #isAdmitted({ rule, next }: RouteEntry): boolean {
     const exchange = this.#exchange;
-    // The filters of a listener serve the routes of every namespace.
+    // `next` is set for a listener's filters. They serve all namespaces, so no namespace's throttle applies
+    // yet.
     const shortage = next ? undefined : exchange.services.throttle?.(rule.namespace);
     if (rule.refusal)
       exchange.refuse('invalid-configuration', rule.refusal.reason, { status: rule.refusal.status });
@@ -242,7 +249,10 @@ export class RequestStages {
     });
   }
 
-  /** Sends the queued mirrors. Only their checks delay `resume`, because a mirror needs the body from its first byte. */
+  /**
+   * Sends the queued mirror requests, then calls `resume`. Their checks must finish first, because a mirror
+   * has to be attached before the body starts to flow.
+   */
   #afterMirrors(resume: () => void): void {
     const exchange = this.#exchange;
     const copies = this.#mirrors?.copy(exchange.request) ?? [];
@@ -263,7 +273,8 @@ export class RequestStages {
     const allowed: MirrorCopy[] = [];
     for (const copy of copies) {
       const { head: request } = copy;
-      // A stream may not end before its response begins, so it is not read for the sake of a mirror alone.
+      // Skip the mirror if only its checks need more of a body of unknown length. A streaming client may wait
+      // for the response before it ends the body, so reading on could deadlock.
       const wouldStall =
         request.contentLength < 0 && checks.bodyLimit({ ...own, request }) > checks.bodyLimit(own);
       if (wouldStall || !isWaiting()) continue;
@@ -272,7 +283,10 @@ export class RequestStages {
     return allowed;
   }
 
-  /** Returns true if the request must wait. `client` has the request to check, which is another one for a fetch of the cache. */
+  /**
+   * Runs the backend checks, then calls `resume`. Returns true if the request must wait for them. The checks
+   * inspect the request of `client`, which for a background fetch is the exchange that caused it.
+   */
   awaitChecksOf(client: RequestStages, resume: () => void): boolean {
     const exchange = this.#exchange;
     const { checks } = exchange;
@@ -290,7 +304,8 @@ export class RequestStages {
     const exchange = this.#exchange;
     if (exchange.closed) return;
     if (!exchange.response.responded) exchange.fail(failure);
-    // A stale response that is being sent is whole without the refused fetch, but one made of slices is not.
+    // A stale response is complete without the rejected fetch, so it continues. A response assembled from
+    // slices needs the fetch, so it is aborted.
     else if (!exchange.response.source?.stored && !exchange.response.isSent)
       exchange.response.breakOff(failure, 'gateway');
   }
@@ -334,7 +349,10 @@ export class RequestStages {
     return !(this.#exchange.checks && this.#checksBeforeCache(this.#exchange.checks)) && this.#admit();
   }
 
-  /** The queries of many clients share the fetches of a time series, so one that is refused must not start any. */
+  /**
+   * Runs the checks before the cache lookup if a check requires that, or if the backend is a time-series
+   * provider. Time-series fetches are shared between clients, so a rejected query must not start any.
+   */
   #checksBeforeCache(checks: BackendChecks): boolean {
     const exchange = this.#exchange;
     if (!checks.precedesCache && exchange.backend?.policy?.provider === undefined) return false;
@@ -368,7 +386,10 @@ export class RequestStages {
     return this.#proceeded;
   }
 
-  /** The choice of a filter comes before those of the session and of a login, and those before the weights. */
+  /**
+   * Selects the backend. The precedence is: a filter's choice, session persistence, the connection's NTLM or
+   * Negotiate login, and then the weights.
+   */
   #backendOf(rule: RuleEntry): BackendEntry | undefined {
     const exchange = this.#exchange;
     const kept = rule.affinity?.find(exchange);
