@@ -1,4 +1,7 @@
-/** What the authenticators that call an HTTP service share: a policy's service, ExternalAuth and `auth_request`. */
+/**
+ * Code shared by the authenticators that call an HTTP service: a policy's service, ExternalAuth and
+ * `auth_request`.
+ */
 import type { ServiceCredentials } from '../../../../shared/ir/access-control.js';
 import { anyNameTest } from '../../../../shared/util/text/name-test.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
@@ -31,11 +34,14 @@ interface AuthCall {
   readonly body?: Buffer | undefined;
   readonly failsOpen?: boolean;
   readonly delivery?: Delivery | undefined;
-  /** Whether this status denies the request. The client then gets the body, and the denial stands without it too. */
+  /**
+   * Whether this status denies the request, so that the service's body is relayed to the client. The denial
+   * applies even if the body cannot be read.
+   */
   readonly needsBody: (status: number) => boolean;
 }
 
-/** Never rejects. */
+/** Sends the subrequest to an authentication service. The promise never rejects. */
 export function callAuthService(
   { cdnLoop, rule }: Pick<StepExchange, 'cdnLoop' | 'rule'>,
   call: AuthCall,
@@ -43,7 +49,8 @@ export function callAuthService(
   const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody, failsOpen, delivery } = call;
   writeCdnLoop(head.fields, cdnLoop);
   const options = { wheel, timeoutMs, namespace: rule?.namespace, maxBytes: MAX_DENIAL_BYTES, needsBody };
-  // A check may carry the client's method, but only asks whether that request is allowed.
+  // `isQuery` allows retries and hedging: the subrequest may use the client's method, such as POST, but
+  // changes nothing.
   return callService(
     upstream,
     head,
@@ -58,8 +65,9 @@ interface ServiceDeclaration {
 }
 
 /**
- * The user of a request that a service has allowed. Without a name, the caller still counts as authenticated. A service
- * does not say what it has checked, so `Authorization` counts as verified only if the policy declares it.
+ * Returns the user of a request that a service has allowed. Without a user name, the caller still counts as
+ * authenticated. A service does not report what it checked, so `Authorization` counts as verified only if the
+ * policy lists it as a credential.
  */
 export function serviceUserOf(
   response: Fields,
@@ -75,7 +83,10 @@ export function selectHeaders(fields: Fields, names: readonly string[]): readonl
   return names.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value]));
 }
 
-/** Returns the edit that gives a request these headers only as they are in `given`. */
+/**
+ * Returns a function that replaces the named request headers with their values in `given`, and removes those
+ * that `given` lacks.
+ */
 export function replacing(names: readonly string[], given: Fields): (fields: Fields) => void {
   return (fields) => {
     for (const name of names) removeEverySpelling(fields, name);
@@ -83,7 +94,10 @@ export function replacing(names: readonly string[], given: Fields): (fields: Fie
   };
 }
 
-/** A header that the service's response replaces holds an identity afterwards, which the backend must get. */
+/**
+ * Returns a function that removes the service's credentials from a request. It keeps the headers in
+ * `replaced`, which hold the identity from the service's response by then.
+ */
 export function stripperOf(
   credentials: ServiceCredentials,
   replaced: IdentityFields,

@@ -19,7 +19,7 @@ export class AuthenticationGuard {
   readonly #isObserver: boolean;
   readonly #responseEdits = new WeakMap<AuthExchange, (fields: Fields) => void>();
 
-  /** An observer identifies the caller but denies no request. */
+  /** With `isObserver`, the guard identifies the caller but denies no request. */
   constructor(authenticator: Authenticator, isObserver = false) {
     this.identityFields = authenticator.identityFields;
     this.credentials = (authenticator.strip ?? authenticator.hideInUrl) && authenticator;
@@ -71,7 +71,8 @@ export class AuthenticationGuard {
     const { fields } = exchange.request;
     if (editRequest) editRequest(fields);
     else {
-      // Not earlier, because the identity headers may replace the credentials themselves.
+      // Remove the client's values only after authentication, because an identity header may have the same
+      // name as a credential header.
       this.identityFields.removeFrom(fields);
       addAll(fields, identity);
     }
@@ -99,7 +100,8 @@ function refuse(exchange: AuthExchange, denial: Denial): void {
   const { cause, status, detail, fix, challenges, response: reply, suitsGrpc = false } = denial;
   if (reply && hasCustomError(exchange, status))
     addSessionCookies(exchange, reply.fields, reply.fields.getAll('set-cookie'));
-  // A gRPC client can neither sign in nor read a non-gRPC response.
+  // A gRPC client can neither follow a login redirect nor read a non-gRPC body, so it gets the gateway's
+  // error instead.
   else if (reply && (suitsGrpc || !isGrpc(exchange.request))) {
     deny(exchange, denial, reply.fields, reply.body);
     return;
@@ -118,7 +120,10 @@ function hasCustomError(
 
 const denied = new WeakSet<StepExchange>();
 
-/** Whether an authenticator or a service has written the response. It may carry a token, as a logout redirect does. */
+/**
+ * Whether the response is a denial written by an authenticator or its service. It may carry a token, as a
+ * logout redirect does.
+ */
 export function isDenied(exchange: StepExchange): boolean {
   return denied.has(exchange);
 }

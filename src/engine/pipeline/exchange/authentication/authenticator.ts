@@ -29,7 +29,10 @@ export interface Admission extends Caller {
   readonly response?: readonly string[];
   /** Replaces the request's `Authorization` header. */
   readonly authorization?: string | undefined;
-  /** Replaces the removal of `identityFields` and the addition of `identity`, if the names differ between requests. */
+  /**
+   * Edits the request instead of the default, which removes `identityFields` and adds `identity`. For
+   * authenticators whose header names vary per request.
+   */
   readonly editRequest?: (fields: Fields) => void;
   /** The headers that `editRequest` of an ExternalAuth service sets or removes. */
   readonly editedHeaders?: readonly string[];
@@ -40,14 +43,14 @@ export interface Admission extends Caller {
 export interface Denial {
   readonly allowed: false;
   readonly cause: RefusalId;
-  /** See `FailureOptions.fix`. */
+  /** Advice for correcting a configuration error. See `FailureOptions.fix`. */
   readonly fix?: string;
   readonly status: number;
   /** Used for the log and `grpc-message`. It must not help an attacker to guess credentials. */
   readonly detail: string;
-  /** `WWW-Authenticate`, with 401. */
+  /** The `WWW-Authenticate` values for a 401. */
   readonly challenges: readonly string[];
-  /** With several methods, this response wins over the other denials. */
+  /** If a policy has several authentication methods, this denial takes precedence over the others. */
   readonly isFinal?: boolean;
   /** The complete response, if an external service produced it. */
   readonly response?: { readonly fields: FieldList; readonly body: Buffer };
@@ -65,17 +68,20 @@ export function denial(status: number, detail: string, ...challenges: readonly s
   return { allowed: false, cause: causeOfDenial(status), status, detail, challenges };
 }
 
-/** A redirect leads to a login, which a gRPC client gets as 401. */
+/** A 3xx is a redirect to a login page, so it counts as `unauthenticated`. A gRPC client gets 401 for it. */
 function causeOfDenial(status: number): RefusalId {
   if (status >= 500) return status === 500 ? 'invalid-configuration' : 'authentication-unavailable';
   if (status === 413) return 'body-too-large';
   return status === 401 || status < 400 ? 'unauthenticated' : 'unauthorized';
 }
 
-/** The configuration keeps the authenticator from deciding. */
+/** A denial with status 500, for an authenticator that cannot decide because of a configuration error. */
 export function misconfigured(cause: RefusalId, detail: string, fix: string): Denial {
   return { ...denial(500, detail), cause, fix };
 }
 
-/** The request of a closed exchange must not be read, because its head may belong to the next one. */
+/**
+ * The verdict if the client disconnects during authentication. Return it without reading the request, whose
+ * head may already belong to the next request.
+ */
 export const CLIENT_LEFT = denial(503, 'the client has left');

@@ -12,13 +12,16 @@ const MAX_AGE = 86_400;
 export class AdvertisingStream extends StreamWrapper {
   readonly #authority: string;
 
-  /** `authority` is the request's, before any rewrite. */
+  /** `authority` is the request's authority before any rewrite. */
   constructor(stream: DownstreamStream, authority: string) {
     super(stream);
     this.#authority = authority;
   }
 
-  /** A value of the route or the backend wins: it may know of a port mapping that the gateway does not. */
+  /**
+   * Keeps an `Alt-Svc` that the route or the backend set, because it may reflect a port mapping that the
+   * gateway cannot see.
+   */
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (!this.context.offersHttp3?.() || head.status === 101 || head.fields.has('alt-svc'))
       return this.stream.sendHead(head, chunk);

@@ -2,17 +2,18 @@ import type { PooledBuffer } from '../../../transport/buffer-pool.js';
 import { copyBytes } from '../../../transport/copy-bytes.js';
 
 /**
- * A run of body bytes passing through an exchange. It is decoded payload, never chunk framing or DATA frame headers.
+ * A range of body bytes passing through an exchange. It is decoded payload, never chunk framing or DATA frame
+ * headers.
  *
- * A chunk is a view that its producer owns and reuses for the next run, so it must never be retained. Its bytes may be
- * read during the call that it is passed to. After that:
+ * A chunk is a view that its producer owns and reuses for the next range, so it must never be retained. Its
+ * bytes may be read during the call that it is passed to. After that:
  * - If the callee returns `WRITTEN`, it has finished with the bytes.
  * - If the callee returns `PENDING`, the bytes belong to it until it requests more (`resume`, `resumeBody`,
  *   `onUpstreamDrain`). Until then, the producer neither changes the buffer nor produces another chunk.
  * - If the callee returns `FAILED`, it accepts no more data.
  *
- * The callee may overwrite `roomBefore` and `roomAfter` bytes on either side of the run, so that a codec can frame the
- * payload without copying it. A producer whose buffer holds other data there sets them to 0.
+ * The callee may overwrite `roomBefore` and `roomAfter` bytes on either side of the range, so that a codec
+ * can frame the payload without copying it. A producer whose buffer holds other data there sets them to 0.
  */
 export class BodyChunk {
   buffer: Buffer = EMPTY;
@@ -22,7 +23,10 @@ export class BodyChunk {
   roomAfter = 0;
   /** No further bytes and no trailer section follow. */
   last = false;
-  /** The bytes begin where one of the gateway's flow-control windows ended, so their sender may not have chosen the split. */
+  /**
+   * The chunk starts exactly where one of our HTTP/2 receive windows ended. If it is small, our flow control
+   * probably split the sender's write, and more data is likely to follow.
+   */
   isRemainder = false;
   /**
    * The pooled buffer that holds the bytes of a last chunk. A consumer that returns `PENDING` for the chunk
@@ -65,7 +69,7 @@ export class BodyChunk {
   /** A view of the bytes, without a copy. */
   view(): Buffer {
     const { buffer, start, end } = this;
-    // A new view costs as much as a small copy.
+    // Avoid `subarray` if possible: creating a view costs as much as a small copy.
     return start === 0 && end === buffer.length ? buffer : buffer.subarray(start, end);
   }
 

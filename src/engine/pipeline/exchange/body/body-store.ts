@@ -2,7 +2,10 @@ import { MemoryLease, type MemoryUse } from '../../../../shared/util/memory-budg
 import type { BodyChunk } from './body-chunk.js';
 import { copyBytes } from '../../../transport/copy-bytes.js';
 
-/** Smaller copies do not draw on the memory budget: they cost less than the buffers of their connection. */
+/**
+ * A copy up to this size is not charged to the memory budget, because it is smaller than its connection's
+ * buffers.
+ */
 const FREE_BYTES = 16 * 1024;
 const EMPTY = Buffer.alloc(0);
 
@@ -20,8 +23,8 @@ export class BodyStore {
   }
 
   /**
-   * Always stores the chunk. Returns false if that exceeded the memory budget: the caller must then stop adding.
-   * `isOptional` says that the request would now succeed without the copy, whatever its use.
+   * Appends the chunk, even if that exceeds the memory budget. It then returns false, and the caller must
+   * stop adding. `isOptional` tells the budget that the request can succeed without this copy.
    */
   add(chunk: BodyChunk, isOptional = false): boolean {
     if (chunk.length === 0) return true;

@@ -1,6 +1,9 @@
 import { memoryBudget } from '../../../../shared/util/memory-budget.js';
 
-/** Of the memory budget: the most for one body, and the room that buffering leaves to the other work of its namespace. */
+/**
+ * The fraction of the memory budget that one buffered body may take. Buffering also stops when its namespace
+ * has less than this fraction left.
+ */
 const SHARE = 1 / 8;
 
 /**

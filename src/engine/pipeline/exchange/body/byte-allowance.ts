@@ -5,12 +5,14 @@ export interface ResponsePace {
   readonly afterBytes: number;
 }
 
-/** Bytes are sent once a tenth of a second's allowance has accumulated. */
+/** Sending waits until this many ms of allowance have accumulated, which avoids tiny writes. */
 const TURN_MS = 100;
-/** A slow client or backend may catch up by at most this much time. */
+/**
+ * The burst limit: unused allowance accumulates for at most this long while the client or backend is slow.
+ */
 const MAX_SAVED_MS = 1000;
 
-/** How many bytes of a response may be sent by now. */
+/** A token bucket that counts how many bytes of a response may be sent now. */
 export class ByteAllowance {
   readonly #bytesPerMs: number;
   #bytes: number;
@@ -34,7 +36,7 @@ export class ByteAllowance {
     this.#bytes -= bytes;
   }
 
-  /** The time until sending again is worthwhile, for at least one byte. */
+  /** The time until a full `TURN_MS` of allowance, and at least one byte, is available. */
   waitMs(now: number): number {
     return (Math.max(1, this.#bytesPerMs * TURN_MS) - this.available(now)) / this.#bytesPerMs;
   }

@@ -5,7 +5,7 @@ import { BodyChunk } from './body-chunk.js';
 import { copyFitting } from '../../../transport/copy-bytes.js';
 import { BufferPool, type PooledBuffer } from '../../../transport/buffer-pool.js';
 
-/** The bytes copied and sent at a time, few enough to stay in the CPU cache. */
+/** The number of bytes copied and sent per write. It is small enough to stay in the CPU cache. */
 export const RUN_BYTES = 256 * 1024;
 
 /** One free buffer is enough for consecutive responses. */
@@ -48,7 +48,7 @@ export class ChunksSource implements ResponseSource {
   }
 
   cancel(): void {
-    // The last run may still be in transit.
+    // Do not return the buffer to the pool, because a pending write may still be reading it.
     this.#run = undefined;
     this.#left = 0;
     this.#chunks = [];

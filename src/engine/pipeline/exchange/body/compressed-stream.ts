@@ -21,7 +21,7 @@ export class CompressedStream extends StreamWrapper {
   readonly #exchange: Owner;
   readonly #encoder: Transform;
   readonly #output: Buffer[] = [];
-  /** Sent with the first bytes. */
+  /** The response head, held until the first compressed bytes are ready. */
   #head: ResponseHead | undefined;
   #trailers: Fields | undefined;
   /** The number of chunks, including the end, that the encoder is working on. */
@@ -77,14 +77,14 @@ export class CompressedStream extends StreamWrapper {
 
   readonly #onEncoded = (): void => {
     if (this.#isReleased) return;
-    // Output that the encoder has not delivered yet is emitted as `data`.
+    // Flush the encoder's buffered output: each `read` emits it as a `data` event.
     while (this.#encoder.read() !== null);
     this.#working--;
     this.#isDue = true;
     if (this.#working === 0 && !this.#isHeldUp && this.#send()) this.#exchange.onResponseDrain();
   };
 
-  /** Returns whether the exchange may continue. */
+  /** Writes the compressed output to the client. Returns false if the write is pending or has failed. */
   #send(): boolean {
     const head = this.#head;
     const trailers = this.#trailers;
@@ -99,7 +99,10 @@ export class CompressedStream extends StreamWrapper {
     return outcome === WRITTEN;
   }
 
-  /** Error trailers would end a body whose last bytes are still held here. */
+  /**
+   * Ignores error trailers. They would end the response cleanly although compressed bytes are still buffered
+   * here.
+   */
   override abort(): void {
     this.stream.abort();
   }

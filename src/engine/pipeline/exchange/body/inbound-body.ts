@@ -4,22 +4,31 @@ import type { Fields } from '../message/fields.js';
 import { BodyChunk } from './body-chunk.js';
 
 interface Collection {
-  /** The most bytes that a step needs, or for optional buffering, whether it may go on. */
+  /**
+   * The maximum number of bytes to collect. For optional request buffering, a function that says whether to
+   * continue.
+   */
   readonly limit: number | (() => boolean);
   readonly done: (body: Buffer | undefined, start?: Buffer) => void;
 }
 
-/** The rule is known only after routing. */
+/**
+ * The exchange that owns the body. Its rule, which names the namespace to charge, is read late because
+ * routing sets it.
+ */
 interface BodyOwner {
   readonly rule: { readonly namespace: string } | undefined;
 }
 
-/** Why a chunk is kept: no backend has it yet, it may be needed for a retry, or not at all. */
+/**
+ * Whether a chunk is buffered: `required` if no backend has received it yet, `for-retry` if a retry may need
+ * it, and otherwise `none`.
+ */
 export type Retention = 'required' | 'for-retry' | 'none';
 
 /**
- * The incoming body of one request: the bytes received before a backend was ready, the bytes retained for a
- * retry, and any other listeners. It never buffers more than its limits plus one read.
+ * The incoming body of one request. It buffers the bytes that arrive before a backend is ready and those that
+ * a retry may need, and passes chunks to mirrors. It never buffers more than its limits plus one read.
  */
 export class InboundBody {
   /** The number of payload bytes received. */
@@ -27,11 +36,11 @@ export class InboundBody {
   /** The last byte and any trailers have arrived. */
   done = false;
   trailers: Fields | undefined = undefined;
-  /** The request has had to wait for its body. */
+  /** The request was held back while its body was collected. */
   wasCollected = false;
-  /** First part, valid within `begin` only. */
+  /** The chunk that arrived with the head. It is valid only during `HttpExchange.begin`. */
   #first: BodyChunk | undefined;
-  /** The body from its first byte, or undefined once it is no longer complete. */
+  /** A copy of the body from its first byte. Undefined once any part has been dropped. */
   #store: BodyStore | undefined = undefined;
   #taps: RequestBodyTap[] | undefined = undefined;
   #collection: Collection | undefined = undefined;
@@ -44,12 +53,15 @@ export class InboundBody {
     this.done = first.last;
   }
 
-  /** Everything received so far can be sent (again). */
+  /** Whether everything received so far is still available, so that it can be sent or resent. */
   get isComplete(): boolean {
     return this.bytes === 0 || this.#first !== undefined || this.#store?.bytes === this.bytes;
   }
 
-  /** Called when `begin` returns. Copies the bytes that were not consumed. */
+  /**
+   * Copies the first chunk if it has not been sent, because the codec reuses its buffer after `begin`
+   * returns.
+   */
   detach(): void {
     if (!this.#first) return;
     if (this.#first.length > 0) this.keepFirst();
@@ -118,7 +130,7 @@ export class InboundBody {
     }
   }
 
-  /** Returns true if more of the body must be read. */
+  /** Starts collecting the body for `done`. Returns true if more of it must be read first. */
   collect(limit: Collection['limit'], done: Collection['done']): boolean {
     this.detach();
     this.#collection = { limit, done };
@@ -166,6 +178,6 @@ export class InboundBody {
 
 const EMPTY = Buffer.alloc(0);
 
-/** The body of every request that has none: it never changes. */
+/** One immutable instance, shared by all requests without a body. */
 export const NO_BODY = new InboundBody(new BodyChunk().clear(true), { rule: undefined });
 NO_BODY.detach();

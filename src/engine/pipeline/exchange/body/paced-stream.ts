@@ -65,7 +65,8 @@ export class PacedStream extends StreamWrapper {
 
   override sendData(chunk: BodyChunk): WriteOutcome {
     if (this.#isHolding) {
-      // Trailers do not wait for a drain, and a body filter sends its last bytes ahead of them.
+      // A chunk can arrive while another is held: a body filter flushes its last bytes before the trailers,
+      // which do not wait for a drain.
       const bytes = Buffer.concat([this.#rest.view(), chunk.view()]);
       this.#rest.set(bytes, 0, bytes.length, chunk.last);
       return PENDING;
@@ -106,7 +107,7 @@ export class PacedStream extends StreamWrapper {
     return this.#outcomeOf(this.stream.sendData(part));
   }
 
-  /** The part of the rest that may be sent now. */
+  /** Removes and returns the part of the held data that the bandwidth limit allows now. */
   #cut(): BodyChunk {
     const { buffer, start, last, pooled, length } = this.#rest;
     const now = this.#wheel.now();

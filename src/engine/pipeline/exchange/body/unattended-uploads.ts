@@ -3,15 +3,21 @@ import type { UpstreamStream } from '../contracts/upstream.js';
 import type { Exchange } from '../exchange.js';
 import { isGrpc } from '../responses/grpc-response.js';
 
-/** Per worker. These requests may have no connection any more, so no limit on connections bounds them. */
+/**
+ * The maximum number of uploads per worker that continue after their client has disconnected. They have no
+ * client connection, so connection limits do not bound them.
+ */
 const MAX_UNATTENDED = 256;
-/** How long a backend has to process an upload that a cancellation would make it discard. */
+/**
+ * How long a backend gets to process an upload before the request is cancelled, if cancelling could discard
+ * the body.
+ */
 const GRACE_MS = 5_000;
 
 const unattended = new Set<Exchange>();
 
 interface UploadState {
-  /** The client has sent a body, and all of it. */
+  /** The request has a body, and all of it has arrived. */
   readonly isComplete: boolean;
   /** The current attempt, if there is one. */
   readonly upstream: UpstreamStream | undefined;
@@ -21,9 +27,12 @@ interface UploadState {
 }
 
 /**
- * Some clients close their connection as soon as an upload is sent, as ffmpeg does. Returns true if the request
- * continues without its client. One that the backend already has is cancelled, so that the backend sees the close as it
- * would without a gateway. If the cancellation could overtake the body, it follows after a grace period.
+ * Returns true if an upload continues although its client has disconnected. Some clients, such as ffmpeg,
+ * close the connection as soon as the body is sent.
+ *
+ * A request that has been fully written to the backend is cancelled, so that the backend sees the close as it
+ * would without a gateway. If the cancellation could overtake the body (RST_STREAM), it is delayed by
+ * `GRACE_MS`.
  */
 export function keepUnattendedUpload(exchange: Exchange, state: UploadState): boolean {
   if (exchange.closed || state.hasResponse) return false;
@@ -41,7 +50,10 @@ export function keepUnattendedUpload(exchange: Exchange, state: UploadState): bo
   return true;
 }
 
-/** The end of its connection cancels a gRPC call, and a query that the time-series cache serves. */
+/**
+ * Whether the request may change data. gRPC calls and time-series queries use POST too, but a disconnect
+ * cancels them.
+ */
 function isWrite({ request, backend }: Exchange): boolean {
   return !isSafe(request.method) && !isGrpc(request) && backend?.policy?.provider === undefined;
 }

@@ -1,6 +1,6 @@
 /** What authentication has found out about the sender of a request. */
 export interface Caller {
-  /** `''` if there is no name. */
+  /** The user name, or `''` if there is none. */
   readonly user: string;
   /** name, value, …: the identity headers that the backend gets. */
   readonly identity: readonly string[];
@@ -11,13 +11,15 @@ export interface Caller {
   readonly principal?: string | undefined;
   /** The request header that carried the credentials, if there is exactly one. */
   readonly credentialHeader?: string | undefined;
-  /** A method has checked the client's `Authorization`, even if `credentialHeader` does not name it. */
+  /**
+   * An authenticator has verified the client's `Authorization`, even if `credentialHeader` does not name it.
+   */
   readonly isAuthorizationVerified?: boolean | undefined;
   /** A claim of the verified token, as text. */
   readonly claim?: ((name: string) => string | undefined) | undefined;
 }
 
-/** The result of two authenticators that both allowed a request. The later name wins. */
+/** Merges the results of two authenticators that both allowed a request. The later user name wins. */
 export function joinCallers(earlier: Caller | undefined, later: Caller): Caller {
   if (!earlier) return later;
   const authenticated = [earlier, later].filter(({ principal }) => principal !== undefined);
@@ -36,7 +38,10 @@ export function hasVerifiedAuthorization({ credentialHeader, isAuthorizationVeri
   return credentialHeader === 'authorization' || isAuthorizationVerified === true;
 }
 
-/** Many users may share the credentials that carry a name, so one unnamed part makes the joint principal unnamed. */
+/**
+ * Combines the principals. If one authenticator could not identify a user, the result is `''` too, because
+ * many users may share the credentials that the other one identified.
+ */
 function jointPrincipal(authenticated: readonly Caller[]): string | undefined {
   const principals = authenticated.map(({ principal }) => principal);
   if (principals.length < 2) return principals[0];

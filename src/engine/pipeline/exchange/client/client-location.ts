@@ -9,18 +9,21 @@ export type GeoContents = Readonly<Partial<Record<GeoDatabase, SharedArrayBuffer
 
 let readers: Readonly<Record<GeoDatabase, GeoReader | undefined>> = { country: undefined, asn: undefined };
 
-/** Applies to the whole thread. */
+/** Installs the GeoIP databases for the whole thread. */
 export function useGeoContents({ country, asn }: GeoContents): void {
   readers = { country: country && new GeoReader(country), asn: asn && new GeoReader(asn) };
 }
 
-/** A value for the client IP, fit for a header. `''` if the database has none, and undefined without a usable database. */
+/**
+ * Looks up a GeoIP field for the client IP, as a valid header value. Returns `''` if the database has no
+ * value, and undefined without a usable database.
+ */
 export function locate({ address }: Pick<Client, 'address'>, field: GeoField): string | undefined {
   try {
     const value = readers[field.database]?.read(address, field.paths);
     return value && (fieldValueOf(field === ASN ? value.replace(/^AS/, '') : value) ?? '');
   } catch {
-    // The record is damaged, so the location is as uncertain as without a database.
+    // Treat a corrupt record like a missing database.
     return undefined;
   }
 }

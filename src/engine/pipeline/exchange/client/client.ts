@@ -4,7 +4,7 @@
  * address or `X-Forwarded-*` itself.
  */
 export interface Client {
-  /** In canonical form. An IPv4-mapped address is IPv4. */
+  /** The client IP in canonical form. An IPv4-mapped IPv6 address is converted to IPv4. */
   readonly address: string;
   readonly scheme: 'http' | 'https';
   /** `host` or `host:port` in the client's URL. Routing uses `Host`, which differs if a trusted proxy rewrote it. */
@@ -14,8 +14,8 @@ export interface Client {
   /** A trusted proxy stated `port` in `X-Forwarded-Port`. */
   readonly isPortForwarded?: boolean;
   /**
-   * The origin information forwarded to the backend beyond the connection and `Host`, or `''`. A response may
-   * depend on it, so it is part of cache keys.
+   * The scheme, host and port that forwarding headers report to the backend, if they differ from the
+   * connection and `Host`. Otherwise `''`. A response may depend on them, so they are part of cache keys.
    */
   readonly forwardedOrigin: string;
 }

@@ -1,9 +1,11 @@
 /**
- * NTLM and Negotiate authenticate a connection instead of a request (RFC 4559 section 6). A backend connection that has
- * carried such credentials therefore serves only the client that sent them, and ends with that client's connection. A
- * client is a connection and an address, because a trusted proxy may send the requests of many clients on one connection.
+ * NTLM and Negotiate authenticate a connection instead of a request (RFC 4559 section 6). A backend
+ * connection that has carried such credentials therefore serves only the client that sent them, and closes
+ * with that client's connection. A client is identified by its connection and its IP, because a trusted proxy
+ * may send the requests of many clients on one connection.
  *
- * Anyone can send such a header. It affects requests without credentials only once the backend has taken part in the login.
+ * Anyone can send such a header, so requests without credentials are pinned to the backend connection only
+ * after the backend has confirmed that it uses the scheme.
  */
 import { randomUUID } from 'node:crypto';
 
@@ -32,20 +34,23 @@ export function confirmsLogin(response: Fields): boolean {
   );
 }
 
-/** Whether a request may reach the backend as a user without sending credentials. */
+/**
+ * Whether the request is pinned to an authenticated backend connection, and so acts as a user without sending
+ * credentials.
+ */
 export function hasConnectionLogin(request: Fields): boolean {
   return request.removedValues('authorization').some((value) => value.startsWith(MARK));
 }
 
 /** A backend connection that belongs to one client. */
 export interface BoundConnection {
-  /** `Client.address`. */
+  /** The client's IP (`Client.address`). */
   readonly client: string;
-  /** See `confirmsLogin`. */
+  /** The backend has confirmed that it uses NTLM or Negotiate. See `confirmsLogin`. */
   readonly isConfirmed: boolean;
-  /** `UpstreamTarget.key`. */
+  /** The backend's `UpstreamTarget.key`. */
   readonly upstream: string;
-  /** `address:port`. */
+  /** The endpoint's `address:port`. */
   readonly endpoint: string;
   /** Closes the connection once it is idle. */
   retire(): void;
@@ -95,9 +100,9 @@ export class ConnectionLogins {
   }
 
   /**
-   * Returns the endpoint at which the client has logged in to a backend, if it has. The login is then recorded as an
-   * `Authorization` value that was removed from the request. The cache applies its rules for credentials to such a
-   * request, and no other request without credentials gets a bound connection.
+   * Returns the endpoint at which the client has logged in to this backend, if any. The login is then
+   * recorded as a removed `Authorization` value. That makes the cache treat the request as authenticated, and
+   * entitles it to the bound connection.
    */
   attach(requester: Requester, upstream: string | undefined): string | undefined {
     const endpoint = this.#endpointOf(requester, upstream);

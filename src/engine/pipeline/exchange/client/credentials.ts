@@ -1,8 +1,9 @@
 /**
- * Keeps the credentials of a request from steps that are less trusted than the authenticator that reads them.
+ * Hides a request's credentials from steps that are less trusted than the authenticator that reads them. For
+ * example, a route's filter must not see a Gateway's session cookie. See `TRUST_LEVELS`.
  *
- * Steps read the request as it is, so they need not know about this: before a step runs, the credentials above its level
- * are moved out of the request, and they are put back for a step that may see them.
+ * Steps need not know about this. Before a step runs, the credentials above its trust level are moved out of
+ * the request, and they are put back for a step that may see them.
  */
 import { TRUST_LEVELS, type TrustLevel } from '../../../../shared/ir/request-order.js';
 import type { Fields } from '../message/fields.js';
@@ -15,11 +16,11 @@ export interface CredentialSource {
   /** Removes the credentials from a request. If absent, every step and the backend receive them. */
   readonly strip?: ((request: RequestHead) => void) | undefined;
   /**
-   * Replaces `strip` where the authenticator does not run. It leaves credentials that are evidently not the authenticator's,
-   * because the backend may have a login of its own there.
+   * Used instead of `strip` on rules where the authenticator does not run. It leaves credentials that clearly
+   * are not the authenticator's, because the backend may have its own login there.
    */
   readonly stripOwn?: ((request: RequestHead) => void) | undefined;
-  /** Removes them from a URL that is logged or reported to a service. */
+  /** Removes the credentials from a URL that is logged or reported to a service. */
   readonly hideInUrl?: ((url: string) => string) | undefined;
 }
 
@@ -44,30 +45,38 @@ export class Credentials {
     this.#exchange = exchange;
   }
 
-  /** The level of the step that is running. */
+  /** The trust level of the step that is running. */
   get level(): TrustLevel {
     return this.#level;
   }
 
-  /** Takes effect with the next {@link showTo}. */
+  /**
+   * Registers an authenticator's credentials at a trust level. It takes effect with the next {@link showTo}.
+   */
   claim(source: CredentialSource, level: TrustLevel): void {
     this.#sources.set(source, level);
   }
 
-  /** Like {@link claim}, for the filters of a listener: it is not yet known which authenticators the route has. */
+  /**
+   * Like {@link claim}, but only until {@link leaveRule}. It is used while a listener's filters run, when the
+   * route and its authenticators are not known yet.
+   */
   claimUntilRouted({ strip, hideInUrl }: CredentialSource, level: TrustLevel): void {
     const source = { strip, hideInUrl };
     this.#temporary.push(source);
     this.claim(source, level);
   }
 
-  /** Called when the request moves on to another rule. The authenticators of the route no longer concern it. */
+  /**
+   * Called when the request moves to another rule. Drops the temporary claims and those of the route's own
+   * authenticators.
+   */
   leaveRule(): void {
     for (const source of this.#temporary.splice(0)) this.#sources.delete(source);
     for (const [source, level] of this.#sources) if (level === 'route') this.#sources.delete(source);
   }
 
-  /** Leaves in the request exactly the credentials of this level and the lower ones. */
+  /** Hides the credentials that belong to a higher trust level than `level`, and restores all others. */
   showTo(level: TrustLevel): void {
     // A closed exchange's head may already belong to the next request of the connection.
     if (this.#isSealed || this.#exchange.closed) return;
@@ -90,7 +99,10 @@ export class Credentials {
       if (this.#isSealed || rankOf(owner) > rankOf(this.#level)) strip?.(copy);
   }
 
-  /** Shows all credentials until the result is called. Only for built-in verifiers, which pass nothing on. */
+  /**
+   * Restores all credentials until the returned function is called. Only for built-in verifiers, which cannot
+   * leak them.
+   */
   showAll(): (() => void) | undefined {
     if (!this.#withheld) return undefined;
     const level = this.#level;
@@ -100,7 +112,7 @@ export class Credentials {
     };
   }
 
-  /** Hides all credentials until the result is called. */
+  /** Hides all credentials until the returned function is called. */
   hideAll(): (() => void) | undefined {
     if (this.#isSealed) return undefined;
     const { request } = this.#exchange;
@@ -115,7 +127,10 @@ export class Credentials {
     };
   }
 
-  /** Removes all credentials for good: no authenticator follows, because the request is allowed or refused. */
+  /**
+   * Removes all credentials permanently. Called once the request is allowed or refused, when no further
+   * authenticator runs.
+   */
   seal(): void {
     if (this.#isSealed || this.#exchange.closed) return;
     this.#isSealed = true;
@@ -128,7 +143,9 @@ export class Credentials {
     for (const source of this.#sources.keys()) this.#strip(source);
   }
 
-  /** Removes every token from the URL as the client sent it, also those that the backend receives. */
+  /**
+   * Redacts every token in the original URL for the logs, including tokens that are forwarded to the backend.
+   */
   hideInUrl(): void {
     const exchange = this.#exchange;
     for (const { hideInUrl } of this.#sources.keys()) if (hideInUrl) exchange.redactUrl(hideInUrl);
@@ -157,8 +174,9 @@ export function fieldsForService(request: RequestHead, credentials: Credentials 
 }
 
 /**
- * The fields in which to look up a header that a setting names. A reader whose result can reveal the value passes
- * `credentials`, so that it cannot probe those of a more trusted authenticator.
+ * Returns the headers in which to look up a configured header name. They include `Proxy-Authorization` if
+ * that is the name. A caller whose result could reveal the value must pass `credentials`, which hides the
+ * value if a more trusted authenticator claims it.
  */
 export function fieldsWith(
   name: string,

@@ -51,7 +51,8 @@ export function alignForwardedFields({ address, scheme, authority, port }: Clien
  * may be forged. The peer itself is untrusted if a PROXY header named it: the headers are then the client's own.
  */
 function addressOf(peer: string, hops: readonly string[], { proxies, hops: count }: ProxyTrust): string {
-  // A request with fewer addresses has not passed all proxies, so none of its addresses is trusted.
+  // With a fixed hop count, a shorter list means that the request bypassed a proxy, so the peer's address is
+  // used.
   if (count !== undefined)
     return (
       (proxies.has(peer) ? canonicalAddress(withoutPort(trimOws(hops.at(-count) ?? ''))) : undefined) ?? peer
@@ -74,7 +75,8 @@ function hopsOf(
 ): readonly string[] {
   const lines = addressHeader === 'forwarded' ? [] : fields.getAll(addressHeader ?? 'x-forwarded-for');
   if (lines.length > 0) return lines.join().split(',');
-  // A proxy that writes its own header passes the others on unchecked.
+  // If another address header is configured, do not fall back to `Forwarded`: the proxy passes that on from
+  // the client unchecked.
   const readsForwarded = addressHeader === undefined || addressHeader === 'forwarded';
   return readsForwarded ? elements.map((element) => element.get('for') ?? '') : [];
 }
@@ -111,7 +113,10 @@ function portOf(text: string): number | undefined {
   return port >= 1 && port <= 65_535 ? port : undefined;
 }
 
-/** `Forwarded` reaches the backend unchanged, so any values in it that differ from the resolved origin are included. */
+/**
+ * Computes `Client.forwardedOrigin` for cache keys. `Forwarded` reaches the backend unchanged, so any scheme
+ * or host in it that differs from the resolved origin is included too.
+ */
 function describeOrigin(
   { scheme, authority, port }: Origin,
   peer: Client,

@@ -1,14 +1,17 @@
-/** Compares states of a request, and takes the differences out of it or puts them back. */
+/**
+ * Compares snapshots of a request, and removes or restores the headers, cookies and query parameters in which
+ * they differ.
+ */
 import { cookiePairsOf } from '../message/cookies.js';
 import type { Fields } from '../message/fields.js';
 import type { RequestHead } from '../message/heads.js';
 
-/** The parts of a request that are moved out of it. */
+/** The headers, cookies and query parameters that were removed from a request. */
 export interface Withheld {
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly cookies: readonly string[];
   readonly parameters: readonly string[];
-  /** The request that had them. */
+  /** The request before the removal. */
   readonly source: Snapshot;
 }
 
@@ -32,7 +35,10 @@ export function difference(before: Snapshot, after: Snapshot): Withheld {
   };
 }
 
-/** A header that a step has set in the meantime stays. */
+/**
+ * Puts withheld parts back into the request. A header that a step has set in the meantime keeps its new
+ * value.
+ */
 export function restore(request: Snapshot, { headers, cookies, parameters, source }: Withheld): void {
   const { fields, path } = request;
   for (const [name, value] of headers.filter(([one]) => !fields.has(one))) fields.add(name, value);
@@ -45,7 +51,7 @@ export function restore(request: Snapshot, { headers, cookies, parameters, sourc
     request.path = `${pathOf(path)}?${reinserted(parametersOf(path), parameters, parametersOf(source.path)).join('&')}`;
 }
 
-/** Puts each removed pair in front of the one that followed it, because a signature may cover their order. */
+/** Reinserts the removed pairs at their original positions, because a signature may cover their order. */
 function reinserted(
   current: readonly string[],
   removed: readonly string[],
@@ -80,7 +86,10 @@ export function exceptHeader(parts: Withheld, name: string): Withheld {
     : { ...parts, headers: parts.headers.filter(([one]) => one !== name) };
 }
 
-/** Leaves out the parameters that a write of the URL has set. If it changed nothing, that may be any of them. */
+/**
+ * Drops from `parts` the query parameters that a step set by changing the URL from `before` to `after`. If it
+ * wrote an identical URL, all of its parameters count as set.
+ */
 export function exceptWritten(parts: Withheld, before: string, after: string): Withheld {
   const written = missing(parametersOf(after), before === after ? [] : parametersOf(before));
   return { ...parts, parameters: missing(parts.parameters, written) };
@@ -104,7 +113,7 @@ function parametersOf(path: string): readonly string[] {
   return at < 0 ? [] : path.slice(at + 1).split('&');
 }
 
-/** The query includes its `?`. */
+/** Splits a request target into its path and its query, which includes the `?`. */
 export function partsOf(target: string): readonly [path: string, query: string] {
   const path = pathOf(target);
   return [path, target.slice(path.length)];
@@ -168,7 +177,10 @@ export function changedHeaders(before: Fields, after: Fields): readonly string[]
   return [...names].filter((name) => !hasSameValues(before, after, name));
 }
 
-/** The values that this replaces were temporary, so the cache does not learn of them. */
+/**
+ * Copies the named headers without recording the replaced values in `removedValues`. Those values were
+ * temporary, and must not affect caching.
+ */
 export function copyHeaders(from: Fields, to: Fields, names: readonly string[]): void {
   for (const name of names) {
     const removed = [...to.removedValues(name)];

@@ -22,7 +22,10 @@ export function resolveClient(context: DownstreamContext, request: RequestHead):
   return context.trusted ? forwardedClient(peer, request.fields, trustOf(context.settings)) : peer;
 }
 
-/** Makes the request agree with its client. The codecs have removed the forwarding headers of untrusted peers. */
+/**
+ * Rewrites the request's scheme and forwarding headers to match the resolved client. The codecs have already
+ * removed the forwarding headers of untrusted peers.
+ */
 export function alignWithClient(request: RequestHead, client: Client, context: DownstreamContext): void {
   const { clientAddressHeader } = context.settings;
   if (context.trusted || context.isTlsOffloaded === true) {
@@ -30,7 +33,8 @@ export function alignWithClient(request: RequestHead, client: Client, context: D
     alignForwardedFields(client, request.fields);
   }
   if (context.trusted) {
-    // A load balancer that only adds a PROXY header passes on the headers of the client that it names.
+    // An L4 load balancer adds a PROXY header but does not filter HTTP headers. Unless the address in it is a
+    // trusted proxy too, headers such as `X-Forwarded-Client-Cert` may be forged.
     if (context.settings.proxyProtocol && !trustOf(context.settings).proxies.has(context.remoteAddress))
       removeMatching(request.fields, isProxyClaim);
   } else if (clientAddressHeader !== undefined) request.fields.remove(clientAddressHeader);
@@ -41,7 +45,10 @@ export function isForwardingHeader(name: string): boolean {
   return isForged(name, false) && !isProxyClaim(name);
 }
 
-/** Some backends merge trailers into the headers, and no proxy describes a client in them. */
+/**
+ * Removes forwarding headers from request trailers. No proxy puts them there, and some backends merge
+ * trailers into the headers.
+ */
 export function withoutForgedTrailers(trailers: Fields): Fields {
   const kept = trailers.toList();
   removeMatching(kept, (name) => isForged(name, false));

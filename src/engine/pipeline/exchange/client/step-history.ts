@@ -3,7 +3,10 @@ import type { FieldList, Fields } from '../message/fields.js';
 import { CREDENTIAL_HEADERS } from '../message/identity-fields.js';
 import type { TrustLevel } from '../../../../shared/ir/request-order.js';
 
-/** A step that reads more names, or a longer one, counts as having read all headers. */
+/**
+ * Bounds on the recorded header names. A step that reads more names, or a longer one, counts as having read
+ * all headers.
+ */
 const MAX_READS = 256;
 const MAX_NAME_LENGTH = 256;
 
@@ -11,13 +14,16 @@ const MAX_NAME_LENGTH = 256;
 export interface Edit {
   readonly before: Snapshot;
   readonly after: Snapshot;
-  /** Set if the step is a policy's TricksterFilter. */
+  /** If the step is a policy's TricksterFilter, the trust level of that policy's owner. */
   readonly policyOwner?: TrustLevel | undefined;
 }
 
-/** What steps have read before the last call of ExternalAuth. */
+/**
+ * The headers that steps have read before the rule's last ExternalAuth call. If the service then sets one of
+ * them, the step has acted on an unverified value and the request fails.
+ */
 export class EarlyReads {
-  /** A step has looked for the user, and found none. */
+  /** A step has read the authenticated user before there was one. */
   missesUser = false;
   /** A step has iterated over the headers. */
   hasListed = false;
@@ -31,7 +37,10 @@ export class EarlyReads {
     else this.values.set(name, fields.getAll(name).join('\n'));
   }
 
-  /** A loop sees only the headers that are there, so it takes no missing identity for granted. */
+  /**
+   * Records that a step iterated over the headers. Only headers that are present count as read, because
+   * iterating does not test for an absent identity header.
+   */
   noteAll(fields: Fields, isNotedOnUse: (name: string) => boolean): void {
     this.hasListed = true;
     fields.forEach((name) => {
@@ -46,19 +55,31 @@ export class EarlyReads {
   }
 }
 
-/** What the steps of a rule have read and changed. Only a rule whose steps interact keeps one. */
+/**
+ * Records what the steps of a rule have read and changed in a request. It exists only for rules whose steps
+ * depend on each other's order.
+ */
 export class StepHistory {
-  /** What prechecks have removed. */
+  /**
+   * The headers, cookies and query parameters, such as an API key, that filters removed when they ran ahead
+   * of their regular position (a precheck).
+   */
   prechecked: Withheld | undefined = undefined;
-  /** During the filters' regular steps, the part of it that no filter has written again. */
+  /**
+   * The part of `prechecked` that was restored for the filters' regular run, and that no filter has written
+   * since. The request is refused if it still contains any of it after that run.
+   */
   unchecked: Withheld | undefined = undefined;
   /** The client's values of identity headers, which only the authentication service that returns them may get. */
   claims: FieldList | undefined = undefined;
-  /** They undo the edits of Early steps. Latest first. */
+  /** Functions that undo the edits of policies with `phase: Early`, latest first. */
   earlyUndos: readonly ((request: Snapshot) => void)[] = [];
-  /** Latest first. */
+  /** The request before and after each recorded step, latest first. */
   edits: readonly Edit[] = [];
-  /** The headers that the rule's own filters have set or removed. A comparison would miss an equal value. */
+  /**
+   * The headers that the rule's own filters have set or removed. They are recorded because comparing
+   * snapshots would miss a header that was set to its existing value.
+   */
   written: readonly string[] = [];
   /** The running step is one of the rule's own filters. */
   isListedStep = false;
@@ -76,7 +97,10 @@ export class StepHistory {
       this.unchecked = exceptWritten(this.unchecked, before, after);
   }
 
-  /** The filters run again in the next rule, and need the key that their precheck or Early run has removed. */
+  /**
+   * Undoes prechecks and `Early` edits when the request is rerouted. The filters run again in the new rule,
+   * and need any credential that they removed.
+   */
   leaveRule(request: Snapshot): void {
     if (this.prechecked) restore(request, this.prechecked);
     for (const undo of this.earlyUndos) undo(request);

@@ -1,8 +1,9 @@
 import type { DownstreamContext } from '../contracts/downstream.js';
 
 /**
- * Whether a request reached the load balancer over TLS. Plain HTTP on its port 443 has the same PROXY header, but names that
- * port in `Host`. So do some gRPC clients over TLS, so with `proxy_protocol_headers` the PROXY header alone decides.
+ * Whether a request reached the load balancer over TLS. Plain HTTP sent to its port 443 has the same PROXY
+ * header, and is recognized by `:443` in `Host`. Some gRPC clients send `:443` over TLS too, so with
+ * `proxy_protocol_headers` the PROXY header alone decides.
  */
 export function isOffloadedFor({ isTlsOffloaded, settings }: DownstreamContext, authority: string): boolean {
   return (

@@ -8,7 +8,7 @@ import {
   SharedResponseHead,
 } from '../message/heads.js';
 
-/** Responses without a body, or with a part of one. */
+/** Statuses that are never compressed, because they have no body or only a range of one. */
 const LEFT_ALONE: ReadonlySet<number> = new Set([101, 204, 205, 206]);
 
 /** Fields that describe the bytes of a body, and are wrong once it has another coding. */
@@ -19,7 +19,7 @@ const ofSharedHeads = new WeakMap<
   { compression: Compression; head: CompressibleHead | undefined }
 >();
 
-/** The head of a response that is compressed for clients that accept it, in each of its forms. */
+/** The head of a compressible response, in its uncompressed form and for each content coding. */
 export class CompressibleHead {
   /** The head for clients that receive the body uncompressed. */
   readonly plain: ResponseHead;
@@ -56,9 +56,10 @@ export class CompressibleHead {
 }
 
 /**
- * Gives a 304 the `ETag` and `Vary` of its 200 (RFC 9110 §15.4.5). The cache leaves `Content-Type` and `Content-Encoding` in
- * place for this decision. A backend's 304 usually has no type; then it is assumed to be text, unless the client accepts a
- * coding and holds the strong tag, which shows that its 200 was not compressed.
+ * Gives a 304 the same `ETag` and `Vary` as the 200 would have (RFC 9110 §15.4.5), which depends on whether
+ * that would be compressed. The cache leaves `Content-Type` and `Content-Encoding` on its 304s for this
+ * decision. A backend's 304 usually has no type. It is then assumed to be compressible, unless the client
+ * accepts a coding and sent the strong ETag, which shows that its copy was not compressed.
  */
 export function alignNotModified(
   compression: Compression,
@@ -82,14 +83,17 @@ function holdsStrongTag(request: Fields, etag: string | undefined): boolean {
   return request.getAll('if-none-match').some((line) => line.split(',').some((tag) => trimOws(tag) === etag));
 }
 
-/** RFC 9110 §8.8.3.3: a different representation must not have the same strong validator. */
+/**
+ * Removes the headers that describe the original bytes, and weakens the ETag: a different representation must
+ * not have the same strong validator (RFC 9110 §8.8.3.3).
+ */
 export function describeOtherBytes(fields: Fields): void {
   for (const name of BYTE_FIELDS) fields.remove(name);
   const etag = fields.get('etag');
   if (etag?.startsWith('"')) fields.set('etag', `W/${etag}`);
 }
 
-/** RFC 9110 §7.7. */
+/** Whether `Cache-Control: no-transform` forbids changing the body (RFC 9110 §7.7). */
 export function forbidsTransform(fields: Fields): boolean {
   return fields.getAll('cache-control').some((line) => /no-transform/i.test(line));
 }

@@ -7,11 +7,14 @@ const { constants } = zlib;
 interface Encoder {
   /** Compresses a small, complete body on the event loop, which costs less than a round trip to the thread pool. */
   readonly whole: (body: Buffer) => Buffer;
-  /** For one response. It flushes after every chunk, so that no event is held back. */
+  /**
+   * Creates the encoder for one streamed response. It flushes after every chunk, so that streamed events are
+   * not delayed.
+   */
   readonly stream: () => Transform;
   /** The memory that such a stream takes, with one chunk of input and output. */
   readonly streamBytes: number;
-  /** For a variant that is compressed once and stored. */
+  /** Creates the encoder for a copy that is compressed once and stored in the cache. */
   readonly stored: () => Transform;
 }
 

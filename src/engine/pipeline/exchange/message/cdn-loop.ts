@@ -1,7 +1,7 @@
 /**
- * Loop detection by `CDN-Loop` (RFC 8586). Every request that the gateway sends on behalf of a client names the gateway
- * once more than the client's request did. The field is read before any filter runs and written after the last one, so a
- * route cannot remove it.
+ * Loop detection with `CDN-Loop` (RFC 8586). The gateway appends its name to the header of every request that
+ * it sends on behalf of a client. The header is read before any filter runs and written after the last one,
+ * so a route cannot remove it.
  */
 import { FieldBlock, type Fields } from './fields.js';
 import { PSEUDONYM } from './own-fields.js';
@@ -13,12 +13,15 @@ export const LOOP_DETECTED = 508;
 const NAME = 'cdn-loop';
 const FIRST_PASS = new FieldBlock([NAME, PSEUDONYM]);
 
-/** `''` for nearly every request. */
+/** Returns the received `CDN-Loop` value, or `''` if there is none. */
 export function readCdnLoop(fields: Fields): string {
   return fields.has(NAME) ? fields.getAll(NAME).join(', ') : '';
 }
 
-/** Counts the name wherever it occurs: with a parser, an unclosed quote could hide the entries after it. */
+/**
+ * Whether the gateway's name occurs `MAX_PASSES` times. This searches the text instead of parsing it, because
+ * a client's unclosed quote could hide later entries from a parser.
+ */
 export function isLooping(received: string): boolean {
   let at = -1;
   for (let passes = 0; passes < MAX_PASSES; passes++) {
@@ -28,17 +31,20 @@ export function isLooping(received: string): boolean {
   return true;
 }
 
-/** Whether the request has been through a gateway of this kind, possibly this one. */
+/** Whether the request has already passed through this or another trickster-gateway. */
 export function hasPassedGateway(received: string): boolean {
   return received.includes(PSEUDONYM);
 }
 
-/** The passes through gateways of this kind, without any other text of the client. */
+/**
+ * Returns only the trickster-gateway entries of a `CDN-Loop` value, dropping any other text that the client
+ * supplied.
+ */
 export function ownPassesOf(received: string): string {
   return received.split(PSEUDONYM).slice(1).fill(PSEUDONYM).join(', ');
 }
 
-/** Adds this pass to an outgoing request. `parameter` is `name=value`. */
+/** Appends the gateway's entry to `CDN-Loop` of an outgoing request. `parameter` is `name=value`. */
 export function writeCdnLoop(fields: Fields, received: string, parameter?: string): void {
   if (received === '' && parameter === undefined) {
     fields.addBlock(FIRST_PASS);

@@ -18,7 +18,7 @@ export function preferredCodings<T extends string>(header: string, offered: read
   return offered.filter((coding) => weightOf(coding) > 0).sort((a, b) => weightOf(b) - weightOf(a));
 }
 
-/** Clients send few different values, so the choice for each is kept. */
+/** Memoizes the coding for each Accept-Encoding value, because clients send few distinct values. */
 const choices = new WeakMap<Compression, Map<string, ContentCoding | 'none'>>();
 const MAX_CHOICES = 64;
 const LONGEST_KEPT = 128;
@@ -27,7 +27,8 @@ const LONGEST_KEPT = 128;
 export function codingFor(compression: Compression, request: RequestHead): ContentCoding | undefined {
   const { fields } = request;
   if (!fields.has('accept-encoding')) return undefined;
-  // Clients of object stores take Content-Encoding for a property of the object, and save the compressed bytes.
+  // Do not compress for signed requests. Clients of object stores such as S3 treat Content-Encoding as object
+  // metadata, and would save the compressed bytes.
   if (signedHeadersOf(request)) return undefined;
   const lines = fields.getAll('accept-encoding');
   const header = lines.length === 1 ? (lines[0] ?? '') : lines.join();

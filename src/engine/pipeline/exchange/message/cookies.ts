@@ -29,14 +29,17 @@ export function cookieValuesOf(lines: readonly string[], name: string): readonly
     .map(valueOf);
 }
 
-/** Every pair that a backend may read as this cookie. */
+/** Returns every `name=value` pair that a backend's cookie parser might read as this cookie. */
 export function cookieKeyOf(lines: readonly string[], name: string): readonly string[] {
   return cookiePairsOf(lines).filter((pair) => mayBeReadAs(pair, name));
 }
 
 /** Where lenient parsers, such as Python's and those of RFC 2109, begin another cookie without a semicolon. */
 const LENIENT_SEPARATOR = /[^!-~]|,/;
-/** Leaves out what JSON and query strings have after a comma. */
+/**
+ * Excludes names with quotes or `&`, which are fragments of a JSON or query-string value rather than cookie
+ * names.
+ */
 const INNER_NAME = /^[^"'&]+$/;
 
 /** The cookies that a backend may find inside the value of this one: `session` in `_ga=1, session=ann`. */
@@ -44,7 +47,7 @@ export function innerNamesOf(pair: string): readonly string[] {
   const first = pair.indexOf('=');
   const last = pair.lastIndexOf('=');
   if (first === last) return [];
-  // The end of a quoted value separates too.
+  // Lenient parsers also start a new cookie after a quoted value, so insert a separator there.
   const value = pair.slice(first + 1, last + 1).replace(/^"[^"]*"/, '$& ');
   return value
     .split(LENIENT_SEPARATOR)
@@ -53,7 +56,7 @@ export function innerNamesOf(pair: string): readonly string[] {
     .filter((name) => INNER_NAME.test(name));
 }
 
-/** Whether some backend may take the cookie with this name from the pair. */
+/** Whether some backend's parser might find a cookie with this name in the pair. */
 export function mayBeReadAs(pair: string, name: string): boolean {
   return pair.includes(name) && (lenientCookieNameOf(pair) === name || innerNamesOf(pair).includes(name));
 }
@@ -65,7 +68,7 @@ export function withoutCookie(lines: readonly string[], name: string): string {
     .join('; ');
 }
 
-/** Leaves the headers untouched if no cookie matches. */
+/** Removes the cookies whose names match. Leaves the headers untouched if none does. */
 export function removeCookies(fields: Fields, isRemoved: (name: string) => boolean): void {
   const pairs = cookiePairsOf(fields.getAll('cookie'));
   const kept = pairs.filter((pair) => !isRemoved(lenientCookieNameOf(pair)));
@@ -91,7 +94,10 @@ export function cookieNameOf(pair: string): string {
   return at < 0 ? pair : trimOws(pair.slice(0, at));
 }
 
-/** The name as a backend may read it that trims more than spaces and tabs. Rules that remove a cookie match this name. */
+/**
+ * The cookie's name as read by a backend that trims more characters than space and tab. Cookies are removed
+ * by this name, so that padding cannot bypass the removal.
+ */
 export function lenientCookieNameOf(pair: string): string {
   return trimToVisible(cookieNameOf(pair));
 }

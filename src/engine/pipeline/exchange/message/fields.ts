@@ -28,7 +28,7 @@ export interface Fields {
    * input.
    */
   add(name: string, value: string): void;
-  /** Appends prepared fields: cheaper than {@link add} for what is known before the request. */
+  /** Appends headers that were serialized in advance, which is cheaper than {@link add}. */
   addBlock(block: FieldBlock): void;
   /** Replaces every value by one. */
   set(name: string, value: string): void;
@@ -37,7 +37,9 @@ export interface Fields {
   recordRemovals(): void;
   /** The values that the header has lost since {@link recordRemovals}. They may have been added again. */
   removedValues(name: string): readonly string[];
-  /** Replaces that record, for values that are known not to matter. */
+  /**
+   * Overwrites the header's {@link removedValues}, for example to forget values that do not affect caching.
+   */
   setRemovedValues(name: string, values: readonly string[]): void;
   /** Removes the received fields whose name has an underscore. */
   removeUnderscored(): void;
@@ -56,7 +58,7 @@ export interface Fields {
 /** A set of lower-case header names that are looked up together. Create it once. */
 export class FieldNames {
   readonly all: ReadonlySet<string>;
-  /** A mask of the names, which an implementation computes once. */
+  /** A bit mask of the names for fast lookups. A `Fields` implementation computes it on first use. */
   mask: number | undefined = undefined;
 
   constructor(names: readonly string[]) {
@@ -91,18 +93,24 @@ export class Removals {
 
 const POOLED_BYTES = 256;
 
-/** One of 32 bits. A union of such bits rules out most names that a message does not have. */
+/**
+ * Hashes a header name to one of 32 bits. The union of these bits is a Bloom filter that rules out most
+ * absent names.
+ */
 export function bitOfName(name: string): number {
   return 1 << (name.length + name.charCodeAt(0));
 }
 
-/** Immutable fields with their HTTP/1.1 form: made once per configuration, connection or stored response. */
+/**
+ * Immutable headers together with their HTTP/1.1 serialization. A block is built once per configuration,
+ * connection or cached response.
+ */
 export class FieldBlock {
   /** name, value, name, value, … */
   readonly flat: readonly string[];
   /** `name: value\r\n` for each. */
   readonly http1: Buffer;
-  /** See {@link bitOfName}. */
+  /** The union of {@link bitOfName} for all names in the block. */
   readonly nameBits: number;
   #requestedFor: FieldNames | undefined;
   #hasAny = false;
@@ -111,7 +119,7 @@ export class FieldBlock {
     this.flat = flat;
     let length = 0;
     for (const text of flat) length += text.length + 2;
-    // Small blocks use the runtime's pool. Every connection has one, and a separate allocation would cost
+    // Small blocks use Node's Buffer pool. Every connection has a block, and a separate allocation would cost
     // twice its size.
     const bytes = length <= POOLED_BYTES ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length);
     let at = 0;
@@ -128,7 +136,7 @@ export class FieldBlock {
     return (this.nameBits & bitOfName(name)) === 0 ? undefined : valueIn(this.flat, name);
   }
 
-  /** As {@link Fields.writeHttp1}. */
+  /** See {@link Fields.writeHttp1}. */
   writeHttp1(target: Buffer, offset: number): number {
     const { http1 } = this;
     const { length } = http1;
@@ -159,15 +167,20 @@ export class FieldBlock {
 }
 
 /**
- * Fields as strings, with an optional immutable beginning and prepared blocks at the end, whose encoded forms are used
- * while they are untouched.
+ * Headers as strings, with an optional `FieldBlock` before them and further blocks after them. A block's
+ * serialized form is reused until one of its headers is changed.
  */
 export class FieldList implements Fields {
-  /** The prepared leading fields. Undefined once any of them was changed. */
+  /**
+   * The leading block. Once one of its headers is removed, it is merged into `#flat` and becomes undefined.
+   */
   #base: FieldBlock | undefined;
   readonly #flat: string[];
   #tail: FieldBlock[] | undefined = undefined;
-  /** The HTTP/1.1 form of the first `#encoded` strings of `#flat`, while they are untouched. */
+  /**
+   * The HTTP/1.1 serialization of the first `#encoded` strings of `#flat`. It is valid until one of them is
+   * removed.
+   */
   #lines = '';
   #encoded = 0;
   #removals: Removals | undefined;
@@ -181,7 +194,10 @@ export class FieldList implements Fields {
     this.#base = base;
   }
 
-  /** `lines` must be what {@link fieldLinesOf} returns for `flat`. Writing them is several times as fast as writing each string. */
+  /**
+   * Creates a list whose serialization is already known, and is several times as fast to write. `lines` must
+   * be what {@link fieldLinesOf} returns for `flat`.
+   */
   static encoded(flat: string[], lines: string): FieldList {
     const list = new FieldList(flat);
     list.#lines = lines;
@@ -189,7 +205,7 @@ export class FieldList implements Fields {
     return list;
   }
 
-  /** The prepared beginning, while it is untouched. */
+  /** The leading block, or undefined if there is none or it was changed. */
   get base(): FieldBlock | undefined {
     return this.#base;
   }
@@ -353,9 +369,9 @@ export class FieldList implements Fields {
   }
 }
 
-/** Checking and writing a longer text with two calls is faster than a loop. */
+/** Above this length, a regex check and a native write are faster than a loop over the characters. */
 const LONGEST_LOOP = 48;
-/** What {@link writeLatin1} replaces. */
+/** The characters that {@link writeLatin1} replaces with `?`. */
 // oxlint-disable-next-line no-control-regex -- NUL is one of them.
 const UNWRITABLE = /[\0\r\n\u0100-\uffff]/;
 

@@ -48,7 +48,7 @@ export interface RequestHead {
   lease(): Lease<RequestHead>;
 }
 
-/** The versions that clients can use. The table test of the safeguards has a row for each. */
+/** The HTTP versions that clients can use. The table-driven safeguard tests have a row for each. */
 export type HttpVersion = '1.0' | '1.1' | '2.0' | '3.0';
 
 /** The head of a response. Interim responses (1xx) are heads too. */
@@ -59,7 +59,7 @@ export interface ResponseHead {
   readonly contentLength: number;
   /** The HTTP version of the server. The gateway's own responses have `1.1`. */
   readonly protocol: string;
-  /** The codecs' cached encoding of the head. Set if other exchanges send the same head. */
+  /** Set if other exchanges send the same head. Codecs cache its serialized form here. */
   readonly shared: SharedForm | undefined;
   /** The `Proxy-Authenticate` values. They are not among `fields`, because a backend's challenge is not for the client. */
   readonly proxyAuthenticate?: readonly string[] | undefined;
@@ -82,7 +82,7 @@ export interface RequestHeadInit {
   readonly bytes?: number;
 }
 
-/** A request head of strings: HTTP/2, mirrors, requests of the gateway itself. */
+/** A request head made of strings, for HTTP/2, mirrors and the gateway's own requests. */
 export class PlainRequestHead implements RequestHead {
   method: string;
   scheme: 'http' | 'https';

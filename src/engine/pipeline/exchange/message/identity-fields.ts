@@ -39,17 +39,23 @@ export class IdentityFields {
     );
   }
 
-  /** Whether only one authentication service sets the header. That service gets the client's value, as in nginx. */
+  /**
+   * Whether exactly one authenticator sets this header, from the response of its authentication service. As
+   * in nginx, that service receives the client's value.
+   */
   isReturned(name: string): boolean {
     return this.#returned.includes(name);
   }
 
-  /** Whether the client's value has to stay until the authenticator has run. */
+  /**
+   * Whether the header carries credentials, so that the client's value must be kept until the authenticator
+   * has run.
+   */
   isCredential(name: string): boolean {
     return CREDENTIAL_HEADERS.includes(name) || this.#credentials.includes(withHyphens(name));
   }
 
-  /** `name` is in lower case. */
+  /** Whether this is an identity header. `name` must be in lower case. */
   has(name: string): boolean {
     return this.names.includes(withHyphens(name));
   }
@@ -60,8 +66,8 @@ export class IdentityFields {
 }
 
 /**
- * A text as a header value, in UTF-8. Returns undefined if the backend would read another text: a line break starts another
- * header, parsers strip surrounding white space, and a lone surrogate has no UTF-8 form.
+ * Encodes text as a UTF-8 header value. Returns undefined if the backend would read something else: a line
+ * break starts another header, parsers strip surrounding white space, and a lone surrogate has no UTF-8 form.
  */
 export function fieldValueOf(text: string): string | undefined {
   const isAltered =

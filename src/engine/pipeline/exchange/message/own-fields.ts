@@ -8,7 +8,10 @@ export const PSEUDONYM = 'trickster-gateway';
 /** The headers that mark a message as having passed through the gateway, for the protocol that it arrived with. */
 interface OwnNames {
   readonly via: FieldBlock;
-  /** With `Server`: to its clients a gateway is the origin (RFC 9110 sections 3.7 and 10.2.4). */
+  /**
+   * `Via` and `Server`. A gateway may send `Server`, because it acts as the origin server to its clients
+   * (RFC 9110 sections 3.7 and 10.2.4).
+   */
   readonly serverAndVia: FieldBlock;
 }
 

@@ -6,7 +6,7 @@ const SIGNATURE_FIELDS = ['authorization', 'signature', 'signature-input'];
 /** AWS Signature Version 4 and its relatives list the headers in `Authorization`, or in a presigned URL. */
 const LISTED = /\bSignedHeaders=([^,&\s]*)/;
 const PRESIGNED = /[?&]X-(?:Amz|Goog)-SignedHeaders=([^&]*)/;
-/** The drafts that preceded RFC 9421. */
+/** The list of signed headers in the HTTP Signatures drafts that preceded RFC 9421. */
 const QUOTED_LIST = /\bheaders="([^"]*)"/;
 /** Azure's Shared Key signs these headers even when they are absent. */
 const SHARED_KEY_HEADERS = ['if-modified-since', 'if-none-match', 'range'];

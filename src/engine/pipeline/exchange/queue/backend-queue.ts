@@ -15,31 +15,37 @@ import { isSameEndpoint } from '../attempts/endpoint-names.js';
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import { FOR_ENDPOINT, FOR_TURN, type Line, type QueueCounts, type QueueResult } from './queue-counts.js';
 
-/** An upstream with its settings. A policy edit replaces both while requests wait. */
+/** An upstream with its concurrency settings. A policy change can replace both while requests wait. */
 export interface QueuedUpstream {
   readonly target: UpstreamTarget;
   /** Undefined once the limit has been removed, or if the upstream refuses every request. */
   readonly concurrency: Concurrency | undefined;
 }
 
-/** A request that waits. `resume` is never called within a call that the request made itself. */
+/** A queued request. The queue never calls `resume` synchronously from one of that request's own calls. */
 type Waiter = Pick<Attempts<EndpointConnector>, 'choose' | 'resume'>;
 type Choice = EndpointConnector | Unavailable;
 
-/** A slot may be free at any moment, so clients are asked for no more than a pause. */
+/** A slot may become free at any moment, so rejected clients are told to retry after one second. */
 const RETRY_AFTER = ['retry-after', '1'];
 
 /**
- * The share of the slots, and of the queue, for an endpoint that completes no response while others respond. Sessions and hash
- * keys are not spread evenly, so it is generous. It is at least half, so while a slot is free, requests wait for at most one
- * endpoint.
+ * The largest fraction of the slots, and of the queue, that a lagging endpoint may take. An endpoint lags if
+ * it completes no response while others respond. The fraction is generous because sessions and hash keys are
+ * not spread evenly. It is over half, so at most one endpoint can be at this cap while a slot is free.
  */
 const MAX_ENDPOINT_SHARE = 3 / 4;
-/** For this long after a server error, an endpoint's successes make no other endpoint lag: it would attract their requests. */
+/**
+ * For this long after a 5xx, an endpoint's successes do not add to the other endpoints' lag. Otherwise a
+ * failing endpoint would attract their requests.
+ */
 const FAILING_MS = 1_000;
 const MAX_FAILING = 64;
 
-/** A request's position in the queue, and then its slot. A retry keeps the slot unless it has to wait for an endpoint. */
+/**
+ * A request's position in the queue, and then its slot under the concurrency limit. A retry keeps the slot
+ * unless it has to wait for an endpoint.
+ */
 export class QueueEntry extends Timer implements Admission<EndpointConnector> {
   state: 'waiting' | 'active' | 'left' = 'left';
   line: Line = FOR_TURN;
@@ -51,14 +57,17 @@ export class QueueEntry extends Timer implements Admission<EndpointConnector> {
   /** The client has left, but the backend may still be working on the request. */
   isAbandoned = false;
   sinceMs = 0;
-  /** The total of the waits that have ended. */
+  /** The total time of this request's earlier waits in the queue. */
   waitedMs = 0;
 
   constructor(
     readonly queue: BackendQueue,
     readonly waiter: Waiter,
     public target: UpstreamTarget,
-    /** Deducted from the queue's timeout, down to a quarter. */
+    /**
+     * Time that the request has already waited elsewhere. It shortens the queue timeout, to no less than a
+     * quarter.
+     */
     readonly spentMs = 0,
   ) {
     super();
@@ -73,7 +82,10 @@ export class QueueEntry extends Timer implements Admission<EndpointConnector> {
     this.queue.leave(this, 'cancelled');
   }
 
-  /** Whether the slot still counts towards a limit that protects this endpoint. */
+  /**
+   * Whether the request still holds a slot, the backend still has a limit, and this endpoint is still one of
+   * its endpoints.
+   */
   protects(endpoint: UpstreamEndpoint): boolean {
     const { target, concurrency } = this.queue.current(this.target);
     if (this.state !== 'active' || concurrency?.maxRequests === undefined) return false;
@@ -87,18 +99,18 @@ export class QueueEntry extends Timer implements Admission<EndpointConnector> {
 }
 
 /**
- * One worker's part of the queue of a backend. A request leaves it with both a slot and an endpoint.
+ * One worker's part of a backend's queue. A request leaves the queue with both a slot and an endpoint.
  *
- * A free slot goes to the oldest request of any worker. Each worker with an older request reserves only one slot, so a
- * blocked worker does not keep the others from the rest. A request whose endpoint holds too many slots steps aside into a
- * second line, so that it does not hold up the requests for other endpoints.
+ * A free slot goes to the oldest request of any worker. Each worker with an older request reserves only one
+ * slot, so a blocked worker cannot hold up the remaining slots. A request whose endpoint has too many slots
+ * moves to a second line (`FOR_ENDPOINT`), which avoids head-of-line blocking for other endpoints.
  */
 export class BackendQueue {
-  /** Returns an upstream, or its successor, as the served revision has it. */
+  /** Looks up an upstream, or its replacement, in the current configuration. */
   readonly current: (target: UpstreamTarget) => QueuedUpstream;
   readonly #counts: QueueCounts;
   readonly #wheel: TimerWheel;
-  /** Oldest first. */
+  /** This worker's waiting requests, indexed by `Line`, oldest first. */
   readonly #lines = [new Set<QueueEntry>(), new Set<QueueEntry>()] as const;
   readonly #failing = new ExpiringMap<true>(MAX_FAILING);
   #isWatching = false;
@@ -113,7 +125,7 @@ export class BackendQueue {
     return this.#lines.every(({ size }) => size === 0);
   }
 
-  /** Returns undefined if the request waits. */
+  /** Returns an endpoint or the reason for a rejection, or undefined if the request was queued. */
   enter(entry: QueueEntry): Choice | undefined {
     const hadSlot = entry.state === 'active';
     this.#leaveEndpoint(entry);
@@ -126,7 +138,7 @@ export class BackendQueue {
     const { maxRequests, queueSize = 0, queueTimeoutMs = 0 } = this.current(entry.target).concurrency ?? {};
     const share = outcome === FOR_ENDPOINT ? Math.ceil(queueSize * MAX_ENDPOINT_SHARE) : queueSize;
     const room = share + this.#unusedSlots(outcome, maxRequests);
-    // A request that had a slot has had its turn, and is not refused because others have filled the queue since.
+    // A retry that already had a slot is not rejected because other requests have filled the queue since.
     const size = hadSlot && queueSize > 0 ? Infinity : room;
     if (!this.#enqueue(entry, hadSlot ? FOR_ENDPOINT : outcome, size)) {
       this.#counts.record('full', 0);
@@ -152,15 +164,22 @@ export class BackendQueue {
     entry.isAbandoned = true;
   }
 
-  /** A request may wait for each slot that serves no client, however small the queue is: it is within the limit. */
+  /**
+   * Extra queue capacity: one place for each slot that is free or whose client has disconnected. Such
+   * requests are within the concurrency limit, so a small queue must not reject them.
+   */
   #unusedSlots(line: Line, limit: number | undefined): number {
     const { abandoned, active } = this.#counts;
-    // Without either obstacle, a request beside a free slot waits for the Service's first endpoint.
+    // If no slot is abandoned and no endpoint is at its cap, a request that waits despite free slots is
+    // waiting for the Service's first endpoint. It gets no extra capacity.
     if (limit === undefined || (line === FOR_TURN && abandoned === 0)) return 0;
     return Math.max(limit - active + abandoned, 0);
   }
 
-  /** The response has begun. Errors are often fast, so they do not make the other endpoints lag. */
+  /**
+   * Records that a response has begun. Only successes add to the other endpoints' lag, because errors are
+   * often fast.
+   */
   recordResponse(entry: QueueEntry, { status, fields }: Pick<ResponseHead, 'status' | 'fields'>): void {
     const { endpoint } = entry;
     if (endpoint === undefined || entry.isResponding) return;
@@ -173,19 +192,19 @@ export class BackendQueue {
     entry.isResponding = true;
   }
 
-  /** Only a complete response shows that an endpoint gives its slots back. */
+  /** Resets the endpoint's lag. Only a complete response does so, because only that frees a slot. */
   recordEnd({ endpoint }: QueueEntry): void {
     if (endpoint !== undefined) this.#counts.resetLag(endpoint);
   }
 
-  /** Called when a revision is served, which may bring endpoints or other settings. */
+  /** Rechecks the waiting requests after a configuration change, which may bring new endpoints or limits. */
   wake(): void {
     this.#counts.wake();
   }
 
   /**
-   * Takes a slot and an endpoint, or returns the line to wait in. The numbers are the slots to leave to older requests: of
-   * the backend, and of the endpoint that requests wait for.
+   * Takes a slot and an endpoint, or returns the line to wait in. `reserved` slots of the backend, and
+   * `reservedAtEndpoint` slots of the endpoint that is at its cap, are left for older requests.
    */
   #take(entry: QueueEntry, reserved: number, reservedAtEndpoint: number): Choice | Line {
     const counts = this.#counts;
@@ -193,7 +212,8 @@ export class BackendQueue {
     entry.target = target;
     const limit = concurrency?.maxRequests ?? Infinity;
     const needsSlot = entry.state !== 'active';
-    // A request that cannot be sent fails at once, so it need not wait for its turn.
+    // The slot check is skipped if there are no endpoints, so that a request that cannot be sent fails at
+    // once.
     if (needsSlot && target.endpointCount !== 0 && counts.active >= limit - reserved) return FOR_TURN;
     const choice = this.#takeEndpoint(entry, limit, reservedAtEndpoint);
     if (entry.endpoint === undefined || !needsSlot || counts.takeSlot(limit - reserved)) return choice;
@@ -211,9 +231,10 @@ export class BackendQueue {
     });
     if (!choice || isUnavailable(choice)) return choice ?? FOR_TURN;
     const hash = hashOf(choice.endpoint);
-    // An idle endpoint has had no chance to respond.
+    // An endpoint with no requests in flight had nothing to respond to, so it does not lag.
     if (this.#heldBy(hash) === 0) this.#counts.resetLag(hash);
-    // A session cannot move, and a quiet stream looks like a stalled body. So this bound leaves out responses that have begun.
+    // This cap counts only requests that await a response head. A sticky session cannot use another endpoint,
+    // so idle streaming responses, which look like stalled ones, must not lock it out.
     const bound = target.usableCount === 1 ? Infinity : this.#boundOf(hash, limit);
     if (!this.#counts.takeEndpoint(hash, bound, reserved)) return FOR_ENDPOINT;
     entry.endpoint = hash;
@@ -221,8 +242,9 @@ export class BackendQueue {
   }
 
   /**
-   * The slots that an endpoint may hold, for a request that can choose `among` endpoints. Its lag is measured in responses,
-   * because under load a hanging endpoint would collect all slots before any timer fires.
+   * The number of slots that an endpoint may hold, if the request can choose `among` that many endpoints. Lag
+   * is measured in other endpoints' responses rather than in time, because under load a hanging endpoint
+   * would take all slots before any timer fired.
    */
   #boundOf(hash: number, limit: number, among = 1): number {
     const lag = this.#counts.lagOf(hash);
@@ -243,7 +265,7 @@ export class BackendQueue {
     entry.isResponding = false;
   }
 
-  /** Returns false if `size` requests are waiting. */
+  /** Returns false if the queue is full, that is, if `size` requests are already waiting. */
   #enqueue(entry: QueueEntry, line: Line, size: number): boolean {
     const ticket = this.#counts.enqueue(line, size);
     if (ticket === undefined) return false;
@@ -253,7 +275,7 @@ export class BackendQueue {
     entry.ticket = ticket;
     this.#lines[line].add(entry);
     if (!this.#isWatching) void this.#watch();
-    // A slot may have been released before the request was counted as waiting.
+    // Avoid a lost wakeup: a slot may have been freed before this request was counted as waiting.
     else if (this.#lines[line].size === 1) this.wake();
     return true;
   }
@@ -292,7 +314,8 @@ export class BackendQueue {
   #admit(line: Line): void {
     const counts = this.#counts;
     for (const entry of this.#lines[line]) {
-      // A retry may wait in the queue of an earlier revision, which publishes its tickets in the same cell.
+      // Publish the ticket again: a retry in the queue object of an earlier configuration may have
+      // overwritten the shared cell.
       counts.setOldest(line, entry.ticket);
       const ahead = counts.workersAhead(line, entry.ticket);
       const outcome =

@@ -16,10 +16,13 @@ export class BackendQueues {
   readonly #wheel: TimerWheel;
   readonly #thread: number;
   readonly #targetOf: (key: string) => UpstreamTarget | undefined;
-  /** By backend. A queue without waiting requests is made again when it is needed, on the same counts. */
+  /**
+   * The queues by backend. An empty queue is dropped on a configuration change, and recreated on demand with
+   * the same shared counters.
+   */
   readonly #queues = new Map<string, BackendQueue>();
   #upstreams: Upstreams = new Map();
-  /** By upstream key, for the served revision. */
+  /** Caches `bindingOf` by upstream key, for the current configuration. */
   readonly #bindings = new Map<string, QueueBinding>();
 
   constructor(wheel: TimerWheel, thread: number, targetOf: (key: string) => UpstreamTarget | undefined) {
@@ -28,7 +31,7 @@ export class BackendQueues {
     this.#targetOf = targetOf;
   }
 
-  /** Waiting requests continue with the upstreams of the new revision. */
+  /** Applies a new configuration. Waiting requests continue with its upstreams. */
   serve(upstreams: Upstreams): void {
     if (upstreams === this.#upstreams) return;
     this.#upstreams = upstreams;
@@ -37,7 +40,10 @@ export class BackendQueues {
     for (const queue of this.#queues.values()) queue.wake();
   }
 
-  /** A policy edit changes the key of an upstream, so `target` may have a successor. */
+  /**
+   * Returns the current upstream and queue for `target`. A policy change gives an upstream a new key, so the
+   * result may be its replacement.
+   */
   bindingOf(target: UpstreamTarget): QueueBinding {
     let binding = this.#bindings.get(target.key);
     if (!binding) {

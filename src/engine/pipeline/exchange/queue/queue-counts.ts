@@ -1,34 +1,43 @@
 import type { QueueCounts as Snapshot } from '../../../../shared/ir/backend-queue.js';
 
-/** The 32-bit cells of all workers together. */
+/** The indexes of the 32-bit cells that all workers share. */
 const ACTIVE = 0;
 const WAITING = 1;
 const NEXT_TICKET = 2;
-/** Changes whenever a waiting request may have become the next one. */
+/** Workers wait on this cell. It is incremented whenever a waiting request might be able to proceed. */
 const SIGNAL = 3;
-/** The hash of the endpoint that was last found to hold all the slots that one endpoint may. */
+/** The hash of the endpoint that most recently reached its cap of slots. */
 const CONTENDED = 4;
-/** The number of successful responses, and in the buckets of each endpoint how many of them are not held against it. */
+/**
+ * `SUCCESSES` counts all successful responses. The `RESPONDED_AT` buckets hold a baseline for each endpoint,
+ * and the difference is that endpoint's lag (see `lagOf`).
+ */
 const SUCCESSES = 5;
 const RESPONDED_AT = 6;
 const BUCKETS = 512;
 const COMMON_CELLS = RESPONDED_AT + 2 * BUCKETS;
 
-/** Requests wait for their turn in one line. Those that have had it wait in the other, for their endpoint. */
+/**
+ * The two waiting lines: `FOR_TURN` for a slot of the backend, and `FOR_ENDPOINT` for requests that have had
+ * their turn and wait for a usable endpoint.
+ */
 export const FOR_TURN = 0;
 export const FOR_ENDPOINT = 1;
 export type Line = typeof FOR_TURN | typeof FOR_ENDPOINT;
 
-/** The cells of each worker. The counts say what to take back if the worker dies. */
+/**
+ * The indexes of each worker's own cells. They record what to subtract from the totals if the worker dies.
+ */
 const OWN_ACTIVE = 0;
 /** For each line: the number of waiting requests, and the ticket of the oldest. */
 const OWN_WAITING = 1;
 const OWN_OLDEST = 3;
-/** The slots of requests whose clients have left. */
+/** The number of slots held by requests whose clients have disconnected. */
 const OWN_ABANDONED = 5;
 /**
- * The slots by endpoint, as a count-min sketch: an endpoint counts in two buckets, and the smaller one is read. That needs
- * no list of endpoints, which differs between revisions and between the upstreams of a backend.
+ * The slots per endpoint, as a count-min sketch: an endpoint is counted in two buckets, and the smaller value
+ * is read. That needs no list of endpoints, which differs between configurations and between the upstreams of
+ * a backend.
  */
 const OWN_BUCKETS = 6;
 const OWN_CELLS = OWN_BUCKETS + 2 * BUCKETS;
@@ -89,7 +98,7 @@ export class QueueCounts {
     return Math.min(this.#sum(OWN_BUCKETS + firstBucket(hash)), this.#sum(OWN_BUCKETS + secondBucket(hash)));
   }
 
-  /** A successful response has begun, which makes all other endpoints lag. */
+  /** Records the start of a successful response, which adds one to the lag of every other endpoint. */
   recordSuccess(hash: number): void {
     Atomics.add(this.#cells, SUCCESSES, 1);
     Atomics.add(this.#cells, RESPONDED_AT + firstBucket(hash), 1);
@@ -102,7 +111,10 @@ export class QueueCounts {
     Atomics.store(this.#cells, RESPONDED_AT + secondBucket(hash), successes);
   }
 
-  /** The successful responses of other endpoints since this one has completed a response. The count wraps around. */
+  /**
+   * An endpoint's lag: the number of successful responses from other endpoints since it last completed one.
+   * The counters wrap around.
+   */
   lagOf(hash: number): number {
     const first = Atomics.load(this.#cells, RESPONDED_AT + firstBucket(hash));
     const second = Atomics.load(this.#cells, RESPONDED_AT + secondBucket(hash));
@@ -110,7 +122,10 @@ export class QueueCounts {
     return Math.max((successes - first) | 0, (successes - second) | 0, 0);
   }
 
-  /** Counts a slot for an endpoint that holds fewer than `max`. If requests wait for that endpoint, `reserved` are left to them. */
+  /**
+   * Counts a slot for an endpoint, or returns false if it already holds `max`. If requests are waiting for
+   * that endpoint, `reserved` of its slots are left for them.
+   */
   takeEndpoint(hash: number, max: number, reserved: number): boolean {
     const isContended = Atomics.load(this.#cells, CONTENDED) === (hash | 0);
     // Count first, so that two workers that compete for the last slot both see each other.
@@ -155,7 +170,10 @@ export class QueueCounts {
     this.#release(ACTIVE, OWN_ACTIVE, 1);
   }
 
-  /** Returns the request's ticket, or undefined if `size` requests are waiting. */
+  /**
+   * Returns the request's ticket, a sequence number across all workers. Returns undefined if `size` requests
+   * are already waiting.
+   */
   enqueue(line: Line, size: number): number | undefined {
     const ticket = Atomics.add(this.#cells, NEXT_TICKET, 1);
     if (Atomics.load(this.#cells, this.#own + OWN_WAITING + line) === 0) this.setOldest(line, ticket);
@@ -188,7 +206,7 @@ export class QueueCounts {
     Atomics.add(this.#totals, WAITED_MS, BigInt(Math.round(waitedMs)));
   }
 
-  /** Takes back everything that this worker held when it died. */
+  /** Releases the slots and queue positions that this worker held when it died. */
   forgetWorker(): void {
     this.#cells.fill(0, this.#own + OWN_ABANDONED, this.#own + OWN_CELLS);
     this.#release(ACTIVE, OWN_ACTIVE, Atomics.load(this.#cells, this.#own + OWN_ACTIVE));

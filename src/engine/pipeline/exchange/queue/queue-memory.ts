@@ -16,8 +16,8 @@ interface Kept {
 }
 
 /**
- * The main thread's record of the memory in which workers count for the queues. A backend keeps its memory for as long
- * as it has a queue, so a change of endpoints or of the policy forgets no request.
+ * The main thread's registry of the shared memory for queue counters. A backend keeps its memory for as long
+ * as it has a queue, so the counts survive a change of its endpoints or policy.
  */
 export class QueueMemory {
   readonly #workers: number;
@@ -28,7 +28,7 @@ export class QueueMemory {
     this.#workers = workers;
   }
 
-  /** Returns the memory for the changed upstreams of a revision that is about to be served. */
+  /** Returns the memory for the changed upstreams of a configuration that is about to be applied. */
   allocate(changes: Changes | undefined): QueueBuffers {
     const queued = changes?.upserts.filter(({ concurrency }) => concurrency) ?? [];
     if (queued.length === 0) return [];
@@ -40,7 +40,7 @@ export class QueueMemory {
     });
   }
 
-  /** Called once the revision is served. */
+  /** Records the memory from `allocate` once the configuration has been applied. */
   keep(changes: Changes | undefined, buffers: QueueBuffers): void {
     const created = new Map(buffers);
     for (const key of changes?.removals ?? []) this.#kept.delete(key);
@@ -54,7 +54,7 @@ export class QueueMemory {
     return [...this.#kept].map(([key, { memory }]) => [key, memory]);
   }
 
-  /** The requests of a lost worker have ended, but it can no longer report that. */
+  /** Releases the slots of a worker that has died, which it can no longer do itself. */
   workerLost(thread: number): void {
     for (const { memory } of this.#kept.values()) new QueueCounts(memory, thread).forgetWorker();
   }
@@ -85,7 +85,7 @@ export function joinQueues(upstreams: readonly Upstream[], buffers: QueueBuffers
   }
 }
 
-/** Undefined if no other thread knows the upstream. */
+/** Returns the shared memory that `joinQueues` attached to the upstream, if any. */
 export function joinedQueueMemory(upstream: Upstream): SharedArrayBuffer | undefined {
   return joined.get(upstream);
 }

@@ -10,7 +10,10 @@ export interface PageCause {
   readonly status: number;
   /** No backend could be reached. */
   readonly isUnavailable: boolean;
-  /** A check has refused the request, so no service may get its URL or headers. */
+  /**
+   * A backend check, such as the WAF, has blocked the request, so its URL and headers must not reach an error
+   * page service.
+   */
   readonly isBlocked?: boolean;
 }
 
@@ -71,7 +74,10 @@ export class ErrorPages {
     return this.#find({ status, isUnavailable: false })?.service !== undefined;
   }
 
-  /** `custom-http-errors` lists the statuses of nginx, so a failure without a page of its own gets the page for that status. */
+  /**
+   * Maps a failure to the status that nginx would use, if the gateway's own status has no page.
+   * ingress-nginx's `custom-http-errors` lists nginx's statuses, such as 502 for a refused connection.
+   */
   asInNginx(cause: PageCause, failure: CauseId): PageCause {
     const status = cause.isUnavailable ? 503 : NGINX_STATUSES[failure];
     return status !== undefined && !this.#find(cause) && this.hasService(status)
@@ -103,7 +109,7 @@ export class ErrorPages {
   }
 }
 
-/** The failures for which nginx has another status. */
+/** The status that nginx sends for failures where the gateway's differs. */
 const NGINX_STATUSES: Readonly<Partial<Record<CauseId, number>>> = {
   'authentication-unavailable': 500,
   'backend-certificate': 502,

@@ -17,10 +17,9 @@ const GRPC_STATUS: ReadonlyMap<number, number> = new Map([
   [504, 4],
 ]);
 
-/** How a call has ended. */
 export interface GrpcOutcome {
   readonly code: number;
-  /** What a plain request would have got. Metrics count a call under this status instead of 200. */
+  /** The equivalent HTTP status. Metrics count the call under this status instead of 200. */
   readonly httpStatus: number;
 }
 
@@ -36,7 +35,10 @@ export function grpcOutcomeIn(fields: Fields): GrpcOutcome | undefined {
   return status === undefined ? undefined : (OUTCOMES.get(status) ?? OUTCOMES.get(String(UNKNOWN)));
 }
 
-/** For an error of the gateway itself. A client chooses its deadline, so that counts like a backend's DEADLINE_EXCEEDED. */
+/**
+ * The outcome of an error that the gateway generates. An expired client deadline counts as 200, like a
+ * backend's DEADLINE_EXCEEDED, because the client chose it.
+ */
 export function grpcOutcomeOf(failure: Failure): GrpcOutcome {
   return {
     code: grpcCodeOf(failure),
@@ -61,8 +63,9 @@ export function grpcResponse(failure: Failure): PlainResponseHead {
 }
 
 /**
- * The trailers that fail a call whose response has begun. Clients report a reset stream as INTERNAL, and do not retry it.
- * Undefined for other requests, including gRPC-Web: their clients would take the response for complete.
+ * Returns trailers that fail a gRPC call whose response has begun. They are better than a stream reset, which
+ * clients report as INTERNAL and do not retry. Returns undefined for other requests, including gRPC-Web,
+ * whose clients would take the response for complete.
  */
 export function grpcTrailers(request: RequestHead, failure: Failure): FieldList | undefined {
   const isCall = request.method === 'POST' && request.acceptsTrailers;

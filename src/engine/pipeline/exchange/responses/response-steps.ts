@@ -6,7 +6,6 @@ import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js
 import type { Fields } from '../message/fields.js';
 import { StepFailure } from '../contracts/filter-effects.js';
 
-/** An exchange that has been routed. */
 interface RoutedExchange extends PipelineExchange {
   readonly rule: RuleEntry | undefined;
   readonly backend: BackendEntry | undefined;
@@ -19,8 +18,8 @@ export function changesResponses({ backend, rule, sessionCookies }: RoutedExchan
 }
 
 /**
- * Applies the response changes of the backend, the rule and session persistence, in this order. Returns the failure
- * that cut them short.
+ * Applies the response steps of the backend and the rule, then session persistence. Returns the failure if a
+ * step failed.
  */
 export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead): StepFailure | undefined {
   const { backend, rule } = exchange;
@@ -41,12 +40,15 @@ export function applyBackendHooks(exchange: PipelineExchange, head: ResponseHead
   return undefined;
 }
 
-/** A header modifier that is meant for content must not make an error cacheable or unreadable. */
+/**
+ * These headers of a gateway error are restored after the response steps. A header modifier that was written
+ * for normal responses must not make an error cacheable or unreadable.
+ */
 const KEPT_ON_ERRORS = ['cache-control', 'content-encoding', 'content-type', 'expires'];
 
 /**
- * Applies the steps to a response that the gateway generates. No endpoint served it, so it starts no session. Returns
- * the failure that cut them short.
+ * Applies the response steps to a response that the gateway generates. No endpoint served it, so it starts no
+ * sticky session. Returns the failure if a step failed.
  */
 export function applyOwnResponseSteps(
   exchange: RoutedExchange,
@@ -67,7 +69,10 @@ export function applyOwnResponseSteps(
   return failure;
 }
 
-/** Returns the headers to restore after the steps. The ID token in a logout redirect is a credential, so they do not see it. */
+/**
+ * Returns the headers to restore after the steps. Also hides a logout redirect's `Location` from the steps,
+ * because its ID token is a credential.
+ */
 function protectHeaders(fields: Fields): readonly (readonly [name: string, values: readonly string[]])[] {
   const hidden = fields.get('location')?.includes('id_token_hint=') === true ? ['location'] : [];
   const kept = [...KEPT_ON_ERRORS, ...hidden].map((name) => [name, fields.getAll(name)] as const);
@@ -75,7 +80,10 @@ function protectHeaders(fields: Fields): readonly (readonly [name: string, value
   return kept;
 }
 
-/** Steps may change any header except those that frame the message. */
+/**
+ * Runs the steps under the CPU limit, then restores Content-Length, so that a step cannot break the message
+ * framing.
+ */
 function run(
   steps: readonly ResponseStep[],
   exchange: PipelineExchange,
@@ -103,8 +111,9 @@ function restoreLength({ contentLength, fields }: ResponseHead): void {
 }
 
 /**
- * Has the response set the cookies of a login. They are written after the last response step, so no step can read or
- * change them, and the response leaves as private. A later call with the same `issuer` replaces its cookies.
+ * Queues a login's `Set-Cookie` values for the response. They are written after the last response step, so no
+ * step can read or change them, and the response is marked private. A later call with the same `issuer`
+ * replaces its cookies.
  */
 export function addSessionCookies(exchange: AuthExchange, issuer: object, cookies: readonly string[]): void {
   if (cookies.length > 0) (exchange.sessionCookies ??= new Map()).set(issuer, cookies);
@@ -112,7 +121,10 @@ export function addSessionCookies(exchange: AuthExchange, issuer: object, cookie
 
 /** Headers that a CDN or proxy obeys instead of `Cache-Control`. RFC 9213 defines the first form. */
 const SHARED_CACHE_HEADER = /-cache-control$|^(surrogate-control|edge-control|x-accel-expires)$/;
-/** With a list of header names, `private` lets a shared cache store the rest (RFC 9111 section 5.2.2.7). */
+/**
+ * Directives that are replaced with a plain `private`. That includes `private="…"`, which lets a shared cache
+ * store everything but the listed headers (RFC 9111 section 5.2.2.7).
+ */
 const SHARING_DIRECTIVE = /^(public|private|s-maxage)\b/i;
 
 function writeSessionCookies(cookies: ReadonlyMap<object, readonly string[]>, fields: Fields): void {
