@@ -1,23 +1,36 @@
 /**
- * What a peer may make an HTTP/2 connection do that serves no request. Frames that the gateway provoked are free, useful
- * work earns more, and the rest refills with time.
+ * Rate limits for HTTP/2 frames that cause work but serve no request, against flood attacks. Frames sent in
+ * reaction to the gateway's own frames are free, requests and DATA earn tokens, and the bucket also refills
+ * with time.
  */
 import type { Clock } from '../../../shared/util/async/clock.js';
 import { TokenBucket } from '../../../shared/util/async/token-bucket.js';
 
 const BURST = 1000;
 const PER_SECOND = 100;
-/** The frames that may accompany a stream or follow its reset: priorities, window updates, a PING, trailers, a reset. */
+/**
+ * The allowance of control frames for each stream that is opened or reset: priorities, window updates, a
+ * PING, trailers, a reset.
+ */
 const FRAMES_PER_STREAM = 8;
-/** Sent payload pays for one WINDOW_UPDATE in this many bytes, so a window that opens by single bytes runs out (CVE-2019-9511). */
+/**
+ * The peer may send one free WINDOW_UPDATE for every this many bytes that it receives. A peer that opens its
+ * window byte by byte thus exhausts its budget (CVE-2019-9511).
+ */
 const BYTES_PER_UPDATE = 8;
-/** gRPC peers measure the bandwidth with a PING after DATA. */
+/**
+ * A DATA frame of at least this size earns the peer a token, because gRPC peers send a PING after DATA to
+ * estimate the bandwidth.
+ */
 const BYTES_PER_PING = 512;
 
-/** The budget for frames without payload. Each `spend` method returns false once the peer has overdrawn it. */
+/** The budget for frames without payload. Each `spend` method returns false once the peer has exceeded it. */
 export class FrameBudget {
   readonly #bucket = new TokenBucket({ burst: BURST, perSecond: PER_SECOND });
-  /** These have no upper limit, because a whole window of provoked frames may arrive at once, at any later time. */
+  /**
+   * The frames and bytes that the peer may still send in reaction to ours. They are not capped, because the
+   * reactions to a whole window may arrive together, at any later time.
+   */
   #provokedFrames = 0;
   #lateBytes = 0;
 
@@ -29,9 +42,11 @@ export class FrameBudget {
     this.#bucket.earn(1);
   }
 
-  /** @param completes the frame ends what the producer had to send, so its size is not the peer's choice. */
+  /**
+   * @param completes the frame ends the pending chunk, so a small size is not caused by the peer's window.
+   */
   onDataSent(length: number, completes: boolean): void {
-    // One update is for the stream, and one for the connection.
+    // The end of a chunk allows two WINDOW_UPDATEs: one for the stream, and one for the connection.
     this.#provokedFrames += Math.floor(length / BYTES_PER_UPDATE) + (completes ? 2 : 0);
     if (completes || length >= BYTES_PER_PING) this.#bucket.earn(1);
   }
@@ -42,19 +57,24 @@ export class FrameBudget {
     this.#lateBytes += Math.max(window, 0);
   }
 
-  /** For a frame that the peer sends of its own accord, or that needs a response. */
+  /** Charges for a frame that the peer sent unprompted, or that needs a reply. */
   spend(): boolean {
     return this.#bucket.spend();
   }
 
-  /** For a WINDOW_UPDATE, and for a frame on a closed stream. */
+  /**
+   * Charges for a WINDOW_UPDATE or a frame on a closed stream, which is free if our own frames explain it.
+   */
   spendProvoked(): boolean {
     if (this.#provokedFrames === 0) return this.spend();
     this.#provokedFrames--;
     return true;
   }
 
-  /** For DATA on a stream that the gateway has reset. */
+  /**
+   * Charges for DATA on a stream that the gateway has reset, which is free up to the window that the stream
+   * had left.
+   */
   spendLateData(length: number): boolean {
     if (length === 0 || length > this.#lateBytes) return this.spendProvoked();
     this.#lateBytes -= length;
@@ -62,21 +82,30 @@ export class FrameBudget {
   }
 }
 
-/** A stream that was open for this long has been paced by the limit of concurrent streams, like any other request. */
+/**
+ * Resetting a stream that was open for this long is free, because the limit on concurrent streams already
+ * bounds the rate of such resets.
+ */
 const SETTLED_MS = 100;
-/** A refused stream starts no work, so only this many cost a noticeable share of a worker. */
+/**
+ * The rate of refused streams at which the connection is closed. It is high because refusing a stream is
+ * cheap.
+ */
 const REFUSALS = { burst: 5000, perSecond: 5000 };
 
 /**
- * The budget for requests that a client abandons at once, which starts work beyond its limit of concurrent streams
- * (CVE-2023-44487, CVE-2025-8671). Short deadlines during a backend's stall look the same, so an overdrawn budget only
- * refuses new streams.
+ * The budget against rapid reset attacks, in which a client resets its requests at once to start more work
+ * than its limit of concurrent streams allows (CVE-2023-44487, CVE-2025-8671). A client with short deadlines
+ * looks the same while a backend stalls, so exceeding the budget at first only refuses new streams.
  */
 export class ResetBudget {
   readonly #bucket: TokenBucket;
   readonly #clock: Pick<Clock, 'now'>;
   #refusals: TokenBucket | undefined;
-  /** Identifiers grow with time, so two marks tell the age of a stream, and no request has to read the clock. */
+  /**
+   * Streams up to `#settledId` are older than `SETTLED_MS`. Stream IDs increase with time, so two checkpoints
+   * replace a timestamp for every stream.
+   */
   #settledId = 0;
   #markedId = 0;
   #markedAt = -Infinity;
@@ -90,7 +119,9 @@ export class ResetBudget {
     return !this.#bucket.spend(0);
   }
 
-  /** For a stream that is refused while the budget is overdrawn. Returns false if there are too many. */
+  /**
+   * Charges for a stream that is refused while the budget is exceeded. Returns false if there are too many.
+   */
   spendRefusal(): boolean {
     return (this.#refusals ??= new TokenBucket(REFUSALS, this.#clock)).spend();
   }
@@ -99,7 +130,7 @@ export class ResetBudget {
     this.#bucket.earn(1);
   }
 
-  /** For a stream that is reset before its response begins. */
+  /** Charges for a stream that is reset before its response begins. */
   spend(id: number, lastStreamId: number): void {
     const nowMs = this.#clock.now();
     if (nowMs - this.#markedAt >= SETTLED_MS) {

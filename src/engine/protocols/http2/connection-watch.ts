@@ -5,31 +5,37 @@ import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { FrameWriter } from './frame-writer.js';
 import type { Http2Stream } from './http2-stream.js';
 
-/** The properties of a connection that its watch reads, and what the watch tells it. */
+/** The state that `ConnectionWatch` reads from a connection, and the callbacks that it makes. */
 export interface WatchedConnection {
   readonly closed: boolean;
   readonly stopped: boolean;
-  /** It was stopped by an error, so no stream is complete and waits to be read. */
+  /** The connection was stopped by an error, so there is no complete response left for the peer to read. */
   readonly hasFailed: boolean;
   readonly writer: Pick<FrameWriter, 'failed' | 'idle' | 'isBlocked' | 'writes'>;
   readonly streams: { readonly size: number; values(): readonly Http2Stream[] };
-  /** Identifies the header block that has begun to arrive, or the first SETTINGS. 0 if none is awaited. */
+  /**
+   * A number that identifies the incomplete header block, or -1 while the first SETTINGS is awaited. 0 if
+   * neither is pending.
+   */
   readonly awaitedHead: number;
   readonly sentBytes: number;
   readonly isDraining: boolean;
-  /** Counts messages. A change indicates activity. */
+  /** Changes whenever a stream is opened. */
   readonly activity: number;
-  /** Counts reads. */
+  /** The number of socket reads so far. */
   readonly reads: number;
-  /** See `SocketProgress.stalledMs`. It costs a system call. */
+  /**
+   * How long the socket has delivered none of its queued bytes; see `SocketProgress.stalledMs`. It costs a
+   * system call.
+   */
   socketStalledMs(): number;
   /** Sends a PING. Returns false if the previous one was not acknowledged. */
   probe(): boolean;
   /** The peer's host has received a PING, but the peer has not acknowledged it. */
   onUnanswered(): void;
-  /** The peer has granted a stream no window for `stallMs`. */
+  /** The peer has sent no flow-control credit for a blocked stream for `stallMs`. */
   onStalled(stream: Http2Stream): void;
-  /** A client has sent nothing of a request body for a minute, although it could. */
+  /** A client has sent no request body data for a minute, although its window was open. */
   onBodyLate?(stream: Http2Stream): void;
   onIdle(): void;
   onWriterFailed(): void;
@@ -40,12 +46,12 @@ export interface WatchedConnection {
 
 /** All durations are in ms. */
 export interface WatchLimits {
-  /** For one header block. */
+  /** How long one header block may take to arrive. */
   readonly headMs: number;
   readonly idleMs: number;
-  /** How long the socket may deliver nothing of what waits. */
+  /** How long the socket may make no progress while output is pending. */
   readonly writeMs: number;
-  /** How long a stream may wait for window. By default, `writeMs`. */
+  /** How long a stream may be blocked by flow control. Defaults to `writeMs`. */
   readonly stallMs?: number;
   /** How long the peer may be silent while streams are open, before it is probed with a PING. */
   readonly quietMs: number;
@@ -56,15 +62,18 @@ const LONGEST_PERIOD_MS = 2500;
 const PONG_MS = 60_000;
 /** How long a request body may pause, as over HTTP/1.1. */
 const BODY_PAUSE_MS = 60_000;
-/** A client that uploads this much in a period may be sending its bodies one after another. */
+/**
+ * If a connection receives this many body bytes in a period, none of its uploads counts as paused: the client
+ * may be sending them one after another.
+ */
 const BUSY_UPLOAD_BYTES = 4096;
 const LONGEST_LINGER_MS = LONG_LINGER_PERIODS * LINGER_PERIOD_MS;
 
 /**
- * The timers of a connection and its streams. Each ends only what it belongs to, and only if that makes no progress. Bytes
- * that leave the socket are progress.
+ * Enforces the timeouts of a connection and its streams. A stream's timeout ends only that stream, and no
+ * timeout fires while there is progress, which includes bytes leaving the kernel's send buffer.
  *
- * It checks periodically, so the timers cost nothing while frames flow, and fire at most two periods late.
+ * It polls, so the timeouts cost nothing per frame, and fire at most two periods late.
  */
 export class ConnectionWatch extends Timer implements Evictable {
   readonly #connection: WatchedConnection;
@@ -108,7 +117,10 @@ export class ConnectionWatch extends Timer implements Evictable {
     return isIdle ? IDLE_GRACE_MS : Infinity;
   }
 
-  /** GOAWAY tells the client which requests it may send again. */
+  /**
+   * Closes an idle connection to free resources. GOAWAY comes first, so the client knows which requests it
+   * may retry.
+   */
   evict(): void {
     this.#connection.finish();
     this.#connection.destroy();
@@ -149,7 +161,11 @@ export class ConnectionWatch extends Timer implements Evictable {
     return this.#blockedMs >= this.#limits.writeMs;
   }
 
-  /** A peer that is still reading sends window updates, and a closed socket would respond to them with a reset. */
+  /**
+   * Lingering close: keeps a stopped connection open while the peer is still reading. The peer sends
+   * WINDOW_UPDATEs meanwhile, and a closed socket would reply with a TCP RST, which can discard the end of
+   * the response.
+   */
   #linger(hasRead: boolean): void {
     const connection = this.#connection;
     if (this.#isDelivering && !connection.hasFailed) return;
@@ -158,7 +174,10 @@ export class ConnectionWatch extends Timer implements Evictable {
     if (!isHeard || this.#endingMs > LONGEST_LINGER_MS) connection.destroy();
   }
 
-  /** A header block cannot be abandoned alone (RFC 9113 §4.3), so it gets more time if other streams would end with it. */
+  /**
+   * Whether an incomplete header block has timed out. That closes the whole connection (RFC 9113 §4.3), so
+   * the block gets more time if other streams are open.
+   */
   #isHeadLate(): boolean {
     const { awaitedHead, streams } = this.#connection;
     const { headMs, writeMs } = this.#limits;
@@ -172,14 +191,16 @@ export class ConnectionWatch extends Timer implements Evictable {
     const { writeMs, stallMs = writeMs } = this.#limits;
     const hasSent = connection.sentBytes !== this.#sentBytes;
     this.#sentBytes = connection.sentBytes;
-    // A blocked socket is the connection's matter.
+    // While the socket itself is blocked, no stream counts as stalled. `#isWriteLate` handles that case.
     let socketMs = connection.writer.isBlocked ? 0 : undefined;
     for (const stream of connection.streams.values()) {
       if (stream.gone || !stream.hasOutput) continue;
-      // With a window of its own, the stream only waits for its turn.
+      // A stream with an open window is not stalled while the connection is sending. It only waits for its
+      // turn.
       stream.windowWaitMs = hasSent && stream.sendWindow > 0 ? 0 : stream.windowWaitMs + this.#periodMs;
       if (stream.windowWaitMs <= this.#periodMs) continue;
-      // The peer cannot grant more before it has got what the kernel still holds.
+      // Do not count time in which the kernel was still delivering data: the peer cannot grant credit for
+      // bytes that it has not received.
       socketMs ??= connection.socketStalledMs();
       stream.windowWaitMs = Math.min(stream.windowWaitMs, socketMs);
       if (stream.windowWaitMs <= stallMs) continue;
@@ -199,7 +220,8 @@ export class ConnectionWatch extends Timer implements Evictable {
       stream.watchedLength = stream.receivedLength;
       stream.bodyWaitMs = isPausing ? stream.bodyWaitMs + this.#periodMs : 0;
       if (stream.bodyWaitMs <= BODY_PAUSE_MS) continue;
-      // The client's window may be among what the kernel still holds.
+      // Our WINDOW_UPDATE may still be in the kernel's send buffer, so do not count time in which that was
+      // draining.
       stream.bodyWaitMs = Math.min(stream.bodyWaitMs, connection.socketStalledMs());
       if (stream.bodyWaitMs > BODY_PAUSE_MS) connection.onBodyLate(stream);
     }
@@ -221,7 +243,8 @@ export class ConnectionWatch extends Timer implements Evictable {
     const connection = this.#connection;
     this.#quietMs = 0;
     this.#idleMs = wasActive || this.#isDelivering ? 0 : this.#idleMs + this.#periodMs;
-    // The client may never acknowledge the PING of a drain. Closing an idle connection loses nothing.
+    // Close a draining connection as soon as it is idle, because the client may never acknowledge the PING
+    // after the first GOAWAY.
     if (this.#idleMs > 0 && connection.isDraining) connection.finish();
     else if (this.#idleMs >= this.#limits.idleMs) connection.onIdle();
   }

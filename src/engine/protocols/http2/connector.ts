@@ -35,7 +35,10 @@ export interface Http2ConnectorOptions {
   readonly counters: Counters;
   /** Connections that may be open at a time. */
   readonly maxConnections?: number;
-  /** See `BackendSettings.http2Connections`. */
+  /**
+   * The number of connections that are opened before clients share one. See
+   * `BackendSettings.http2Connections`.
+   */
   readonly http2Connections?: number | undefined;
   /** Each connection carries one request. */
   readonly isSingleUse?: boolean;
@@ -44,17 +47,26 @@ export interface Http2ConnectorOptions {
 
 /** More connections isolate more clients, but cost both sides CPU time, because each write carries fewer frames. */
 const CONNECTIONS_BEFORE_SHARING = 8;
-/** How long all clients share after the backend has closed an optional connection. */
+/**
+ * After the backend has closed an optional connection (one opened only to isolate clients), all clients share
+ * the existing connections for this long.
+ */
 const SHARING_MS = 300_000;
-/** The same if it has not responded in time, which a short pause also causes. */
+/**
+ * Like `SHARING_MS`, after an optional connection has timed out. It is shorter because a brief stall of the
+ * backend has the same effect.
+ */
 const LATE_SHARING_MS = 10_000;
-/** The number of shared connections used while they have free streams. */
+/** Up to this many connections are opened to spread load before the existing ones are full. */
 const FEW_CONNECTIONS = 4;
-/** The number of streams on every connection before another of those few connections is opened. */
+/** Another connection is opened, up to `FEW_CONNECTIONS`, once each existing one has this many streams. */
 const STREAMS_BEFORE_ANOTHER = 128;
 /** The connection limit when all connections are full, as with long-lived streams. Beyond it, requests wait. */
 const MAX_CONNECTIONS = 256;
-/** The part of them that requests above the backend's header limit may take. Beyond it, they share connections with each other. */
+/**
+ * The fraction of the connection limit for requests whose headers exceed the backend's announced limit.
+ * Beyond it, such requests share connections with each other.
+ */
 const LARGE_HEADS_SHARE = 0.25;
 /**
  * gRPC servers allow one PING per five minutes on a quiet connection, and close connections that send more
@@ -68,10 +80,16 @@ const LIMITS: WatchLimits = {
   stallMs: 2_500,
   quietMs: QUIET_MS,
 };
-/** A backend may limit its connections, so an optional one must not keep another worker or replica out for long. */
+/**
+ * Optional connections have a short idle timeout. A backend may limit its connections, and they must not lock
+ * out other workers or replicas.
+ */
 const OPTIONAL_LIMITS: WatchLimits = { ...LIMITS, idleMs: 5_000 };
 
-/** One unread upload can use up the window of a whole connection, as with Go's server. */
+/**
+ * Whether the connection can take the request. A body also needs send window, which one unread upload can use
+ * up for the whole connection, as with Go's server.
+ */
 function canServe(connection: Http2UpstreamConnection, hasBody: boolean): boolean {
   return connection.hasRoom && (!hasBody || connection.sendWindow > 0);
 }
@@ -89,7 +107,10 @@ function isBetter(one: Http2UpstreamConnection, other: Http2UpstreamConnection, 
   return serves === canServe(other, hasBody) ? one.load < other.load : serves;
 }
 
-/** The gateway's own requests have no recorded size, but an authentication check carries a client's headers. */
+/**
+ * The size of a head in bytes. It is computed for the gateway's own requests, because an authentication
+ * subrequest carries a client's headers and can be large.
+ */
 function sizeOf(head: RequestHead): number {
   if (head.bytes > 0) return head.bytes;
   let bytes = head.authority.length + head.path.length;
@@ -103,13 +124,14 @@ function sizeOf(head: RequestHead): number {
 interface Demand {
   readonly client: object | undefined;
   readonly hasBody: boolean;
-  /** The connection must have been opened since one last ended. */
+  /** Skip connections that were already open when another one ended, because they may be dead too. */
   readonly isFresh: boolean;
 }
 
 /**
- * Requests to one endpoint over a few multiplexed HTTP/2 connections. Servers close a whole connection for what one client
- * does, each by its own rules. So a connection carries one client connection at a time, until many are busy.
+ * Sends requests to one endpoint over a few multiplexed HTTP/2 connections. Servers close a whole connection
+ * when one client misbehaves, each by its own rules. To isolate clients, a backend connection therefore
+ * serves one client connection at a time, until `http2Connections` of them are busy.
  */
 export class Http2Connector implements EndpointConnector, UpstreamConnectionOwner {
   readonly endpoint: UpstreamEndpoint;
@@ -121,7 +143,7 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   readonly #sharesFrom: number;
   /** The connections that accept new streams, oldest first. */
   #usable: Http2UpstreamConnection[] = [];
-  /** So many of the first usable connections were open when another one ended, and may have been lost with it. */
+  /** The first `#doubtful` connections in `#usable` were open when another one ended, and may be dead too. */
   #doubtful = 0;
   /** The limits that the endpoint announced last. */
   maxStreams: number | undefined;
@@ -161,20 +183,22 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   #finishIfUnshared(connection: Http2UpstreamConnection, stream: Http2UpstreamStream): void {
     const { isSingleUse = false } = this.#options;
-    // The backend may still be reading the end of a tunnel, which a reset could cut off.
+    // A tunnel is closed normally: a passive close can end in a TCP RST, which could cut off data that the
+    // backend is still reading.
     if (isSingleUse && !stream.isUpgrade) connection.finishPassively();
     else if (isSingleUse || stream.isExclusive) connection.finish();
   }
 
   #choose(head: RequestHead, demand: Demand, limits?: ConnectLimits): Http2UpstreamConnection {
-    // The limit is advisory (RFC 9113 §6.5.2), but Netty enforces it by closing, which must not end other requests.
+    // Isolate requests that exceed SETTINGS_MAX_HEADER_LIST_SIZE. The limit is advisory (RFC 9113 §6.5.2),
+    // but Netty enforces it by closing the connection, which would fail other requests.
     const isLarge = sizeOf(head) > this.#maxHeadBytes;
     const connection = this.#select(demand, isLarge, limits);
     connection.isForLargeHeads = isLarge;
     return connection;
   }
 
-  /** Returns the client's own connection, a new one, or the least loaded one. */
+  /** Returns the connection that already serves this client, a new one, or the least loaded one. */
   #select(
     { client, hasBody, isFresh }: Demand,
     isLarge: boolean,
@@ -193,8 +217,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   /**
-   * Unless all clients share, none takes over an idle connection that the backend may close for another's cancellations.
-   * It is closed here, unless it is the only one to fall back on if the backend declines the replacement.
+   * Whether an idle connection must be replaced because another client cancelled many requests on it, so that
+   * the backend may close it at the next request. This does not apply while all clients share connections.
+   * The connection is closed here, unless it is the only fallback in case the backend refuses its
+   * replacement.
    */
   #replaces(connection: Http2UpstreamConnection, client: object | undefined): boolean {
     if (connection.load > 0 || connection.servedClient === client || !connection.hasManyCancellations)
@@ -215,7 +241,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     return best.load >= STREAMS_BEFORE_ANOTHER && usable.length < FEW_CONNECTIONS;
   }
 
-  /** A connection that rests after many resets does not count, or one client could make all others share. */
+  /**
+   * Whether the request may use `best` instead of getting its own connection. Idle connections that are
+   * unusable after many resets are not counted, or one client could force all others to share.
+   */
   #mayShare(best: Http2UpstreamConnection): boolean {
     if (best.isForLargeHeads || best.load === 0) return true;
     let count = 0;
@@ -228,7 +257,8 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   #connect(request: ConnectLimits | undefined, isOptional = false): Http2UpstreamConnection {
     const { transport: network, tls, wheel, limits } = this.#options;
     if (!isOptional) this.reachability?.beginConnecting();
-    // No callback runs within the call, and the connection becomes the handler at once.
+    // `NO_HANDLER` is safe: `connect` makes no synchronous callback, and the constructor below installs the
+    // real handler.
     const transport = network.connect(connectOptionsOf(this.#options, request), NO_HANDLER);
     const connection = new Http2UpstreamConnection(transport, this, {
       secure: tls !== undefined,
@@ -258,11 +288,14 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   onUnreachable(): void {
     this.reachability?.failed();
-    // The endpoint is down rather than at a limit.
+    // The endpoint is down, so an earlier refusal was no sign of a connection limit. Stop forced sharing.
     this.#sharesUntil = -Infinity;
   }
 
-  /** The backend may limit its connections. Other workers need one too, so the optional ones are given up. */
+  /**
+   * The backend did not accept an optional connection, and may have a connection limit. Closes the optional
+   * connections so that other workers can connect, and moves the waiting requests to a shared one.
+   */
   onDeclined(requests: readonly Waiting[], isLate: boolean): void {
     this.#sharesUntil = Math.max(
       this.#sharesUntil,
@@ -277,7 +310,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     }
   }
 
-  /** The idle connections may have been lost too, and each would fail a request that cannot be repeated. */
+  /**
+   * Closes the idle connections after one was lost. They may be dead too, and each could fail a request that
+   * cannot be retried.
+   */
   onLost(): void {
     for (const connection of this.#usable) if (connection.load === 0) connection.finish();
   }
@@ -301,7 +337,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
     }
   }
 
-  /** A server that stops or reloads sends GOAWAY on all its connections, so only a fresh one is of use. */
+  /**
+   * Resends an unprocessed stream on a fresh connection, because a server that stops or reloads sends GOAWAY
+   * on all its existing ones.
+   */
   restart(stream: Http2UpstreamStream, head: RequestHead): void {
     const { client, hasBody, isExclusive } = stream;
     const connection = isExclusive

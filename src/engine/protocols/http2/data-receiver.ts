@@ -23,8 +23,8 @@ export interface DataReceiverHost<S extends ReceivingStream> {
 
 /**
  * Delivers the DATA frames of one connection to its streams. Consecutive frames of a stream are gathered into
- * one chunk, which is delivered by the end of the read. Whenever gathering stops, the data is delivered or
- * dropped, so no other stream of any connection can see it.
+ * one chunk, which is delivered by the end of the read. The gather buffer is shared by the whole thread, so
+ * it is always delivered or dropped before another stream uses it.
  */
 export class DataReceiver<S extends ReceivingStream> {
   readonly #host: DataReceiverHost<S>;

@@ -37,13 +37,13 @@ import { MALFORMED, readRequest, type RequestTemplate } from './request-head.js'
 export interface Http2DownstreamOptions {
   readonly runner: ExchangeRunner;
   readonly wheel: TimerWheel;
-  /** The time in ms within which a client must accept some of the pending DATA, of the connection and of each stream. */
+  /** How long a client may accept no pending DATA, in ms. It applies to the connection and to each stream. */
   readonly writeMs: number;
   /** How long a client with open streams may be silent, in ms, before it is probed with a PING. */
   readonly quietMs: number;
 }
 
-/** RFC 9113 §10.5.1: an oversized head gets a response. */
+/** The payload of the PING that follows the first GOAWAY of a drain. */
 const PING_PAYLOAD = Buffer.from('draining', 'latin1');
 const chunk = new BodyChunk();
 
@@ -56,11 +56,17 @@ export class Http2DownstreamConnection extends Http2Connection<
   readonly #options: Http2DownstreamOptions;
   readonly #onClose: () => void;
   readonly #watch: ConnectionWatch;
-  /** The limit that was announced. It outlasts a change of the listener's settings. */
+  /**
+   * The SETTINGS_MAX_CONCURRENT_STREAMS that was announced. It stays in force if the listener's settings
+   * change.
+   */
   readonly #maxStreams: number;
   readonly #resets: ResetBudget;
   #prefaceLength = 0;
-  /** `announced`: new streams may still be in transit. `final`: the client has been told the last stream ID. */
+  /**
+   * `announced`: the first GOAWAY was sent, and new streams may still be in transit. `final`: a second GOAWAY
+   * has named the last stream ID.
+   */
   #draining: 'no' | 'announced' | 'final' = 'no';
 
   /** @param onClose called once, when the transport has closed. */
@@ -112,14 +118,14 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.writer.ping(PING_PAYLOAD, 0, false);
   }
 
-  /** Called when no stream is open and no more will be opened. */
+  /** Sends the final GOAWAY, and closes the connection once no stream is open. */
   finish(): void {
     if (this.#draining !== 'final' && !this.stopped) this.writer.goAway(this.lastStreamId, NO_ERROR);
     this.#draining = 'final';
     this.onStreamClosed();
   }
 
-  /** Closes at the end of a shutdown. */
+  /** Closes the connection at once, when the shutdown grace period is over. */
   close(): void {
     if (this.streams.size > 0 || this.writer.isBlocked) this.abort('shutdown-timeout');
     else this.destroy();
@@ -143,7 +149,8 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   onUnanswered(): void {
-    // A client may be paused, or have minutes of data to read before the PING. TCP finds one that has vanished.
+    // An unacknowledged PING is tolerated: the client may be paused, or have minutes of data to read before
+    // it. TCP detects a client that is gone.
   }
 
   get isDraining(): boolean {
@@ -300,7 +307,7 @@ export class Http2DownstreamConnection extends Http2Connection<
   }
 
   protected override onSettings(): void {
-    // Only the window settings affect requests.
+    // Nothing to do: the base class applies all client settings that matter.
   }
 
   protected override onStreamClosed(): void {
@@ -315,7 +322,10 @@ export class Http2DownstreamConnection extends Http2Connection<
     super.forget(stream);
   }
 
-  /** A request whose response has begun has cost no more than one that completes. */
+  /**
+   * Only a reset before the response counts towards the rapid reset budget. After that, the request has cost
+   * no more than a completed one.
+   */
   protected override onAbandoned({ id, status }: Http2DownstreamStream): void {
     if (status === 0) this.#resets.spend(id, this.lastStreamId);
   }

@@ -12,7 +12,7 @@ import { RefusedUpload } from './refused-upload.js';
 import { isGrpc } from '../../pipeline/exchange/responses/grpc-response.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 
-/** The Connect protocol has the streams of gRPC under its own media types. */
+/** Whether the request uses gRPC or the streaming form of the Connect RPC protocol. */
 function isStreamingCall(head: RequestHead): boolean {
   return isGrpc(head) || (head.fields.get('content-type')?.startsWith('application/connect+') ?? false);
 }
@@ -20,7 +20,7 @@ function isStreamingCall(head: RequestHead): boolean {
 /** One request of an HTTP/2 client, and the response to it. */
 export class Http2DownstreamStream extends Http2Stream implements DownstreamStream {
   readonly context: DownstreamContext;
-  /** Of the response. 0 until its head has been sent. */
+  /** The response status, or 0 until the head has been sent. */
   status = 0;
   readonly #head: RequestHead;
   /** Undefined before the exchange begins and after it has released the stream. */
@@ -33,7 +33,10 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   #isTunnel = false;
   /** The head that was sent has no body after it. */
   #isBodyless = false;
-  /** The tunnel was accepted. Data that arrived earlier is delivered once the exchange has been notified. */
+  /**
+   * The tunnel was accepted, and a microtask will resume its input unless the exchange pauses or resumes it
+   * first.
+   */
   #opensTunnel = false;
   readonly #wheel: TimerWheel;
   #refusedUpload: RefusedUpload | undefined;
@@ -51,7 +54,10 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     return this.#begun;
   }
 
-  /** Tunnels, streaming calls and requests whose response has begun may be quiet for as long as they last. */
+  /**
+   * Whether the request body timeout applies. Tunnels, streaming calls and requests whose response has begun
+   * are exempt, because they may be idle indefinitely.
+   */
   override get awaitsBody(): boolean {
     if (this.remoteClosed || this.gone || this.status !== 0) return false;
     return !this.pausedInput && this.receiveWindow > 0 && !isStreamingCall(this.#head);
@@ -62,7 +68,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     const { length } = chunk;
     this.#begun = true;
     const exchange = runner.begin(this, this.#head, chunk);
-    // The exchange may already have ended, and may now be serving another stream.
+    // The exchange may have ended synchronously inside `begin`, and must not be called again then.
     if (!this.#released) this.#exchange = exchange;
     this.consume(length);
   }
@@ -80,7 +86,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     this.#isUploadWithheld = this.#awaitsContinue && this.receivedLength === 0;
     this.#awaitsContinue = false;
     if (status === 101) {
-      // RFC 8441 §5: 200 accepts the tunnel, and there is no WebSocket key to respond to.
+      // RFC 8441 §5: HTTP/2 accepts a tunnel with 200, and does not use Sec-WebSocket-Accept.
       this.#isTunnel = true;
       head.fields.remove('sec-websocket-accept');
       this.#writeHead(200, head.fields, false);
@@ -102,7 +108,8 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {
-    // The client got a 304 during a cache fill, so the body goes only to the store.
+    // Discard the body of a bodyless response. It can still arrive if the client got a 304 while the cache is
+    // being filled.
     return this.#isBodyless ? WRITTEN : this.send(chunk);
   }
 
@@ -165,15 +172,18 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     if (this.#isTunnel) return;
     // RFC 9113 §8.1: the response is complete, so the rest of the request is not needed.
     this.discardInput();
-    // A gRPC client may keep its direction open for as long as the call lasts.
+    // Reset at once if the upload will not end by itself: the client never got 100 Continue, or it is a gRPC
+    // client that may keep its side open.
     if (this.#isUploadWithheld || isGrpc(this.#head)) this.stopUpload();
     else this.#discardUpload();
   }
 
   #discardUpload(): void {
-    // A client may end the upload early once it has the response, as curl does.
+    // Stop checking Content-Length, because a client may end the upload early once it has the response, as
+    // curl does.
     this.expectedLength = -1;
-    // This covers the bytes that were received and will never be consumed.
+    // Reopen the window, because the discarded bytes will never be consumed and the client would otherwise
+    // block.
     this.receiveWindow += this.receiveLimit;
     this.host.writer.windowUpdate(this.id, this.receiveLimit);
     this.#refusedUpload = new RefusedUpload(this, this.#head, this.#wheel);

@@ -7,9 +7,13 @@ const NAMES: readonly string[] = (
   'REFUSED_STREAM CANCEL COMPRESSION_ERROR CONNECT_ERROR ENHANCE_YOUR_CALM INADEQUATE_SECURITY HTTP_1_1_REQUIRED'
 ).split(' ');
 
-/** gRPC over HTTP/2, Errors. Every other code is INTERNAL, except that a refused stream counts as a failed connection. */
+/**
+ * Maps RST_STREAM codes to gRPC statuses ("gRPC over HTTP/2", Errors). Other codes become INTERNAL, except
+ * REFUSED_STREAM, which is handled as a failed connection.
+ */
 const GRPC_STATUS: Readonly<Record<string, string>> = {
-  // The specification has INTERNAL, which clients do not retry. But Node.js sends this as it closes a connection.
+  // The specification says INTERNAL, which clients do not retry. Node.js servers send NO_ERROR when they
+  // close a connection, so use a retryable status.
   NO_ERROR: 'UNAVAILABLE',
   CANCEL: 'CANCELLED',
   ENHANCE_YOUR_CALM: 'RESOURCE_EXHAUSTED',

@@ -26,7 +26,7 @@ import { type HeaderBlock, HeaderBlocks } from './header-block.js';
 export interface FrameListener<T> {
   /** True once no more frames are wanted: the rest of the input is dropped. */
   readonly stopped: boolean;
-  /** As {@link FrameSink.onDataBegin}; never stream 0. */
+  /** See {@link FrameSink.onDataBegin}. `id` is never 0. */
   onDataBegin(id: number, length: number, overhead: number): boolean;
   onData(buffer: Buffer, start: number, end: number, last: boolean): void;
   /** Receives a complete header block. `form` holds the frames' flags for it, and is valid during the call. */
@@ -40,7 +40,10 @@ export interface FrameListener<T> {
   onPingAck(): void;
   /** `text` is the start of the debug data, as printable ASCII. */
   onGoAway(lastStreamId: number, code: number, text: string): void;
-  /** A frame that costs work, and neither begins nor carries a message. */
+  /**
+   * Called for a frame that costs work but carries no part of a message, so that it is charged to the flood
+   * budget.
+   */
   onIdleFrame(): void;
   onStreamError(id: number, code: number, detail: string): void;
   onConnectionError(code: number, detail: string, cause?: CauseId): void;
@@ -48,7 +51,7 @@ export interface FrameListener<T> {
 
 export interface HeaderForm {
   readonly endsStream: boolean;
-  /** The stream depends on itself: an error of the stream (RFC 7540 §5.3.1). */
+  /** The stream's priority names itself as its dependency, which is a stream error (RFC 7540 §5.3.1). */
   readonly selfDependent: boolean;
 }
 
@@ -76,7 +79,10 @@ export class FrameDispatcher<T> implements FrameSink {
     return this.#listener.stopped;
   }
 
-  /** Identifies the header block that has begun to arrive, or the first SETTINGS. 0 if none is awaited. */
+  /**
+   * A number that identifies the incomplete header block, or -1 while the first SETTINGS is awaited. 0 if
+   * neither is pending.
+   */
   get awaitedHead(): number {
     if (!this.#settingsReceived) return -1;
     return this.#header.stream !== 0 || this.#reader.heldType === HEADERS ? this.#blockCount + 1 : 0;
@@ -87,8 +93,8 @@ export class FrameDispatcher<T> implements FrameSink {
   }
 
   onBadFrame(code: 'size' | 'padding'): void {
-    // RFC 9113 §4.2 allows some of these to be stream errors, but a peer that ignores the limit is not worth
-    // the distinction. Another protocol's first bytes read as a "length" beyond all limits.
+    // RFC 9113 §4.2 allows some size errors to be stream errors, but all of them close the connection here.
+    // Before SETTINGS, a bad size usually means another protocol, whose first bytes parse as a huge length.
     const problem = this.#settingsReceived ? 'frame of a wrong size' : 'this is not HTTP/2';
     if (code === 'size') this.#fail(FRAME_SIZE_ERROR, problem);
     else this.#fail(PROTOCOL_ERROR, 'padding longer than its frame');
@@ -119,7 +125,8 @@ export class FrameDispatcher<T> implements FrameSink {
         this.#onHeaderFrame(id, this.#header.begin(flags, id, payload));
         return;
       case CONTINUATION:
-        // Full frames are bounded by the size of the block, and CVE-2024-27983 uses empty ones.
+        // Charge short CONTINUATION frames to the flood budget (CVE-2024-27983). The block size limit bounds
+        // only the number of large ones.
         if (payload.end - payload.start < SHORT_CONTINUATION) this.#listener.onIdleFrame();
         if (!this.stopped) this.#onHeaderFrame(id, this.#header.go(flags, payload));
         return;

@@ -18,7 +18,7 @@ export interface FrameSink {
   onFrame(type: number, flags: number, id: number, payload: Payload): void;
 }
 
-/** A view that is filled again for each frame. */
+/** A frame's payload. The object is reused for the next frame. */
 export interface Payload {
   readonly buffer: Buffer;
   readonly start: number;

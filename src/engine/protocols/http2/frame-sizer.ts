@@ -1,14 +1,20 @@
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 
 const MIN_FRAME = 256;
-/** A backend with a smaller initial window has asked for small frames. */
+/** If a backend's initial window is smaller than this, small frames do not wait for more window. */
 const MIN_INITIAL_WINDOW = 1024;
-/** The wheel adds up to 20 ms. Some servers refill only an empty window, so the wait must end. */
+/**
+ * The longest wait for more data or window, plus up to 20 ms of timer granularity. Without a limit, a server
+ * that refills only an empty window would deadlock.
+ */
 const WAIT_MS = 80;
 
 /** What the sizer needs of a stream. */
 interface SizedStream {
-  /** More of the body is declared, or the gateway's own window has cut off the latest chunk. */
+  /**
+   * More body data is expected soon: Content-Length has not been reached, or our own receive window cut the
+   * latest chunk short.
+   */
   readonly expectsMore: boolean;
   pumpQueued(frames: number): void;
 }
@@ -23,14 +29,14 @@ class Wait extends Timer {
 }
 
 /**
- * Avoids tiny DATA frames on one connection to a backend. Tomcat takes them for an attack, and closes the connection. A
- * stream waits up to 100 ms for more window or more data instead, like TCP against the silly window syndrome (RFC 9293
- * §3.8.6.2.1).
+ * Avoids tiny DATA frames on a connection to a backend, because Tomcat treats them as an attack and closes
+ * the connection. A stream instead waits up to 100 ms for more window or more data, as in TCP's silly window
+ * syndrome avoidance (RFC 9293 §3.8.6.2.1).
  */
 export class FrameSizer<S extends SizedStream> {
   readonly #wheel: TimerWheel;
   readonly #peer: { readonly initialWindow: number };
-  /** An entry lasts until the stream's next frame, or until its time is over. */
+  /** The streams that are waiting. An entry is removed when the stream sends a frame or its wait expires. */
   readonly #waits = new Map<S, Wait>();
 
   constructor(wheel: TimerWheel, peer: { readonly initialWindow: number }) {
@@ -38,12 +44,17 @@ export class FrameSizer<S extends SizedStream> {
     this.#peer = peer;
   }
 
-  /** Whether the `left` bytes that the stream has should wait for its next chunk. */
+  /**
+   * Whether the stream's `left` pending bytes are too few to send, and should be merged with its next chunk.
+   */
   gathers(stream: S, left: number): boolean {
     return left < MIN_FRAME && stream.expectsMore && this.#wait(stream, false);
   }
 
-  /** The length of the next frame, if there is room for `allowed` of the `left` bytes. 0 means that the stream waits. */
+  /**
+   * Returns the length of the next frame if flow control permits `allowed` of the `left` pending bytes. 0
+   * means that the stream must wait.
+   */
   lengthOf(stream: S, allowed: number, left: number): number {
     let length = allowed;
     if (allowed < left && this.#peer.initialWindow >= MIN_INITIAL_WINDOW) {

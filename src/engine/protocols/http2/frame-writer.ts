@@ -18,13 +18,22 @@ import {
 } from './frame.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
-/** Flow control covers only DATA. With this many bytes queued, requests to a backend wait. */
+/**
+ * With this many bytes queued, new requests to a backend wait. Flow control covers only DATA, so headers need
+ * this limit.
+ */
 const MAX_BACKLOG = 131_072;
-/** With this many, the new requests of a client are refused. */
+/** With this many bytes queued, a client's new streams are refused. */
 const MAX_CONGESTION = 1_048_576;
-/** With this many, the peer is disconnected. The room above the other limits is for the headers of the open streams. */
+/**
+ * With this many bytes queued, the peer is disconnected. The margin above the other limits is for the headers
+ * of streams that are already open.
+ */
 const MAX_QUEUED = 8_388_608;
-/** The same for acknowledgements, resets and window updates alone, which a peer can provoke without any stream. */
+/**
+ * The peer is also disconnected at this many bytes of queued acknowledgements, resets and window updates,
+ * which it can trigger without opening a stream.
+ */
 const MAX_QUEUED_CONTROL = 1_048_576;
 const NONE: Buffer = Buffer.alloc(0);
 const POOLED_LENGTH = 65_536;
@@ -43,7 +52,7 @@ export const frameBuffers = new BufferPool({ bytes: POOLED_LENGTH, limit: 64 });
 export class FrameWriter implements TurnEndTask {
   /** The peer or the transport has failed, so nothing more is sent. */
   failed = false;
-  /** The failure is that the peer has left too much unread. */
+  /** The writer failed because the peer left too much output unread. */
   hasOverflowed = false;
   /** Frames are buffered but not written yet, because the connection is still being established. */
   corked: boolean;
@@ -56,7 +65,10 @@ export class FrameWriter implements TurnEndTask {
   /** The part of `#length` that counts towards `MAX_QUEUED_CONTROL`. */
   #controlLength = 0;
   #pending = NONE;
-  /** The pooled memory of `#buffer` and `#pending`. A buffer that has grown has none. */
+  /**
+   * The pool entries behind `#buffer` and `#pending`. Undefined for a buffer that has outgrown the pooled
+   * size.
+   */
   #pooled: PooledBuffer | undefined = undefined;
   #pendingPooled: PooledBuffer | undefined = undefined;
   #scheduled = false;

@@ -1,4 +1,4 @@
-/** Numbers of RFC 9113 §6, §7 and §11. */
+/** Frame types, flags, error codes and settings from RFC 9113 §6, §7 and §11. */
 export const DATA = 0;
 export const HEADERS = 1;
 export const PRIORITY = 2;

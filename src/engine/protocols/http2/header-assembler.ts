@@ -13,7 +13,10 @@ import { copyBytes } from '../../transport/copy-bytes.js';
 
 /** The maximum size of a decoded header block in bytes. A larger one fails its message. */
 export const MAX_HEADER_LENGTH = 65_536;
-/** A block that is too large must still be decoded to keep the dynamic table. Past this size, the connection ends instead. */
+/**
+ * An oversized block must still be decoded to keep the HPACK dynamic table in sync. Past this size, the
+ * connection is closed instead.
+ */
 const MAX_BLOCK_LENGTH = 4 * MAX_HEADER_LENGTH;
 const NONE: Buffer = Buffer.alloc(0);
 
@@ -27,7 +30,10 @@ export class HeaderAssembler {
   complete = false;
   /** The block ends its stream. */
   endsStream = false;
-  /** The stream depends on itself: an error of the stream (RFC 7540 §5.3.1). Priority is ignored otherwise. */
+  /**
+   * The stream's priority names itself as its dependency, which is a stream error (RFC 7540 §5.3.1). Priority
+   * is ignored otherwise.
+   */
   selfDependent = false;
   buffer = NONE;
   start = 0;
@@ -36,7 +42,7 @@ export class HeaderAssembler {
   #held = NONE;
   #length = 0;
 
-  /** @returns an error code for the connection. */
+  /** Starts a block with a HEADERS frame. @returns a connection error code, or `NO_ERROR`. */
   begin(flags: number, id: number, payload: Payload): number {
     const { buffer } = payload;
     let { start, end } = payload;
@@ -59,7 +65,7 @@ export class HeaderAssembler {
     return this.#collect(buffer, start, end);
   }
 
-  /** @returns an error code for the connection. */
+  /** Appends a CONTINUATION frame. @returns a connection error code, or `NO_ERROR`. */
   go(flags: number, { buffer, start, end }: Payload): number {
     if (this.stream === 0) return PROTOCOL_ERROR;
     const error = this.#collect(buffer, start, end);

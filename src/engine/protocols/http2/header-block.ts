@@ -7,7 +7,10 @@ import { HeaderDecoder } from './hpack/header-decoder.js';
  */
 const REMEMBERED_LENGTH = 512;
 const SLOTS = 128;
-/** The credit for cache lookups. When nothing repeats, a lookup costs about as much as a hit saves. */
+/**
+ * After this many cache misses in a row, lookups are skipped for this many blocks. A miss costs about as much
+ * as a hit saves, so a peer that never repeats a block would only be slowed down.
+ */
 const CREDIT = 32;
 
 /** A decoded header block, with its parsed form. */
@@ -27,11 +30,12 @@ export class HeaderBlock<T> {
   ) {}
 
   /**
-   * Returns the template's fields for one exchange, which may change them. A repeated block's fields are prepared once.
+   * Returns a mutable list of the template's fields for one exchange. If the block repeats, its fields are
+   * serialized once and shared.
    */
   list(fields: readonly string[]): FieldList {
     if (this.#prepared) return new FieldList([], this.#prepared);
-    // Prepared fields carry no mark that they must not be indexed.
+    // A `FieldBlock` cannot carry HPACK's never-indexed flag, so blocks with such fields are not shared.
     if (this.#listed && this.neverIndexed === undefined) {
       this.#prepared = new FieldBlock(fields);
       return new FieldList([], this.#prepared);
@@ -73,7 +77,7 @@ export class HeaderBlocks<T> {
         return known.block;
       }
       this.#credit -= 2;
-      // After a series of misses, lookups pause, and each block earns one credit.
+      // Too many misses: skip lookups until later blocks have raised the credit to zero again.
       if (this.#credit < 0) this.#credit = -CREDIT;
     }
     const decoder = this.#decoder;

@@ -3,14 +3,15 @@
  * and flood protection.
  *
  * It reads the bytes of a {@link Connection}, passes header blocks, body chunks and resets to streams, and
- * passes frames to the writer. It must not depend on requests or responses, which {@link
- * DownstreamConnection} and {@link UpstreamConnection} handle.
+ * passes frames to the writer. It must not depend on requests or responses, which `Http2DownstreamConnection`
+ * and `Http2UpstreamConnection` handle.
  *
- * A stream's trouble ends only that stream. The connection ends for a connection error that the RFC prescribes, for a
- * dead peer, and for abuse as `abuse-budgets.ts` measures it.
+ * A stream error ends only that stream. The connection ends for a connection error that the RFC prescribes,
+ * for a dead peer, and for abuse as `abuse-budgets.ts` measures it.
  *
- * Limits: a header block is at most 256 KiB encoded, and 64 KiB of it are kept. Unconsumed input is at most 8 MiB, the sum
- * of the receive windows. Output is 64 KiB of DATA, plus at most 8 MiB of other frames, of which 1 MiB may be control frames.
+ * Limits: a header block is at most 256 KiB encoded, and 64 KiB of it are kept. Unconsumed input is at most 8
+ * MiB, the sum of the receive windows. Output is 64 KiB of DATA, plus at most 8 MiB of other frames, of which
+ * 1 MiB may be control frames.
  */
 import type { CauseId } from '../../../shared/causes/causes.js';
 import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
@@ -52,7 +53,10 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   readonly #dispatcher = new FrameDispatcher<T>(this);
   readonly #isServer: boolean;
   readonly #budget = new FrameBudget();
-  /** The highest streams that each side has reset. Any lower stream that is closed may have been reset too. */
+  /**
+   * The highest stream ID that each side has reset. Closed streams are not tracked, so any closed stream with
+   * a lower ID is assumed to have been reset too.
+   */
   #lastResetSent = 0;
   #lastResetReceived = 0;
   readonly #receiveFlow = new ReceiveFlow(this.writer);
@@ -125,7 +129,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     cause: CauseId = 'http2-stream-error',
   ): void {
     const stream = this.streams.get(id);
-    // The failure of a request to a backend is reported by its exchange.
+    // Do not report an open backend stream here, because its exchange reports the failure.
     if (this.#isServer || !stream) reportCause(cause, this.causePeer, detail);
     if (!stream) {
       this.refuse(id, code);
@@ -182,7 +186,10 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.#lastResetSent = Math.max(this.#lastResetSent, id);
   }
 
-  /** Ends the connection unless the budget has covered the frame. */
+  /**
+   * Closes the connection with ENHANCE_YOUR_CALM if a frame has exceeded the flood budget. Returns
+   * `isCovered`.
+   */
   #allows(isCovered: boolean): boolean {
     if (!isCovered) this.fail(ENHANCE_YOUR_CALM, '', 'http2-frame-flood');
     return isCovered;
@@ -216,7 +223,10 @@ export abstract class Http2Connection<S extends Http2Stream, T>
     this.#data.receive(buffer, start, end, last);
   }
 
-  /** Called after a head, which is delivered together with the first part of the body if that has already arrived. */
+  /**
+   * Called after a HEADERS frame. Delays the head until the end of the read, so that it is delivered together
+   * with any DATA that follows.
+   */
   protected gatherFor(stream: S): void {
     this.#data.gatherFor(stream);
   }
@@ -289,7 +299,8 @@ export abstract class Http2Connection<S extends Http2Stream, T>
       return;
     }
     if (this.#data.isGatheringFor(stream)) {
-      // A response may lack only its last, empty frame, so data that arrived before the reset is still delivered.
+      // Deliver a backend's data that arrived before the reset, because the response may lack only its final,
+      // empty frame. A client's data is dropped.
       if (this.#isServer) this.#data.drop();
       else this.flushGathered();
     }
@@ -332,7 +343,8 @@ export abstract class Http2Connection<S extends Http2Stream, T>
         this.fail(error, 'SETTINGS with a wrong value');
         return;
       }
-      // RFC 7541 §4.2: the peer has evicted down to the smallest size, even if a larger one follows.
+      // RFC 7541 §4.2: apply each table size in turn, because the peer evicts down to the smallest one even
+      // if a larger one follows.
       if (id === SETTINGS_HEADER_TABLE_SIZE) this.encoder.limitTable(this.peer.headerTableSize);
     }
     this.writer.acknowledgeSettings();

@@ -4,7 +4,10 @@ import { stalledMsOf } from '../../transport/tcp-info.js';
 import type { Connection, ConnectionHandler, TransportError } from '../../transport/transport.js';
 import { FrameWriter } from './frame-writer.js';
 
-/** Bytes that are read and dropped after a fatal error, so that the GOAWAY is not lost to a reset. */
+/**
+ * After a fatal error, up to this many bytes are read and dropped. Closing with unread input sends a TCP RST,
+ * which could make the peer lose the GOAWAY.
+ */
 const MAX_DROPPED = 1_048_576;
 
 /** The read buffer for all connections of the thread. Its contents are not used after `onRead`. */
@@ -26,12 +29,12 @@ export abstract class Http2Link implements ConnectionHandler {
   /** Undefined if the peer is a backend. */
   protected readonly client: CausePeer | undefined;
 
-  /** Counts streams. A change indicates activity. */
+  /** Changes whenever a stream is opened, which tells `ConnectionWatch` that the connection is in use. */
   get activity(): number {
     return this.lastStreamId;
   }
 
-  /** Counts reads. */
+  /** The number of socket reads so far. */
   reads = 0;
 
   #dropped = 0;
@@ -43,7 +46,7 @@ export abstract class Http2Link implements ConnectionHandler {
   constructor(transport: Connection, client: CausePeer | undefined) {
     this.transport = transport;
     this.client = client;
-    // The connection to a backend is still being established.
+    // A backend connection is not established yet, so its writer starts corked.
     this.writer = new FrameWriter(transport, client === undefined);
   }
 
@@ -61,7 +64,7 @@ export abstract class Http2Link implements ConnectionHandler {
   }
 
   onConnect(): void {
-    // Only upstream connections are made by connecting.
+    // Only backend connections get this event, and they override it.
   }
 
   onSecure(): void {

@@ -15,17 +15,20 @@ import { copyBytes } from '../../transport/copy-bytes.js';
 export interface StreamHost {
   readonly writer: FrameWriter;
   readonly encoder: HeaderEncoder;
-  /** Bytes of DATA that the connection's flow control allows us. */
+  /** The connection-level send window, in bytes. */
   sendWindow: number;
   /** Largest DATA payload. */
   readonly maxFrame: number;
-  /** Absent towards clients. */
+  /** Avoids tiny DATA frames. Only backend connections have one. */
   readonly sizer?: FrameSizer<Http2Stream>;
   /** Queues a stream that has DATA to send and room in its own window. */
   enqueue(stream: Http2Stream): void;
   /** DATA was sent. */
   onDataSent(length: number, completes: boolean): void;
-  /** Returns by how many bytes the stream's receive window may grow, for a peer that fills it. */
+  /**
+   * Returns the number of bytes by which the stream's receive window may grow, for a peer that keeps filling
+   * it.
+   */
   growth(stream: Http2Stream): number;
   /** We end the stream with RST_STREAM. */
   reset(stream: Http2Stream, code: number): void;
@@ -41,7 +44,10 @@ export interface StreamHost {
 export type Loss = 'ended' | 'fault' | 'unprocessed';
 
 const NONE: Buffer = Buffer.alloc(0);
-/** A window is extended when half of it is consumed, so fewer of its former ends than this lie ahead. */
+/**
+ * How many earlier window limits `#formerEnds` keeps. The window is extended each time half of it is
+ * consumed, so fewer than this many can still lie ahead of the read position.
+ */
 const WINDOW_ENDS = 4;
 
 /**
@@ -50,7 +56,7 @@ const WINDOW_ENDS = 4;
  * received bytes.
  */
 export abstract class Http2Stream {
-  /** 0 while the stream waits for its connection. */
+  /** The stream ID, or 0 while the stream waits for a connection. */
   id = 0;
   sendWindow = 0;
   /** We have sent END_STREAM. */
@@ -61,9 +67,12 @@ export abstract class Http2Stream {
   gone = false;
   /** In the connection's queue of streams that may send. */
   queued = false;
-  /** How long the pending output has waited for window, as far as the connection's watch has seen. */
+  /** How long the pending output has been blocked by flow control. `ConnectionWatch` updates it. */
   windowWaitMs = 0;
-  /** How long the request body has paused, and its length then, as far as the connection's watch has seen. */
+  /**
+   * How long no request body data has arrived, and `receivedLength` at the last check. `ConnectionWatch`
+   * updates both.
+   */
   bodyWaitMs = 0;
   watchedLength = 0;
   /** The message length that content-length declares, or -1 if absent, and the length received (RFC 9113 §8.1.1). */
@@ -81,7 +90,8 @@ export abstract class Http2Stream {
   #outLast = false;
   #outTrailers: Fields | undefined;
 
-  // Input. `#held` arrived while paused. `#pinned` is held by the consumer that returned PENDING.
+  // Input. `#held` buffers data that arrived while paused. `#pinned` is the buffer that a consumer still uses
+  // after returning PENDING.
   #paused: boolean;
   #discards = false;
   #held = NONE;
@@ -89,11 +99,14 @@ export abstract class Http2Stream {
   #pinned: PooledBuffer | undefined = undefined;
   #pinnedLength = 0;
   #credit = 0;
-  /** The offsets in the input where the receive window ends, and where it ended before its latest updates. */
+  /**
+   * The body offset at which the receive window ends, and the offsets at which it ended before recent
+   * updates. They determine `BodyChunk.isRemainder`.
+   */
   #windowEnd = DEFAULT_WINDOW;
   #formerEnds: number[] | undefined;
   #inTrailers: FieldList | undefined;
-  /** The end was delivered. */
+  /** The last chunk or the trailers have been delivered to the consumer. */
   #ended = false;
   /** The peer's message is complete, and is delivered although the stream is gone. */
   #keepsInput = false;
@@ -124,13 +137,16 @@ export abstract class Http2Stream {
   protected abstract deliverTrailers(fields: FieldList): void;
   /** The data for which {@link send} returned `PENDING` has been sent. */
   protected abstract onSent(): void;
-  /** Both directions have ended: the connection no longer knows the stream. */
+  /** Called when both directions have ended and the connection has removed the stream. */
   onEvicted(): void {
-    // For their owner, most streams ended when the last chunk was delivered.
+    // Nothing to do by default: most streams are finished once their last chunk is delivered.
   }
   /** The peer reset the stream. */
   abstract onPeerReset(code: number): void;
-  /** `cause` is set if the gateway has ended the stream or its connection. */
+  /**
+   * Called when the stream fails without a RST_STREAM from the peer. `cause` is set if the gateway ended the
+   * stream or its connection.
+   */
   abstract onLost(detail: string, why: Loss, cause?: CauseId): void;
 
   // ---- output
@@ -139,7 +155,7 @@ export abstract class Http2Stream {
     return this.#out !== NONE || this.#outTrailers !== undefined;
   }
 
-  /** See {@link FrameSizer}. */
+  /** Whether more body data is expected soon, so that {@link FrameSizer} may delay a small frame. */
   abstract get expectsMore(): boolean;
 
   protected send(chunk: BodyChunk): WriteOutcome {
@@ -149,7 +165,8 @@ export abstract class Http2Stream {
       this.#outStart = chunk.start;
       this.#outEnd = chunk.end;
     } else {
-      // Only a copy may still wait here: what was sent along with the head, or a few gathered bytes.
+      // Append to the pending output. That can only be our own copy: the chunk sent with the head, or a few
+      // bytes held back to avoid a tiny frame.
       this.#out = Buffer.concat([this.#out.subarray(this.#outStart, this.#outEnd), chunk.view()]);
       this.#outStart = 0;
       this.#outEnd = this.#out.length;
@@ -264,7 +281,10 @@ export abstract class Http2Stream {
 
   // ---- input
 
-  /** Whether nothing but the peer holds up a request body, whose pauses are limited. */
+  /**
+   * Whether the stream is waiting for request body data that the peer is free to send, so that the body
+   * timeout applies.
+   */
   abstract get awaitsBody(): boolean;
 
   get pausedInput(): boolean {
@@ -305,7 +325,7 @@ export abstract class Http2Stream {
     this.#heldLength = needed;
   }
 
-  /** Ends the message with trailers, or without them if none are left. */
+  /** Ends the incoming message. `fields` is undefined if none of its trailers may be forwarded. */
   takeTrailers(fields: FieldList | undefined): void {
     this.#inTrailers = fields;
     if (!this.#paused && this.#heldLength === 0) this.#deliverEnd();
@@ -382,7 +402,7 @@ export abstract class Http2Stream {
     if (this.remoteClosed || this.gone) return;
     this.#credit += length;
     if (this.#credit * 2 < this.receiveLimit) return;
-    // A peer that fills its window while we keep up is slowed by the window alone: give it a larger one.
+    // The consumer is keeping up, so the window may be what limits throughput. Grow it.
     const growth = this.#heldLength === 0 ? this.host.growth(this) : 0;
     const increment = this.#credit + growth;
     this.receiveLimit += growth;

@@ -4,14 +4,17 @@ import { frameBuffers } from './frame-writer.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 import { expireBytes } from '../../transport/pool.js';
 
-/** Room before and after the payload: a codec puts a head or a chunk's framing there. */
+/**
+ * Spare bytes before and after the payload, where a codec can write a head or chunk framing without copying
+ * the payload.
+ */
 const ROOM = 1024;
 const ROOM_AFTER = 16;
 
 /**
- * Payload in transit from a connection's read buffer to an exchange. All connections of the thread share the
- * read buffer, so payload is moved here first, and consecutive DATA frames of one stream become one chunk.
- * One instance serves the whole thread, and it is empty at the end of each event-loop iteration.
+ * Collects DATA payload on its way from the read buffer to an exchange. All connections of the thread share
+ * the read buffer, so payload is copied here first, and consecutive DATA frames of one stream become one
+ * chunk. One instance serves the whole thread, and it is empty at the end of each event-loop iteration.
  */
 class InboundGather {
   readonly #chunk = new BodyChunk();
@@ -56,5 +59,4 @@ class InboundGather {
   }
 }
 
-/** The gather of this thread. */
 export const inboundGather = new InboundGather();

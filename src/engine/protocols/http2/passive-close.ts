@@ -7,8 +7,9 @@ import { NO_ERROR } from './frame.js';
 const WAIT_MS = 80;
 
 /**
- * Ends a connection to a backend without TIME_WAIT, which would hold a local port for a minute. GOAWAY asks the backend to
- * close first, like `Connection: close`. One that does not is reset once it has received everything.
+ * Closes a backend connection without entering TIME_WAIT, which would hold a local port for a minute. GOAWAY
+ * asks the backend to close first, like `Connection: close`. If it does not, the connection is reset once all
+ * data has been delivered.
  */
 export class PassiveClose extends Timer {
   readonly #transport: Connection;

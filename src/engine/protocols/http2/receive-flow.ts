@@ -23,7 +23,7 @@ export class ReceiveFlow {
     this.#writer = writer;
   }
 
-  /** Opens the window of the connection to its full size: a part of our preface. */
+  /** Opens the connection's window to its full size, as part of our connection preface. */
   open(): void {
     this.#writer.windowUpdate(0, CONNECTION_WINDOW - DEFAULT_WINDOW);
   }
@@ -49,7 +49,7 @@ export class ReceiveFlow {
     return growth;
   }
 
-  /** A stream whose window had grown to `limit` has ended. */
+  /** Returns a closed stream's growth to the connection's allowance. `limit` is its final window size. */
   release(limit: number): void {
     this.#grown -= limit - DEFAULT_WINDOW;
   }

@@ -1,9 +1,13 @@
-/** Netty counts resets over 30 s, Jetty over 1 s, and nghttp2 allows 33 a second in the long run. */
+/**
+ * The counting period, chosen to cover common servers' limits: Netty counts resets over 30 s, Jetty over 1 s,
+ * and nghttp2 allows 33 a second in the long run.
+ */
 const PERIOD_MS = 30_000;
 
 /**
- * The streams that the gateway has reset on one connection to a backend, in the current period and the one before.
- * Servers take many resets for an attack (CVE-2023-44487) and close the connection, with the streams of every client.
+ * Counts the streams that the gateway has reset on one backend connection, in the current and the previous
+ * period. Servers treat many resets as an attack (CVE-2023-44487) and close the connection, which fails every
+ * client's streams.
  */
 export class RecentResets {
   readonly #now: () => number;

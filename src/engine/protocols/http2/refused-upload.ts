@@ -4,22 +4,22 @@ import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 
-/** Lets a short upload end without a reset. */
+/** How long a browser may keep uploading after the response, so that a short upload ends without a reset. */
 const BROWSER_LINGER_MS = 1_000;
 
 interface Upload {
   readonly context: DownstreamContext;
-  /** Of the response. */
+  /** The response status. */
   readonly status: number;
   readonly receivedLength: number;
   stopUpload(): void;
 }
 
 /**
- * Limits how long the rest of an upload is discarded after its response is complete. RFC 9113 §8.1 allows a reset
- * at once, but the client of Java 17 then never reports the response. Chromium does the opposite, and reports it only
- * after the reset or the whole upload. Browsers are recognized by `Sec-Fetch-Dest`, because scripts often copy their
- * `User-Agent`.
+ * Limits how long the rest of an upload is discarded after its response is complete. RFC 9113 §8.1 allows an
+ * immediate reset, but Java 17's HttpClient then never reports the response. Chromium does the opposite: it
+ * reports the response only after a reset or the whole upload. Browsers are recognized by `Sec-Fetch-Dest`,
+ * because scripts often copy their `User-Agent`.
  */
 export class RefusedUpload extends Timer {
   readonly #upload: Upload;

@@ -19,7 +19,7 @@ export const MALFORMED = 'request-malformed';
 export interface RequestTemplate {
   readonly method: string;
   readonly authority: string;
-  /** See {@link hostnameOf}. */
+  /** The authority without its port, in lower case. See {@link hostnameOf}. */
   readonly hostname: string;
   readonly path: string;
   /** -1 if absent. */
@@ -118,7 +118,10 @@ function takePseudoField(draft: Draft, name: string, value: string): boolean {
 }
 
 const LONGEST_KEPT_NAME = 64;
-/** Names that have passed the checks below, and would for any peer. */
+/**
+ * Caches header names that need no special handling, whether or not the peer is trusted, to skip the checks
+ * below.
+ */
 const ordinaryNames = new BoundedMap<true>(256);
 
 function takeField(draft: Draft, name: string, value: string, trusted: boolean): boolean {
@@ -139,7 +142,8 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
       if (draft.contentLength >= 0) return false;
       draft.contentLength = parseContentLength(value);
       if (draft.contentLength < 0) return false;
-      // More than 15 digits are leading zeros, which an HTTP/1.1 backend might not read to their end.
+      // A valid length has at most 15 digits, so anything before them is leading zeros. Drop those, because
+      // an HTTP/1.1 backend might misread a very long value.
       draft.fields.push(name, value.slice(-15));
       return true;
     case 'expect':

@@ -14,7 +14,10 @@ export class SendTurns {
     this.#waiting.push(stream);
   }
 
-  /** Drops a stream that was reset, because the queue stands still for as long as the peer grants nothing. */
+  /**
+   * Removes a closed stream at once. The queue does not advance while the peer grants no window, so reset
+   * streams would otherwise pile up.
+   */
   remove(stream: Http2Stream): void {
     if (!stream.queued) return;
     stream.queued = false;

@@ -4,7 +4,10 @@ import type { Connection } from '../../transport/transport.js';
 /** Enough for the TCP and TLS handshakes with a distant backend. */
 const WAIT_MS = 800;
 
-/** Limits the wait for an optional connection. A server at its limit may leave it in the accept queue. */
+/**
+ * Closes an optional connection (one opened only to isolate clients) if the backend's SETTINGS do not arrive
+ * in time. A server at its connection limit may leave the connection in its accept queue.
+ */
 export class SettingsDeadline extends Timer {
   hasExpired = false;
   readonly #wheel: TimerWheel;

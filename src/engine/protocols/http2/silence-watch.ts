@@ -1,29 +1,33 @@
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 
-/** The connection to a backend, as its watch sees it. */
+/** What `SilenceWatch` needs of a backend connection. */
 export interface SilentConnection {
-  /** Counts reads. */
+  /** The number of socket reads so far. */
   readonly reads: number;
   /** Sends a frame that a live backend acknowledges at once. */
   requestAcknowledgement(): void;
-  /** Opens no more streams. */
+  /** Called when the connection has been silent for too long to get new streams. */
   onSilent(): void;
-  /** Tells the requests if the backend's host acknowledges nothing. */
+  /** Notifies the open requests if the backend's host sends no TCP acknowledgments. */
   probePeer(): void;
-  /** See `SocketProgress.stalledMs`. */
+  /** How long the socket has delivered none of its queued bytes. See `SocketProgress.stalledMs`. */
   socketStalledMs(): number;
   onUnanswered(): void;
 }
 
 const PERIOD_MS = 1_000;
-/** The periods of silence after which a connection is probed, takes no more requests, and fails its remaining ones. */
+/**
+ * The numbers of silent periods after which a connection is probed, gets no new requests, and fails its
+ * remaining ones.
+ */
 const PROBE_AFTER = 1;
 const RETIRE_AFTER = 3;
 const DESTROY_AFTER = 60;
 
 /**
- * Detects a connection that has delivered nothing since a request was sent on it, as after the loss of a node or a NAT
- * entry. TCP keep-alive cannot, because it is idle while data is unacknowledged. The watch runs on if the client leaves.
+ * Detects a connection that has received nothing since a request was sent on it, as after the loss of a node
+ * or a NAT entry. TCP keep-alive cannot, because it does not run while data is unacknowledged. The watch
+ * continues if the client disconnects.
  */
 export class SilenceWatch extends Timer {
   readonly #connection: SilentConnection;
@@ -66,7 +70,10 @@ export class SilenceWatch extends Timer {
     if (this.#silentPeriods >= RETIRE_AFTER && this.#silentPeriods < DESTROY_AFTER) connection.probePeer();
   }
 
-  /** The probe may wait behind an upload that the backend reads slowly. */
+  /**
+   * Fails the connection, unless the socket is still making progress: the probe may be queued behind an
+   * upload that the backend reads slowly.
+   */
   #giveUp(): void {
     const stalledPeriods = Math.ceil(this.#connection.socketStalledMs() / PERIOD_MS);
     if (stalledPeriods < DESTROY_AFTER) this.#silentPeriods = Math.max(stalledPeriods, RETIRE_AFTER);

@@ -3,7 +3,7 @@ interface Numbered {
   readonly id: number;
 }
 
-/** A power of two. */
+/** Must be a power of two, because slots are selected with a bit mask. */
 const INITIAL_SLOTS = 16;
 
 /**

@@ -50,17 +50,23 @@ import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 const MAX_STREAMS = 256;
 /** The maximum number of requests that wait for a stream on one connection. */
 const MAX_WAITING = 1024;
-/** A connection is replaced past this identifier, because there are only 2^31. */
+/** A connection is retired when it reaches this stream ID, because IDs have 31 bits and cannot be reused. */
 const LAST_USABLE_ID = MAX_WINDOW - 2;
 
 /** The callbacks from a connection to the connector that created it. */
 export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
-  /** The limit that a connection assumes until it has got the backend's settings. At least 1. */
+  /**
+   * The limit on concurrent streams that a connection assumes until the backend's SETTINGS arrive. At least
+   * 1.
+   */
   readonly maxStreams: number | undefined;
   onConnected(connection: Http2UpstreamConnection): void;
   /** Called before the requests fail, if the endpoint has refused or ignored the connection, or its handshake has failed. */
   onUnreachable(): void;
-  /** The backend has not accepted an optional connection. Nothing of its requests was sent. */
+  /**
+   * Called if the backend did not accept an optional connection. None of `requests` was sent. `isLate` means
+   * that the connection timed out.
+   */
   onDeclined(requests: readonly Waiting[], isLate: boolean): void;
   /** An established connection has ended without notice or gone silent. Called before its requests fail. */
   onLost(): void;
@@ -75,7 +81,10 @@ export interface UpstreamConnectionOptions {
   readonly secure: boolean;
   readonly wheel: TimerWheel;
   readonly limits: WatchLimits;
-  /** Opened only to keep clients apart. It sends no request before the backend's settings have arrived. */
+  /**
+   * The connection is opened only to isolate clients from each other. It sends no request before the
+   * backend's SETTINGS arrive, so that its requests can move to a shared connection.
+   */
   readonly isOptional?: boolean;
 }
 
@@ -86,7 +95,10 @@ export interface Waiting {
 
 interface GoAway {
   readonly code: number;
-  /** May quote another client's request, so it is only for the operator. */
+  /**
+   * The GOAWAY's debug data. It may quote another client's request, so it is logged but never sent to a
+   * client.
+   */
   readonly text: string;
 }
 
@@ -107,13 +119,14 @@ export class Http2UpstreamConnection
   readonly isOptional: boolean;
   readonly sizer: FrameSizer<Http2Stream>;
   /**
-   * Set by the connector: it carries only requests above the backend's header limit. It closes with the last of them,
-   * because Node.js accepts such a request only before its settings are acknowledged.
+   * Set by the connector if the connection carries only requests that exceed the backend's header size limit.
+   * It closes after the last of them, because Node.js accepts such a request only before its SETTINGS are
+   * acknowledged.
    */
   isForLargeHeads = false;
-  /** The `client` of all requests since the connection was last idle. */
+  /** The client connection that sent all requests since this connection was last idle, or `several`. */
   servedClient: object | 'several' | undefined = undefined;
-  /** Of the latest request. */
+  /** The namespace of the latest request. */
   #namespace: string | undefined;
   /** The requests in progress may belong to several namespaces. */
   #isShared = false;
@@ -122,10 +135,10 @@ export class Http2UpstreamConnection
   #connected = false;
   #usable = true;
   #nextId = 1;
-  /** The requests that were reset before the end of their response. */
+  /** The number of requests that the gateway reset before their response ended. */
   #cancellations = 0;
   #waiting: Waiting[] = [];
-  /** Upgrades and restarted requests. */
+  /** Requests that wait for the backend's SETTINGS: upgrades, and requests moved from another connection. */
   #awaitingSettings: Waiting[] = [];
   #hasSettings = false;
   #unconnected: UpstreamFailure | undefined;
@@ -181,8 +194,9 @@ export class Http2UpstreamConnection
   }
 
   /**
-   * A stream that was reset counts twice for a while, so a backend sees clearly fewer resets than it allows streams.
-   * Jetty has the same limit for both, and counts other control frames as resets.
+   * Whether another stream may be opened. Each recent reset counts as two streams, which keeps the resets
+   * well below the backend's stream limit. Jetty uses the same limit for both, and counts other control
+   * frames as resets.
    */
   get hasRoom(): boolean {
     const announced = this.#hasSettings ? MAX_STREAMS : (this.#owner.maxStreams ?? MAX_STREAMS);
@@ -190,8 +204,8 @@ export class Http2UpstreamConnection
   }
 
   /**
-   * Tomcat weighs the resets of a connection's whole life against its other frames. It counts a reset again when the
-   * application notices it, and then closes the connection at the next request.
+   * Whether Tomcat may close this connection at the next request. It compares the resets over a connection's
+   * lifetime with its other frames, and counts a reset again when the application notices it.
    */
   get hasManyCancellations(): boolean {
     const requests = (this.#nextId - 1) / 2;
@@ -203,8 +217,9 @@ export class Http2UpstreamConnection
   }
 
   /**
-   * Flow control does not cover HEADERS, so new requests wait while the backend does not read. They also wait for the
-   * connection, because one that has failed over in the meantime must not be sent here too.
+   * Whether a HEADERS frame may be written now. Flow control does not cover HEADERS, so new requests wait
+   * while the backend is not reading. They also wait until the connection is established, so that a request
+   * that fails over meanwhile is not sent twice.
    */
   get #acceptsHead(): boolean {
     return (
@@ -240,7 +255,7 @@ export class Http2UpstreamConnection
       stream.sendFirst(request.chunk);
       this.#waiting.push({ stream, head: PlainRequestHead.of(head) });
     } else {
-      // The handler is not called before this call returns.
+      // Fail asynchronously, because `open` must not call the handler before it returns.
       setImmediate(() => {
         stream.onUnconnected({ kind: 'connect', detail: 'too many requests are waiting for a stream' });
       });
@@ -264,18 +279,23 @@ export class Http2UpstreamConnection
       this.#awaitingSettings.push({ stream, head: PlainRequestHead.of(head) });
       return;
     }
-    // The handler is not called before this call returns.
+    // Fail asynchronously, because `open` must not call the handler before it returns.
     setImmediate(() => {
       stream.onUnconnected(NO_TUNNELS);
     });
   }
 
-  /** Whether the request can start, as a tunnel or without its upgrade. */
+  /**
+   * Whether an upgrade request can start: as an extended CONNECT, or as an ordinary request if the backend
+   * does not support that.
+   */
   #takesUpgrade(stream: Http2UpstreamStream): boolean {
     return this.peer.connectProtocol || (this.#hasSettings && stream.ignoreUpgrade());
   }
 
-  /** Called once the backend's settings are known. */
+  /**
+   * Queues a request that was waiting for the backend's SETTINGS, or fails it if its upgrade is unsupported.
+   */
   #queue(waiting: Waiting): void {
     if (!waiting.stream.isUpgrade || this.#takesUpgrade(waiting.stream)) this.#waiting.push(waiting);
     else waiting.stream.onUnconnected(NO_TUNNELS);
@@ -286,8 +306,9 @@ export class Http2UpstreamConnection
   }
 
   /**
-   * Takes over a stream that another connection has not served. The kernel may still accept connections for a server that is
-   * stopping, so the request waits for the settings. Until then, it can safely go to another endpoint.
+   * Takes over a stream that another connection did not process. The request waits for SETTINGS, because the
+   * kernel may still accept connections for a server that is stopping. Until it is sent, it can safely fail
+   * over to another endpoint.
    */
   adopt(stream: Http2UpstreamStream, head: RequestHead): void {
     this.#recordSender(stream);
@@ -325,7 +346,10 @@ export class Http2UpstreamConnection
     this.#closeIfDone();
   }
 
-  /** Like `finish`, for connections that are too many to hold a local port each after their end. */
+  /**
+   * Like `finish`, but lets the backend close first, so that TIME_WAIT does not exhaust our local ports when
+   * each request has its own connection.
+   */
   finishPassively(): void {
     this.#passiveClose = new PassiveClose(this.transport, this.writer, this.#wheel);
     this.finish();
@@ -347,21 +371,28 @@ export class Http2UpstreamConnection
   }
 
   /**
-   * RFC 9113 §6.5.3: even empty settings are acknowledged. A PING is no option, because gRPC servers close a connection
-   * that sends several without a response in between (`too_many_pings`).
+   * Probes the backend with an empty SETTINGS frame, which it must acknowledge (RFC 9113 §6.5.3). PING is
+   * unsuitable, because gRPC servers close a connection that sends several without a response in between
+   * (`too_many_pings`).
    */
   requestAcknowledgement(): void {
     if (!this.stopped) this.writer.settings([]);
   }
 
-  /** Without the backend's settings, unacknowledged data may only mean that its accept queue is full. */
+  /**
+   * Checks for TCP acknowledgments only after the backend's SETTINGS. Before those, unacknowledged data may
+   * just mean that its accept queue is full.
+   */
   probePeer(): void {
     if (!this.#hasSettings) this.#startWithoutSettings();
     else if (this.transport.probePeer?.() === false)
       for (const stream of this.streams.values()) stream.onSilent();
   }
 
-  /** A server that selects its protocol by the first request, as with cmux, sends no settings before it. */
+  /**
+   * Stops waiting for SETTINGS. A server that detects the protocol from the first request, such as one behind
+   * cmux, sends none until then.
+   */
   #startWithoutSettings(): void {
     for (const waiting of this.#awaitingSettings.splice(0))
       (waiting.stream.isUpgrade ? this.#awaitingSettings : this.#waiting).push(waiting);
@@ -377,8 +408,9 @@ export class Http2UpstreamConnection
   }
 
   /**
-   * A backend may leave an upload unread for as long as the route's timeouts allow, provided that it is alive. If the
-   * upload has used up the window of the whole connection, further requests take another.
+   * Called when flow control has blocked an upload for a while. That is allowed within the route's timeouts,
+   * so only check that the backend is alive. If the connection's own window is used up, send new requests on
+   * another connection.
    */
   onStalled(): void {
     this.#silence.onRequest();
@@ -493,12 +525,14 @@ export class Http2UpstreamConnection
     }
     this.#retire();
     const detail = goAwayDetailOf(code);
-    // Taken first, or they would start here as soon as a stream has made room.
+    // Remove the waiting requests first. Otherwise they would start on this connection as soon as a stream is
+    // removed below.
     const waiting = this.#takeWaiting();
     for (const stream of this.streams.values()) {
       // RFC 9113 §6.8: streams above the last identifier were not and will not be processed.
       if (stream.id <= lastStreamId) continue;
-      // For the backend, the stream was never opened, so RST_STREAM could be a connection error (§6.4).
+      // Send no RST_STREAM: the backend considers the stream idle, so that could be a connection error
+      // (§6.4).
       stream.gone = true;
       this.removeStream(stream.id);
       stream.onLost(detail, 'unprocessed');
@@ -552,7 +586,8 @@ export class Http2UpstreamConnection
       return;
     }
     const goAway = cause === undefined ? this.#goAway : undefined;
-    // A graceful GOAWAY is routine, unless the backend has not waited for its requests.
+    // A GOAWAY with NO_ERROR is routine. Report it only if the backend then closed with requests still in
+    // progress.
     if (goAway?.code === NO_ERROR && this.streams.size > 0) this.#reportGoAway(goAway);
     super.onEnded(goAway ? goAwayDetailOf(goAway.code) : detail, cause);
     this.#loseWaiting({ kind: 'connect', detail });
@@ -565,7 +600,8 @@ export class Http2UpstreamConnection
   }
 
   protected override onAbandoned(): void {
-    // A backend can end only the streams that the gateway has opened, which is no abuse.
+    // Backends need no rapid reset protection, because they can reset only streams that the gateway has
+    // opened.
   }
 
   protected override onClosed(): void {

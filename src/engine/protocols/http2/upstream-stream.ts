@@ -36,8 +36,8 @@ export interface UpstreamStreamInit {
 }
 
 /**
- * A backend returns no credit for a stream that it has not processed. With the usual window, such a stream therefore
- * holds one window and the chunk that waits, however large the upload is.
+ * The most body bytes that are kept for a replay. A backend grants no credit for a stream that it has not
+ * processed, so with the default window such a stream has taken at most one window and one pending chunk.
  */
 const MAX_REPLAYED = DEFAULT_WINDOW + 1 + WIDE_READ_BYTES;
 /** A body of this size is replayed even without room in the memory budget. */
@@ -54,11 +54,14 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   readonly client: object | undefined;
   readonly namespace: string | undefined;
   readonly isExclusive: boolean;
-  /** RST_STREAM overtakes the DATA frames that wait in the backend's buffers. */
+  /** The backend may act on RST_STREAM before it has processed the DATA frames in its buffers. */
   readonly isAbortLossy = true;
   readonly #owner: UpstreamStreamOwner;
   readonly #handler: UpstreamHandler;
-  /** A restart can come after the client has left, when its codec would reuse the head. */
+  /**
+   * A lease on the request head. A restart can happen after the client has disconnected, when its codec would
+   * otherwise reuse the head.
+   */
   readonly #head: Lease<RequestHead>;
   /** A copy of all data sent so far, while the request can be replayed. */
   #sent: BodyStore | undefined;
@@ -68,12 +71,15 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #restarts = 0;
   /** The bytes of a declared `Content-Length` that the stream has not been given yet. */
   #missingBytes: number;
-  /** See `BodyChunk.isRemainder`. */
+  /**
+   * The latest chunk was split off by our own flow control, so more data is likely. See
+   * `BodyChunk.isRemainder`.
+   */
   #endsWithRemainder = false;
   readonly #isHead: boolean;
   #upgrade: string;
   readonly #webSocketKey: string;
-  /** The final head until its first delivery. */
+  /** The final response head, held until it is delivered with the first chunk. */
   #response: PlainResponseHead | undefined;
   #hasHead = false;
   #isTunnel = false;
@@ -117,7 +123,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return false;
   }
 
-  /** In a gRPC call, or once the response has begun, the client may wait for a reply to what it has sent. */
+  /**
+   * Whether a small DATA frame may be delayed for more data. Never in a gRPC call or once the response has
+   * begun, because the client may be waiting for a reply to what it has sent.
+   */
   override get expectsMore(): boolean {
     return (
       (this.#missingBytes > 0 || this.#endsWithRemainder) &&
@@ -146,8 +155,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   // ---- what the connection calls
 
   /**
-   * Makes an upgrade an ordinary request, because the backend has no tunnels (RFC 9110 §7.8). Returns false for a WebSocket,
-   * which is of no use without one.
+   * Turns an upgrade into an ordinary request, for a backend without extended CONNECT (RFC 9110 §7.8).
+   * Returns false for a WebSocket, which cannot work without the upgrade.
    */
   ignoreUpgrade(): boolean {
     if (this.#upgrade === 'websocket') return false;
@@ -156,7 +165,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return true;
   }
 
-  /** Sends the first part of the body, which the caller does not keep. */
+  /** Sends the first chunk of the body, and copies any unsent part because the caller reuses the buffer. */
   sendFirst(chunk: BodyChunk): void {
     if (this.#endsWithHead || this.#upgrade !== '' || (chunk.length === 0 && !chunk.last)) return;
     this.#record(chunk);
@@ -180,7 +189,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#sent?.release();
   }
 
-  /** For a stream that has not started, and so still has all its output. */
+  /** Moves a stream that has not started to another connection. Its pending output stays queued. */
   moveTo(host: StreamHost, isReused: boolean): void {
     this.host = host;
     this.reused ||= isReused;
@@ -263,7 +272,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return outcome;
   }
 
-  /** Some servers send a body where none is allowed. Its frames cannot be taken for another response, so the head stands. */
+  /**
+   * Handles a body in a response that must have none (HEAD, 204, 304). Unlike in HTTP/1.1, it cannot be
+   * mistaken for another response, so the head is delivered and the stream is cancelled.
+   */
   #endBeforeBody(): WriteOutcome {
     this.deliver(new BodyChunk().clear(true));
     if (!this.remoteClosed) this.end(CANCEL);
@@ -319,7 +331,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     if (!this.#over && !this.#hasHead) this.#handler.onUpstreamSilent?.();
   }
 
-  /** Called if no connection has taken the request. The exchange gets the body back, for another endpoint. */
+  /**
+   * Fails a request that was never sent or processed. The failure carries the buffered body, so that the
+   * exchange can retry on another endpoint.
+   */
   onUnconnected(failure: UpstreamFailure): void {
     this.gone = true;
     this.#failWith(

@@ -11,7 +11,10 @@ const LONGEST_NAME = 128;
 const COLON = 58;
 const CR = 13;
 
-/** A header name in one spelling, with the value and the header that followed it last time. */
+/**
+ * A cached spelling of a header name, with its last value and the name that followed it. They predict the
+ * next message's lines.
+ */
 class LineName {
   readonly bytes: KnownBytes;
   readonly name: HeaderName;
@@ -72,7 +75,10 @@ export class FieldLines {
     return line.name;
   }
 
-  /** The value of the line if it is a repeat. Otherwise the value is between `start` and `end`. */
+  /**
+   * Returns the value as a string if it has been seen before. Otherwise returns undefined, and the value is
+   * between `start` and `end`.
+   */
   text(): string | undefined {
     const last = this.#line.value;
     if (last !== undefined && this.#isFollowedBy(last.bytes, CR)) {

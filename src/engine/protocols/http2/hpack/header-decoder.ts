@@ -9,11 +9,14 @@ const MAX_TABLE_SIZE = 4096;
 /** A power of two that holds every entry of a full table: 4096 / 32. */
 const RING = 128;
 
-/** What is wrong with a field. An entry that takes its name from another inherits only `BAD_NAME`. */
+/** Flags for a malformed field. A field that takes its name from a table entry inherits only `BAD_NAME`. */
 const BAD_NAME = 1;
 const BAD_VALUE = 2;
 
-/** Strings decoded from Huffman code; grows to the longest one seen, which the bound on blocks limits. */
+/**
+ * The output buffer for Huffman decoding. It grows to fit the longest string seen, which the block size limit
+ * bounds.
+ */
 let scratch = Buffer.allocUnsafeSlow(4096);
 
 /**
@@ -43,7 +46,7 @@ export class HeaderDecoder {
   #count = 0;
   #size = 0;
   #capacity = MAX_TABLE_SIZE;
-  // The read position in the block, and the results of the last string and integer.
+  // The read position in the block, and whether the last string had a forbidden byte.
   #at = 0;
   #stringBad = false;
 
@@ -116,7 +119,8 @@ export class HeaderDecoder {
       if (name === undefined || value === undefined) return undefined;
       updatesAllowed = false;
       listSize += name.length + value.length + ENTRY_OVERHEAD;
-      // A small block can name a large entry many times: stop collecting, but keep the table in step.
+      // A small block can reference a large table entry many times (an HPACK bomb). Stop collecting fields,
+      // but keep decoding so that the dynamic table stays in sync.
       if (listSize > this.#maxListSize) this.tooLarge = true;
       else fields.push(name, value);
     }

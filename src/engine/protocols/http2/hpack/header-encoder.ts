@@ -15,15 +15,19 @@ const RING = 128;
 /** The number of names that a connection remembers for indexing. Past this limit, the list is pruned. */
 const MAX_NAMES = 256;
 /**
- * A request ID or trace context up to this length is copied: Huffman coding would save a few bytes at several times the
- * cost. Other values must be coded, because nginx applies its limits to the encoded length.
+ * A request ID or trace context up to this length is sent without Huffman coding, which would save a few
+ * bytes at several times the CPU cost. Other values are Huffman-coded, because nginx applies its size limits
+ * to the encoded length.
  */
 const MAX_COPIED_BYTES = 64;
 
 /** The indexing state of a name on one connection. */
 interface SeenName {
   readonly name: HeaderName;
-  /** The newest dynamic entry with this name, counted from the connection's first, or -1. It may be evicted. */
+  /**
+   * The sequence number of the newest dynamic table entry with this name, or -1. That entry may have been
+   * evicted.
+   */
   newest: number;
   /** The hash of the last value that did not enter the table. */
   last: number;
@@ -32,7 +36,9 @@ interface SeenName {
   foundAt: number;
 }
 
-/** A prepared run of fields in one encoder's encoding. It is valid while that encoder's table is unchanged. */
+/**
+ * The cached HPACK encoding of a `FieldBlock`. It is valid while the encoder's dynamic table is unchanged.
+ */
 interface EncodedBlock {
   readonly generation: number;
   readonly bytes: Uint8Array;
@@ -59,7 +65,7 @@ export class HeaderEncoder {
   #generation = 0;
   readonly #blocks = new WeakMap<FieldBlock, EncodedBlock>();
   readonly #seen = new Map<string, SeenName>();
-  /** The seen names that have an ID, indexed by that ID. */
+  /** A faster index into `#seen` for well-known names, by `HeaderName.id`. */
   readonly #known: (SeenName | undefined)[] = [];
   // The dynamic table: a ring; entry `n` is in slot `n % RING`.
   readonly #owners: SeenName[] = [];
@@ -104,7 +110,7 @@ export class HeaderEncoder {
     else this.field(':status', String(status));
   }
 
-  /** Encodes all fields. Prepared fields are copied if they were encoded before. */
+  /** Encodes all fields. A `FieldBlock` that was encoded before is copied from its cached encoding. */
   fields(fields: Fields): void {
     if (!(fields instanceof FieldList)) {
       this.#lines(fields);
@@ -129,7 +135,10 @@ export class HeaderEncoder {
     else this.#indexable(seen, value);
   }
 
-  /** Fields that are usually stored as bytes are read from their HTTP/1.1 form, so few of them become strings. */
+  /**
+   * Encodes fields that are stored as raw HTTP/1.1 bytes. It reads them in that form to avoid creating
+   * strings.
+   */
   #lines(fields: Fields): void {
     lines.read(fields);
     for (let name = lines.next(); name !== undefined; name = lines.next()) {
@@ -162,7 +171,7 @@ export class HeaderEncoder {
       return;
     }
     const { staticValues } = seen.name;
-    // A lookup hashes the value, even in an empty map.
+    // Check the size first, because `Map.get` hashes the value even if the map is empty.
     const staticIndex = staticValues.size > 0 ? staticValues.get(value) : undefined;
     if (staticIndex !== undefined) {
       scratch[this.length++] = 0x80 | staticIndex;
@@ -209,11 +218,15 @@ export class HeaderEncoder {
     const { flat } = block;
     for (let i = 0; i + 1 < flat.length; i += 2) this.field(flat[i] ?? '', flat[i + 1] ?? '');
     if (generation !== this.#generation) return;
-    // A small Buffer would keep its whole slab of Node's pool alive.
+    // Copy into a plain Uint8Array, because a small Buffer would keep a whole slab of Node's Buffer pool
+    // alive.
     this.#blocks.set(block, { generation, bytes: new Uint8Array(scratch.subarray(start, this.length)) });
   }
 
-  /** A literal is never longer than its texts, two lengths and an index. */
+  /**
+   * Makes room for `room` more bytes. For a field, callers pass its name and value lengths plus 16 for the
+   * length prefixes and index.
+   */
   #reserve(room: number): void {
     if (this.length + room <= scratch.length) return;
     const larger = Buffer.allocUnsafeSlow(Math.max(scratch.length * 2, this.length + room));

@@ -1,6 +1,9 @@
 import { STATIC_FIELDS, STATIC_LENGTH } from './static-table.js';
 
-/** The ways in which a field is encoded (RFC 7541 §6.2). */
+/**
+ * How the values of a header name are indexed (RFC 7541 §6.2). `ADAPTIVE`: when a value is seen twice in a
+ * row. `EAGER`: at once. `PLAIN`: not indexed. `NEVER`: marked as never indexed, on any hop.
+ */
 export const ADAPTIVE = 0;
 export const EAGER = 1;
 export const PLAIN = 2;
@@ -14,7 +17,10 @@ const EAGER_NAMES =
   ':authority user-agent content-type content-encoding accept accept-encoding accept-language cache-control ' +
   'server vary via te grpc-encoding grpc-accept-encoding grpc-status x-forwarded-proto x-forwarded-host ' +
   'x-forwarded-port x-forwarded-for';
-/** RFC 7541 §7.1.3: credentials stay out of a table that a guess could probe. */
+/**
+ * RFC 7541 §7.1.3: credentials are never indexed, so that an attacker cannot confirm a guess from the
+ * compressed size.
+ */
 const NEVER_NAMES = 'authorization proxy-authorization cookie set-cookie';
 
 /** The properties of a field name that are the same on every connection. */
@@ -25,7 +31,7 @@ export interface HeaderName {
   readonly staticName: number;
   readonly staticValues: ReadonlyMap<string, number>;
   readonly policy: number;
-  /** The ID of a name that every connection knows, or -1. */
+  /** A small integer for a well-known name, used as an array index. -1 for any other name. */
   readonly id: number;
 }
 
@@ -61,7 +67,7 @@ function knownNames(): ReadonlyMap<string, HeaderName> {
   return known;
 }
 
-/** @param text in lower case. */
+/** Returns the encoding properties of a header name. @param text in lower case. */
 export function headerName(text: string): HeaderName {
   return KNOWN.get(text) ?? { text, staticName: 0, staticValues: NO_VALUES, policy: ADAPTIVE, id: -1 };
 }

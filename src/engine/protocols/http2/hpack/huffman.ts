@@ -122,7 +122,10 @@ export function huffmanLength(source: Uint8Array, start: number, end: number): n
   return (bits + 7) >>> 3;
 }
 
-/** Encodes `[start, end)` into `target`, whose last length is known to be enough. @returns the offset after it. */
+/**
+ * Encodes `[start, end)` into `target`, which must have room for `huffmanLength` bytes. @returns the offset
+ * after the output.
+ */
 export function encodeHuffman(
   source: Uint8Array,
   start: number,
@@ -130,7 +133,8 @@ export function encodeHuffman(
   { target, offset }: { readonly target: Uint8Array; readonly offset: number },
 ): number {
   let at = offset;
-  // At most 7 bits wait between symbols and a code has at most 30: too many for one 32-bit word, hence two parts.
+  // Up to 7 leftover bits plus a code of up to 30 bits would overflow a 32-bit integer, so long codes are
+  // written in two parts.
   let waiting = 0;
   let count = 0;
   for (let i = start; i < end; i++) {
