@@ -29,6 +29,7 @@ import { authenticationOf } from '../../test/support/translation/authentication.
 import { OIDC_CONTROL, sendSessionKey, sessionCookie } from './oidc-session.js';
 import { spreadOf } from './spread.js';
 import { ruleControls } from '../../test/support/engine/rule-controls.js';
+import { CACHE_EFFECTS } from '../../src/controls/definitions.js';
 import { CONTROL_REGISTRY } from '../../src/controls/steps.js';
 
 const PORT = 8080;
@@ -190,6 +191,7 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
   const bus = new BusNode();
   const plane = new DataPlane({
     controls: CONTROL_REGISTRY,
+    cacheEffects: CACHE_EFFECTS,
     transport,
     options: {
       transport: 'handle',

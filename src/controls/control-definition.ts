@@ -10,6 +10,7 @@ import type { Described } from '../control-plane/apis/schema.js';
 import type { FieldProblem } from '../control-plane/apis/validation/field-problem.js';
 import { named } from '../shared/formats/options/fields.js';
 import type { AccessControl, AccessControlTypes, ServiceAddress } from '../shared/ir/access-control.js';
+import type { CacheEffect } from '../shared/ir/cache-owner.js';
 import type { GeoDatabase } from '../shared/ir/geoip.js';
 import type { ControlRole, Stage } from '../shared/ir/request-order.js';
 import type { Upstream } from '../shared/ir/upstream.js';
@@ -27,8 +28,8 @@ export interface ControlDefinition {
   derive?(context: PolicyContext): readonly AccessControl[];
 }
 
-/** What translation, `diff`, `explain` and the dashboard know about a control. */
-export interface ControlDescription<C = AccessControl> {
+/** What translation, the cache, `diff`, `explain` and the dashboard know about a control. */
+export interface ControlDescription<C = AccessControl> extends CacheEffect {
   /** The name that users know it by, such as "IP ACL". */
   readonly title: string;
   readonly role: ControlRole;
@@ -46,7 +47,29 @@ export interface ControlDescription<C = AccessControl> {
   services?(control: C): readonly ServiceAddress[];
 }
 
-/** Keeps the literal names of a definition, from which the types of the policy and the options derive. */
+/**
+ * Keeps the literal names of a definition, from which the types of the policy and the options derive.
+ *
+ * @example
+ * // The policy field `denyMethods: { methods: [TRACE] }`. `config.ts` declares the type `method-acl`.
+ * export const methodAcl = defineControl({
+ *   stage: 'access',
+ *   types: {
+ *     'method-acl': { title: 'method ACL', role: 'check', affectsCache: false, protects: () => true },
+ *   },
+ *   policy: policyField({
+ *     field: 'denyMethods',
+ *     schema: Type.Optional(
+ *       Type.Object(
+ *         { methods: atomicList(Type.String({ maxLength: 32 }), { maxItems: 16, description: 'They get 403.' }) },
+ *         { description: 'Denies requests by their method.' },
+ *       ),
+ *     ),
+ *     publicFields: ['denyMethods.methods'],
+ *     build: ({ methods }, { id }) => [{ key: `method-acl/${id}`, type: 'method-acl', methods }],
+ *   }),
+ * });
+ */
 export function defineControl<const D extends ControlDefinition>(definition: D): D {
   return definition;
 }
@@ -65,6 +88,12 @@ export interface SpecChecks<Spec> {
 export interface PolicyField<Spec = unknown, Settings = unknown> extends SpecChecks<Spec> {
   readonly field: string;
   readonly schema: TSchema;
+  /**
+   * The values that `explain` and the dashboard may show, as paths from `spec` without list indexes, such as
+   * `denyHeaders.name`. Every other value is shown as `hidden`. Anyone in the cluster may be able to read the
+   * management port, so list nothing that can hold a credential: header values, bodies, keys or URLs.
+   */
+  readonly publicFields: readonly (string | RegExp)[];
   /** Replaces references to other objects with their content. Without it, the settings are the field as written. */
   resolve?(spec: Spec, references: References): Settings;
   /** Why a valid field has no effect. The message begins with the field's path. */

@@ -1,6 +1,7 @@
 /** The registry of controls for the control plane. `steps.ts` is its counterpart for the workers. */
 
 import type { AccessControl } from '../shared/ir/access-control.js';
+import type { CacheEffects } from '../shared/ir/cache-owner.js';
 import { authentication } from './authentication/definition.js';
 import { bodyLimit } from './body-limit/definition.js';
 import type { ControlDefinition, ControlDescription, PolicyField } from './control-definition.js';
@@ -70,6 +71,14 @@ export function descriptionOf({ type }: Pick<AccessControl, 'type'>): ControlDes
   return DESCRIPTIONS[type];
 }
 
+/** Plain data, so that the workers can receive it. They do not load the definitions. */
+export const CACHE_EFFECTS: CacheEffects = new Map(
+  Object.entries(DESCRIPTIONS).map(([type, { affectsCache, cacheKeyFields }]) => [
+    type,
+    { affectsCache, cacheKeyFields },
+  ]),
+);
+
 const STAGE_OF_TYPE = new Map(
   CONTROLS.flatMap(({ stage, types }) => Object.keys(types).map((type) => [type, stage] as const)),
 );
@@ -105,6 +114,14 @@ export function controlFieldsOf(
     const value: unknown = policy && Reflect.get(spec, policy.field);
     return policy && value !== undefined ? [[policy, value] as const] : [];
   });
+}
+
+/** Whether the control of a policy field lets `explain` show the value at this path. */
+export function isPublicField(path: string): boolean {
+  const [field] = path.split('.', 1);
+  const definitions: readonly ControlDefinition[] = CONTROLS;
+  const publicFields = definitions.find(({ policy }) => policy?.field === field)?.policy?.publicFields ?? [];
+  return publicFields.some((one) => (typeof one === 'string' ? one === path : one.test(path)));
 }
 
 /** The names of the Secrets that the controls of a policy read. */

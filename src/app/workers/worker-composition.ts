@@ -1,4 +1,5 @@
 import { CountUpkeep } from '../../controls/rate-limit/count-upkeep.js';
+import { CACHE_EFFECTS } from '../../controls/definitions.js';
 import { CONTROL_REGISTRY } from '../../controls/steps.js';
 import type { WorkerComposition } from '../../engine/runtime/workers/protocol.js';
 
@@ -7,5 +8,6 @@ export const WORKER_COMPOSITION: WorkerComposition = {
   entry: new URL(import.meta.url.endsWith('.ts') ? './worker.ts' : './worker.bundle.js', import.meta.url)
     .href,
   controls: CONTROL_REGISTRY,
+  cacheEffects: CACHE_EFFECTS,
   startUpkeep: (redis, logger) => new CountUpkeep(redis, logger),
 };

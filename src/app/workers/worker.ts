@@ -65,6 +65,7 @@ const bus = new BusNode();
 const cgroup = cgroupDirectory();
 const init: DataPlaneInit = {
   controls: CONTROL_REGISTRY,
+  cacheEffects: data.cacheEffects,
   transport,
   overload,
   options,

@@ -116,6 +116,9 @@ export const authentication = defineControl({
     authentication: {
       title: 'authentication',
       role: 'authenticator',
+      affectsCache: true,
+      // New users, keys and secrets keep the cached responses.
+      cacheKeyFields: ['type', 'ways', 'issuer', 'userHeader', 'claimHeaders', 'claim', 'header'],
       isSelfContained: ({ ways }) => ways.every(({ type }) => type !== 'auth-request'),
       protects: ({ observeOnly }) => observeOnly !== true,
       weakens: admitsMore,
@@ -125,6 +128,7 @@ export const authentication = defineControl({
     'identity-removal': {
       title: 'removal of identity headers',
       role: 'authenticator',
+      affectsCache: true,
       isSelfContained: () => true,
       protects: () => false,
     },
@@ -132,6 +136,13 @@ export const authentication = defineControl({
   policy: resolvedField({
     field: 'authentication',
     schema: policySchema,
+    publicFields: [
+      /^authentication\.(satisfy|exceptPaths)$/,
+      /^authentication\.\w+\.backendRef\.(kind|name|namespace|port)$/,
+      /^authentication\.\w+\.(realm|userHeader|userClaim|audiences|algorithms|scopes|requiredScopes|leeway)$/,
+      /^authentication\.\w+\.(required|timeout|failOpen|sessionLifetime|forwardCredentials|forwardToken)$/,
+      /^authentication\.\w+\.(usersFrom\.name|keysFrom\.name|caFrom\.name|requiredClaims\.claim)$/,
+    ],
     problems: authenticationProblems,
     secrets: (spec) => methodsOf(spec).flatMap(([method, given]) => method.secrets?.(given) ?? []),
     patterns: (spec) => methodsOf(spec).flatMap(([method, given]) => method.patterns?.(given) ?? []),

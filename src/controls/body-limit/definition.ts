@@ -18,11 +18,18 @@ const policySchema = Type.Optional(
 export const bodyLimit = defineControl({
   stage: 'access',
   types: {
-    'body-limit': { title: 'body limit', role: 'check', isSelfContained: () => true, protects: () => false },
+    'body-limit': {
+      title: 'body limit',
+      role: 'check',
+      affectsCache: false,
+      isSelfContained: () => true,
+      protects: () => false,
+    },
   },
   policy: policyField({
     field: 'requestBody',
     schema: policySchema,
+    publicFields: [/^requestBody\./],
     warning: ({ maxSize }) =>
       maxSize === undefined
         ? aboutField('spec.requestBody', 'has no maxSize, so it limits nothing')

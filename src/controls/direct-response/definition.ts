@@ -21,10 +21,18 @@ const policySchema = Type.Optional(
 /** Sends a fixed response to allowed requests instead of a backend's. */
 export const directResponse = defineControl({
   stage: 'dispatch',
-  types: { 'fixed-answer': { title: 'direct response', role: 'responder', protects: () => false } },
+  types: {
+    'fixed-answer': {
+      title: 'direct response',
+      role: 'responder',
+      affectsCache: true,
+      protects: () => false,
+    },
+  },
   policy: policyField({
     field: 'answer',
     schema: policySchema,
+    publicFields: ['answer.status'],
     build: ({ status = 200, contentType: type = PLAIN_TEXT, body = '' }, { id }) => [
       { key: `fixed-answer/${id}`, type: 'fixed-answer', status, contentType: type, body },
     ],

@@ -139,6 +139,7 @@ export const errorPages = defineControl({
     'error-pages': {
       title: 'error pages',
       role: 'edit',
+      affectsCache: false,
       isSelfContained: ({ pages }) => pages.every(({ service }) => !service),
       protects: () => false,
     },
@@ -146,6 +147,11 @@ export const errorPages = defineControl({
   policy: resolvedField({
     field: 'errorPages',
     schema: policySchema,
+    publicFields: [
+      'errorPages.statuses',
+      'errorPages.replaceBackends',
+      /^errorPages\.backendRef\.(kind|name|namespace|port)$/,
+    ],
     problems: pageProblems,
     resolve: resolvePages,
     build: (pages, context) => [

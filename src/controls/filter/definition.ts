@@ -20,6 +20,8 @@ export const filter = defineControl({
     filter: {
       title: 'filter',
       role: 'guard',
+      affectsCache: true,
+      cacheKeyFields: ['revision'],
       nameOf: ({ key }) => key.replace('filter/', 'TricksterFilter '),
       protects: ({ hooks }) => hooks.includes('onRequest'),
     },
@@ -27,6 +29,7 @@ export const filter = defineControl({
   policy: resolvedField({
     field: 'filters',
     schema: policySchema,
+    publicFields: [],
     resolve: (refs, references) =>
       refs.map(({ name }, index) => references.filter(name, `spec.filters[${index}]`)),
     build: (filters, { keepsPath }) => (keepsPath ? [] : filters),

@@ -58,6 +58,8 @@ export const geoip = defineControl({
     geoip: {
       title: 'GeoIP',
       role: 'guard',
+      // The cache adds the GeoIP values of a request to its key by itself.
+      affectsCache: false,
       isSelfContained: ({ rules }) => rules.every((rule) => rule.header === undefined),
       protects: ({ rules }) => rules.some(restricts),
       weakens: allowsMore,
@@ -66,6 +68,7 @@ export const geoip = defineControl({
   policy: resolvedField({
     field: 'geoIP',
     schema: policySchema,
+    publicFields: [/^geoIP\./],
     warning: warningOf,
     resolve: resolveGeo,
     build: (settings, { id }) => [{ key: `geoip/${id}`, type: 'geoip', ...settings }],

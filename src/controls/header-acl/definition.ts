@@ -24,6 +24,7 @@ export const headerAcl = defineControl({
     'header-acl': {
       title: 'header ACL',
       role: 'check',
+      affectsCache: false,
       protects: () => true,
       weakens: (before, after) =>
         before.deny.some(({ name, patterns }) =>
@@ -36,6 +37,7 @@ export const headerAcl = defineControl({
   policy: policyField({
     field: 'denyHeaders',
     schema: policySchema,
+    publicFields: ['denyHeaders.name'],
     patterns: (headers) =>
       headers.flatMap(({ patterns }, index) =>
         patterns.map((pattern, at) => [`spec.denyHeaders[${index}].patterns[${at}]`, pattern] as const),

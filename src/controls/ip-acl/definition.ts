@@ -179,6 +179,7 @@ export const ipAcl = defineControl({
       title: 'IP ACL',
       nameOf: ({ closedBy }) => (closedBy === undefined ? 'IP ACL' : `Closed by ${closedBy}`),
       role: 'check',
+      affectsCache: false,
       isSelfContained: () => true,
       protects: () => true,
       weakens: allowsMore,
@@ -187,6 +188,7 @@ export const ipAcl = defineControl({
   policy: resolvedField({
     field: 'ipACL',
     schema: policySchema,
+    publicFields: [/^ipACL\./],
     *problems({ allow = [], deny = [] }) {
       yield* badNetworks('spec.ipACL.allow', allow);
       yield* badNetworks('spec.ipACL.deny', deny);

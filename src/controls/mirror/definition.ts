@@ -39,6 +39,7 @@ export const mirror = defineControl({
     'request-copies': {
       title: 'mirror',
       role: 'edit',
+      affectsCache: false,
       protects: () => false,
       services: ({ service }) => [service],
     },
@@ -46,6 +47,7 @@ export const mirror = defineControl({
   policy: resolvedField({
     field: 'mirror',
     schema: policySchema,
+    publicFields: [/^mirror\.backendRef\.(kind|name|namespace|port)$/],
     problems: (spec) =>
       problemWhen(
         (spec.backendRef === undefined) === (spec.url === undefined),

@@ -104,12 +104,19 @@ const policySchema = Type.Optional(
 export const nginxSnippets = defineControl({
   stage: 'access',
   types: {
-    snippets: { title: 'nginx snippet', role: 'router', protects: () => true },
-    'server-snippet': { title: 'nginx server snippet', role: 'router', protects: () => true, isData: true },
+    snippets: { title: 'nginx snippet', role: 'router', affectsCache: true, protects: () => true },
+    'server-snippet': {
+      title: 'nginx server snippet',
+      role: 'router',
+      affectsCache: true,
+      protects: () => true,
+      isData: true,
+    },
   },
   policy: resolvedField({
     field: 'nginx',
     schema: policySchema,
+    publicFields: [],
     warning: warningOf,
     resolve: (spec, references) => {
       const settings = readNginxSettings(spec, references);
@@ -190,6 +197,7 @@ export const snippetAuth = defineControl({
     'snippet-auth': {
       title: 'auth_request of a snippet',
       role: 'authenticator',
+      affectsCache: true,
       protects: () => true,
       services: servicesOf,
     },
@@ -227,6 +235,7 @@ export const snippetBackend = defineControl({
     'snippet-backend': {
       title: 'proxy_pass of a snippet',
       role: 'edit',
+      affectsCache: true,
       protects: () => false,
       services: servicesOf,
     },
@@ -249,6 +258,7 @@ export const underscoreHeaders = defineControl({
     'underscore-headers': {
       title: 'removal of headers with underscores',
       role: 'guard',
+      affectsCache: true,
       protects: () => false,
     },
   },
@@ -260,7 +270,12 @@ export const underscoreHeaders = defineControl({
 export const snippetProxyHeaders = defineControl({
   stage: 'forward',
   types: {
-    'snippet-proxy-headers': { title: 'proxy_set_header of snippets', role: 'edit', protects: () => false },
+    'snippet-proxy-headers': {
+      title: 'proxy_set_header of snippets',
+      role: 'edit',
+      affectsCache: true,
+      protects: () => false,
+    },
   },
   derive: (context) => (settingsOf(context, nginxSnippets.policy)?.program ? [PROXY_HEADERS] : []),
 });

@@ -179,6 +179,7 @@ export const rateLimit = defineControl({
     'rate-limit': {
       title: 'rate limit',
       role: 'limit',
+      affectsCache: false,
       isSelfContained: () => true,
       protects: () => true,
       // Another rate changes how much a client may send, not who may send. Rejected logins escape `count: Backend`.
@@ -190,6 +191,7 @@ export const rateLimit = defineControl({
   policy: policyField({
     field: 'rateLimits',
     schema: policySchema,
+    publicFields: [/^rateLimits\./],
     *problems(limits) {
       for (const [index, given] of limits.entries()) {
         const { limit, connections, window = '1m', exceptAddresses = [] } = given;

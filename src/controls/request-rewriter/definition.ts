@@ -51,10 +51,12 @@ const SECTION = { section: 'request_rewriters', entry: rewriterSection } as cons
 /** Rewrites requests that passed access control. */
 export const requestRewriter = defineControl({
   stage: 'request',
-  types: { rewriter: { title: 'request rewriter', role: 'edit', protects: () => false } },
+  types: { rewriter: { title: 'request rewriter', role: 'edit', affectsCache: true, protects: () => false } },
   policy: policyField({
     field: 'requestRewriter',
     schema: policySchema,
+    // The diagnostics show each instruction as one line, without the values of headers and parameters.
+    publicFields: [],
     *problems(instructions) {
       for (const [index, instruction] of instructions.entries()) {
         const problem =

@@ -111,7 +111,9 @@ const ruleSection = section(
 /** Conditionally rewrites or redirects requests that passed access control. */
 export const requestRule = defineControl({
   stage: 'request',
-  types: { 'request-rule': { title: 'request rule', role: 'guard', protects: () => true } },
+  types: {
+    'request-rule': { title: 'request rule', role: 'guard', affectsCache: true, protects: () => true },
+  },
   config: configSection({
     section: 'rules',
     entry: ruleSection,

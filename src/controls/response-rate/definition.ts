@@ -49,6 +49,7 @@ export const responseRate = defineControl({
     'response-rate': {
       title: 'bandwidth limit',
       role: 'edit',
+      affectsCache: false,
       isSelfContained: () => true,
       protects: () => false,
     },
@@ -56,6 +57,7 @@ export const responseRate = defineControl({
   policy: policyField({
     field: 'responseRate',
     schema: policySchema,
+    publicFields: [/^responseRate\./],
     problems: ({ maxPerSecond }) =>
       problemWhen(bytesOf(maxPerSecond) < 1024, 'spec.responseRate.maxPerSecond', 'must be at least 1Ki'),
     build: (settings, { id }) => [toResponseRate(`response-rate/${id}`, settings)],

@@ -37,10 +37,18 @@ const policySchema = Type.Optional(
 /** Rewrites the locations in backend responses to the names that clients use. */
 export const responseRewriter = defineControl({
   stage: 'response',
-  types: { 'response-rewriter': { title: 'response rewriter', role: 'edit', protects: () => false } },
+  types: {
+    'response-rewriter': {
+      title: 'response rewriter',
+      role: 'edit',
+      affectsCache: false,
+      protects: () => false,
+    },
+  },
   policy: policyField({
     field: 'responseRewriter',
     schema: policySchema,
+    publicFields: ['responseRewriter.part'],
     build: (changes, { id }) => [{ key: `response-rewriter/${id}`, type: 'response-rewriter', changes }],
   }),
 });

@@ -333,6 +333,7 @@ export const waf = defineControl({
     waf: {
       title: 'web application firewall',
       role: 'check',
+      affectsCache: false,
       isSelfContained: () => true,
       protects,
       weakens: blocksLess,
@@ -341,6 +342,7 @@ export const waf = defineControl({
   policy: resolvedField({
     field: 'waf',
     schema: policySchema,
+    publicFields: [/^waf\.(?!rules$)/],
     problems: specProblems,
     resolve: resolveWaf,
     build: (settings, { id, name }) => {

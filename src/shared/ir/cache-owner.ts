@@ -5,6 +5,7 @@
  */
 import { digestOf } from '../util/digest.js';
 import type { CachePolicy } from './cache-policy.js';
+import type { HttpFilter } from './http-filter.js';
 import type { HttpMatch, HttpRoute, HttpRule, WeightedBackend } from './http.js';
 import { mayTakeRequests } from './match-precedence.js';
 import type { SnippetProgram } from './snippet.js';
@@ -17,7 +18,26 @@ interface Control {
   readonly program?: SnippetProgram;
 }
 
-export type ControlOf = (key: string) => Control | undefined;
+/** How a type of control enters the cache keys of its rules. Changing this for an existing type changes those keys. */
+export interface CacheEffect {
+  /**
+   * Whether the control can change what the backend receives, or whose responses are stored. If true, its type and
+   * settings are in the cache key, so attaching or editing it turns hits into misses. Use false for a control that only
+   * refuses requests or edits responses, because it also runs on every hit.
+   */
+  readonly affectsCache: boolean;
+  /** Limits the key to the settings with these names, at any depth. By default, every setting counts. */
+  readonly cacheKeyFields?: string[] | undefined;
+}
+
+/** By the type of the control. */
+export type CacheEffects = ReadonlyMap<string, CacheEffect>;
+
+/** The controls of one revision. */
+export interface ControlLookup {
+  readonly controlOf: (key: string) => Control | undefined;
+  readonly effects: CacheEffects;
+}
 
 export interface CachedBackend {
   /** The key of the route. */
@@ -29,38 +49,35 @@ export interface CachedBackend {
   readonly bypassMatches: readonly HttpMatch[];
 }
 
-/** The filters and controls that do not change what the backend receives. The key has GeoIP values by itself. */
-const WITHOUT_EFFECT: ReadonlySet<string> = new Set(
-  `trace cors mirror response-headers body-limit error-pages geoip header-acl ip-acl rate-limit request-copies
-  response-rate response-rewriter waf`.split(/\s+/),
-);
+/** The filters that do not change what the backend receives. */
+const FILTERS_WITHOUT_EFFECT: ReadonlySet<HttpFilter['type']> = new Set([
+  'trace',
+  'cors',
+  'mirror',
+  'response-headers',
+]);
 
-/** Only these fields of a control count, so that new users, keys and secrets keep the entries. */
-const COUNTED_FIELDS: Readonly<Record<string, string[]>> = {
-  authentication: ['type', 'ways', 'issuer', 'userHeader', 'claimHeaders', 'claim', 'header'],
-  filter: ['revision'],
-};
-
-export function cacheOwnerOf(cached: CachedBackend, controlOf: ControlOf): string {
-  return ownerOf(cached, controlOf, cached.policy.provider === undefined);
+export function cacheOwnerOf(cached: CachedBackend, controls: ControlLookup): string {
+  return ownerOf(cached, controls, cached.policy.provider === undefined);
 }
 
 /** The owner in the keys of 0.7.0, which also held the storing scope and the path of every match. */
-export function previousOwnerOf(cached: CachedBackend, controlOf: ControlOf): string {
-  return ownerOf(cached, controlOf, false);
+export function previousOwnerOf(cached: CachedBackend, controls: ControlLookup): string {
+  return ownerOf(cached, controls, false);
 }
 
-function ownerOf(cached: CachedBackend, controlOf: ControlOf, isReduced: boolean): string {
+function ownerOf(cached: CachedBackend, controls: ControlLookup, isReduced: boolean): string {
   const { route, rule, backend, policy, bypassMatches } = cached;
-  const controls = (rule.accessControls ?? []).flatMap((key) => digestsOf(controlOf(key), controlOf));
+  const ofControls = (rule.accessControls ?? []).flatMap((key) => digestsOf(key, controls));
   // The URL in the key implies a match of the path. A control can choose another URL, and series use the rewritten one.
-  const isImplied = controls.length === 0 && !policy.provider && (isReduced || rule.matches.every(isOfPath));
+  const isImplied =
+    ofControls.length === 0 && !policy.provider && (isReduced || rule.matches.every(isOfPath));
   return digestOf([
     // The routes of an Ingress are numbered by the position of their host, which the key has anyway.
     route.replace(/(:[^:@]+):\d+@/, '$1@'),
     (isImplied ? commonConditionsOf(rule) : undefined) ?? rule.matches.map(digestOf).sort(),
-    [...rule.filters, ...backend.filters].filter(({ type }) => !WITHOUT_EFFECT.has(type)),
-    controls,
+    [...rule.filters, ...backend.filters].filter(({ type }) => !FILTERS_WITHOUT_EFFECT.has(type)),
+    ofControls,
     backendNameOf(backend.upstream ?? ''),
     ...sharingSettingsOf(policy, scopeOf(isReduced ? {} : policy)),
     ...bypassMatches.map(digestOf).sort(),
@@ -148,13 +165,14 @@ export function isOfPath({ method, headers, queryParams }: HttpMatch): boolean {
 /** Many rules share a control, which may be large. */
 const digests = new WeakMap<Control, string>();
 
-function digestsOf(control: Control | undefined, controlOf: ControlOf): readonly string[] {
-  if (!control || WITHOUT_EFFECT.has(control.type) || control.hooks?.every((hook) => hook === 'onResponse'))
-    return [];
+function digestsOf(key: string, controls: ControlLookup): readonly string[] {
+  const control = controls.controlOf(key);
+  if (!control) return [];
+  const effect = controls.effects.get(control.type);
+  if (effect?.affectsCache === false || control.hooks?.every((hook) => hook === 'onResponse')) return [];
   const digest =
-    digests.get(control) ??
-    digestOf(JSON.stringify({ ...control, key: undefined }, COUNTED_FIELDS[control.type]));
+    digests.get(control) ?? digestOf(JSON.stringify({ ...control, key: undefined }, effect?.cacheKeyFields));
   digests.set(control, digest);
   const servers = control.program?.servers ?? [];
-  return [digest, ...servers.flatMap(({ shared = '' }) => digestsOf(controlOf(shared), controlOf))];
+  return [digest, ...servers.flatMap(({ shared = '' }) => digestsOf(shared, controls))];
 }

@@ -1,4 +1,5 @@
 /** The settings of policies and rules, for the management port, which anyone in the cluster may be able to read. */
+import { isPublicField } from '../../controls/definitions.js';
 import type { HttpFilter, PathModifier } from '../../shared/ir/http-filter.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import { latencyText } from '../management/api/format.js';
@@ -11,7 +12,8 @@ const MAX_DEPTH = 6;
 
 /**
  * The fields whose values are shown, as paths without list indexes. Every other value is hidden: header values,
- * bodies, keys, snippets and URLs can hold credentials, and so can a field that is added later.
+ * bodies, keys, snippets and URLs can hold credentials, and so can a field that is added later. A control lists
+ * its own in `publicFields`.
  */
 const PUBLIC_FIELDS: readonly RegExp[] = [
   /^(handler|provider|cacheName|negativeCacheName|maxTTL|timeout|collapsedForwarding|stepAlignment)$/,
@@ -19,14 +21,7 @@ const PUBLIC_FIELDS: readonly RegExp[] = [
   /^(key|strip|freshness|stale|collapse|limits|timeSeries)\./,
   /^bypass\.(requestCacheControl|allowFrom|cookies|exceptCookies|requestCookies|setCookie)$/,
   /^(cors\.mode|invalidation\.(tagHeaders|onRollout)|invalidation\.purgeRequests\.allowFrom)$/,
-  /^(ipACL|geoIP|rateLimits|requestBody|responseRate|compression|redirects|telemetry|retryConstraint)\./,
-  /^waf\.(?!rules$)/,
-  /^(denyHeaders\.name|errorPages\.(statuses|replaceBackends)|answer\.status|responseRewriter\.part)$/,
-  /^(mirror|errorPages|authentication\.\w+)\.backendRef\.(kind|name|namespace|port)$/,
-  /^authentication\.(satisfy|exceptPaths)$/,
-  /^authentication\.\w+\.(realm|userHeader|userClaim|audiences|algorithms|scopes|requiredScopes|leeway)$/,
-  /^authentication\.\w+\.(required|timeout|failOpen|sessionLifetime|forwardCredentials|forwardToken)$/,
-  /^authentication\.\w+\.(usersFrom\.name|keysFrom\.name|caFrom\.name|requiredClaims\.claim)$/,
+  /^(compression|redirects|telemetry|retryConstraint)\./,
   /^backends\.(balancing|concurrency|ejection|retry|sessionCookie)\./,
   /^backends\.(routingMode|protocol|proxyProtocol|connectTimeout|sendTimeout|keepAlive|http2Connections|slowStart|panicThreshold)$/,
   /^backends\.healthCheck\.(interval|timeout|failureThreshold|recoveryThreshold|http\.(method|expectedStatuses))$/,
@@ -61,7 +56,8 @@ function flatten(name: string, value: unknown, depth: number): readonly Setting[
 
 function scalar(name: string, value: string): Setting {
   const path = name.replaceAll(/\[\d+]/g, '');
-  return { name, value: PUBLIC_FIELDS.some((field) => field.test(path)) ? shortened(value) : 'hidden' };
+  const isPublic = isPublicField(path) || PUBLIC_FIELDS.some((field) => field.test(path));
+  return { name, value: isPublic ? shortened(value) : 'hidden' };
 }
 
 /** A rewrite instruction is `[part, action, …arguments]`. The arguments for headers and parameters are values. */

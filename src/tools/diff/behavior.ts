@@ -5,7 +5,7 @@
  * that do not matter are listed.
  */
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
-import { descriptionOf, titleOf } from '../../controls/definitions.js';
+import { CACHE_EFFECTS, descriptionOf, titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import { FILTER_TITLES, type HttpFilter } from '../../shared/ir/http-filter.js';
@@ -17,7 +17,7 @@ import { pathsOf } from '../../shared/ir/merge-guards.js';
 import { isRequestModifier, type RuleControl } from '../../shared/ir/request-order.js';
 import type { OrderedStep } from './compare-order.js';
 import type { CachedBackends } from './compare-sharing.js';
-import { bypassMatchesOf, cacheOwnerOf, type ControlOf } from '../../shared/ir/cache-owner.js';
+import { bypassMatchesOf, cacheOwnerOf, type ControlLookup } from '../../shared/ir/cache-owner.js';
 
 export interface Target {
   /** For people: the backends with their shares, a redirect, or the gateway's own status. */
@@ -85,7 +85,7 @@ export class Behaviors {
   readonly #destination: (key: string) => object;
   readonly #control: (key: string) => DescribedControl;
   readonly #policy: (key: string | undefined) => CachePolicy | undefined;
-  readonly #controlOf: ControlOf;
+  readonly #controlLookup: ControlLookup;
   readonly #routes: ReadonlyMap<HttpRule, HttpRoute>;
 
   constructor(
@@ -136,7 +136,7 @@ export class Behaviors {
       });
       return { ...guardOf(titleOf(control), settings), control, protects: description.protects(control) };
     });
-    this.#controlOf = (key) => controlOf.get(key);
+    this.#controlLookup = { controlOf: (key) => controlOf.get(key), effects: CACHE_EFFECTS };
     this.#routes = new Map([...routes].flatMap((route) => route.rules.map((rule) => [rule, route] as const)));
     this.#policy = (key) => policyOf.get(key ?? '');
   }
@@ -245,7 +245,7 @@ export class Behaviors {
         const bypassMatches = bypassMatchesOf(route, { rule, backend, policy }, this.#policy);
         const owner = cacheOwnerOf(
           { route: route.key, rule, backend, policy, bypassMatches },
-          this.#controlOf,
+          this.#controlLookup,
         );
         return [[backendName(backend.upstream ?? ''), policy.cacheName + owner] as const];
       }),

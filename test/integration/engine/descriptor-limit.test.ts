@@ -24,6 +24,7 @@ import { freePort } from '../../support/free-port.js';
 import { reportedCauses } from '../../support/reported-causes.js';
 import { TRANSPORT_NAMES } from '../../support/transports.js';
 import { until, waitFor } from '../../support/until.js';
+import { CACHE_EFFECTS } from '../../../src/controls/definitions.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 import { skipWithout } from '../../support/prerequisites.js';
 
@@ -69,6 +70,7 @@ for (const name of TRANSPORT_NAMES) {
       counters = new TrafficCounters();
       plane = new DataPlane({
         controls: CONTROL_REGISTRY,
+        cacheEffects: CACHE_EFFECTS,
         transport: transportFactories()[name](() => undefined),
         options: STREAM_OPTIONS,
         counters,

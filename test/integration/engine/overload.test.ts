@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { CACHE_EFFECTS } from '../../../src/controls/definitions.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
@@ -54,6 +55,7 @@ describe('A worker that is behind', function () {
     counters = new TrafficCounters();
     plane = new DataPlane({
       controls: CONTROL_REGISTRY,
+      cacheEffects: CACHE_EFFECTS,
       transport,
       overload: transport.overload,
       options: STREAM_OPTIONS,

@@ -46,7 +46,7 @@ export function backendOf(policy: Partial<CachePolicy> = {}, upstream = 'Service
   const rule = { index: 0, matches: [], filters: [], backends: [backend], timeouts: {} };
   const current = cacheOwnerOf(
     { route: '', rule, backend, policy: { ...CACHING_POLICY, ...policy }, bypassMatches: [] },
-    () => undefined,
+    { controlOf: () => undefined, effects: new Map() },
   );
   return {
     weight: 1,

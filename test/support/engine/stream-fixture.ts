@@ -18,6 +18,7 @@ import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 import type { IssuedCertificate } from '../certificates.js';
 import { TRANSPORTS } from './http1-fixture.js';
 import type { Transport } from '../../../src/engine/transport/transport.js';
+import { CACHE_EFFECTS } from '../../../src/controls/definitions.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 
 export const STREAM_OPTIONS: DataPlaneOptions = {
@@ -105,6 +106,7 @@ export class StreamFixture {
   constructor(baseTransport: Transport) {
     this.dataPlane = new DataPlane({
       controls: CONTROL_REGISTRY,
+      cacheEffects: CACHE_EFFECTS,
       transport: baseTransport,
       options: STREAM_OPTIONS,
       counters: this.counters,

@@ -19,6 +19,7 @@ import type { PlannedEvent } from '../../../src/control-plane/planning/events.js
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';
 import type { GatewayPorts } from './send-request.js';
+import { CACHE_EFFECTS } from '../../../src/controls/definitions.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 import { createGateway, startUntilReady, testOptions } from '../app/standalone-gateway.js';
 
@@ -128,6 +129,7 @@ export class FixtureGateway {
     const [transport = 'net'] = TRANSPORT_NAMES;
     const dataPlane = new DataPlane({
       controls: CONTROL_REGISTRY,
+      cacheEffects: CACHE_EFFECTS,
       transport: transportFactories()[transport]((fault) => {
         throw new Error('the transport failed', { cause: fault });
       }),

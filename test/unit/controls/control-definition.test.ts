@@ -32,6 +32,7 @@ const quota = defineControl({
   policy: policyField({
     field: 'quota',
     schema: Type.Optional(Type.Object({ kilobytes: Type.Integer() })),
+    publicFields: ['quota.kilobytes'],
     build: ({ kilobytes }, { id }) => [toQuota(`quota/${id}`, kilobytes)],
   }),
   config: configSection({

@@ -1,7 +1,8 @@
 import {
   type CachedBackend,
+  type CacheEffects,
   cacheOwnerOf,
-  type ControlOf,
+  type ControlLookup,
   formerOwnerOf,
   isOfPath,
   previousOwnerOf,
@@ -9,13 +10,15 @@ import {
 import { keyPart } from '../../cache/keys/cache-keys.js';
 import type { CacheOwner } from '../../pipeline/exchange/contracts/cache-directives.js';
 
+type ControlOf = ControlLookup['controlOf'];
+
 /** Further backends do not read the records of earlier releases. */
 const MAX_FORMER_OWNERS = 65_536;
 
 /** Gives each cached backend of a rule its owner, and keeps that current, because controls change without their rules. */
 export class CacheOwners {
   /** The controls that are being served. */
-  #controlOf: ControlOf = () => undefined;
+  #controls: ControlLookup;
   #revision = 0;
   /**
    * Records of earlier releases do not say which configuration stored them. They belong to the first one that had their
@@ -23,6 +26,10 @@ export class CacheOwners {
    */
   readonly #formerNames = new Map<string, string>();
   readonly #takenNames = new Set<string>();
+
+  constructor(effects: CacheEffects) {
+    this.#controls = { controlOf: () => undefined, effects };
+  }
 
   /** @param compiled the controls of the revision that is being compiled. */
   of(cached: CachedBackend, compiled: ControlOf): () => CacheOwner {
@@ -32,7 +39,7 @@ export class CacheOwners {
     const place = `${route} ${name} ${rule.backends.indexOf(backend)}`;
     if (!this.#takenNames.has(place) && this.#takenNames.size < MAX_FORMER_OWNERS) {
       this.#takenNames.add(place);
-      const id = idOf(previousOwnerOf(cached, compiled));
+      const id = idOf(previousOwnerOf(cached, { ...this.#controls, controlOf: compiled }));
       if (!this.#formerNames.has(id)) this.#formerNames.set(id, name);
     }
     let known: CacheOwner | undefined;
@@ -40,9 +47,9 @@ export class CacheOwners {
     return () => {
       if (known && revision === this.#revision) return known;
       revision = this.#revision;
-      const current = cacheOwnerOf(cached, this.#controlOf);
+      const current = cacheOwnerOf(cached, this.#controls);
       if (known?.current === current) return known;
-      const previous = previousOwnerOf(cached, this.#controlOf);
+      const previous = previousOwnerOf(cached, this.#controls);
       const formerName = this.#formerNames.get(idOf(previous));
       return (known = {
         current,
@@ -54,7 +61,7 @@ export class CacheOwners {
   }
 
   serve(controlOf: ControlOf): void {
-    this.#controlOf = controlOf;
+    this.#controls = { ...this.#controls, controlOf };
     this.#revision++;
   }
 }

@@ -1,3 +1,4 @@
+import type { CacheEffects } from '../../../shared/ir/cache-owner.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import type { AccessLogSink } from '../../observability/access-log/access-log-writer.js';
@@ -17,6 +18,7 @@ import type {
 /** The inputs that a thread passes to its data plane. */
 export interface DataPlaneInit {
   readonly controls: ControlRegistry;
+  readonly cacheEffects: CacheEffects;
   readonly transport: Transport;
   /** Says when requests are refused. Undefined turns load shedding off. */
   readonly overload?: Overload | undefined;

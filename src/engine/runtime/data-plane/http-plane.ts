@@ -68,8 +68,8 @@ export class HttpPlane {
   readonly #upstreams: UpstreamRegistry;
   readonly #queues: BackendQueues;
   readonly #routing: RoutingCompiler<RuleEntry>;
+  readonly #cacheOwners: CacheOwners;
   /** The tables that rules are compiled against. */
-  readonly #cacheOwners = new CacheOwners();
   #compiling = new ConfigurationTables(undefined, {});
 
   constructor(init: DataPlaneInit, services: HttpPlaneServices) {
@@ -82,6 +82,7 @@ export class HttpPlane {
       signer: this.#tokens,
       descriptors: services.descriptors,
     });
+    this.#cacheOwners = new CacheOwners(init.cacheEffects);
     this.#controlRuntime = init.controls.start(init);
     this.#controls = this.#createControls(init);
     this.#upstreams = new UpstreamRegistry(

@@ -3,6 +3,7 @@
  * workers stay on the previous revision if one cannot serve the new one: `PREPARE` compiles, and `COMMIT`
  * swaps.
  */
+import type { CacheEffects } from '../../../shared/ir/cache-owner.js';
 import type {
   AddressReport,
   CacheSurvey,
@@ -71,7 +72,7 @@ export const CONNECT_TIER = new ThreadMethod<TierConnection & { readonly cache: 
 export const DRAIN = new ThreadMethod<{ readonly timeoutMs: number }, undefined>('drain');
 
 /** Handed to a worker when it is started. */
-export interface WorkerStart extends Pick<WorkerComposition, 'entry'> {
+export interface WorkerStart extends Pick<WorkerComposition, 'entry' | 'cacheEffects'> {
   readonly counters: SharedArrayBuffer;
   /** The counters of the other workers, because limits apply to all workers together. */
   readonly peers: readonly SharedArrayBuffer[];
@@ -101,6 +102,7 @@ export interface WorkerComposition {
   /** The URL of the module that a worker thread runs. */
   readonly entry: string;
   readonly controls: ControlTypes;
+  readonly cacheEffects: CacheEffects;
   readonly startUpkeep: (redis: RedisOptions | undefined, logger: Logger) => ControlUpkeep;
 }
 

@@ -328,6 +328,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     const peers = this.#slots.flatMap((other) => (other === slot ? [] : [other.counters.memory]));
     const start: WorkerStart = {
       entry: this.#options.composition.entry,
+      cacheEffects: this.#options.composition.cacheEffects,
       counters: slot.counters.memory,
       peers,
       options: this.#dataPlane,

@@ -89,7 +89,10 @@ describe("the owner of a rule's entries", () => {
     const backend = { weight: 1, upstream: 'Service/ns/a/80', filters: [] };
     const rule = { index: 0, matches, filters: [], backends: [backend], timeouts: {} };
     const policy = { ...CACHING_POLICY, ...settings };
-    return of({ route: 'route', rule, backend, policy, bypassMatches: [] }, () => undefined);
+    return of(
+      { route: 'route', rule, backend, policy, bypassMatches: [] },
+      { controlOf: () => undefined, effects: new Map() },
+    );
   };
   const GET = { method: 'GET' } as const;
   const TENANT = { headers: [{ type: 'exact', name: 'x-tenant', value: 'a' }] } as const;
