@@ -8,12 +8,14 @@ RUN_TYPESCRIPT := $(NODE) --import ./hack/register-typescript.mjs
 export TRICKSTER_WARM_UP ?= 0s
 WITH_WARM_UP := env -u TRICKSTER_WARM_UP
 
-# A line `##@ GROUP` sets the group of the targets that follow it in its file.
-.PHONY: help
+.PHONY: help help-all
 help:
-	@awk -F ':.*## ' 'FNR == 1 { group = "Other" } /^##@ / { group = substr($$0, 5) } \
-	  /^[a-z0-9-]+:.*## / { if (!(group in rows)) order[count++] = group; rows[group] = rows[group] sprintf("  make %-21s %s\n", $$1, $$2) } \
-	  END { for (i = 0; i < count; i++) printf "%s%s\n%s", i ? "\n" : "", order[i], rows[order[i]] }' $(MAKEFILE_LIST)
+	@awk -v groups='^(Everyday work|Generated files)$$' -f mk/help.awk $(MAKEFILE_LIST)
+	@echo
+	@echo '`make help-all` lists the rest: clusters, other programs, stress tests, benchmarks and releases.'
+
+help-all:
+	@awk -f mk/help.awk $(MAKEFILE_LIST)
 
 ##@ Everyday work
 
@@ -23,11 +25,11 @@ run: build ## start the standalone sample of examples/standalone
 	@$(NODE) dist/src/main.js run --config examples/standalone.yaml --source examples/standalone
 
 .PHONY: test
-test: build ## types, unit and golden tests, and an integration test of every feature
+test: build ## types, unit and golden tests, and an integration test of each feature
 	@$(RUN_TYPESCRIPT) hack/test.ts basic
 
 .PHONY: check
-check: install ## before a commit: types, and lint and unit tests of the changed files; BASE=commit
+check: install ## before a commit: types, lint and tests of changed files; BASE=commit
 	@npx --no-install tsx hack/check.ts
 
 .PHONY: lint
@@ -39,7 +41,7 @@ format: install ## format every file
 	@npm run --silent format
 
 .PHONY: test-all
-test-all: build ## also stress tests and the repeats over protocols and transports; ONLY=extended omits `make test`; COVERAGE=1
+test-all: build ## `make test` plus slow tests and repeats; ONLY=extended COVERAGE=1
 	@$(RUN_TYPESCRIPT) hack/test.ts $(or $(ONLY),all)
 
 .PHONY: build
@@ -58,7 +60,7 @@ dist/.built: node_modules/.package-lock.json tsconfig.json tsconfig.build.json $
 	npm run --silent build
 	@touch $@
 
-# The order of the files is the order of the groups in `make help`.
+# The order of the files is the order of the groups in `make help-all`.
 include $(addprefix mk/,$(addsuffix .mk,apis cluster apps chaos bench package))
 include $(filter-out $(MAKEFILE_LIST),$(wildcard mk/*.mk))
 

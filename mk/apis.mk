@@ -6,12 +6,14 @@
 crds: install ## write crds/ from the schemas of our own kinds
 	@npx --no-install tsx hack/generate-crds.ts
 
+.PHONY: interface
+interface: install ## record additions to the public interface in its snapshot
+	@npx --no-install tsx hack/generate-interface.ts
+
+##@ Other programs
+
 .PHONY: check-gateway-api
 check-gateway-api: install ## compare the recorded fields of the Gateway API with its Go module
 	@npx --no-install tsx hack/gateway-api-fields.ts --check
 
 conformance e2e: check-gateway-api
-
-.PHONY: interface
-interface: install ## record additions to the public interface in test/interface.snapshot.tsv
-	@npx --no-install tsx hack/generate-interface.ts
