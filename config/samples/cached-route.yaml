@@ -80,4 +80,5 @@ spec:
       kind: HTTPRoute
       name: shop
   handler: proxycache
-  maxTTL: 5m
+  freshness:
+    maxTTL: 5m

@@ -11,7 +11,8 @@ spec:
       name: shop
       sectionName: cached
   handler: proxycache
-  maxTTL: 1m
+  freshness:
+    maxTTL: 1m
 ---
 apiVersion: trickstercache.org/v1alpha1
 kind: TricksterCachePolicy

@@ -52,7 +52,7 @@ spec:
           port: 80
           weight: 1
 ---
-# Backends without a cluster: the annotation gives the endpoints of the first port.
+# Backends without a cluster: the annotation gives the endpoints of every port.
 apiVersion: v1
 kind: Service
 metadata:
