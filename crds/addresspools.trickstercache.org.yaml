@@ -77,6 +77,7 @@ spec:
                     maxLength: 253
                     type: string
                 namespaceSelector:
+                  description: Selects the namespaces whose Gateways can use the pool. Defaults to all.
                   x-kubernetes-map-type: atomic
                   type: object
                   properties:

@@ -579,7 +579,7 @@ spec:
                           type: object
                           properties:
                             kind:
-                              description: Defaults to ConfigMap.
+                              description: The kind of the object. Defaults to ConfigMap.
                               type: string
                               enum:
                                 - ConfigMap
@@ -622,13 +622,13 @@ spec:
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                             subject:
-                              description: Header for the distinguished name, such as CN=alice,O=Example.
+                              description: Header for the subject's distinguished name, such as CN=alice,O=Example.
                               minLength: 1
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                               type: string
                             issuer:
-                              description: Likewise.
+                              description: Header for the issuer's distinguished name.
                               minLength: 1
                               maxLength: 256
                               pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
@@ -855,7 +855,7 @@ spec:
                                 maxLength: 1024
                                 type: string
                               audiences:
-                                description: "The claim aud must contain one of these. Default: jwt.audiences."
+                                description: The aud claim must contain one of these values. Defaults to jwt.audiences.
                                 maxItems: 64
                                 x-kubernetes-list-type: atomic
                                 type: array
@@ -864,7 +864,7 @@ spec:
                                   maxLength: 253
                                   type: string
                               keys:
-                                description: "The public keys of this issuer. Default: jwt.keys."
+                                description: The public keys of this issuer. Defaults to jwt.keys.
                                 x-kubernetes-validations:
                                   - rule: "[has(self.inline), has(self.configMap), has(self.secret), has(self.backendRef),
                                       has(self.url)].filter(given, given).size() == 1"
@@ -1165,8 +1165,8 @@ spec:
                             maxLength: 253
                             type: string
                         redirectURL:
-                          description: The redirect URI, or its path on the request's host. A rule of the policy must match it. Defaults
-                            to /oauth2/callback.
+                          description: The redirect URI, or its path on the request's host. A route rule that the policy covers must
+                            match it. Defaults to /oauth2/callback.
                           minLength: 1
                           maxLength: 1024
                           pattern: ^(https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?)?/[A-Za-z0-9._~/-]*$
@@ -1603,7 +1603,8 @@ spec:
                             pattern: ^\/[A-Za-z0-9._~!$&'()*+,;=:@%/-]{0,1000}$
                             type: string
                           rules:
-                            description: Rule IDs. Without rules and tags, the exclusion applies to the whole Core Rule Set.
+                            description: The IDs of the rules to exclude. Without rules and tags, the exclusion applies to the whole Core
+                              Rule Set.
                             minItems: 1
                             maxItems: 64
                             x-kubernetes-list-type: atomic
@@ -1613,7 +1614,7 @@ spec:
                               maximum: 1999999999
                               type: integer
                           tags:
-                            description: Rule tags.
+                            description: Applies the exclusion to the rules with these tags.
                             minItems: 1
                             maxItems: 64
                             x-kubernetes-list-type: atomic
@@ -1937,7 +1938,7 @@ spec:
                         pattern: ^[!-~]+$
                         type: string
                       to:
-                        description: The replacement.
+                        description: The text that replaces from.
                         maxLength: 1024
                         pattern: ^[!-:<-~]*$
                         type: string
@@ -1962,8 +1963,8 @@ spec:
                           - br
                           - gzip
                     contentTypes:
-                      description: Media types to compress, without parameters, or * for all. Defaults to HTML, JavaScript, CSS,
-                        JSON, XML and SVG.
+                      description: Media types to compress, without parameters, or * for all. Defaults to HTML, plain text,
+                        JavaScript, CSS, JSON, XML, feeds, SVG, icons and uncompressed fonts.
                       maxItems: 128
                       x-kubernetes-list-type: atomic
                       type: array

@@ -23,7 +23,7 @@ const policySchema = Type.Optional(
         maxLength: 1024,
         pattern: '^[!-:<-~]*$',
         form: 'without spaces and ";"',
-        description: 'The replacement.',
+        description: 'The text that replaces from.',
       }),
     }),
     {

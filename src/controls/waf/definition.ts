@@ -74,8 +74,9 @@ const MEANINGS = {
     'Turns off rules, or hides fields from them. An entry with only a host or a path turns off inspection there.',
   host: 'Limits the exclusion to this host.',
   path: 'Limits the exclusion to this path and those below it. A segment that is * matches any one segment.',
-  ruleIds: 'Rule IDs. Without rules and tags, the exclusion applies to the whole Core Rule Set.',
-  tags: 'Rule tags.',
+  ruleIds:
+    'The IDs of the rules to exclude. Without rules and tags, the exclusion applies to the whole Core Rule Set.',
+  tags: 'Applies the exclusion to the rules with these tags.',
   arguments: 'Query, form or JSON arguments to hide from the rules. A JSON member is named json.NAME.',
   cookies: 'Cookies to hide from the rules.',
   headers: 'Headers to hide from the rules.',

@@ -30,7 +30,10 @@ export const AddressPoolSchema = clusterScoped('AddressPool', 'trickstercache.or
         description: 'The GatewayClasses whose Gateways can use the pool. Defaults to all.',
       }),
     ),
-    namespaceSelector: Type.Optional(LabelSelectorSchema),
+    namespaceSelector: Type.Optional({
+      ...LabelSelectorSchema,
+      description: 'Selects the namespaces whose Gateways can use the pool. Defaults to all.',
+    }),
   }),
 });
 export type AddressPool = Described<typeof AddressPoolSchema>;

@@ -114,7 +114,7 @@ const GENERAL_PARAMETERS: Readonly<Record<string, ClassParameter>> = {
   service_annotations: {
     read: (text) => ({ serviceAnnotations: text.split(/[\s,]+/).filter((key) => key !== '') }),
     meaning:
-      'Comma-separated keys, or prefixes that end in `*`, of the annotations that a Gateway may set on its own Service. By default, it may set any but inherited ones and those of external-dns',
+      'Comma-separated keys, or prefixes that end in `*`, of the annotations that a Gateway may set on its own Service. By default, it may set any but inherited ones and those of external-dns.',
   },
   cache_name: {
     read: (text, { caches }) => named(text, caches, 'caches') ?? { cacheName: text },

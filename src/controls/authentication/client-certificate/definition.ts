@@ -38,7 +38,11 @@ export const clientCertificateSchema = Type.Optional(
       caFrom: Type.Optional(
         Type.Object(
           {
-            kind: Type.Optional(oneOf(['ConfigMap', 'Secret'], { description: 'Defaults to ConfigMap.' })),
+            kind: Type.Optional(
+              oneOf(['ConfigMap', 'Secret'], {
+                description: 'The kind of the object. Defaults to ConfigMap.',
+              }),
+            ),
             name: objectName(),
           },
           {
@@ -65,8 +69,8 @@ export const clientCertificateSchema = Type.Optional(
             verification: header(
               'Header for the verification result: SUCCESS, NONE, or FAILED: followed by the reason.',
             ),
-            subject: header('Header for the distinguished name, such as CN=alice,O=Example.'),
-            issuer: header('Likewise.'),
+            subject: header("Header for the subject's distinguished name, such as CN=alice,O=Example."),
+            issuer: header("Header for the issuer's distinguished name."),
             subjectAltNames: header(
               'Header for the subjectAltNames, such as DNS:a.example.com, URI:spiffe://example.com/a.',
             ),

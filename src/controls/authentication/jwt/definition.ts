@@ -71,8 +71,8 @@ const keys = Type.Object(
 
 const additionalIssuer = Type.Object({
   issuer: Type.String({ minLength: 1, maxLength: 1024, description: 'The value of the claim iss.' }),
-  audiences: texts('The claim aud must contain one of these. Default: jwt.audiences.'),
-  keys: Type.Optional({ ...keys, description: 'The public keys of this issuer. Default: jwt.keys.' }),
+  audiences: texts('The aud claim must contain one of these values. Defaults to jwt.audiences.'),
+  keys: Type.Optional({ ...keys, description: 'The public keys of this issuer. Defaults to jwt.keys.' }),
 });
 
 export const requiredClaim = Type.Object({

@@ -85,7 +85,7 @@ export const oidcSchema = Type.Optional(
         patterned(
           `^(https?://${HOST})?${PATH}$`,
           'a path or a URL without a query',
-          "The redirect URI, or its path on the request's host. A rule of the policy must match it. Defaults to /oauth2/callback.",
+          "The redirect URI, or its path on the request's host. A route rule that the policy covers must match it. Defaults to /oauth2/callback.",
         ),
       ),
       logoutPath: Type.Optional(

@@ -265,7 +265,8 @@ function convertBuffering(buffering: SpecReader): void {
 
 function convertCompress(compress: SpecReader): void {
   const contentTypes = nonEmpty(compress.restricts(false).texts('includedContentTypes'));
-  if (!contentTypes) compress.differs('', 'compresses only HTML, JavaScript, CSS, JSON, XML and SVG');
+  if (!contentTypes)
+    compress.differs('', 'compresses only common text types, such as HTML, JavaScript, CSS and JSON');
   compress.addPolicy({
     compression: {
       codings: nonEmpty(compress.texts('encodings')) ?? ['gzip', 'br', 'zstd'],

@@ -23,7 +23,7 @@ const compression = Type.Optional(
         atomicList(Type.String({ minLength: 1, maxLength: 128 }), {
           maxItems: 128,
           description:
-            'Media types to compress, without parameters, or * for all. Defaults to HTML, JavaScript, CSS, JSON, XML and SVG.',
+            'Media types to compress, without parameters, or * for all. Defaults to HTML, plain text, JavaScript, CSS, JSON, XML, feeds, SVG, icons and uncompressed fonts.',
         }),
       ),
       minSize: size('Bodies known to be smaller are not compressed. Defaults to 256 bytes.'),
