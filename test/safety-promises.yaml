@@ -199,7 +199,7 @@ reference/filters.md:
     - shares nothing between filters
   A failed call fails its request:
     - fails one request closed in each function and at each limit
-  a client with a slow input cannot close the route:
+  expensive requests cannot make cheap requests fail:
     - still serves its ordinary calls
 reference/ingress-nginx-annotations.md:
   the Ingress fails closed:
