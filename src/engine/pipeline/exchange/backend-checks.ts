@@ -22,7 +22,10 @@ export interface CheckSubject {
 
 /** A copy of the request that stays valid after the exchange has ended. */
 export interface CheckedRequest extends CheckSubject {
-  /** The part of the body that has arrived. It is shorter than `bodyLimit` only if it is whole or memory is short. */
+  /**
+   * The part of the body that has arrived. It is shorter than `bodyLimit` only if the body has ended or the
+   * memory budget ran out.
+   */
   readonly body: Buffer;
   readonly isWholeBody: boolean;
   /** Returns false once the result is no longer needed, for example because the client has disconnected. */

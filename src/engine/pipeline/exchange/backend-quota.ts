@@ -31,7 +31,10 @@ export class BackendQuota {
     return this.refusal !== undefined || this.#undecided.some((limit) => limit.peek());
   }
 
-  /** Counts the request on the first call, and returns its refusal. If one limit refuses it, the others do not count it. */
+  /**
+   * Charges the request to its limits on the first call, and returns the refusal if there is one. If one
+   * limit refuses it, the others are not charged.
+   */
   charge(): RefusalFailure | undefined {
     const limits = this.#undecided;
     this.#undecided = [];

@@ -77,7 +77,7 @@ export const TERMINATIONS = {
 
 export type Termination = keyof typeof TERMINATIONS;
 
-/** Metrics and access log. Must not throw and must not keep the record. */
+/** Receives exchange events for the metrics and the access log. It must not throw or keep the record. */
 export interface ExchangeObserver {
   onExchangeEnd(record: ExchangeRecord): void;
   /**

@@ -17,7 +17,7 @@ export interface ExchangeServices {
   readonly router: Router;
   /** Selects the namespaces whose new requests get 503. Undefined while there are none. */
   throttle?: Throttle | undefined;
-  /** Undefined if no request is refused because of overload. */
+  /** Rejects requests while the worker is overloaded. Undefined if load shedding is off. */
   readonly shedder?: LoadShedder | undefined;
   /** The responses to ACME challenges, by path. Undefined while there are none. */
   challenges?: ReadonlyMap<string, string> | undefined;

@@ -43,7 +43,7 @@ import type { StepHistory } from './client/step-history.js';
  * connection.
  */
 export interface StepExchange extends ReceivedRequest, CpuAccount {
-  /** The request that is being sent. Steps change it in place, and keep no copy to send later. */
+  /** The outgoing request. Steps change it in place, and must not keep a copy to send later. */
   readonly request: RequestHead;
   readonly route: RouteEntry | undefined;
   readonly rule: RuleEntry | undefined;
@@ -57,14 +57,17 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   readonly endpoint: ExchangeRecord['endpoint'];
   history?: StepHistory | undefined;
 
-  /** Set by filters, and by snippets that have cache directives. */
+  /** Per-request cache settings from filters and from the cache directives of snippets. */
   cacheDirectives?: CacheDirectives | undefined;
   /**
    * A rewritten `Host` that depends only on the configuration and the URL. Any other rewritten `Host` becomes
    * part of the cache key.
    */
   urlDerivedAuthority?: string | undefined;
-  /** A snippet has selected a location with `proxy_pass`. The rule's path rewrites are for its own backends, and are skipped. */
+  /**
+   * An nginx snippet has selected a location with `proxy_pass`. The rule's path rewrites are then skipped,
+   * because they are meant for the rule's own backends.
+   */
   hasProxyPass?: boolean;
 
   /**
@@ -78,13 +81,13 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   drop(cause: CauseId, detail: string): void;
 }
 
-/** For steps that limit or inspect requests. */
+/** The part of an exchange for steps that limit or inspect requests. */
 export interface LimitExchange extends StepExchange {
   /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
   rateLimit: string;
   /** The rate limits that count the request only if it causes a backend request. */
   quota?: BackendQuota | undefined;
-  /** Returns the tokens that the request has taken from nginx's `limit_req` buckets. */
+  /** Gives back the tokens that the request took from nginx's `limit_req` buckets. */
   refundTokens?: (() => void) | undefined;
   /** The status sent to the client, or 0. */
   readonly status: number;
@@ -112,7 +115,7 @@ export interface LimitExchange extends StepExchange {
   addCheck(check: BackendCheck): void;
 }
 
-/** For mirrors, and for steps that respond in place of a backend. */
+/** The part of an exchange for mirrors, and for steps that respond in place of a backend. */
 export interface MirrorExchange extends StepExchange {
   /** The mirror gets a copy of the request once every step and check has allowed it. */
   addMirror(mirror: QueuedMirror): void;
@@ -127,7 +130,9 @@ export interface MirrorExchange extends StepExchange {
   respondForBackend(head: ResponseHead, body?: Buffer): void;
 }
 
-/** For authenticators. They are the only steps that may suspend a request or set its caller. */
+/**
+ * The part of an exchange for authenticators, the only steps that may suspend a request or set its caller.
+ */
 export interface AuthExchange extends StepExchange {
   /** Set by the step that authenticates the request. */
   caller: Caller | undefined;
@@ -160,18 +165,24 @@ export interface AuthExchange extends StepExchange {
 export interface FilterExchange extends StepExchange {
   /** The access controls among the listener's filters, once the request has passed them. */
   readonly listenerGuards?: RuleGuards | undefined;
-  /** Set by TricksterFilters. */
+  /** What TricksterFilters have decided for the later stages, such as the backend and caching. */
   filterEffects: FilterEffects<FilterExchange, BackendEntry> | undefined;
   /** Returns the rule that the modified request would match now, without rerouting the exchange. */
   matchingRule(): RuleEntry | undefined;
 }
 
-/** For nginx snippets, which include `auth_request`. */
+/**
+ * The part of an exchange for nginx snippets. It extends `AuthExchange` because snippets support
+ * `auth_request`.
+ */
 export interface SnippetExchange extends AuthExchange {
   readonly cacheResult: string;
   /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
   otherBackend?: BackendEntry | undefined;
-  /** Passes the body through a filter, before compression. For response steps; responses of the gateway stay as they are. */
+  /**
+   * Lets a response step filter the response body, before compression. The gateway's own responses are not
+   * filtered.
+   */
   filterBody(filter: BodyFilter): void;
   /**
    * Routes the request again after a step has changed its path. Returns false if the rule stays the same. Otherwise the
@@ -205,14 +216,17 @@ export interface PipelineExchange extends LimitExchange, MirrorExchange, FilterE
 export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof PipelineExchange> {
   /** Backpressure: the last write to the client is still pending. */
   readonly isHeldUp: boolean;
-  /** Set by the cache. */
+  /** The cache status for the log, such as `hit`. The cache sets it. */
   cacheResult: string;
-  /** Identifies a range query whose response is joined from several fetches. They should all go to one endpoint. */
+  /**
+   * The hash of a time-series range query whose response is merged from several fetches, so that they all go
+   * to one endpoint.
+   */
   queryHash?: number | undefined;
   /** Sees the backend's response before the client does. The cache sets it before the attempt. */
   tap: ResponseTap | undefined;
 
-  /** Sends the request to the backend although the cache returned `TAKEN`. */
+  /** Sends the request to the backend. The cache calls it for a request that it had taken over (`TAKEN`). */
   forward(): void;
   /**
    * Doubles the route's request timeout, because the request waits for another request's fetch (request
@@ -277,7 +291,9 @@ export interface ResponseSource {
   readonly stored?: StoredBody | undefined;
 }
 
-/** A body in a cache, which can keep compressed copies of it. Its methods are for use before the head is sent. */
+/**
+ * A cached body, for which the cache can keep compressed copies. Call its methods before the head is sent.
+ */
 export interface StoredBody {
   /** Switches to the stored copy in a coding and returns its length; undefined if there is none. */
   useEncoded(coding: ContentCoding): number | undefined;
@@ -332,7 +348,10 @@ export interface RouteEntry {
   readonly matchedPrefix: string | undefined;
   /** The capture groups of a regex match. */
   readonly pattern?: PathCaptures | undefined;
-  /** Present if `rule` holds a listener's filters: matches the routes after they have run (GEP-5224). */
+  /**
+   * Present if `rule` holds a listener's filters. Call it after they have run, to match the request against
+   * the routes (GEP-5224).
+   */
   readonly next?: (head: RequestHead) => RouteEntry | typeof NO_ROUTE;
 }
 
@@ -351,9 +370,12 @@ export interface RuleEntry extends RuleInfo {
   readonly responseSteps: readonly ResponseStep[];
   /** Stands in for `BackendEntry.ownResponseSteps` if the gateway responds before a backend is chosen. */
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
-  /** Empty if a step always responds (a redirect). Otherwise an empty list results in 500. */
+  /**
+   * The weighted backends. The list may be empty if a step always responds, as a redirect does. Otherwise an
+   * empty list results in 500.
+   */
   readonly backends: BackendChoice;
-  /** 0 means no timeout. */
+  /** The timeouts for the whole request and for each attempt, in ms. 0 means none. */
   readonly requestMs: number;
   readonly backendRequestMs: number;
   /**

@@ -112,7 +112,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   readonly #stages: RequestStages;
   #fetch: BackendFetch | undefined = undefined;
   #clock: ExchangeClock | undefined = undefined;
-  /** The codec has paused the body, or waits for the signal to deliver it. */
+  /** The codec is not delivering the request body: it was paused, or the client awaits 100 Continue. */
   #isBodyPaused: boolean;
   /** `onRequestData` returned `PENDING`, so the codec is paused until `resumeBody` is called. */
   #owesResume = false;

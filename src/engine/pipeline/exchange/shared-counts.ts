@@ -18,7 +18,7 @@ export function memoryOfCounts(route: HttpRoute): SharedArrayBuffer | undefined 
   return length === 0 ? undefined : new SharedArrayBuffer(length * PART_BYTES);
 }
 
-/** Makes this thread keep the route's counts in `memory`. */
+/** Attaches this thread's mirror counters for the route to the shared `memory`. */
 export function joinCounts(route: HttpRoute, memory: SharedArrayBuffer): void {
   for (const [index, part] of countingParts(route).entries()) {
     joined.set(part, new Int32Array(memory, index * PART_BYTES, CELLS));
@@ -34,7 +34,7 @@ export function memoryOfBudget(): SharedArrayBuffer {
   return new SharedArrayBuffer(PART_BYTES);
 }
 
-/** Makes this thread count a budget in the `memory` of its Service. */
+/** Attaches this thread's counters for a retry budget to the shared `memory` of its Service. */
 export function joinBudget(budget: RetryBudgetPolicy, memory: SharedArrayBuffer): void {
   joined.set(budget, new Int32Array(memory));
 }

@@ -45,7 +45,10 @@ export interface Http2ConnectorOptions {
   readonly limits?: WatchLimits;
 }
 
-/** More connections isolate more clients, but cost both sides CPU time, because each write carries fewer frames. */
+/**
+ * The default number of busy connections from which clients start to share them. More would isolate more
+ * clients, but cost both sides CPU time, because each write would carry fewer frames.
+ */
 const CONNECTIONS_BEFORE_SHARING = 8;
 /**
  * After the backend has closed an optional connection (one opened only to isolate clients), all clients share

@@ -97,7 +97,6 @@ export class DataReceiver<S extends ReceivingStream> {
     inboundGather.clear();
   }
 
-  /** Stops receiving. */
   end(): void {
     this.#stream = undefined;
     this.drop();

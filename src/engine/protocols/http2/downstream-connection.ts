@@ -187,6 +187,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.lastStreamId = id;
     if (!this.#admit(id)) return;
     if (block.tooLarge) {
+      // RFC 9113 §10.5.1: an oversized head gets a response.
       this.#sendResponse(id, 'headers-too-large', ends);
       return;
     }

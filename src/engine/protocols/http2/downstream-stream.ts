@@ -42,7 +42,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   #refusedUpload: RefusedUpload | undefined;
 
   constructor(host: StreamHost, context: DownstreamContext, head: RequestHead, wheel: TimerWheel) {
-    // Bodies flow from the start, except when the client waits for 100 Continue or a tunnel is not open yet.
+    // Input starts paused if the client waits for 100 Continue, or until a tunnel is accepted.
     super(host, head.expectContinue || head.upgrade !== '');
     this.context = context;
     this.#head = head;

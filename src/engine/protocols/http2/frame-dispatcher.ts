@@ -22,7 +22,7 @@ import {
 import { dependencyAt, HeaderAssembler, MAX_HEADER_LENGTH } from './header-assembler.js';
 import { type HeaderBlock, HeaderBlocks } from './header-block.js';
 
-/** Receives the decoded frames of a connection. They are well-formed and valid at their position. */
+/** Receives the decoded frames of a connection, after their format and order have been validated. */
 export interface FrameListener<T> {
   /** True once no more frames are wanted: the rest of the input is dropped. */
   readonly stopped: boolean;

@@ -109,7 +109,10 @@ export class FrameWriter implements TurnEndTask {
     return room > 0 ? room : 0;
   }
 
-  /** The head of a DATA frame; {@link payload} follows with `length` bytes, `dataRoom()` at most. */
+  /**
+   * Writes a DATA frame header. The caller must follow with {@link payload} of `length` bytes, which may not
+   * exceed `dataRoom()`.
+   */
   data(id: number, length: number, last: boolean): void {
     this.#frame(length, DATA, last ? FLAG_END_STREAM : 0, id);
   }

@@ -78,7 +78,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   abstract onGoAway(lastStreamId: number, code: number, text: string): void;
   /** The peer's settings have changed. */
   protected abstract onSettings(): void;
-  /** A stream left {@link streams}. */
+  /** Called after a stream was removed from {@link streams}. */
   protected abstract onStreamClosed(): void;
   /** The peer has reset an open stream, or provoked its reset. */
   protected abstract onAbandoned(stream: S): void;

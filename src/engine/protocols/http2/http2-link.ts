@@ -55,7 +55,7 @@ export abstract class Http2Link implements ConnectionHandler {
   protected abstract onWritable(): void;
   /** Called when nothing more will be received, so open streams are lost. */
   protected abstract onEnded(detail: string, cause: CauseId | undefined): void;
-  /** Called once, last. */
+  /** The final callback, made once after the transport has closed. */
   protected abstract onClosed(error: TransportError | undefined): void;
 
   protected startReading(): void {
@@ -92,7 +92,7 @@ export abstract class Http2Link implements ConnectionHandler {
   }
 
   onEnd(): void {
-    // HTTP/2 has no half-closed connections, because streams end with frames.
+    // The peer sent FIN. HTTP/2 has no use for a half-closed connection, so close it fully.
     this.transport.destroy();
   }
 

@@ -23,7 +23,7 @@ export interface StreamHost {
   readonly sizer?: FrameSizer<Http2Stream>;
   /** Queues a stream that has DATA to send and room in its own window. */
   enqueue(stream: Http2Stream): void;
-  /** DATA was sent. */
+  /** Records a sent DATA frame. `completes` is true if it ended the pending chunk. */
   onDataSent(length: number, completes: boolean): void;
   /**
    * Returns the number of bytes by which the stream's receive window may grow, for a peer that keeps filling
@@ -32,7 +32,7 @@ export interface StreamHost {
   growth(stream: Http2Stream): number;
   /** We end the stream with RST_STREAM. */
   reset(stream: Http2Stream, code: number): void;
-  /** Both directions have ended. */
+  /** Removes a stream whose two directions have both ended. */
   forget(stream: Http2Stream): void;
 }
 

@@ -53,7 +53,7 @@ class InboundGather {
     return pooled;
   }
 
-  /** Called when the last chunk has been delivered. */
+  /** Called once a chunk has been delivered, after which its bytes must not be used. */
   expire(): void {
     expireBytes(this.#buffer, 0, this.#buffer.length);
   }

@@ -148,7 +148,7 @@ export class Http2UpstreamConnection
   readonly #silence: SilenceWatch;
   readonly #resets: RecentResets;
   readonly #wheel: TimerWheel;
-  /** Set while the connection is optional, and the backend has not accepted it yet. */
+  /** Set while an optional connection (see `isOptional`) waits for the backend's SETTINGS. */
   #deadline: SettingsDeadline | undefined;
   #passiveClose: PassiveClose | undefined;
 
@@ -617,7 +617,10 @@ function goAwayDetailOf(code: number): string {
   return `the backend sent GOAWAY with ${errorNameOf(code)}`;
 }
 
-/** System error codes have no underscore. EPROTO is excluded, because it results from a TLS alert of the peer. */
+/**
+ * Matches socket errors such as ECONNREFUSED, which unlike TLS error codes have no underscore. EPROTO is
+ * excluded, because it results from a TLS alert of the peer.
+ */
 const SYSTEM_ERRORS = /^(?:E(?!PROTO)[A-Z0-9]+|ERR_UNKNOWN)$/;
 
 /** Converts the error of a failed connection attempt. */

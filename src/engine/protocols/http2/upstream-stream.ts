@@ -40,14 +40,17 @@ export interface UpstreamStreamInit {
  * processed, so with the default window such a stream has taken at most one window and one pending chunk.
  */
 const MAX_REPLAYED = DEFAULT_WINDOW + 1 + WIDE_READ_BYTES;
-/** A body of this size is replayed even without room in the memory budget. */
+/** A body up to this size is kept for a replay even if the memory budget is short. */
 const ALWAYS_REPLAYED = 16_384;
 const MAX_RESTARTS = 2;
 
 /** RFC 6455 §1.3. */
 const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 
-/** One request to an HTTP/2 backend, and its response. Waits without a connection while all are full. */
+/**
+ * One request to an HTTP/2 backend, and its response. It waits without a stream ID while its connection is
+ * full.
+ */
 export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   reused: boolean;
   /** Identifies the client's connection. Undefined for the gateway's own requests. */

@@ -104,7 +104,7 @@ export class Attempts<C extends Reachable> {
   #cause: Cause = 'first';
   #preferred: string | undefined = undefined;
   #tried: readonly UpstreamEndpoint[] | undefined = undefined;
-  /** A dead connection was replaced, so further attempts use new connections. */
+  /** A pooled connection turned out to be closed, so further attempts use new connections. */
   #hasReplaced = false;
   #firstFailureAt: number | undefined = undefined;
   #freeAttempts = 0;
@@ -318,7 +318,7 @@ export class Attempts<C extends Reachable> {
     return this.#number < attemptsOf(policy) && this.#retryLater();
   }
 
-  /** Makes an attempt at a particular endpoint, whatever the policy says. */
+  /** Makes an attempt at a particular endpoint, without consulting the retry policy. */
   moveTo({ endpoint }: C, upstream: EndpointSource<C> | undefined = this.#upstream): void {
     this.#upstream = upstream;
     this.#acquireOrFail('retry', addressOf(endpoint));

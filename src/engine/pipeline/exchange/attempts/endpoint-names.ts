@@ -1,6 +1,9 @@
 import { backendNameOf, type UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 
-/** `address:port`: the name of an endpoint in session persistence and metrics. It is no valid authority for IPv6. */
+/**
+ * `address:port`: the name of an endpoint in session persistence and metrics. IPv6 addresses get no brackets,
+ * so it is not a URL authority.
+ */
 export function addressOf(endpoint: UpstreamEndpoint): string {
   return `${endpoint.address}:${endpoint.port}`;
 }

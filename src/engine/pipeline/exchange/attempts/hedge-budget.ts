@@ -16,7 +16,7 @@ export class HedgeBudget {
     return budget;
   }
 
-  /** An endpoint has responded, without an error, before its call was due for hedging. */
+  /** Records that an endpoint responded successfully before its call would have been hedged. */
   respondedPromptly(now: number): void {
     this.#promptAt = now;
   }

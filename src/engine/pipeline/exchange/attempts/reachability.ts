@@ -244,7 +244,10 @@ export class Reachability {
     this.#avoidedUntil = 0;
   }
 
-  /** Failures during a period of avoidance do not extend it. */
+  /**
+   * Starts a period of avoidance, with exponential backoff. A failure during such a period does not extend
+   * it.
+   */
   failed(): void {
     this.#count();
     this.#waitedMs = 0;

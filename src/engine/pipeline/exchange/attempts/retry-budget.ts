@@ -7,7 +7,10 @@ const INTERVAL = 0;
 const REQUESTS = 1;
 const RETRIES = 2;
 const INTERVAL_CELLS = 3;
-/** The current interval, the previous one, and a spare that is not read while it is reset. */
+/**
+ * A ring of three intervals: the current one, the previous one, and a spare that can be reset while the other
+ * two are read.
+ */
 const INTERVALS = 3;
 
 /**
@@ -41,7 +44,7 @@ export class RetryBudget {
     const rest = 1 - (passed - interval);
     const requests = this.#read(interval, REQUESTS) + this.#read(interval - 1, REQUESTS) * rest;
     const allowed = Math.max((minRetriesPerSecond * intervalMs) / 1000, (percent / 100) * requests);
-    // Count first, so that two workers that compete for the last retry both see each other.
+    // Increment before checking, so that two workers cannot both take the last retry.
     const retries = Atomics.add(this.#cells, at + RETRIES, 1) + 1;
     if (retries + this.#read(interval - 1, RETRIES) * rest <= allowed) return true;
     Atomics.sub(this.#cells, at + RETRIES, 1);

@@ -29,7 +29,7 @@ export interface AttemptOutcome {
    * not count.
    */
   readonly attempts: number;
-  /** A dead connection was replaced before. */
+  /** The request was already resent once because a pooled connection had closed. */
   readonly replaced: boolean;
 }
 

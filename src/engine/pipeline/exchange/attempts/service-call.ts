@@ -106,7 +106,7 @@ class Attempt implements UpstreamHandler {
  * A call bypasses the backend's concurrency limit, or it would queue behind the requests that depend on it.
  */
 export abstract class ServiceCall extends Timer implements Sender<EndpointConnector> {
-  /** See `ServiceFault.isDropped`. */
+  /** An attempt has failed for another reason than a timeout. See `ServiceFault.isDropped`. */
   protected isDropped = false;
   #isOver = false;
   readonly #options: ServiceCallOptions;

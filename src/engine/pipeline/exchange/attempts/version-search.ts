@@ -24,7 +24,10 @@ export class VersionSearch {
   readonly backend: BackendEntry;
   readonly #first: UpstreamEndpoint;
   readonly #exchange: Exchange;
-  /** The versions that have responded with 404. Their names are comparable only within an upstream. */
+  /**
+   * The versions that have responded with 404, each with its upstream, because version names are unique only
+   * within one.
+   */
   readonly #lacking: { readonly upstream: BackendEntry['upstream']; readonly version: string | undefined }[] =
     [];
   readonly #tried: UpstreamEndpoint[] = [];
@@ -36,7 +39,10 @@ export class VersionSearch {
     this.#first = first;
   }
 
-  /** Returns undefined unless the backend follows rollouts and the request can be repeated. */
+  /**
+   * Returns undefined unless the backend's endpoints have rollout versions and the request is a plain GET or
+   * HEAD.
+   */
   static begin(exchange: Exchange): VersionSearch | undefined {
     const { backend, endpoint, request } = exchange;
     if (!backend || endpoint?.version === undefined) return undefined;

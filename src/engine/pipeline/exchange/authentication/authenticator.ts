@@ -1,4 +1,7 @@
-/** The contract of every authenticator: the methods of a policy, ExternalAuth filters and `auth_request` of snippets. */
+/**
+ * The interface of every authenticator: a policy's authentication methods, ExternalAuth filters and
+ * `auth_request` in snippets.
+ */
 import type { RefusalId } from '../../../../shared/causes/causes.js';
 import type { Caller } from '../client/caller.js';
 import type { CredentialSource } from '../client/credentials.js';

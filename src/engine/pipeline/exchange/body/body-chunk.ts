@@ -38,7 +38,7 @@ export class BodyChunk {
     return this.end - this.start;
   }
 
-  /** Makes the chunk a view of `buffer[start, end)` without room around it. */
+  /** Makes the chunk a view of `buffer[start, end)`, with no spare bytes that a callee may overwrite. */
   set(buffer: Buffer, start: number, end: number, last: boolean): this {
     this.buffer = buffer;
     this.start = start;
@@ -51,7 +51,7 @@ export class BodyChunk {
     return this;
   }
 
-  /** Points the chunk at a part of a pooled buffer whose other content is no longer needed. */
+  /** Points the chunk at part of a pooled buffer. A callee may overwrite the rest of that buffer. */
   setPooled(pooled: PooledBuffer, start: number, end: number, last: boolean): this {
     const { full } = pooled;
     this.set(full, start, end, last);

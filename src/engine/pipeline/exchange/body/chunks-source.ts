@@ -8,7 +8,7 @@ import { BufferPool, type PooledBuffer } from '../../../transport/buffer-pool.js
 /** The number of bytes copied and sent per write. It is small enough to stay in the CPU cache. */
 export const RUN_BYTES = 256 * 1024;
 
-/** One free buffer is enough for consecutive responses. */
+/** The pool keeps only one free buffer, which consecutive responses reuse. */
 const runs = new BufferPool({ bytes: RUN_BYTES, limit: 1 });
 
 /** Sends scattered chunks as one body, without ever concatenating all of them. */

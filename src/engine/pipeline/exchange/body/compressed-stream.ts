@@ -24,7 +24,7 @@ export class CompressedStream extends StreamWrapper {
   /** The response head, held until the first compressed bytes are ready. */
   #head: ResponseHead | undefined;
   #trailers: Fields | undefined;
-  /** The number of chunks, including the end, that the encoder is working on. */
+  /** The number of writes that the encoder has not finished, including the final `end`. */
   #working = 0;
   /** The encoder has output that has not been sent. */
   #isDue = false;
@@ -47,7 +47,7 @@ export class CompressedStream extends StreamWrapper {
       });
   }
 
-  /** The head describes the compressed body already, and is kept until the first bytes are ready. */
+  /** Holds the head, which must already describe the compressed body, until the first bytes are ready. */
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.#head = head;
     return this.sendData(chunk);
@@ -69,7 +69,9 @@ export class CompressedStream extends StreamWrapper {
     this.sendData(new BodyChunk().clear(true));
   }
 
-  /** The client has accepted the last write. Returns true if the exchange may continue. */
+  /**
+   * Called when the client's connection has drained. Returns true if the exchange may send the next chunk.
+   */
   drained(): boolean {
     this.#isHeldUp = false;
     return this.#working === 0 && (!this.#isDue || this.#send());

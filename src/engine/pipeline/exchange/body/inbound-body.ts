@@ -100,7 +100,8 @@ export class InboundBody {
   }
 
   /**
-   * Records a chunk that arrived after `begin`. If the memory budget has no room, a retry or collection is abandoned.
+   * Records a chunk that arrived after the head. If the memory budget is used up, the copy for a retry is
+   * dropped, and a collection ends early.
    */
   receive(chunk: BodyChunk, retention: Retention): void {
     const wasComplete = this.isComplete;

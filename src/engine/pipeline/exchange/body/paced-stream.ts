@@ -80,7 +80,9 @@ export class PacedStream extends StreamWrapper {
     else this.stream.sendTrailers(fields);
   }
 
-  /** The client has accepted the last write. Returns true if the exchange may continue. */
+  /**
+   * Called when the client's connection has drained. Returns true if the exchange may send the next chunk.
+   */
   drained(): boolean {
     this.#isHeldUp = false;
     if (this.#isHolding) this.#wait();

@@ -18,7 +18,7 @@ const MARK = 'connection-login ';
 /** The most backend connections that one client connection keeps. The oldest is closed first. */
 const MAX_CONNECTIONS = 256;
 
-/** Whether a request authenticates the connection that carries it. */
+/** Whether the request carries NTLM or Negotiate credentials, which authenticate its connection. */
 export function logsInConnection(request: Fields): boolean {
   return (
     request.has('authorization') &&
@@ -26,7 +26,7 @@ export function logsInConnection(request: Fields): boolean {
   );
 }
 
-/** Whether the response to such a request shows that the backend uses these schemes. */
+/** Whether a response shows that the backend uses NTLM or Negotiate. */
 export function confirmsLogin(response: Fields): boolean {
   return (
     response.getAll('www-authenticate').some((value) => CONNECTION_CHALLENGE.test(value)) ||

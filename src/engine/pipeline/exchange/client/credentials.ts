@@ -35,7 +35,7 @@ const rankOf = (level: TrustLevel): number => TRUST_LEVELS.indexOf(level);
 export class Credentials {
   readonly #exchange: CredentialHolder;
   readonly #sources = new Map<CredentialSource, TrustLevel>();
-  /** The sources that count only until the request leaves the current rule. */
+  /** The claims from `claimUntilRouted`, which end when the request leaves the current rule. */
   readonly #temporary: CredentialSource[] = [];
   #level: TrustLevel = 'route';
   #withheld: Withheld | undefined = undefined;

@@ -138,7 +138,7 @@ function nameOf(pair: string): string | undefined {
   return new URLSearchParams(pair).keys().next().value;
 }
 
-/** Gives `to` the selected query parameters as they are in `from`. */
+/** Makes the selected query parameters of `to` match those of `from`. */
 export function copyParameters(from: Snapshot, to: Snapshot, isSelected: (name: string) => boolean): void {
   if (from.path === to.path) return;
   const onlyIn = (source: Snapshot, other: Snapshot): Withheld => ({

@@ -27,7 +27,7 @@ export class EarlyReads {
   missesUser = false;
   /** A step has iterated over the headers. */
   hasListed = false;
-  /** The first value that was seen, by header. */
+  /** The value of each header when a step first read it. */
   readonly values = new Map<string, string>();
   #isFull = false;
 
@@ -70,7 +70,10 @@ export class StepHistory {
    * since. The request is refused if it still contains any of it after that run.
    */
   unchecked: Withheld | undefined = undefined;
-  /** The client's values of identity headers, which only the authentication service that returns them may get. */
+  /**
+   * The identity headers that the client sent. Each is passed only to the authentication service that sets
+   * that header.
+   */
   claims: FieldList | undefined = undefined;
   /** Functions that undo the edits of policies with `phase: Early`, latest first. */
   earlyUndos: readonly ((request: Snapshot) => void)[] = [];

@@ -7,7 +7,10 @@ import type { Fields } from '../message/fields.js';
  */
 export interface CacheOwner {
   readonly current: string;
-  /** The rule matches more than the path, so other rules may serve the same URLs. */
+  /**
+   * The rule also matches on something other than the path, such as a header, so other rules may serve the
+   * same URLs.
+   */
   readonly sharesUrls?: boolean;
   /** The digest that release 0.7.0 used for this configuration, if it differs from `current`. */
   readonly previous?: string | undefined;
@@ -35,7 +38,7 @@ export interface SnippetStoring {
 export class CacheDirectives {
   /** If set, the request neither reads nor fills the cache. */
   bypass: CacheReason | undefined = undefined;
-  /** The request goes to the backend, and its response may be stored. */
+  /** If true, the request skips the cache lookup, but its response may be stored. */
   isRefresh = false;
   /** If set, the response is not stored. */
   refusal: CacheReason | undefined = undefined;

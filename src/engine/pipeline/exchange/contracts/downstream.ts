@@ -14,7 +14,7 @@ export interface DownstreamContext {
   readonly settings: ListenerSettings;
   /** TLS terminated here, so the scheme is `https`. */
   readonly secure: boolean;
-  /** A load balancer has terminated TLS, as the port in its PROXY header shows. */
+  /** A load balancer has terminated TLS, which is inferred from the destination port in its PROXY header. */
   readonly isTlsOffloaded?: boolean;
   readonly handshake?: Handshake | undefined;
   /**
@@ -37,7 +37,10 @@ export interface DownstreamContext {
   readonly clientCertificate: PeerCertificate | undefined;
   /** Whether the handshake verified the certificate. An unverified certificate may be forged. */
   readonly isClientVerified: boolean;
-  /** On TCP connections of a server with HTTP/3: whether its listener accepts QUIC connections now. */
+  /**
+   * Returns whether the listener accepts QUIC now, for `Alt-Svc`. Set only on TCP connections of a server
+   * with HTTP/3.
+   */
   readonly offersHttp3?: (() => boolean) | undefined;
   /** Set once the client has sent NTLM or Negotiate credentials to a backend. */
   logins?: ConnectionLogins | undefined;

@@ -2,7 +2,7 @@ import type { RefusalFailure } from './failure.js';
 import type { Fields } from '../message/fields.js';
 import type { CacheDirectives } from './cache-directives.js';
 
-/** A step could not finish. The request fails closed. */
+/** Thrown or returned by a step that could not finish. The request then gets an error response. */
 export class StepFailure extends Error {
   constructor(readonly failure: RefusalFailure) {
     super(failure.detail);
@@ -32,8 +32,8 @@ export interface FilterEffects<Exchange, Backend> {
 /** Describes the access controls of a rule. */
 export interface RuleGuards {
   /**
-   * One name for each access control and ExternalAuth filter. A rule that rejects every request gets a unique
-   * name.
+   * One name for each access control and ExternalAuth filter. A rule that never forwards a request also has
+   * the name `closed`.
    */
   readonly names: readonly string[];
   /**

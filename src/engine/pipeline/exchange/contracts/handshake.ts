@@ -3,7 +3,7 @@ import type { ClientValidation, ServerTls } from '../../../../shared/ir/tls.js';
 
 /** The server name of a TLS connection, and the settings with which its handshake was made. */
 export interface Handshake {
-  /** `''` if the client sent none. */
+  /** The SNI name, or `''` if the client sent none. */
   readonly serverName: string;
   readonly clientValidation: ClientValidation['mode'] | undefined;
   /** The CAs of the Gateway for client certificates, in PEM. */

@@ -4,6 +4,6 @@ import type { RequestHead } from '../message/heads.js';
 import type { NO_ROUTE, MISDIRECTED } from './route-status.js';
 
 export interface Router {
-  /** Must not throw; must not keep the head. */
+  /** Finds the rule for a request. It must not throw, and must not keep a reference to `head`. */
   route(context: DownstreamContext, head: RequestHead): RouteEntry | typeof NO_ROUTE | typeof MISDIRECTED;
 }

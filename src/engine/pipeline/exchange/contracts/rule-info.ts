@@ -7,7 +7,6 @@ import type { UpstreamTarget } from './upstream.js';
 export interface RuleInfo {
   /** The `HttpRoute.key` of the rule's route. */
   readonly route: string;
-  /** The namespace of the route. */
   readonly namespace: string;
   readonly index: number;
   readonly name: string | undefined;
@@ -16,7 +15,10 @@ export interface RuleInfo {
   readonly isUnlogged?: boolean | undefined;
   /** The request body is read before the request goes to a backend. See `HttpRule.buffersRequests`. */
   readonly buffersRequests?: boolean | undefined;
-  /** The rule belongs to an ingress-nginx class. See `HttpRule.matchesDecodedPath`. */
+  /**
+   * The rule belongs to an ingress-nginx class, so its behavior follows nginx. See
+   * `HttpRule.matchesDecodedPath`.
+   */
   readonly followsNginx?: boolean | undefined;
   /** How long a backend may stop accepting the request body. See `HttpTimeouts.sendMs`. */
   readonly sendTimeoutMs?: number | undefined;

@@ -51,7 +51,7 @@ export interface RequestSender {
   readonly backend?: { readonly upstream?: { readonly key: string } | undefined } | undefined;
   readonly client: Client;
   readonly context: DownstreamContext;
-  /** Set by a connector that refuses the request with a response of its own. */
+  /** A connector sets this if it rejects the request itself with an error response. */
   cause?: CauseId | undefined;
 }
 
@@ -66,7 +66,7 @@ export interface OutboundRequest extends ConnectLimits {
    * HTTP/1.1.
    */
   readonly isExclusive?: boolean | undefined;
-  /** The namespace that the connection is charged to; undefined for a request that no route causes. */
+  /** The namespace that the connection is charged to. Undefined for a request that belongs to no route. */
   readonly namespace: string | undefined;
   /** Absent if the gateway itself originates the request. */
   readonly sender?: RequestSender;
@@ -135,7 +135,7 @@ export interface UpstreamStream {
  * Receives the response. Nothing is called after a last chunk, `onUpstreamTrailers` or `onUpstreamFailure`.
  */
 export interface UpstreamHandler {
-  /** 1xx other than 100 (which codecs drop) and 101. */
+  /** Receives a 1xx response other than 100, which codecs drop, and 101, which goes to `onUpstreamHead`. */
   onUpstreamInformational(head: ResponseHead): void;
   /**
    * Receives the final head, or a 101, after which a tunnel follows. For HEAD, 204 and 304 the chunk is empty
@@ -170,7 +170,10 @@ export interface UpstreamFailure {
   readonly cause?: CauseId | undefined;
   /** For the access log: `ECONNREFUSED`, `bad chunk size`, … */
   readonly detail: string;
-  /** The gateway itself has ended the request, so the endpoint is not avoided and no other is tried. */
+  /**
+   * The gateway itself ended the request, so the failure does not count against the endpoint and is not
+   * retried.
+   */
   readonly isLocal?: boolean;
   /** The status of a response that failed before its head was delivered. */
   readonly status?: number | undefined;

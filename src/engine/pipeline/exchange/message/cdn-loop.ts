@@ -6,7 +6,10 @@
 import { FieldBlock, type Fields } from './fields.js';
 import { PSEUDONYM } from './own-fields.js';
 
-/** Gateways may be stacked, and a route may lead to another route of the same gateway, so one pass is not yet a loop. */
+/**
+ * A request counts as looping after this many passes. One is too few, because gateways may be chained, and a
+ * route may lead to another route of the same gateway.
+ */
 const MAX_PASSES = 5;
 export const LOOP_DETECTED = 508;
 

@@ -30,12 +30,14 @@ export interface Fields {
   add(name: string, value: string): void;
   /** Appends headers that were serialized in advance, which is cheaper than {@link add}. */
   addBlock(block: FieldBlock): void;
-  /** Replaces every value by one. */
+  /** Replaces all values of the header with this one. */
   set(name: string, value: string): void;
   remove(name: string): void;
   /** From now on, the values that are removed or replaced are kept for {@link removedValues}. */
   recordRemovals(): void;
-  /** The values that the header has lost since {@link recordRemovals}. They may have been added again. */
+  /**
+   * The values that were removed from the header since {@link recordRemovals}, even if they were added again.
+   */
   removedValues(name: string): readonly string[];
   /**
    * Overwrites the header's {@link removedValues}, for example to forget values that do not affect caching.
@@ -106,9 +108,9 @@ export function bitOfName(name: string): number {
  * connection or cached response.
  */
 export class FieldBlock {
-  /** name, value, name, value, … */
+  /** Alternating names and values. */
   readonly flat: readonly string[];
-  /** `name: value\r\n` for each. */
+  /** The serialized block: `name: value\r\n` for each header. */
   readonly http1: Buffer;
   /** The union of {@link bitOfName} for all names in the block. */
   readonly nameBits: number;
@@ -319,7 +321,7 @@ export class FieldList implements Fields {
     return copy;
   }
 
-  /** name, value, name, value, …: a copy. */
+  /** Returns a new array of alternating names and values. */
   toFlat(): string[] {
     const { base, tail } = this;
     return [...(base?.flat ?? []), ...this.#flat, ...tail.flatMap(({ flat }) => flat)];

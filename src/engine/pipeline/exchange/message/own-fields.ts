@@ -5,7 +5,10 @@ import type { RequestHead, ResponseHead } from './heads.js';
 /** The gateway's name in `Via` (RFC 9110 section 7.6.3). */
 export const PSEUDONYM = 'trickster-gateway';
 
-/** The headers that mark a message as having passed through the gateway, for the protocol that it arrived with. */
+/**
+ * The headers that the gateway adds to a forwarded message. There is one set for each HTTP version, which
+ * `Via` includes.
+ */
 interface OwnNames {
   readonly via: FieldBlock;
   /**

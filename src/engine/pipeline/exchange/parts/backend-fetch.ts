@@ -347,7 +347,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     const { body } = exchange;
     if (!isUnsent(failure)) this.#forgetSent();
-    // A backend may close an idle connection at any time, which is no failure of the endpoint.
+    // A pooled connection that closed before the response is probably an idle timeout, not an endpoint
+    // failure.
     if (failure.kind !== 'early' || !reused) exchange.services.observer.onAttemptFailed?.(exchange, failure);
     const outcome = { failure, reused, method: exchange.request.method };
     if (body.done) reportFailure(this.#attempts.current, outcome, exchange.upstreamStartedAt);

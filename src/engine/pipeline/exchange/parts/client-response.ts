@@ -48,10 +48,7 @@ export class ClientResponse implements Carrier {
   isSent = false;
   /** No backend could be reached. */
   isUnavailable = false;
-  /**
-   * The error is known, and its page is being fetched from a service. Other results of the request are
-   * ignored.
-   */
+  /** A custom error page is being fetched from a service. Further request data is ignored meanwhile. */
   awaitsPage = false;
   /** The pacing wrapper of the stream, if the response's bandwidth is limited. */
   #paced: PacedStream | undefined = undefined;
@@ -236,7 +233,10 @@ export class ClientResponse implements Carrier {
     return this.#transmit(head, chunk, now);
   }
 
-  /** Sends a head that already has the gateway's own headers, with the rule's changes applied. */
+  /**
+   * Applies error pages, response steps, pacing and compression to a head that already has the gateway's own
+   * headers, and sends it.
+   */
   #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     const exchange = this.#exchange;
     warnAboutAccelRedirect(exchange, head);

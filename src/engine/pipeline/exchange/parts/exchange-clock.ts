@@ -46,7 +46,7 @@ export class ExchangeClock implements WheelEntry {
   #mayBeQuiet = false;
   /** The caller's `grpc-timeout` ends before the rule's timeout. */
   #isClientDeadline = false;
-  /** The body was still on its way to the backend when the response head was last due. */
+  /** The request body was still being delivered when the response head timeout last expired. */
   #wasUploading = false;
   #idleWatch: IdleWatch | undefined = undefined;
   readonly #exchange: TimedExchange;

@@ -11,7 +11,10 @@ export interface QueueBinding extends QueuedUpstream {
   readonly queue: BackendQueue | undefined;
 }
 
-/** The queues of one worker. All upstreams of a Service port share one, whatever their other settings. */
+/**
+ * The queues of one worker. All upstreams for the same Service port share a queue, even if their other
+ * settings differ.
+ */
 export class BackendQueues {
   readonly #wheel: TimerWheel;
   readonly #thread: number;

@@ -29,7 +29,7 @@ export type Line = typeof FOR_TURN | typeof FOR_ENDPOINT;
  * The indexes of each worker's own cells. They record what to subtract from the totals if the worker dies.
  */
 const OWN_ACTIVE = 0;
-/** For each line: the number of waiting requests, and the ticket of the oldest. */
+/** Two cells each, one per `Line`: the number of waiting requests, and the ticket of the oldest. */
 const OWN_WAITING = 1;
 const OWN_OLDEST = 3;
 /** The number of slots held by requests whose clients have disconnected. */
@@ -128,7 +128,7 @@ export class QueueCounts {
    */
   takeEndpoint(hash: number, max: number, reserved: number): boolean {
     const isContended = Atomics.load(this.#cells, CONTENDED) === (hash | 0);
-    // Count first, so that two workers that compete for the last slot both see each other.
+    // Increment before checking, so that two workers cannot both take the last slot.
     this.#countEndpoint(hash, 1);
     if (this.heldBy(hash) <= max - (isContended ? reserved : 0)) return true;
     this.releaseEndpoint(hash);
@@ -194,7 +194,7 @@ export class QueueCounts {
     const cells = this.#cells;
     let ahead = 0;
     for (let at = COMMON_CELLS; at < cells.length; at += OWN_CELLS) {
-      // Tickets wrap around.
+      // Compare by signed difference, because tickets wrap around at 32 bits.
       const isOlder = ((Atomics.load(cells, at + OWN_OLDEST + line) - ticket) | 0) < 0;
       if (isOlder && Atomics.load(cells, at + OWN_WAITING + line) > 0) ahead++;
     }

@@ -34,7 +34,7 @@ export interface GivenPage extends Omit<ErrorPage, 'service'> {
 }
 
 interface PreparedPage {
-  /** Undefined for the gateway's plain response. */
+  /** The page's content type and body. Undefined if the gateway's plain-text error is used. */
   readonly text: { readonly type: FieldBlock; readonly body: Buffer } | undefined;
   readonly service: PageService | undefined;
   readonly replacesBackends: boolean;

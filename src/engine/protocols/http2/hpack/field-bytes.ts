@@ -11,7 +11,8 @@ export const VALUE_BYTES = Uint8Array.from({ length: 256 }, (_, byte) =>
 const COLON = 58;
 
 export function isBad(bytes: Uint8Array, start: number, end: number, allowed: Uint8Array): boolean {
-  // Only pseudo-header fields begin with a colon; whether one is known is checked with the whole list.
+  // A leading colon marks a pseudo-header. Unknown pseudo-headers are rejected later, when the whole list is
+  // parsed.
   let at = allowed === NAME_BYTES && bytes[start] === COLON ? start + 1 : start;
   for (; at < end; at++) if (allowed[bytes[at] ?? 0] === 0) return true;
   return false;

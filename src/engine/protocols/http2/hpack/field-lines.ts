@@ -34,7 +34,7 @@ class LineName {
  * For each line, call {@link next}, then either {@link text} or {@link skip}.
  */
 export class FieldLines {
-  /** The lines, and the position of the last line's value in them. */
+  /** The serialized header lines. `start` and `end` delimit the value that `skip` found last. */
   bytes = Buffer.allocUnsafeSlow(16_384);
   start = 0;
   end = 0;
@@ -119,8 +119,8 @@ export class FieldLines {
     const name = headerName(latin1Slice(bytes, start, end).toLowerCase());
     const line = new LineName(new KnownBytes(this.#view, start, length), name);
     if (length > LONGEST_NAME) return line;
-    // An evicted entry may still be referenced as another name's successor, so it must not keep a chain of entries
-    // alive.
+    // Unlink the evicted entry. Another name's `next` may still point to it, which would keep a whole chain
+    // of evicted entries in memory.
     if (known !== undefined) known.next = undefined;
     return (this.#names[slot] = line);
   }

@@ -6,7 +6,7 @@ import { isBad, NAME_BYTES, trimValue, VALUE_BYTES } from './field-bytes.js';
 
 /** Size in bytes of the table we let the peer use: the initial SETTINGS_HEADER_TABLE_SIZE, never changed. */
 const MAX_TABLE_SIZE = 4096;
-/** A power of two that holds every entry of a full table: 4096 / 32. */
+/** The ring's size: the most entries that a full table can hold, 4096 / 32. */
 const RING = 128;
 
 /** Flags for a malformed field. A field that takes its name from a table entry inherits only `BAD_NAME`. */

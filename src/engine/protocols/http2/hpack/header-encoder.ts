@@ -10,7 +10,7 @@ import { copyBytes } from '../../../transport/copy-bytes.js';
 
 /** The maximum table size that the encoder uses, even if the peer allows more. */
 const MAX_TABLE_SIZE = 4096;
-/** A power of two that holds every entry of a full table: 4096 / 32. */
+/** The ring's size: the most entries that a full table can hold, 4096 / 32. */
 const RING = 128;
 /** The number of names that a connection remembers for indexing. Past this limit, the list is pruned. */
 const MAX_NAMES = 256;
