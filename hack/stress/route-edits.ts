@@ -1,5 +1,5 @@
 /** Steady traffic through a full cache while its route is edited. Resident memory must level off. */
-import { Agent, get, type IncomingMessage } from 'node:http';
+import { Agent } from 'node:http';
 import { finished } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Dice } from '../../test/support/seeded-random.js';
@@ -9,6 +9,7 @@ import { startTrickster } from '../bench/contenders/trickster.js';
 import { startOrigin } from '../bench/measure-scenario.js';
 import { residentBytes } from '../bench/process-meter.js';
 import { reportLine } from './report-line.js';
+import { openResponse } from '../../test/support/send-request.js';
 
 const EDIT_EVERY_MS = 2_000;
 const REQUESTS_PER_SECOND = 150;
@@ -83,9 +84,7 @@ async function isServed(agent: Agent, port: number, dice: Dice): Promise<boolean
   const size = 4_000 + 12_000 * (object % SIZES);
   const path = `/${dice.chance(20) ? 'private' : 'image'}/${size}/${object}`;
   const headers = { host: dice.chance(50) ? CHANGING_HOST : 'site.bench.test' };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    get({ agent, host: '127.0.0.1', port, path, headers }, resolve).on('error', reject);
-  });
+  const response = await openResponse(port, { agent, path, headers });
   let received = 0;
   await finished(response.on('data', (chunk: Buffer) => (received += chunk.length)));
   return response.statusCode === 200 && received === size;

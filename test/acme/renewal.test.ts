@@ -8,9 +8,10 @@ import { expect } from 'chai';
 import { AcmeClient } from '../../src/control-plane/acme/acme-client.js';
 import type { IssuedCertificate } from '../../src/control-plane/acme/issued-certificate.js';
 import { systemClock } from '../../src/shared/util/async/clock.js';
+import { sendRequest } from '../support/send-request.js';
 import { once, until } from '../support/until.js';
 import { CA_FILE, SIX_DAYS_S } from './pebble.js';
-import { plainGet, useSite, type Visit } from './site.js';
+import { useSite, type Visit } from './site.js';
 
 describe('the life of an automatic certificate', function () {
   this.timeout(180_000);
@@ -30,11 +31,8 @@ describe('the life of an automatic certificate', function () {
       SIX_DAYS_S * 1000,
       2000,
     );
-    const { statusCode, headers } = await plainGet(pebble.httpPort, '/cart?id=1');
-    expect([statusCode, headers.location]).to.eql([
-      308,
-      `https://shop.test:${gateway.ports.https}/cart?id=1`,
-    ]);
+    const { status, headers } = await sendRequest(pebble.httpPort, { host: 'shop.test', path: '/cart?id=1' });
+    expect([status, headers.location]).to.eql([308, `https://shop.test:${gateway.ports.https}/cart?id=1`]);
     expect(await gateway.status()).to.not.match(/BAD|WARN/);
     expect(site.stored('**/*.pem')).to.have.length(2);
     for (const path of [...site.stored('**/*.pem'), ...site.stored('v1'), ...site.stored('v1/*')])

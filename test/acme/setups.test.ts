@@ -4,7 +4,8 @@ import { expect } from 'chai';
 
 import { codeBlocks } from '../support/docs/pages.js';
 import { freePort } from '../support/free-port.js';
-import { plainGet, useSite } from './site.js';
+import { useSite } from './site.js';
+import { sendRequest } from '../support/send-request.js';
 
 const GUIDE = codeBlocks('docs/guides/automatic-https.md').find(({ text }) =>
   text.includes('kind: Gateway'),
@@ -74,8 +75,13 @@ describe('automatic certificates in different setups', function () {
     });
     const shop = await site.trusted(gateway, pebble);
     expect(shop.body).to.equal('backend /');
-    expect((await plainGet(pebble.httpPort, '/')).headers.location).to.equal('https://shop.test/');
-    expect((await plainGet(pebble.httpPort, '/.well-known/acme-challenge/another')).statusCode).to.equal(403);
+    expect((await sendRequest(pebble.httpPort, { host: 'shop.test', path: '/' })).headers.location).to.equal(
+      'https://shop.test/',
+    );
+    expect(
+      (await sendRequest(pebble.httpPort, { host: 'shop.test', path: '/.well-known/acme-challenge/another' }))
+        .status,
+    ).to.equal(403);
 
     write(gateway.ports.https, listener('blog', gateway.ports.https));
     await gateway.logs(/cannot obtain certificate/);

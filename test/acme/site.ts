@@ -1,8 +1,7 @@
 import { execFile } from 'node:child_process';
 import { createPrivateKey, type X509Certificate } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
-import { createServer, get as getPlain, type IncomingMessage } from 'node:http';
-import { get } from 'node:https';
+import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { TLSSocket } from 'node:tls';
@@ -11,6 +10,7 @@ import { promisify } from 'node:util';
 import { AcmeSession } from '../../src/control-plane/acme/acme-session.js';
 import { freePorts } from '../support/free-ports.js';
 import { gatewayCommand } from '../support/launch-gateway.js';
+import { openResponse } from '../support/send-request.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
 import { once, until, waitFor } from '../support/until.js';
 import { CA_FILE, Pebble, Program } from './pebble.js';
@@ -111,17 +111,12 @@ export class Site {
   }
 
   /** On a new connection. Only the CA's root is trusted. */
-  async visit({ ports }: Instance, { root }: Pebble, servername = 'shop.test'): Promise<Visit> {
-    const request = get({
-      host: '127.0.0.1',
-      port: ports.https,
-      servername,
-      headers: { host: servername },
-      ca: root,
-      rejectUnauthorized: false,
-      agent: false,
+  async visit({ ports }: Instance, { root }: Pebble, host = 'shop.test'): Promise<Visit> {
+    const response = await openResponse(ports.https, {
+      host,
+      isSecure: true,
+      tls: { ca: root, rejectUnauthorized: false },
     });
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
     const { socket } = response;
     if (!(socket instanceof TLSSocket)) throw new Error('the connection has no TLS');
     const tls = { certificate: socket.getPeerX509Certificate()!, isTrusted: socket.authorized };
@@ -173,10 +168,4 @@ export function useSite(): () => Site {
     await site.close();
   });
   return () => site;
-}
-
-export async function plainGet(port: number, path: string): Promise<IncomingMessage> {
-  const request = getPlain({ host: '127.0.0.1', port, path, headers: { host: 'shop.test' }, agent: false });
-  const [response] = (await once(request, 'response')) as [IncomingMessage];
-  return response.resume();
 }

@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer, type IncomingMessage, request as httpRequest, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 
 import { parse } from 'yaml';
@@ -21,6 +21,7 @@ import {
   MODSECURITY_MODULES,
   modSecurityDirectives,
 } from '../support/nginx-modsecurity.js';
+import { sendRequest } from '../support/send-request.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
 import { until } from '../support/until.js';
 
@@ -151,12 +152,8 @@ function backend(request: IncomingMessage, response: ServerResponse): void {
   request.resume().on('end', () => response.end());
 }
 
-async function sendTo(port: number, { host, path, method, headers, body }: FixtureRequest): Promise<number> {
-  const options = { host: '127.0.0.1', port, path, method, headers: { host, ...headers }, agent: false };
-  const [response] = (await once(httpRequest(options).end(body), 'response')) as [IncomingMessage];
-  await once(response.resume(), 'end');
-  return response.statusCode ?? 0;
-}
+const sendTo = async (port: number, request: FixtureRequest): Promise<number> =>
+  (await sendRequest(port, request)).status;
 
 async function observeNginx(): Promise<readonly Verdict[]> {
   const [port = 0, backendPort = 0] = await freePorts(2);

@@ -11,8 +11,8 @@ import { join } from 'node:path';
 import { Cluster, repository } from '../e2e/runner/cluster.js';
 import { eventually, launch, mustRun } from '../e2e/runner/command.js';
 import type { Fields } from '../support/app/migrated-site.js';
-import { sendRequest } from '../support/ingress/send-request.js';
 import type { Probe, Site } from './sites.js';
+import { sendRequest } from '../support/send-request.js';
 
 /** What a client and a backend see of one request. */
 interface Outcome {
@@ -236,7 +236,7 @@ async function probe(sites: readonly Site[]): Promise<ReadonlyMap<Probe, Outcome
   for (const { port, probes } of sites)
     await Promise.all(
       probes.map(async (one) => {
-        const { status, headers, body } = await sendRequest({ http: port, https: 0 }, one, one);
+        const { status, headers, body } = await sendRequest(port, one);
         outcomes.set(one, {
           status,
           location: headers.location,

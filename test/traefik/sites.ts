@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 
 import { type Fields, HTPASSWD, ANN } from '../support/app/migrated-site.js';
-import type { RequestSpec } from '../support/ingress/send-request.js';
+import type { TestRequest } from '../support/send-request.js';
 import { manifest } from '../support/translation/manifests.js';
 
 export const NODE_ADDRESS = '10.244.0.1';
@@ -20,7 +20,7 @@ export interface Site {
   readonly probes: readonly Probe[];
 }
 
-export interface Probe extends RequestSpec {
+export interface Probe extends TestRequest {
   readonly host: string;
   readonly path: string;
 }

@@ -4,13 +4,14 @@
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { Agent, createServer, get, type IncomingMessage } from 'node:http';
+import { Agent, createServer } from 'node:http';
 
 import { freePort } from '../../../test/support/free-port.js';
 import { TestRun } from '../../apps/support/test-run.js';
 import { Checklist } from '../../testing/checklist.js';
 import { CACHE_MIB, OTHER_CACHES, type StartCache, startGateway } from './caches.js';
 import { type Item, MAX_BYTES, WORKLOADS } from './workloads.js';
+import { openResponse } from '../../../test/support/send-request.js';
 
 /** How many percentage points the gateway may be behind the best other cache. Two rounds of `loop` are four points. */
 const toleranceOf = (workload: string): number => (workload === 'loop' ? 4 : 2);
@@ -21,14 +22,7 @@ type Ratios = Readonly<Record<'requests' | 'bytes', number>>;
 const list = new Checklist();
 
 async function download(agent: Agent, port: number, { name, bytes }: Item): Promise<void> {
-  const options = {
-    agent,
-    host: '127.0.0.1',
-    port,
-    path: `/${name}/${bytes}`,
-    headers: { host: 'localhost' },
-  };
-  const [response] = (await once(get(options), 'response')) as [IncomingMessage];
+  const response = await openResponse(port, { agent, host: 'localhost', path: `/${name}/${bytes}` });
   let received = 0;
   await once(
     response.on('data', (chunk: Buffer) => (received += chunk.length)),

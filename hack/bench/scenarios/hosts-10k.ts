@@ -1,5 +1,4 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { request } from 'node:http';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { PREFIXES, type Contender } from '../contenders/contender.js';
@@ -7,6 +6,7 @@ import { wrk } from '../load/wrk.js';
 import { BUILD } from '../paths.js';
 import { lanes, type Fact, type Scenario } from '../scenario.js';
 import { residentBytes } from '../process-meter.js';
+import { sendRequest } from '../../../test/support/send-request.js';
 
 const HOSTS = 10_000;
 const SCRIPT = path.join(BUILD, 'hosts.lua');
@@ -83,15 +83,10 @@ async function swapMs(contender: Contender, revision: number): Promise<number> {
 }
 
 /** The route for every host responds as well: only the header tells that it was the changed one. */
-function serves(port: number, revision: number): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const headers = { host: 'changing.bench.test' };
-    const target = `/revision-${revision}/1k`;
-    request({ port, host: '127.0.0.1', path: target, headers, agent: false }, (response) => {
-      response.resume();
-      resolve(response.statusCode === 200 && response.headers['x-revision'] === String(revision));
-    })
-      .on('error', reject)
-      .end();
+async function serves(port: number, revision: number): Promise<boolean> {
+  const { status, headers } = await sendRequest(port, {
+    host: 'changing.bench.test',
+    path: `/revision-${revision}/1k`,
   });
+  return status === 200 && headers['x-revision'] === String(revision);
 }

@@ -5,7 +5,7 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { Agent, type IncomingMessage, request } from 'node:http';
+import { Agent } from 'node:http';
 import path from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
@@ -19,6 +19,7 @@ import { dataEnd, isReady } from '../../time-series/server.js';
 import { BUILD } from '../paths.js';
 import { residentBytes } from '../process-meter.js';
 import { type PanelRequest, requestsAt, samplesUntil } from './panels.js';
+import { openResponse } from '../../../test/support/send-request.js';
 
 export const SERIES_REFRESH = 'series-refresh';
 
@@ -63,10 +64,12 @@ async function send(
     'content-type': 'application/x-www-form-urlencoded',
     'x-grafana-id': `viewer-${viewer}`,
   };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request({ host: '127.0.0.1', port, path: target, method, headers, agent }, resolve)
-      .on('error', reject)
-      .end(method === 'POST' ? text : undefined);
+  const response = await openResponse(port, {
+    path: target,
+    method,
+    headers,
+    agent,
+    body: method === 'POST' ? text : undefined,
   });
   const body = await buffer(response);
   if (response.statusCode !== 200)

@@ -1,4 +1,6 @@
-import { request, type OutgoingHttpHeaders } from 'node:http';
+import type { OutgoingHttpHeaders } from 'node:http';
+
+import { sendRequest } from '../../../test/support/send-request.js';
 
 export interface Sending {
   readonly path?: string;
@@ -13,21 +15,9 @@ export function send(
   host: string,
   { path = '/', headers, body, timeoutMs = 20_000 }: Sending = {},
 ): Promise<number | string> {
-  return new Promise((resolve) => {
-    const fail = (error: NodeJS.ErrnoException): void => {
-      resolve(error.code ?? error.message);
-    };
-    const options = { host: '127.0.0.1', port, path, method: body ? 'POST' : 'GET', agent: false };
-    request(
-      { ...options, headers: { host, ...headers }, signal: AbortSignal.timeout(timeoutMs) },
-      (response) => {
-        response.on('error', fail).on('end', () => {
-          resolve(response.statusCode ?? 0);
-        });
-        response.resume();
-      },
-    )
-      .on('error', fail)
-      .end(body);
-  });
+  const signal = AbortSignal.timeout(timeoutMs);
+  return sendRequest(port, { host, path, method: body ? 'POST' : 'GET', headers, body, signal }).then(
+    ({ status }) => status,
+    (error: unknown) => (error as NodeJS.ErrnoException).code ?? String(error),
+  );
 }

@@ -1,4 +1,4 @@
-import { get as httpGet, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 
 import { expect } from 'chai';
@@ -7,9 +7,9 @@ import {
   AccessFixture,
   BASIC,
   type FixtureRequest,
-  type FixtureResponse,
   passwordOf,
 } from '../../support/access/access-fixture.js';
+import { openResponse, type TestResponse } from '../../support/send-request.js';
 import { until } from '../../support/until.js';
 
 const LIMIT = { keys: ['header:User-Agent'], limit: 3, window: '24h', count: 'Backend' };
@@ -101,7 +101,7 @@ describe('a rate limit with count: Backend', function () {
     path: string,
     client: string,
     rest: Partial<FixtureRequest> = {},
-  ): Promise<FixtureResponse> =>
+  ): Promise<TestResponse> =>
     fixture.send({
       host: `${name}.test`,
       path,
@@ -113,7 +113,7 @@ describe('a rate limit with count: Backend', function () {
       },
     });
 
-  type Send = (index: number) => Promise<FixtureResponse>;
+  type Send = (index: number) => Promise<TestResponse>;
 
   async function inTurn(count: number, send: Send): Promise<string> {
     const statuses = [];
@@ -235,7 +235,7 @@ describe('a rate limit with count: Backend', function () {
   });
 
   it('sends a sliced response whole, or refuses it', async () => {
-    const range = (client: string, bytes: string): Promise<FixtureResponse> =>
+    const range = (client: string, bytes: string): Promise<TestResponse> =>
       get('pages', '/large', client, { headers: { range: `bytes=${bytes}` } });
     await range('slices', '0-99');
     await until(async () => (await range('crawler', '0-99')).status === 206);
@@ -249,12 +249,7 @@ describe('a rate limit with count: Backend', function () {
     const path = '/large-lost';
     await get('pages', path, 'lost', { headers: { range: 'bytes=0-' } });
     const headers = { host: 'pages.test', 'user-agent': 'crawler' };
-    const unread = await new Promise<IncomingMessage>((resolve, reject) => {
-      httpGet({ host: '127.0.0.1', port: fixture.httpPort, path, headers, agent: false }, resolve).on(
-        'error',
-        reject,
-      );
-    });
+    const unread = await openResponse(fixture.httpPort, { path, headers });
     await get('pages', path, 'lost', { method: 'POST', headers: { range: 'bytes=0-0' } });
     await until(async () => (await get('pages', path, 'crawler', { method: 'HEAD' })).status === 429);
     expect((await buffer(unread)).length).to.equal(LARGE.length);

@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import { BASIC_OBJECTS, gatewayOn } from '../../support/basic-objects.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
-import { sendRequest } from '../../support/ingress/send-request.js';
+import { sendRequest } from '../../support/send-request.js';
 
 const [CLASS, POOL] = BASIC_OBJECTS;
 const PARAMETERS = { name: 'controls', namespace: 'trickster-gateway' };
@@ -55,7 +55,7 @@ describe('the controls that a class references', () => {
   });
 
   const send = (client: string, path = '/') =>
-    sendRequest(gateway.ports, { host: 'shop.test', path }, { headers: { 'x-forwarded-for': client } });
+    sendRequest(gateway.ports, { host: 'shop.test', path, headers: { 'x-forwarded-for': client } });
 
   async function statusesOf(...clients: string[]): Promise<number[]> {
     const statuses = [];

@@ -3,13 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { generateKeyPair } from 'jose';
 
-import { type FixtureResponse, TestIssuer } from '../../support/access/access-fixture.js';
+import { TestIssuer } from '../../support/access/access-fixture.js';
 import { OidcFixture } from '../../support/access/oidc-fixture.js';
 import { TestBrowser } from '../../support/access/test-browser.js';
+import type { TestResponse } from '../../support/send-request.js';
 import { until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
-const seenIn = ({ body }: FixtureResponse): Readonly<Record<string, string | undefined>> =>
+const seenIn = ({ body }: TestResponse): Readonly<Record<string, string | undefined>> =>
   JSON.parse(body) as Record<string, string>;
 
 describeOverProtocols('single sign-on with OpenID Connect', function (protocol) {

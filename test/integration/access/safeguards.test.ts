@@ -1,4 +1,4 @@
-import { get, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
@@ -13,9 +13,9 @@ import {
   BASIC,
   passwordOf,
   type FixtureRequest,
-  type FixtureResponse,
 } from '../../support/access/access-fixture.js';
 import { type ClientProtocol, describeOverProtocols } from '../../support/client-protocols.js';
+import { openResponse, type TestResponse } from '../../support/send-request.js';
 import { until } from '../../support/until.js';
 
 const APP = { name: 'app', port: 80 };
@@ -266,12 +266,7 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
     /** The server sends the page when the response has begun, so that only the body filter is slow. */
     const load = async (): Promise<() => Promise<string>> => {
       const headers = { host: 'filtered.test', ...passwordOf('ann') };
-      const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        get({ host: '127.0.0.1', port: fixture.httpPort, headers, agent: false }, resolve).on(
-          'error',
-          reject,
-        );
-      });
+      const response = await openResponse(fixture.httpPort, { headers });
       return () => {
         page?.end('a'.repeat(200_000));
         return text(response).then(
@@ -287,7 +282,7 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
   for (const [version, client] of Object.entries(VERSIONS).filter(([, { over }]) => over === protocol))
     for (const [name, { requests = 1, isConcurrent, path = '/', evidence = '' }] of Object.entries(WAYS))
       describe(`${name}, HTTP/${version}`, () => {
-        const send = async (headers: Record<string, string>, expected: number): Promise<FixtureResponse> => {
+        const send = async (headers: Record<string, string>, expected: number): Promise<TestResponse> => {
           await until(() => Object.keys(connectionsInUse()).length === 0, 1);
           received.length = charged.length = 0;
           concurrency = isConcurrent ? requests : 1;

@@ -1,4 +1,3 @@
-import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 
@@ -12,7 +11,8 @@ import {
   ORDINARY_TEXTS,
 } from '../../support/access/ordinary-texts.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
-import { once, until } from '../../support/until.js';
+import { sendRequest } from '../../support/send-request.js';
+import { until } from '../../support/until.js';
 
 const SQL = "1' or '1'='1";
 const JSON_TYPE = { 'content-type': 'application/json' };
@@ -27,18 +27,10 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
     { host = 'plain', method = 'POST', path = '/' } = {},
   ) {
     const all = { host: `${host}.test`, 'content-length': Buffer.byteLength(body), ...headers };
-    const request = httpRequest({
-      host: '127.0.0.1',
-      port: fixture.httpPort,
-      method,
-      path,
-      headers: all,
-      agent: false,
-    });
-    const [response] = (await once(request.end(body), 'response')) as [IncomingMessage];
-    const echo = await buffer(response);
-    if (response.statusCode === 200) expect(echo.equals(Buffer.from(body))).to.equal(true);
-    return response.statusCode;
+    const response = await sendRequest(fixture.httpPort, { method, path, headers: all, body });
+    if (response.status === 200)
+      expect(Buffer.from(response.body, 'latin1').equals(Buffer.from(body))).to.equal(true);
+    return response.status;
   }
   const message = (text: string) => send(JSON_TYPE, JSON.stringify({ text }));
   const part = (head: string, { value = 'words', boundary = '"b-1"', host = 'plain' } = {}) =>
@@ -266,16 +258,7 @@ describeWithModSecurity('the defaults of the web application firewall', () => {
     const body = JSON.stringify({ a: 'word '.repeat(140_000) });
     const url = `http://127.0.0.1:${fixture.managementPort}/trickster/waf-observations`;
     const headers = { host: 'observed.test', ...JSON_TYPE, 'transfer-encoding': 'chunked' };
-    const chunked = httpRequest({
-      host: '127.0.0.1',
-      port: fixture.httpPort,
-      method: 'POST',
-      path: '/chunked',
-      headers,
-      agent: false,
-    });
-    const [response] = (await once(chunked.end(body), 'response')) as [IncomingMessage];
-    await buffer(response);
+    await sendRequest(fixture.httpPort, { method: 'POST', path: '/chunked', headers, body });
     await send({ ...JSON_TYPE, 'content-encoding': 'gzip' }, gzipSync(body), {
       host: 'observed',
       method: 'PUT',

@@ -14,8 +14,8 @@ import { calculateJwkThumbprint, type JWK } from 'jose';
 
 import { BASICS } from '../../support/basic-objects.js';
 import { TestAuthority } from '../../support/certificates.js';
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
-import { type GatewayPorts, sendRequest } from '../../support/ingress/send-request.js';
+import { FixtureGateway, type GatewayPorts } from '../../support/ingress/fixture-gateway.js';
+import { sendRequest } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until } from '../../support/until.js';
 

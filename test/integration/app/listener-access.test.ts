@@ -2,9 +2,9 @@ import { expect } from 'chai';
 
 import { stringify } from 'yaml';
 
-import { sendRequest } from '../../support/ingress/send-request.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import { sendRequest, type TestRequest } from '../../support/send-request.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 
 const API = 'gateway.networking.k8s.io/v1';
@@ -48,8 +48,8 @@ describe('access control on listeners', function () {
   const second = new FixtureService('second');
   const services = [app, other, auth, second];
   let gateway: FixtureGateway;
-  const get = (host: string, target = '/', context: Parameters<typeof sendRequest>[2] = {}) =>
-    sendRequest(gateway.ports, { host, path: target }, context);
+  const get = (host: string, target = '/', context: TestRequest = {}) =>
+    sendRequest(gateway.ports, { host, path: target, ...context });
 
   before(async () => {
     gateway = await FixtureGateway.start(async ({ http: port }) => {

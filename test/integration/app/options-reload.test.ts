@@ -1,5 +1,4 @@
 import { renameSync, symlinkSync } from 'node:fs';
-import { type IncomingMessage, request } from 'node:http';
 
 import { expect } from 'chai';
 import { Subject } from 'rxjs';
@@ -10,8 +9,9 @@ import { OptionsFile } from '../../../src/options/options-file.js';
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePorts } from '../../support/free-ports.js';
+import { sendRequest } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { once, until } from '../../support/until.js';
+import { until } from '../../support/until.js';
 
 describe('the configuration file of a running gateway', function () {
   this.timeout(30_000);
@@ -45,12 +45,8 @@ ${more}`,
   const get = (port: number, path: string): Promise<Response> =>
     fetch(`http://127.0.0.1:${String(port)}${path}`);
   /** On a connection of its own: those that are open keep the settings of their listener. */
-  const post = async (): Promise<number | undefined> => {
-    const requests = request({ port: ports.http, method: 'POST', agent: false }).end('0123456789');
-    const [response] = (await once(requests, 'response')) as [IncomingMessage];
-    response.resume();
-    return response.statusCode;
-  };
+  const post = async (): Promise<number> =>
+    (await sendRequest(ports.http, { method: 'POST', body: '0123456789' })).status;
   const status = (): Promise<string> =>
     statusCommand(undefined, { mgmt: `http://127.0.0.1:${String(ports.mgmt)}` });
   const scrape = async (): Promise<string> => (await get(ports.metrics, '/metrics')).text();

@@ -11,7 +11,7 @@ import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { listAt, textAt } from '../../../src/control-plane/kube/client/json.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
-import { getStatus } from '../../support/site-client.js';
+import { sendRequest } from '../../support/send-request.js';
 import { until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { createGateway, startUntilReady, testOptions } from '../../support/app/standalone-gateway.js';
@@ -65,9 +65,9 @@ describeOverProtocols('tracing', function (protocol) {
           });
   }
 
-  const sendRequest = async (traceparent?: string): Promise<string> => {
+  const send = async (traceparent?: string): Promise<string> => {
     const headers = traceparent === undefined ? {} : { traceparent };
-    await getStatus(protocol, port, '/', headers);
+    await sendRequest(port, { host: 'site.test', headers, protocol });
     return String(requests.at(-1)?.['traceparent']);
   };
 
@@ -95,7 +95,7 @@ describeOverProtocols('tracing', function (protocol) {
   });
 
   it('goes on with the trace of a client: its span, ours, then that of the backend', async () => {
-    const seen = await sendRequest(`00-${TRACE}-${PARENT}-01`);
+    const seen = await send(`00-${TRACE}-${PARENT}-01`);
     await until(() => spans.filter(({ trace }) => trace === TRACE).length === 2);
     const [request, backend] = spans.filter(({ trace }) => trace === TRACE);
     expect(request).to.include({ name: 'GET /', parent: PARENT });
@@ -105,11 +105,11 @@ describeOverProtocols('tracing', function (protocol) {
 
   it('leaves a trace alone that its client does not record', async () => {
     const given = `00-${'a'.repeat(32)}-${PARENT}-00`;
-    expect(await sendRequest(given)).to.equal(given);
+    expect(await send(given)).to.equal(given);
   });
 
   it('begins a trace where there is none', async () => {
-    const [, trace, id] = (await sendRequest()).split('-');
+    const [, trace, id] = (await send()).split('-');
     await until(() => spans.some((span) => span.id === id));
     expect(spans.find((span) => span.id === id)?.trace).to.equal(trace);
   });

@@ -1,5 +1,3 @@
-import { get } from 'node:http';
-
 import { expect } from 'chai';
 
 import { SESSION_KEYS } from '../../../src/engine/runtime/data-plane/process-keys.js';
@@ -12,6 +10,7 @@ import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { MoodyOrigin } from '../../support/engine/moody-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest } from '../../support/send-request.js';
 import { until } from '../../support/until.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 import { describeWithReusePort } from '../../support/transports.js';
@@ -90,21 +89,14 @@ describeWithReusePort('Endpoints that are watched', function () {
   };
 
   /** Each on a connection of its own, so that any worker may have it. */
-  const sendRequest = (headers: Record<string, string> = {}): Promise<Response> =>
-    new Promise((resolve, reject) => {
-      get({ host: '127.0.0.1', port, agent: false, headers }, (response) => {
-        let body = '';
-        response.setEncoding('utf8').on('data', (text: string) => (body += text));
-        response.on('end', () => {
-          const cookie = response.headers['set-cookie']?.[0]?.split(';')[0];
-          resolve({ status: response.statusCode ?? 0, body, cookie });
-        });
-      }).on('error', reject);
-    });
+  const send = async (sent: Record<string, string> = {}): Promise<Response> => {
+    const { status, body, headers } = await sendRequest(port, { headers: sent });
+    return { status, body, cookie: headers['set-cookie']?.[0]?.split(';')[0] };
+  };
 
   const sendMany = async (count: number): Promise<readonly Response[]> => {
     const responses: Response[] = [];
-    for (let index = 0; index < count; index++) responses.push(await sendRequest());
+    for (let index = 0; index < count; index++) responses.push(await send());
     return responses;
   };
 
@@ -127,7 +119,7 @@ describeWithReusePort('Endpoints that are watched', function () {
     await pool.apply(all);
     // Its full share would be 70 requests.
     expect((await sendMany(210)).filter(({ body }) => body === 'c').length).to.be.below(35);
-    await until(async () => (await sendRequest()).body === 'c', 0);
+    await until(async () => (await send()).body === 'c', 0);
   });
 
   it('tries an ejected endpoint again later [extended]', async () => {
@@ -135,7 +127,7 @@ describeWithReusePort('Endpoints that are watched', function () {
     await origins[0]!.become('failing');
     await sendMany(30);
     await origins[0]!.become('well');
-    await until(async () => (await sendRequest()).body === 'a');
+    await until(async () => (await send()).body === 'a');
     expect(pool.endpoints.endpoints.map(({ ejections }) => ejections > 0)).to.include(true);
   });
 
@@ -145,7 +137,7 @@ describeWithReusePort('Endpoints that are watched', function () {
     const startedAt = performance.now();
     let failed = 0;
     await until(async () => {
-      if ((await sendRequest()).status === 500) failed++;
+      if ((await send()).status === 500) failed++;
       return failed >= 5 && performance.now() - startedAt >= 1_500;
     }, 0);
     // 50, 100, 200, 400, 800 ms: one error for each return.
@@ -196,24 +188,24 @@ describeWithReusePort('Endpoints that are watched', function () {
   it('moves a session once when its endpoint is out, and keeps it there [extended]', async () => {
     const sessionPersistence = { type: 'cookie', name: 'home', lifetime: 'session' } as const;
     await pool.apply(configurationOf({ health: HEALTH }, { sessionPersistence }));
-    const first = await sendRequest();
+    const first = await send();
     const home = origins.find(({ name }) => name === first.body)!;
     await home.become('failing');
     await until(() => pool.endpoints.impaired.length > 0);
-    const moved = await sendRequest({ cookie: first.cookie! });
+    const moved = await send({ cookie: first.cookie! });
     expect(moved).to.include({ status: 200 });
     expect(moved.body).not.to.equal(home.name);
     await home.become('well');
     await until(() => pool.endpoints.impaired.length === 0);
     const cookie = moved.cookie!;
-    for (let index = 0; index < 6; index++) expect((await sendRequest({ cookie })).body).to.equal(moved.body);
+    for (let index = 0; index < 6; index++) expect((await send({ cookie })).body).to.equal(moved.body);
   });
 
   it('drains an endpoint that is about to end: who has a session there stays, nobody else comes [extended]', async () => {
     const sessionPersistence = { type: 'cookie', name: 'home', lifetime: 'session' } as const;
     const serving = configurationOf({}, { sessionPersistence });
     await pool.apply(serving);
-    const { body, cookie = '' } = await sendRequest();
+    const { body, cookie = '' } = await send();
     const leaving = origins.find(({ name }) => name === body)!.port;
     await pool.apply({
       ...serving,
@@ -227,7 +219,7 @@ describeWithReusePort('Endpoints that are watched', function () {
     expect(bodiesOf(await sendMany(12)))
       .to.have.length(2)
       .and.not.include(body);
-    for (let index = 0; index < 6; index++) expect((await sendRequest({ cookie })).body).to.equal(body);
+    for (let index = 0; index < 6; index++) expect((await send({ cookie })).body).to.equal(body);
   });
 
   it('keeps clients in a table that all workers share', async () => {
@@ -238,8 +230,8 @@ describeWithReusePort('Endpoints that are watched', function () {
     } as const;
     await pool.apply(configurationOf({}, { sessionPersistence }));
     const user = { 'x-user': 'ann' };
-    const first = await sendRequest(user);
-    for (let index = 0; index < 8; index++) expect((await sendRequest(user)).body).to.equal(first.body);
+    const first = await send(user);
+    for (let index = 0; index < 8; index++) expect((await send(user)).body).to.equal(first.body);
     expect(first.cookie).to.equal(undefined);
     expect(bodiesOf(await sendMany(12))).to.have.length(1);
   });
@@ -249,7 +241,7 @@ describeWithReusePort('Endpoints that are watched', function () {
     for (const origin of origins) await origin.become('hanging');
     const held: Promise<Response>[] = [];
     for (let count = 1; count <= 9; count++) {
-      held.push(sendRequest());
+      held.push(send());
       await until(() => origins.reduce((sum, { requests }) => sum + requests, 0) === count);
     }
     expect(origins.map(({ requests }) => requests)).to.deep.equal([3, 3, 3]);

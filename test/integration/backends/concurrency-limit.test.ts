@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -10,6 +10,7 @@ import { gatewayOf, manifestsOf, policyOf, routeOf, serviceOf } from '../../supp
 import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest, type TestResponse } from '../../support/send-request.js';
 import { once, until, waitFor } from '../../support/until.js';
 
 const LIMITS = {
@@ -63,19 +64,11 @@ describe('The concurrency limit of a backend, with two workers', function () {
     return manifestsOf([...BASIC_OBJECTS, gatewayOf(port), ...sites]);
   }
 
-  async function get(site: Site, path: string, signal?: AbortSignal): Promise<IncomingMessage> {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const options = { port, host: '127.0.0.1', path, headers: { host: `${site}.test` }, agent: false };
-      request({ ...options, ...(signal && { signal }) }, resolve)
-        .on('error', reject)
-        .end();
-    });
-    await text(response);
-    return response;
-  }
+  const get = (site: Site, path: string, signal?: AbortSignal): Promise<TestResponse> =>
+    sendRequest(port, { host: `${site}.test`, path, signal });
 
-  const statusesOf = async (responses: readonly Promise<IncomingMessage>[]): Promise<unknown[]> =>
-    (await Promise.all(responses)).map(({ statusCode }) => statusCode);
+  const statusesOf = async (responses: readonly Promise<TestResponse>[]): Promise<unknown[]> =>
+    (await Promise.all(responses)).map(({ status }) => status);
 
   const queueIs = (site: Site, wanted: Partial<QueueView>): Promise<void> =>
     waitFor(`${JSON.stringify(wanted)} in the queue of ${site}`, async () => {
@@ -128,14 +121,14 @@ describe('The concurrency limit of a backend, with two workers', function () {
   it('serves hits at once, forwards the others in order, and rejects those that do not fit', async () => {
     await get('single', '/hit');
     const release = await occupy('single');
-    const waiting: Promise<IncomingMessage>[] = [];
+    const waiting: Promise<TestResponse>[] = [];
     for (const path of ['/1', '/2', '/3']) {
       waiting.push(get('single', path));
       await queueIs('single', { waiting: waiting.length });
     }
-    expect((await get('single', '/hit')).statusCode).to.equal(200);
-    const { statusCode, headers } = await get('single', '/4');
-    expect([statusCode, headers['retry-after']]).to.deep.equal([503, '1']);
+    expect((await get('single', '/hit')).status).to.equal(200);
+    const { status, headers } = await get('single', '/4');
+    expect([status, headers['retry-after']]).to.deep.equal([503, '1']);
     expect(headers['proxy-status']).to.include('connection_limit_reached');
     await release();
     expect(await statusesOf(waiting)).to.deep.equal([200, 200, 200]);
@@ -145,12 +138,12 @@ describe('The concurrency limit of a backend, with two workers', function () {
   it('sends a stale response when the wait ends, or else 503', async () => {
     for (const path of ['/stale', '/strict']) await get('brief', path);
     const release = await occupy('brief');
-    await until(async () => (await get('brief', '/strict')).statusCode !== 200, 100);
+    await until(async () => (await get('brief', '/strict')).status !== 200, 100);
     for (const path of ['/strict', '/never-stored']) {
-      const { statusCode, headers } = await get('brief', path);
-      expect([statusCode, headers['retry-after']]).to.deep.equal([503, '1']);
+      const { status, headers } = await get('brief', path);
+      expect([status, headers['retry-after']]).to.deep.equal([503, '1']);
     }
-    expect((await get('brief', '/stale')).statusCode).to.equal(200);
+    expect((await get('brief', '/stale')).status).to.equal(200);
     expect(seen).to.deep.equal([]);
     await release();
   });
@@ -165,7 +158,7 @@ describe('The concurrency limit of a backend, with two workers', function () {
       const release = await occupy(site);
       const responses = await Promise.all(Array.from({ length: clients }, () => get(site, path)));
       await release();
-      const outcomes = responses.map(({ statusCode, headers }) => [statusCode, headers['retry-after']]);
+      const outcomes = responses.map(({ status, headers }) => [status, headers['retry-after']]);
       expect(outcomes, path).to.deep.equal(Array(clients).fill([503, '1']));
     }
   });
@@ -225,7 +218,7 @@ describe('The concurrency limit of a backend, with two workers', function () {
     tunnels.push(socket.on('error', () => undefined));
     socket.write('GET / HTTP/1.1\r\nHost: single.test\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n');
     expect(String(await once(socket, 'data'))).to.include(' 101 ');
-    expect((await get('single', '/beside')).statusCode).to.equal(200);
+    expect((await get('single', '/beside')).status).to.equal(200);
   });
 
   it('keeps its count and its waiting requests when the policy is edited', async () => {

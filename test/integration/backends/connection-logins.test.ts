@@ -1,10 +1,11 @@
-import { Agent, type OutgoingHttpHeaders, request } from 'node:http';
+import { Agent, type OutgoingHttpHeaders } from 'node:http';
 import { connect, type IncomingHttpHeaders } from 'node:http2';
 
 import { expect } from 'chai';
 
 import type { Response } from '../../support/ingress/fixture-service.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { sendRequest } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 /** Enough to lift the receive limit of the backend connection. */
@@ -82,19 +83,10 @@ spec: {targetRefs: [{group: '', kind: Service, name: database}], provider: prome
   ): (path?: string, headers?: OutgoingHttpHeaders) => Promise<string | number> {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     agents.push(agent);
-    return (path = '/', headers = {}) =>
-      new Promise((resolve, reject) => {
-        const options = { host: '127.0.0.1', port: fixture.ports.http, path, headers: { host, ...headers } };
-        request({ ...options, agent }, (response) => {
-          let body = '';
-          response.setEncoding('utf8').on('data', (text: string) => (body += text));
-          response.on('end', () => {
-            resolve(response.statusCode === 200 ? body : (response.statusCode ?? 0));
-          });
-        })
-          .on('error', reject)
-          .end();
-      });
+    return async (path = '/', headers = {}) => {
+      const { status, body } = await sendRequest(fixture.ports, { host, path, headers, agent });
+      return status === 200 ? body : status;
+    };
   }
 
   async function logIn(host: string, user: string, scheme = 'NTLM') {

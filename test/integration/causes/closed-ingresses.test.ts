@@ -1,4 +1,4 @@
-import { createServer, get, type IncomingMessage } from 'node:http';
+import { createServer } from 'node:http';
 
 import { expect } from 'chai';
 
@@ -7,6 +7,7 @@ import { countBad, statusCommand } from '../../../src/tools/cli/status-command.j
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { objectOf, ObservedGateway, serviceOf } from '../../support/causes/observed-gateway.js';
 import { freePorts } from '../../support/free-ports.js';
+import { sendRequest } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 const NGINX = 'nginx.ingress.kubernetes.io/';
@@ -30,13 +31,8 @@ describe('an Ingress with a problem', function () {
   const origin = createServer((_request, response) => response.end());
   let port = 0;
 
-  async function statusOf(name: string): Promise<number> {
-    const headers = { host: `${name}.test` };
-    const [response] = (await once(get({ host: '127.0.0.1', port, headers, agent: false }), 'response')) as [
-      IncomingMessage,
-    ];
-    return response.resume().statusCode ?? 0;
-  }
+  const statusOf = async (name: string): Promise<number> =>
+    (await sendRequest(port, { host: `${name}.test` })).status;
 
   before(async () => {
     const [http = 0, https, backend = 0] = await freePorts(3);

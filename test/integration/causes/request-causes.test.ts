@@ -1,7 +1,8 @@
-import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
-import { createServer as createHttpsServer, request as requestHttps } from 'node:https';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import { connect, type Server } from 'node:net';
 import { resolve } from 'node:path';
+import { finished } from 'node:stream/promises';
 
 import { expect } from 'chai';
 
@@ -17,6 +18,7 @@ import {
 import { selfSigned } from '../../support/certificates.js';
 import { freePorts } from '../../support/free-ports.js';
 import { hasModSecurity } from '../../support/modsecurity.js';
+import { openResponse } from '../../support/send-request.js';
 import { silentPort } from '../../support/silent-port.js';
 import { once, until } from '../../support/until.js';
 
@@ -229,31 +231,14 @@ describe('the cause of a failed request', function () {
     ].filter((object) => typeof object === 'object');
   }
 
-  function send(host: string, { listener, body, headers, onHead, path, method }: Sent): Promise<Received> {
-    const options = {
-      host: '127.0.0.1',
-      port: ports[listener ?? 'http'],
-      agent: false,
-      headers: { host, ...headers },
-      path,
-      method,
-    };
-    return new Promise((done) => {
-      const sent =
-        listener === 'tls'
-          ? requestHttps({ ...options, servername: 'secure.test', rejectUnauthorized: false })
-          : request(options);
-      sent.on('error', () => {
-        done({ status: 'aborted' });
-      });
-      sent.end(body).on('response', (response) => {
-        onHead?.(response);
-        response.resume().on('close', () => {
-          const status = response.complete ? (response.statusCode ?? 0) : 'aborted';
-          done({ status, proxyStatus: response.headers['proxy-status'] });
-        });
-      });
-    });
+  async function send(host: string, { listener, onHead, ...sent }: Sent): Promise<Received> {
+    const request = { ...sent, host, isSecure: listener === 'tls', tls: { servername: 'secure.test' } };
+    const response = await openResponse(ports[listener ?? 'http'], request).catch(() => undefined);
+    if (!response) return { status: 'aborted' };
+    onHead?.(response);
+    await finished(response.resume()).catch(() => undefined);
+    const status = response.complete ? (response.statusCode ?? 0) : 'aborted';
+    return { status, proxyStatus: response.headers['proxy-status'] };
   }
 
   /** A worker learns of the tail a moment after it is opened. */

@@ -6,7 +6,7 @@ import type { Diff } from '../../../src/tools/diff/finding.js';
 import { diffOf, yamlOf } from '../../support/diff.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
-import { sendRequest } from '../../support/ingress/send-request.js';
+import { sendRequest } from '../../support/send-request.js';
 
 const CASES = 60;
 const GROUP = 'gateway.networking.k8s.io';

@@ -4,9 +4,9 @@ import fc from 'fast-check';
 
 import type { Diff, Finding } from '../../../src/tools/diff/finding.js';
 import { diffOf, yamlOf } from '../../support/diff.js';
-import { sendRequest } from '../../support/ingress/send-request.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import { sendRequest } from '../../support/send-request.js';
 
 const CASES = 40;
 const GROUP = 'gateway.networking.k8s.io';
@@ -147,11 +147,12 @@ describe('diff, compared with the running engine', function () {
   ): Promise<string> {
     const responses = await Promise.all(
       [{}, { 'x-forwarded-for': '192.0.2.1' }].map((client) =>
-        sendRequest(
-          gateway.ports,
-          { host, path },
-          { method: options.method, headers: { ...options.headers, ...client } },
-        ),
+        sendRequest(gateway.ports, {
+          host,
+          path,
+          method: options.method,
+          headers: { ...options.headers, ...client },
+        }),
       ),
     );
     // A rule whose only backend is missing is unusable with and without its ACL.

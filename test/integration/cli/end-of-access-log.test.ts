@@ -4,8 +4,8 @@ import { expect } from 'chai';
 
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { getStatus } from '../../support/site-client.js';
 import { once, until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { MAIN } from '../../support/app/command.js';
@@ -41,7 +41,8 @@ describeOverProtocols('The access log at the end of the process', function (prot
       );
     try {
       await until(isReady, 50, 50_000);
-      for (const path of ['/first', '/last']) await getStatus(protocol, port ?? 0, path);
+      for (const path of ['/first', '/last'])
+        await sendRequest(port ?? 0, { host: 'site.test', path, protocol });
     } finally {
       gateway.kill('SIGTERM');
     }

@@ -1,5 +1,5 @@
 import { chmodSync, readFileSync } from 'node:fs';
-import { createServer, get, type IncomingMessage, type Server } from 'node:http';
+import { createServer, type Server } from 'node:http';
 
 import { expect } from 'chai';
 
@@ -21,6 +21,7 @@ import {
 } from '../../support/app/standalone-gateway.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until } from '../../support/until.js';
 
@@ -55,17 +56,8 @@ describe('kubectl trickster', function () {
   /** `a` and `b` are healthy. The backend of `c` refuses connections. */
   const replicas = new Map<string, StandaloneGateway & { readonly port: number }>();
 
-  async function request(name: string, target: string): Promise<void> {
-    const options = {
-      host: '127.0.0.1',
-      port: replicas.get(name)!.port,
-      path: target,
-      headers: { host: 'shop.test' },
-      agent: false,
-    };
-    const [response] = (await once(get(options), 'response')) as [IncomingMessage];
-    await once(response.resume(), 'end');
-  }
+  const request = (name: string, target: string) =>
+    sendRequest(replicas.get(name)!.port, { host: 'shop.test', path: target });
 
   function setPods(...names: readonly string[]): void {
     const items = names.map((name) => ({
@@ -244,14 +236,8 @@ describe('kubectl trickster', function () {
     });
 
     it('serves nothing under another hostname', async () => {
-      const options = {
-        host: '127.0.0.1',
-        port: server.port,
-        path: '/trickster/status',
-        headers: { host: 'rebound.example' },
-      };
-      const [response] = (await once(get(options), 'response')) as [IncomingMessage];
-      expect(response.resume().statusCode).to.equal(403);
+      const response = await sendRequest(server.port, { host: 'rebound.example', path: '/trickster/status' });
+      expect(response.status).to.equal(403);
     });
 
     it('tails all replicas, including one that starts later', async () => {

@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { freePorts } from '../../support/free-ports.js';
-import { sendRequest } from '../../support/ingress/send-request.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import { sendRequest } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until } from '../../support/until.js';
 import { MAIN } from '../../support/app/command.js';
@@ -72,13 +72,8 @@ describe('An Ingress that wants no access log and no traces', function () {
       let log = '';
       gateway.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
       const parentAt = async (name: string, path: string): Promise<string> =>
-        (
-          await sendRequest(
-            { http, https },
-            { host: `${name}.test`, path },
-            { headers: { traceparent: PARENT } },
-          )
-        ).body;
+        (await sendRequest({ http, https }, { host: `${name}.test`, path, headers: { traceparent: PARENT } }))
+          .body;
       try {
         await until(async () => (await parentAt('wary', '/').catch(() => '')).startsWith('00-'), 50, 50_000);
         expect((await parentAt('quiet', '/hidden')) === PARENT).to.equal(isOptional);

@@ -1,7 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type IncomingMessage } from 'node:http';
-import { get } from 'node:https';
+import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +12,7 @@ import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { MAIN } from '../../support/app/command.js';
 import { selfSigned } from '../../support/certificates.js';
 import { freePorts } from '../../support/free-ports.js';
+import { sendRequest } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 describe('the command line without files', function () {
@@ -67,22 +67,11 @@ describe('the command line without files', function () {
     child = spawn(process.execPath, [...MAIN, 'proxy', ...flags, ...tls, '--config', config], {
       stdio: 'ignore',
     });
-    const bodyWith = async (ca: string): Promise<string> => {
-      try {
-        const request = get({
-          host: '127.0.0.1',
-          port,
-          ca,
-          servername: 'app.test',
-          headers: { host: 'app.test' },
-          agent: false,
-        });
-        const [response] = (await once(request, 'response')) as [IncomingMessage];
-        return (await response.toArray()).join('');
-      } catch {
-        return '';
-      }
-    };
+    const bodyWith = (ca: string): Promise<string> =>
+      sendRequest(port, { host: 'app.test', isSecure: true, tls: { ca } }).then(
+        ({ body }) => body,
+        () => '',
+      );
     await until(async () => (await bodyWith(first.certificate)) === 'response 1', 100, 60_000);
     file('tls.crt', second.certificate);
     file('tls.key', second.privateKey);

@@ -4,8 +4,8 @@ import { expect } from 'chai';
 
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { getStatus } from '../../support/site-client.js';
 import { once, until } from '../../support/until.js';
 import { MAIN } from '../../support/app/command.js';
 
@@ -49,7 +49,8 @@ describe('A gateway whose standard output is not read', function () {
       return Number(/^trickster_log_lines_dropped_total\{log="access"\} (\d+)/m.exec(text)?.[1]);
     };
     const send = async (to: number, count: number): Promise<void> => {
-      for (let i = 0; i < count; i++) expect(await getStatus('TCP', to, `/long?${PADDING}`)).to.equal(503);
+      for (let i = 0; i < count; i++)
+        expect((await sendRequest(to, { path: `/long?${PADDING}` })).status).to.equal(503);
     };
     const logged = (): string[] =>
       log
@@ -62,7 +63,7 @@ describe('A gateway whose standard output is not read', function () {
       await Promise.all([1, 2, 3, 4].map(() => send(port, REQUESTS / 4)));
       expect(await dropped()).to.be.above(0);
       directory.write('site.yaml', siteOn(moved, origin, 'TCP'));
-      await until(async () => (await getStatus('TCP', moved, '/').catch(() => 0)) === 503, 50);
+      await until(async () => (await sendRequest(moved).catch(() => undefined))?.status === 503, 50);
       expect(await isReady()).to.equal(true);
 
       gateway.stdout.resume();

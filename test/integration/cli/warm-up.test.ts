@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { GatewayProcess } from '../../support/launch-gateway.js';
-import { getStatus } from '../../support/site-client.js';
+import { sendRequest } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, waitFor } from '../../support/until.js';
 
@@ -66,7 +66,7 @@ describe('The warm-up', function () {
   it('delays readiness but not the listeners, and leaves no trace in backends, logs or metrics [extended]', async () => {
     const running = await start('50s');
     await running.reaches('warming up');
-    expect(await getStatus('TCP', running.port, '/early')).to.equal(200);
+    expect((await sendRequest(running.port, { path: '/early' })).status).to.equal(200);
     await running.reaches('ready');
 
     const metrics = await running.metrics();
@@ -90,7 +90,7 @@ describe('The warm-up', function () {
   it('ends at its time limit', async () => {
     const running = await start('1ms');
     await running.reaches('ready');
-    expect(await getStatus('TCP', running.port, '/')).to.equal(200);
+    expect((await sendRequest(running.port)).status).to.equal(200);
     await running.stop();
     expect(running.log()).to.include('warm-up reached its time limit');
   });

@@ -6,7 +6,6 @@ import {
   request,
   type Server,
 } from 'node:http';
-import { request as secureRequest } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { hashSync } from 'bcryptjs';
 import { expect } from 'chai';
@@ -25,6 +24,7 @@ import { TestAuthority } from '../../support/certificates.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { toCertificate } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
+import { openResponse } from '../../support/send-request.js';
 import {
   authenticationOf,
   type MethodSettings as Settings,
@@ -234,18 +234,14 @@ describe('authentication, through the whole engine', () => {
       certificates: [toCertificate('server', server)],
     });
     const me = clients.client('me');
-    const outgoing = secureRequest({
-      host: '127.0.0.1',
-      port,
+    const tls = {
       servername: 'localhost',
       ca: authority.certificate,
       cert: me.certificate,
       key: me.privateKey,
-      agent: false,
-      headers: { 'x-subject': 'CN=admin' },
-    }).end();
-    const response = await responseTo(outgoing);
-    expect(response.statusCode).to.equal(200);
+    };
+    const response = await openResponse(port, { isSecure: true, tls, headers: { 'x-subject': 'CN=admin' } });
+    expect(response.resume().statusCode).to.equal(200);
     expect(reached[0]).to.include({ 'x-subject': 'CN=me', 'x-verify': 'SUCCESS' });
   });
 });

@@ -6,7 +6,8 @@ import { expect } from 'chai';
 
 import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import type { Compression } from '../../../src/shared/ir/http.js';
-import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
+import type { TestResponse } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -22,7 +23,7 @@ const DECODERS = { gzip: gunzipSync, br: brotliDecompressSync, zstd: zstdDecompr
 const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };
 
 const accepting = (coding: string, headers = {}) => ({ headers: { 'accept-encoding': coding, ...headers } });
-const unzipped = ({ body }: Response): string => gunzipSync(Buffer.from(body, 'latin1')).toString();
+const unzipped = ({ body }: TestResponse): string => gunzipSync(Buffer.from(body, 'latin1')).toString();
 
 /** A backend whose query parameters become response headers. */
 class Site {

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { createServer, get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import { createServer, type OutgoingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
@@ -15,6 +15,7 @@ import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/shared/util/mem
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
 import { Http1Fixture, TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import { privateStore } from '../../support/engine/private-store.js';
+import { openResponse } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 const TEXT = randomBytes(150_000).toString('hex');
@@ -67,9 +68,8 @@ describe('compressed responses from the cache', function () {
     expect(store.statistics.bytes).to.equal(0);
   });
 
-  async function sendRequest(path: string, headers: OutgoingHttpHeaders = GZIP) {
-    const request = get({ host: '127.0.0.1', port: fixture.port, path, headers, agent: false });
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
+  async function send(path: string, headers: OutgoingHttpHeaders = GZIP) {
+    const response = await openResponse(fixture.port, { path, headers });
     const body = await buffer(response);
     const coding = response.headers['content-encoding'];
     return { coding, headers: response.headers, text: String(coding === 'gzip' ? gunzipSync(body) : body) };
@@ -79,7 +79,7 @@ describe('compressed responses from the cache', function () {
     await start();
     memoryBudget.setLimit(1);
     for (const path of ['/', '/', '/small', '/small']) {
-      const { coding, headers, text } = await sendRequest(path);
+      const { coding, headers, text } = await send(path);
       expect([coding, headers.vary, TEXT.startsWith(text)]).to.deep.equal([
         undefined,
         'Accept-Encoding',
@@ -87,15 +87,15 @@ describe('compressed responses from the cache', function () {
       ]);
     }
     memoryBudget.setLimit(DEFAULT_BUDGET_BYTES);
-    expect((await sendRequest('/')).coding).to.equal('gzip');
+    expect((await send('/')).coding).to.equal('gzip');
   });
 
   it('need no budget once their variant is stored', async () => {
     await start();
-    for (let time = 0; time < 2; time++) await sendRequest('/');
+    for (let time = 0; time < 2; time++) await send('/');
     memoryBudget.setLimit(1);
     for (let time = 0; time < 8; time++) {
-      const { coding, text } = await sendRequest('/');
+      const { coding, text } = await send('/');
       expect([coding, text === TEXT]).to.deep.equal(['gzip', true]);
     }
   });
@@ -108,23 +108,23 @@ describe('compressed responses from the cache', function () {
       },
     });
     await start();
-    await sendRequest('/');
-    expect((await sendRequest('/')).headers).to.include({
+    await send('/');
+    expect((await send('/')).headers).to.include({
       'content-encoding': 'gzip',
       vary: 'Origin, Accept-Encoding',
     });
     for (fields of [{ 'cache-control': 'no-transform' }, { 'content-type': 'image/png' }]) {
-      const { coding, text } = await sendRequest('/');
+      const { coding, text } = await send('/');
       expect([coding, text === TEXT]).to.deep.equal([undefined, true]);
     }
   });
 
   it('are complete when the cache has no room for the variant', async () => {
     await start();
-    await sendRequest('/');
+    await send('/');
     store.begin = () => undefined;
     for (let time = 0; time < 2; time++) {
-      const { coding, text } = await sendRequest('/');
+      const { coding, text } = await send('/');
       expect([coding, text === TEXT]).to.deep.equal(['gzip', true]);
     }
   });

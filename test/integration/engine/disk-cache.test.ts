@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { open as openFile } from 'node:fs/promises';
-import { get, type IncomingMessage, type OutgoingHttpHeaders, type ServerResponse } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
@@ -9,6 +9,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 
 import { CachingPool } from '../../support/engine/caching-pool.js';
+import { openResponse } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until, waitFor } from '../../support/until.js';
 
@@ -74,17 +75,8 @@ describe('a cache whose workers serve from disk', function () {
     return pool;
   }
 
-  async function open(path: string, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
-    const request = get({
-      host: '127.0.0.1',
-      port: pool?.port,
-      path,
-      headers: { host: 'a.test', ...headers },
-      agent: false,
-    });
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
-    return response;
-  }
+  const open = (path: string, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> =>
+    openResponse(pool!.port, { host: 'a.test', path, headers });
 
   /** Checks the body, and returns `Cache-Status`. */
   async function download(path: string, opened?: IncomingMessage): Promise<string> {

@@ -1,6 +1,5 @@
 import { createSocket } from 'node:dgram';
 import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2';
-import { get } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import type { AddressInfo } from 'node:net';
 import { gunzipSync } from 'node:zlib';
@@ -19,6 +18,7 @@ import { digestOf, http3Configuration, Http3Origin, patterned } from '../../supp
 import { QuicClient, type QuicClientOptions } from '../../support/engine/quic-client.js';
 import { StreamFixture, streamListener, streamServer } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 interface Described {
@@ -53,21 +53,14 @@ describeWithHttp3('HTTP/3 through a data plane', function () {
     return client;
   }
 
-  function altSvcOf(host: string, authority = `${host}:${port}`): Promise<unknown> {
-    return new Promise((resolve, reject) => {
-      const options = {
-        host: '127.0.0.1',
-        port,
-        servername: host,
-        headers: { host: authority },
-        rejectUnauthorized: false,
-        agent: false,
-      };
-      get(options, (response) => {
-        expect(response.resume().statusCode).to.equal(200);
-        resolve(response.headers['alt-svc']);
-      }).on('error', reject);
+  async function altSvcOf(host: string, authority = `${host}:${port}`): Promise<unknown> {
+    const { status, headers } = await sendRequest(port, {
+      host,
+      headers: { host: authority },
+      isSecure: true,
     });
+    expect(status).to.equal(200);
+    return headers['alt-svc'];
   }
 
   async function goAwayOf(client: Http3Client, id: number): Promise<void> {

@@ -3,7 +3,8 @@ import { createServer } from 'node:http';
 import * as http2 from 'node:http2';
 import { Agent, request } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { connect, TLSSocket } from 'node:tls';
+import { text } from 'node:stream/consumers';
+import { connect, type TLSSocket } from 'node:tls';
 import { expect } from 'chai';
 import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../src/shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
@@ -11,6 +12,7 @@ import type { ServerTls } from '../../../src/shared/ir/tls.js';
 import { TestAuthority, type IssuedCertificate } from '../../support/certificates.js';
 import { streamSuite, streamUpstream, toCertificate } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
+import { openResponse } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 const authority = new TestAuthority();
@@ -36,41 +38,27 @@ interface Response {
 }
 
 /** What was served, or the code of what went wrong. */
-function sendRequest({
+async function sendRequest({
   port,
   servername = 'a.example.test',
   host = servername,
   agent,
   client,
 }: RequestInfo): Promise<Response | string> {
-  return new Promise((resolve) => {
-    const outgoing = request(
-      {
-        host: '127.0.0.1',
-        port,
-        servername,
-        ca: authority.certificate,
-        // Without a name nothing but the address could be checked.
-        ...(servername === '' && { checkServerIdentity: () => undefined }),
-        headers: { host },
-        agent: agent ?? new Agent({ keepAlive: false }),
-        ...(client && { cert: client.certificate, key: client.privateKey }),
-      },
-      (response) => {
-        const { socket } = response;
-        const fingerprint = socket instanceof TLSSocket ? socket.getPeerCertificate().fingerprint256 : '';
-        let body = '';
-        response.setEncoding('utf8').on('data', (text: string) => (body += text));
-        response.on('end', () => {
-          resolve({ status: response.statusCode ?? 0, body, fingerprint });
-        });
-      },
-    );
-    outgoing.on('error', (error: NodeJS.ErrnoException) => {
-      resolve(error.code ?? error.message);
-    });
-    outgoing.end();
-  });
+  const tls = {
+    servername,
+    ca: authority.certificate,
+    // Without a name nothing but the address could be checked.
+    ...(servername === '' && { checkServerIdentity: () => undefined }),
+    ...(client && { cert: client.certificate, key: client.privateKey }),
+  };
+  try {
+    const response = await openResponse(port, { host, agent, isSecure: true, tls });
+    const { fingerprint256: fingerprint } = (response.socket as TLSSocket).getPeerCertificate();
+    return { status: response.statusCode ?? 0, body: await text(response), fingerprint };
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code ?? String(error);
+  }
 }
 
 streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
-import { get, type IncomingMessage } from 'node:http';
+import { globalAgent } from 'node:http';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
@@ -11,6 +11,7 @@ import { expect } from 'chai';
 import { DiskStore } from '../../../src/engine/cache/tiers/files/disk-store.js';
 import { decodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import { type Change, FILE_KEYS, versionedBody } from '../../support/engine/killed/versioned-body.js';
+import { openResponse } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until } from '../../support/until.js';
 import { skipWithout } from '../../support/prerequisites.js';
@@ -71,9 +72,7 @@ class Clients {
   /** Returns `Cache-Status`. */
   async send(port: number, path: string): Promise<string> {
     // Each process has another port, and the port in the default Host header would be part of the cache key.
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      get({ host: '127.0.0.1', port, path, headers: { host: 'a.test' } }, resolve).on('error', reject);
-    });
+    const response = await openResponse(port, { host: 'a.test', path, agent: globalAgent });
     const body = await buffer(response);
     const version = Number(response.headers.etag?.slice(1, -1));
     if (response.statusCode !== 200 || !body.equals(versionedBody(path, version))) this.wrong.push(path);

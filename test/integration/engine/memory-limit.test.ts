@@ -10,7 +10,7 @@ import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.
 import { cgroupDirectory, readContainerMemory } from '../../../src/shared/util/process/container-memory.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
-import { sendRequest } from '../../support/ingress/send-request.js';
+import { sendRequest } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 const MIB = 1024 * 1024;

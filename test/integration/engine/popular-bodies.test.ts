@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readlinkSync } from 'node:fs';
-import { get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
@@ -8,7 +8,8 @@ import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 
 import { CachingPool } from '../../support/engine/caching-pool.js';
-import { once, until } from '../../support/until.js';
+import { openResponse } from '../../support/send-request.js';
+import { until } from '../../support/until.js';
 import { describeWithEpoll } from '../../support/transports.js';
 
 const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };
@@ -36,17 +37,8 @@ describeWithEpoll('popular bodies in memory', () => {
       createHash('sha256').update(`${path} ${version}`).digest('base64'),
     );
 
-  async function open(path: string, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
-    const request = get({
-      host: '127.0.0.1',
-      port: pool.port,
-      path,
-      headers: { host: 'a.test', ...headers },
-      agent: false,
-    });
-    const [response] = (await once(request, 'response')) as [IncomingMessage];
-    return response;
-  }
+  const open = (path: string, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> =>
+    openResponse(pool.port, { host: 'a.test', path, headers });
 
   async function download(path: string): Promise<void> {
     expect((await buffer(await open(path))).equals(bodyOf(path)), path).to.equal(true);

@@ -8,9 +8,10 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
-import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelResponse } from '../../support/engine/model-prometheus.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
+import type { TestResponse } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 const CACHING_PROCESS = new URL('../../support/engine/killed/caching-process.ts', import.meta.url);
@@ -108,7 +109,7 @@ describeWithRedis('replicas that share Redis', function () {
   /** Starts a request whose fetch the backend holds back, and requests at the other replica that wait for it. */
   async function contend(
     ...request: Parameters<CachingPool['sendRequest']>
-  ): Promise<{ first: Promise<Response>; waiting: Promise<Response[]> }> {
+  ): Promise<{ first: Promise<TestResponse>; waiting: Promise<TestResponse[]> }> {
     await resetPolls();
     [toHold, fetches] = [1, 0];
     const first = a.sendRequest(...request);

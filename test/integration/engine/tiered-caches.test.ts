@@ -4,8 +4,9 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { expect } from 'chai';
 
 import type { RedisOptions, TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
-import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
+import type { TestResponse } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until } from '../../support/until.js';
 
@@ -71,7 +72,7 @@ function written(pool: CachingPool): number {
 }
 
 /** Whoever looks into the tier from now on finds the response, with its variant index. Rejects when the tier does not take it. */
-async function sendKeptAlive(pool: CachingPool, path: string, deadlineMs?: number): Promise<Response> {
+async function sendKeptAlive(pool: CachingPool, path: string, deadlineMs?: number): Promise<TestResponse> {
   const before = written(pool);
   const reply = await pool.sendRequest(path);
   const isFetched = String(reply.headers[CACHE_STATUS]).endsWith('stored');
@@ -141,7 +142,7 @@ describe('a cache with files below memory', function () {
     it(`responds from before a restart, all variants (${String(workers)} workers)`, async () => {
       const first = await replicas.start(workers);
       const texts = ['a', 'b'].map((accept) => ({ headers: { accept } }));
-      const before: Response[] = [];
+      const before: TestResponse[] = [];
       for (const sending of texts) before.push(await first.sendRequest('/a', sending));
       // Each with its variant index.
       await until(() => written(first) >= 3);

@@ -2,11 +2,12 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import type { ProviderName } from '../../../src/shared/ir/cache-policy.js';
-import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { MODEL_CLICKHOUSE } from '../../support/engine/model-clickhouse.js';
 import { type ModelDatabase, serveModel } from '../../support/engine/model-databases.js';
 import { MODEL_GRAPHITE } from '../../support/engine/model-graphite.js';
 import { MODEL_INFLUXDB } from '../../support/engine/model-influxdb.js';
+import type { TestResponse } from '../../support/send-request.js';
 
 interface Window {
   readonly from: number;
@@ -92,11 +93,11 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
       server.faults.length = 0;
     });
 
-    const sendRequest = (window: Window): Promise<Response> =>
+    const sendRequest = (window: Window): Promise<TestResponse> =>
       pool.sendRequest(`${path}?${new URLSearchParams(parametersOf(window)).toString()}`);
     const ownResponse = (window: Window): string =>
       model.responseFor({ parameters: new URLSearchParams(parametersOf(window)), body: '' }, Date.now());
-    const textOf = ({ body }: Response): string => Buffer.from(body, 'latin1').toString();
+    const textOf = ({ body }: TestResponse): string => Buffer.from(body, 'latin1').toString();
 
     it('serves any windows as the database alone would', async () => {
       let stored = 0;

@@ -2,8 +2,9 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
-import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelResponse, modelPrometheus } from '../../support/engine/model-prometheus.js';
+import type { TestResponse } from '../../support/send-request.js';
 
 /** Long settled. */
 const THEN = 1_700_000_000;
@@ -51,7 +52,12 @@ describe('time series when the backend fails', function () {
       end: String(THEN + 15 * (points - 1)),
       step: '15',
     });
-  const sendRequest = (from: CachingPool, query: string, points: number, headers = {}): Promise<Response> =>
+  const sendRequest = (
+    from: CachingPool,
+    query: string,
+    points: number,
+    headers = {},
+  ): Promise<TestResponse> =>
     from.sendRequest(`/api/v1/query_range?${parametersOf(query, points).toString()}`, { headers });
   const rightResponse = (query: string, points: number): string =>
     Buffer.from(modelResponse(parametersOf(query, points), Date.now())).toString('latin1');

@@ -1,7 +1,8 @@
 import { expect } from 'chai';
 
-import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelPrometheus } from '../../support/engine/model-prometheus.js';
+import type { TestResponse } from '../../support/send-request.js';
 
 const WINDOW = 'start=1700000000&end=1700003600&step=15';
 
@@ -21,7 +22,7 @@ describe('fields of queries', function () {
   before(() => pool.start());
   after(() => pool.close());
 
-  const sendRequest = (path: string, origin?: string): Promise<Response> =>
+  const sendRequest = (path: string, origin?: string): Promise<TestResponse> =>
     pool.sendRequest(path, { headers: origin === undefined ? {} : { origin } });
   const resultOf = async (path: string, headers: Record<string, string>): Promise<string | undefined> =>
     /status=[\w-]+/.exec(

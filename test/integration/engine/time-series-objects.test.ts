@@ -3,7 +3,8 @@ import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
-import { type Response, CachingPool } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
+import type { TestResponse } from '../../support/send-request.js';
 
 const LONG = JSON.stringify({
   status: 'success',
@@ -33,9 +34,9 @@ describe('queries that are stored as a whole', function () {
     respondWith = () => [200, LONG];
   });
 
-  const statusOf = ({ headers }: Response): string | undefined =>
+  const statusOf = ({ headers }: TestResponse): string | undefined =>
     /status=([\w-]+)/.exec(String(headers['x-trickster-result']))?.[1];
-  const post = (path: string, body: string, headers = {}): Promise<Response> =>
+  const post = (path: string, body: string, headers = {}): Promise<TestResponse> =>
     pool.sendRequest(path, {
       method: 'POST',
       headers: {

@@ -2,8 +2,9 @@ import type { OutgoingHttpHeaders } from 'node:http';
 
 import { expect } from 'chai';
 
-import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelPrometheus } from '../../support/engine/model-prometheus.js';
+import type { TestResponse } from '../../support/send-request.js';
 import { until } from '../../support/until.js';
 
 const START = 1_700_000_000;
@@ -13,10 +14,10 @@ const PATHS = {
   instant: (name: string) => `/api/v1/query?query=${name}&time=${String(START)}`,
 };
 
-const resultOf = ({ headers }: Response): string =>
+const resultOf = ({ headers }: TestResponse): string =>
   /status=([\w-]+)/.exec(String(headers['x-trickster-result']))?.[1] ?? '';
 /** The backend's label names the request for which it made the series. */
-const ownerOf = ({ body }: Response): string => /"job":"of-([^"]*)"/.exec(body)?.[1] ?? body;
+const ownerOf = ({ body }: TestResponse): string => /"job":"of-([^"]*)"/.exec(body)?.[1] ?? body;
 
 describe('sharing of time series', function () {
   this.timeout(60_000);
@@ -44,11 +45,11 @@ describe('sharing of time series', function () {
   });
   let queries = 0;
   const newName = (): string => `up${String(++queries)}`;
-  const send = (path: string, id: string, headers: OutgoingHttpHeaders = {}): Promise<Response> =>
+  const send = (path: string, id: string, headers: OutgoingHttpHeaders = {}): Promise<TestResponse> =>
     pool.sendRequest(path, { headers: { 'x-request-id': id, ...headers } });
 
   /** Bob's request arrives while the backend works on Alice's. */
-  async function sendTogether(path: string): Promise<readonly Response[]> {
+  async function sendTogether(path: string): Promise<readonly TestResponse[]> {
     const waiting: (() => void)[] = (held = []);
     const alice = send(path, 'alice');
     await until(() => waiting.length >= 1);

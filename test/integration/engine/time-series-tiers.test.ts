@@ -2,10 +2,11 @@ import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
 import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
-import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelPrometheus, modelResponse } from '../../support/engine/model-prometheus.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { seededRandom } from '../../support/seeded-random.js';
+import type { TestResponse } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -39,7 +40,7 @@ async function sendRequest(
   query: string,
   [from, to]: readonly [number, number],
   headers = {},
-): Promise<Response> {
+): Promise<TestResponse> {
   const window = { start: String(THEN + 15 * from), end: String(THEN + 15 * to), step: '15' };
   const parameters = new URLSearchParams({ query, ...window });
   const response = await pool.sendRequest(`/api/v1/query_range?${parameters.toString()}`, { headers });

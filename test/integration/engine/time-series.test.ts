@@ -1,8 +1,9 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
+import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelResponse, modelPrometheus } from '../../support/engine/model-prometheus.js';
+import type { TestResponse } from '../../support/send-request.js';
 
 const RANGE = '/api/v1/query_range';
 /** Long settled. */
@@ -34,7 +35,7 @@ describe('time series', function () {
     prometheus.faults.length = 0;
   });
 
-  const sendRequest = (window: Window, isPost = false): Promise<Response> => {
+  const sendRequest = (window: Window, isPost = false): Promise<TestResponse> => {
     const text = parametersOf(window).toString();
     const headers = {
       'content-type': 'application/x-www-form-urlencoded',
@@ -44,7 +45,7 @@ describe('time series', function () {
       ? pool.sendRequest(RANGE, { method: 'POST', headers, body: text })
       : pool.sendRequest(`${RANGE}?${text}`);
   };
-  const resultOf = ({ headers }: Response): string => String(headers['x-trickster-result']);
+  const resultOf = ({ headers }: TestResponse): string => String(headers['x-trickster-result']);
 
   it('serves any windows as the backend alone would', async () => {
     const window = fc.record({

@@ -1,4 +1,4 @@
-import { Agent, createServer, get, type Server } from 'node:http';
+import { Agent, createServer, type Server } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 
 import { expect } from 'chai';
@@ -10,6 +10,7 @@ import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest, type TestRequest, type TestResponse } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 import { keyOfPort, simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
@@ -24,32 +25,11 @@ const OPTIONS: DataPlaneOptions = {
   accessLog: { enabled: false, format: 'json', sampleRate: 1 },
 };
 
-interface Response {
-  readonly status: number;
-  readonly body: string;
-  readonly headers: NodeJS.Dict<string | string[]>;
-}
-
-function sendRequest(
-  port: number,
-  { agent = false }: { agent?: Agent | false } = {},
-): Promise<Response | Error> {
-  return new Promise((resolve) => {
-    const request = get({ host: '127.0.0.1', port, agent }, (response) => {
-      let body = '';
-      response.setEncoding('utf8');
-      response.on('data', (text: string) => (body += text));
-      response.on('error', resolve);
-      response.on('end', () => {
-        resolve({ status: response.statusCode ?? 0, body, headers: response.headers });
-      });
-    });
-    request.on('error', resolve);
-  });
-}
+const send = (port: number, request?: TestRequest): Promise<TestResponse | Error> =>
+  sendRequest(port, request).catch((error: unknown) => error as Error);
 
 function untilServed(port: number): Promise<void> {
-  return until(async () => !((await sendRequest(port)) instanceof Error), 0, 5_000);
+  return until(async () => !((await send(port)) instanceof Error), 0, 5_000);
 }
 
 describe('WorkerPool', function () {
@@ -108,7 +88,7 @@ describe('WorkerPool', function () {
     await pool.restartWith(1);
     const port = await freePort();
     await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
-    expect(await sendRequest(port)).to.include({ status: 200, body: 'a' });
+    expect(await send(port)).to.include({ status: 200, body: 'a' });
     expect([pool.workers, handles.length]).to.deep.equal([1, 3]);
   });
 
@@ -118,7 +98,7 @@ describe('WorkerPool', function () {
     const result = await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
     expect(result.revision).to.equal(1);
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
-    const reply = await sendRequest(port);
+    const reply = await send(port);
     expect(reply).to.include({ status: 200, body: 'a' });
     // Another thread counts, maybe after the client has its response.
     const sent = `GET / HTTP/1.1\r\nHost: 127.0.0.1:${String(port)}\r\nConnection: close\r\n\r\n`;
@@ -139,8 +119,7 @@ describe('WorkerPool', function () {
     await pool.apply({ ...simple, listeners });
     const agents = Array.from({ length: 40 }, () => new Agent({ keepAlive: true }));
     const served: Agent[] = [];
-    for (const agent of agents)
-      if (!((await sendRequest(port, { agent })) instanceof Error)) served.push(agent);
+    for (const agent of agents) if (!((await send(port, { agent })) instanceof Error)) served.push(agent);
     expect(served).to.have.length(5);
     served[0]?.destroy();
     await untilServed(port);
@@ -168,7 +147,7 @@ describe('WorkerPool', function () {
       { ...upstream, key: 'shadow', endpoints: [{ address: '127.0.0.1', port: address.port }] },
     ]);
     await pool.apply({ ...simple, upstreams });
-    for (let request = 0; request < 40; request += 1) await sendRequest(port);
+    for (let request = 0; request < 40; request += 1) await send(port);
     const sent = (): number => pool.blocks().reduce((sum, block) => sum + block.read('mirrorsSent'), 0);
     await until(() => sent() >= 10);
     expect([copies, sent()]).to.deep.equal([10, 10]);
@@ -191,7 +170,7 @@ describe('WorkerPool', function () {
     const first = await pool.apply(both);
     expect(first.listeners.get(keyOfPort(taken))).to.include({ state: 'failed', code: 'EADDRINUSE' });
     expect(first.listeners.get(keyOfPort(free))).to.deep.equal({ state: 'serving' });
-    expect(await sendRequest(free)).to.include({ status: 200 });
+    expect(await send(free)).to.include({ status: 200 });
 
     holder.close();
     await once(holder, 'close');
@@ -230,7 +209,7 @@ describe('WorkerPool', function () {
     const clients = Array.from({ length: 8 }, async () => {
       const seen = new Set<string>();
       while (running) {
-        const reply = await sendRequest(port, { agent });
+        const reply = await send(port, { agent });
         if (reply instanceof Error) throw reply;
         expect(reply.status).to.equal(200);
         // The header is the route's, the body the backend's: both of the same revision.
@@ -259,7 +238,7 @@ describe('WorkerPool', function () {
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
     await handles[1]?.terminate();
     await untilServed(port);
-    const reply = await sendRequest(port);
+    const reply = await send(port);
     expect(reply).to.include({ status: 200, body: 'b' });
     expect(await metrics.text()).to.match(/trickster_engine_worker_restarts_total [1-9]/);
   });
@@ -320,11 +299,11 @@ describe('WorkerPool', function () {
     if (typeof address !== 'object' || address === null) throw new Error('no address');
     await pool.apply(simpleConfiguration({ port, origins: [{ address: '127.0.0.1', port: address.port }] }));
     const begun = once(slow, 'request');
-    const reply = sendRequest(port);
+    const reply = send(port);
     await begun;
     const drained = pool.drain(5_000);
     // Accepting has stopped when a new connection is refused.
-    await until(async () => (await sendRequest(port)) instanceof Error, 0, 5_000);
+    await until(async () => (await send(port)) instanceof Error, 0, 5_000);
     slow.emit('finish-now');
     expect(await reply).to.include({ status: 200, body: 'first last' });
     await drained;
@@ -335,6 +314,6 @@ describe('WorkerPool', function () {
     const port = await freePort();
     await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
     await pool.apply(EMPTY_CONFIGURATION);
-    expect(await sendRequest(port)).to.be.instanceOf(Error);
+    expect(await send(port)).to.be.instanceOf(Error);
   });
 });

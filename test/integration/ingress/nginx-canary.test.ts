@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
-import { type RequestSpec } from '../../support/ingress/send-request.js';
 import { IngressFixture, type FixtureIngress } from '../../support/ingress/ingress-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import type { TestRequest } from '../../support/send-request.js';
 
 describeOverProtocols('canaries of ingress-nginx', function (protocol) {
   this.timeout(60_000);
@@ -32,9 +32,9 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  const isCanary = async ({ main }: { readonly main: FixtureIngress }, sending?: RequestSpec) =>
+  const isCanary = async ({ main }: { readonly main: FixtureIngress }, sending?: TestRequest) =>
     (await main.sendRequest('/some/path', sending)).body.endsWith('canary');
-  const by = (name: string, text: string): RequestSpec => ({ headers: { [name]: text } });
+  const by = (name: string, text: string): TestRequest => ({ headers: { [name]: text } });
 
   it('are selected by a header', async () => {
     expect(await isCanary(header)).to.equal(false);

@@ -2,17 +2,17 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { selfSigned, TestAuthority } from '../../support/certificates.js';
-import type { RequestSpec } from '../../support/ingress/send-request.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import type { TestRequest } from '../../support/send-request.js';
 
 const partners = new TestAuthority('Partners');
 const outsiders = new TestAuthority('Strangers');
 
-function showing({ certificate, privateKey }: ReturnType<TestAuthority['client']>): RequestSpec {
+function showing({ certificate, privateKey }: ReturnType<TestAuthority['client']>): TestRequest {
   return { isSecure: true, tls: { cert: certificate, key: privateKey } };
 }
 
-const nobody: RequestSpec = { isSecure: true };
+const nobody: TestRequest = { isSecure: true };
 const alice = showing(partners.client('alice'));
 const mallory = showing(outsiders.client('alice'));
 const server = showing(partners.server(['alice']));

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { get, type IncomingMessage, type ServerResponse } from 'node:http';
+import { globalAgent, type IncomingMessage, type ServerResponse } from 'node:http';
 import { connect } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import { brotliDecompressSync, createGunzip, gunzipSync, zstdDecompressSync } from 'node:zlib';
@@ -7,6 +7,7 @@ import { brotliDecompressSync, createGunzip, gunzipSync, zstdDecompressSync } fr
 import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { openResponse } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
 const TEXT = randomBytes(3_000_000).toString('hex');
@@ -48,13 +49,9 @@ spec: {targetRefs: [{kind: Ingress, name: all}], compression: {codings: [zstd, b
   );
   after(() => fixture.stop());
 
-  async function begin(path: string): Promise<IncomingMessage> {
+  function begin(path: string): Promise<IncomingMessage> {
     const headers = { host: 'site.test', 'accept-encoding': 'gzip', te: 'trailers' };
-    const [response] = (await once(
-      get({ host: '127.0.0.1', port: fixture.ports.http, path, headers }),
-      'response',
-    )) as [IncomingMessage];
-    return response;
+    return openResponse(fixture.ports, { path, headers, agent: globalAgent });
   }
 
   for (const [coding, decode] of Object.entries(DECODERS))

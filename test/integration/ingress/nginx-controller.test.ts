@@ -2,9 +2,9 @@ import { createSocket } from 'node:dgram';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 import { freePorts } from '../../support/free-ports.js';
-import { sendRequest } from '../../support/ingress/send-request.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { FixtureService, CERTIFICATE } from '../../support/ingress/fixture-service.js';
+import { sendRequest } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
 const configMap = (name: string, data: object): string =>
@@ -169,9 +169,7 @@ describe('the controller behaviour of ingress-nginx', function () {
   });
 
   it('forwards the ports of tcp-services and udp-services', async () => {
-    expect((await sendRequest({ http: tcpPort, https: 0 }, { host: 'any', path: '/' })).body).to.equal(
-      'plain',
-    );
+    expect((await sendRequest(tcpPort, { host: 'any', path: '/' })).body).to.equal('plain');
     const client = createSocket('udp4');
     client.send('ping', udpPort, '127.0.0.1');
     expect(String(await once(client, 'message').finally(() => client.close()))).to.match(/^ping/);

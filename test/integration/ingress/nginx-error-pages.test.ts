@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
-import type { FixtureResponse } from '../../support/ingress/send-request.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { type Response, FixtureService } from '../../support/ingress/fixture-service.js';
+import type { TestResponse } from '../../support/send-request.js';
 
 /** Echoes the request, with a status of its own. */
 const pages: Response = (request, response) => {
@@ -31,7 +31,7 @@ interface Seen {
   readonly published: Readonly<Record<string, string>>;
 }
 
-function seen({ body }: FixtureResponse): Seen {
+function seen({ body }: TestResponse): Seen {
   return JSON.parse(body) as Seen;
 }
 

@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto';
 import { expect } from 'chai';
 
 import { type CgiCall, output, record, startApplication } from '../../support/fastcgi-application.js';
-import type { RequestSpec } from '../../support/ingress/send-request.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { needLoopbackRange } from '../../support/loopback.js';
+import type { TestRequest } from '../../support/send-request.js';
 
 describeOverProtocols('FastCGI applications behind Ingresses', function (protocol) {
   this.timeout(60_000);
@@ -33,7 +33,7 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
     return output(`Status: 201 Created\r\n\r\n${body.toString('latin1')}`);
   }
 
-  async function published(path: string, sending?: RequestSpec): Promise<CgiCall['variables']> {
+  async function published(path: string, sending?: TestRequest): Promise<CgiCall['variables']> {
     expect((await blog.sendRequest(path, sending)).status).to.equal(201);
     return latest;
   }

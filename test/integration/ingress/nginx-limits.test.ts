@@ -4,7 +4,7 @@ import { expect } from 'chai';
 
 import { IngressFixture, type FixtureIngress } from '../../support/ingress/ingress-fixture.js';
 import type { Response } from '../../support/ingress/fixture-service.js';
-import { sendRequest } from '../../support/ingress/send-request.js';
+import { sendRequest } from '../../support/send-request.js';
 import { until } from '../../support/until.js';
 
 /** Responses that wait for {@link letGo}, those of both gateways of the fixture. */

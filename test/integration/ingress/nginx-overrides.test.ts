@@ -1,4 +1,4 @@
-import { get, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 import { connect } from 'node:http2';
 import { text } from 'node:stream/consumers';
 
@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { sendRequest } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
 function configMapOf(snippet: string): string {
@@ -99,17 +100,12 @@ describe('large response headers', function () {
   };
   for (const [name, annotations] of Object.entries(hosts)) fixture.ingress(name, annotations, { service });
   const load = async (host: string, path: string): Promise<string> => {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const options = {
-        host: '127.0.0.1',
-        port: fixture.ports.http,
-        path,
-        maxHeaderSize: 1 << 20,
-        agent: false,
-      };
-      get({ ...options, headers: { host } }, resolve).on('error', reject);
+    const { status, headers, body } = await sendRequest(fixture.ports, {
+      host,
+      path,
+      maxHeaderSize: 1 << 20,
     });
-    return `${String(response.statusCode)} ${String(response.headers['x-31']?.length)} ${await text(response)}`;
+    return `${status} ${String(headers['x-31']?.length)} ${body}`;
   };
 
   before(() => fixture.start({ isMigrated: false }));

@@ -1,12 +1,12 @@
 import { connect as connectHttp2 } from 'node:http2';
-import { request } from 'node:https';
-import { TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { openResponse } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
 function secret(name: string, stringData: object): string {
@@ -19,22 +19,16 @@ function tlsSecret(name: string, hosts: readonly string[]): string {
 }
 
 /** The status, and the names in the gateway's certificate. An empty `servername` sends none. */
-function send(
+async function send(
   port: number,
   servername: string,
   host: string,
   client?: IssuedCertificate,
 ): Promise<{ readonly status: number | undefined; readonly names: string | undefined }> {
-  const options = { host: '127.0.0.1', port, servername, headers: { host }, rejectUnauthorized: false };
-  return new Promise((resolve, reject) => {
-    request({ ...options, agent: false, cert: client?.certificate, key: client?.privateKey }, (response) => {
-      const { socket } = response;
-      const names = socket instanceof TLSSocket ? socket.getPeerCertificate().subjectaltname : undefined;
-      resolve({ status: response.resume().statusCode, names });
-    })
-      .on('error', reject)
-      .end();
-  });
+  const tls = { servername, cert: client?.certificate, key: client?.privateKey };
+  const response = await openResponse(port, { host, isSecure: true, tls });
+  const names = (response.socket as TLSSocket).getPeerCertificate().subjectaltname;
+  return { status: response.resume().statusCode, names };
 }
 
 describe('the hosts of Ingresses over TLS', function () {

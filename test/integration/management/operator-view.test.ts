@@ -1,7 +1,6 @@
-import { createServer, get, type IncomingMessage, type Server } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import { connect as connectHttp2, type IncomingHttpHeaders } from 'node:http2';
 import { connect } from 'node:net';
-import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
 
@@ -16,6 +15,7 @@ import {
 } from '../../support/app/standalone-gateway.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
 const PORT_NAMES = ['http', 'tcp', 'origin', 'late', 'closed'] as const;
@@ -117,13 +117,8 @@ describe('what an operator sees of a running gateway', function () {
     await once(server.listen(port, '127.0.0.1'), 'listening');
   }
 
-  async function send(port: number | string, path: string, headers = {}) {
-    const [response] = (await once(
-      get({ host: '127.0.0.1', port, path, headers, agent: false }),
-      'response',
-    )) as [IncomingMessage];
-    return { status: response.statusCode, headers: response.headers, body: await text(response) };
-  }
+  const send = (port: number | string, path: string, headers = {}) =>
+    sendRequest(Number(port), { path, headers });
   const request = (path: string, headers = {}) => send(ports.http, path, headers);
   const manage = (path: string, headers = {}) =>
     send(new URL(gateway.mgmt).port, `/trickster/${path}`, headers);

@@ -1,9 +1,4 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
-import { type IncomingHttpHeaders, request as plainRequest } from 'node:http';
-import { connect as connectHttp2 } from 'node:http2';
-import { request as tlsRequest } from 'node:https';
-import { connect } from 'node:net';
-import { buffer } from 'node:stream/consumers';
 
 import { CompactSign } from 'jose';
 import { stringify } from 'yaml';
@@ -15,6 +10,7 @@ import { Http3Agent } from '../engine/http3-agent.js';
 import { FixtureGateway } from '../ingress/fixture-gateway.js';
 import { FixtureService } from '../ingress/fixture-service.js';
 import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
+import { sendRequest, type TestResponse } from '../send-request.js';
 
 export interface FixtureRequest {
   readonly host: string;
@@ -29,13 +25,6 @@ export interface FixtureRequest {
   readonly isDirect?: boolean;
   /** The request uses TLS and HTTP/1.1. */
   readonly certificate?: IssuedCertificate;
-}
-
-export interface FixtureResponse {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  /** Decoded as Latin-1. */
-  readonly body: string;
 }
 
 const GATEWAY_API = 'gateway.networking.k8s.io';
@@ -199,19 +188,18 @@ export class AccessFixture {
   }
 
   /** Sends the path exactly as given. Over TCP, each request has a new connection. */
-  send(request: FixtureRequest): Promise<FixtureResponse> {
+  send(request: FixtureRequest): Promise<TestResponse> {
     if (!this.#gateway) throw new Error('the fixture is not started');
-    const { http, https } = this.#gateway.ports;
-    const location = {
-      host: '127.0.0.1',
-      port: request.certificate ? https : http,
-      localAddress: request.isDirect ? '127.0.0.2' : '127.0.0.1',
-    };
-    if (this.#http3) return this.#http3.send({ ...request, localAddress: location.localAddress });
-    if (request.isHttp10) return sendHttp10(location, request);
-    return request.isHttp2 && !request.certificate
-      ? sendHttp2(location, request)
-      : sendHttp1(location, request);
+    const { isDirect, isHttp10, isHttp2, certificate } = request;
+    const sent = { ...request, localAddress: isDirect ? '127.0.0.2' : '127.0.0.1' };
+    if (this.#http3) return this.#http3.send(sent);
+    const { ports } = this.#gateway;
+    if (certificate) {
+      const tls = { cert: certificate.certificate, key: certificate.privateKey };
+      return sendRequest(ports, { ...sent, isSecure: true, tls });
+    }
+    if (isHttp10) return sendRequest(ports, { ...sent, protocol: 'HTTP/1.0' });
+    return sendRequest(ports, isHttp2 ? { ...sent, protocol: 'HTTP/2' } : sent);
   }
 
   #addGateway({ http, https }: FixtureGateway['ports']): void {
@@ -258,71 +246,3 @@ export class AccessFixture {
 }
 
 const toYaml = (objects: readonly object[]): string => objects.map((one) => stringify(one)).join('---\n');
-
-interface Location {
-  readonly host: string;
-  readonly port: number;
-  readonly localAddress: string;
-}
-
-async function sendHttp10(
-  location: Location,
-  { host, path = '/', headers }: FixtureRequest,
-): Promise<FixtureResponse> {
-  const socket = connect(location);
-  const lines = Object.entries({ host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
-  socket.write(`GET ${path} HTTP/1.0\r\n${lines.join('')}\r\n`);
-  const [head = '', ...body] = (await buffer(socket)).toString('latin1').split('\r\n\r\n');
-  const [statusLine = '', ...fields] = head.split('\r\n');
-  const received: IncomingHttpHeaders = {};
-  for (const field of fields) {
-    const name = field.slice(0, field.indexOf(':')).toLowerCase();
-    const values = [received[name] ?? [], field.slice(name.length + 1).trim()].flat();
-    received[name] = name === 'set-cookie' ? values : values.join(', ');
-  }
-  return { status: Number(statusLine.split(' ')[1]), headers: received, body: body.join('\r\n\r\n') };
-}
-
-function sendHttp1(
-  location: Location,
-  { host, path = '/', method = 'GET', headers, body, certificate }: FixtureRequest,
-): Promise<FixtureResponse> {
-  const options = { ...location, path, method, headers: { host, ...headers }, agent: false } as const;
-  const tls = certificate && { cert: certificate.certificate, key: certificate.privateKey, servername: host };
-  return new Promise((resolve, reject) => {
-    const request = tls
-      ? tlsRequest({ ...options, ...tls, rejectUnauthorized: false })
-      : plainRequest(options);
-    request.on('response', (response) => {
-      const { statusCode: status = 0, headers: received } = response;
-      resolve(
-        buffer(response).then((content) => ({ status, headers: received, body: content.toString('latin1') })),
-      );
-    });
-    request.on('error', reject).end(body);
-  });
-}
-
-async function sendHttp2(
-  location: Location,
-  { host, path = '/', method = 'GET', headers, body }: FixtureRequest,
-): Promise<FixtureResponse> {
-  const session = connectHttp2(`http://${host}`, { createConnection: () => connect(location) });
-  try {
-    return await new Promise((resolve, reject) => {
-      session.on('error', reject);
-      // A GET that may have a body bypasses the cache.
-      const endStream = method === 'GET' && body === undefined;
-      const stream = session.request({ ':path': path, ':method': method, ...headers }, { endStream });
-      stream.on('response', (received) => {
-        const status = received[':status'] ?? 0;
-        resolve(
-          buffer(stream).then((content) => ({ status, headers: received, body: content.toString('latin1') })),
-        );
-      });
-      stream.on('error', reject).end(body);
-    });
-  } finally {
-    session.close();
-  }
-}

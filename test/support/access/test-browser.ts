@@ -1,4 +1,5 @@
-import type { AccessFixture, FixtureRequest, FixtureResponse } from './access-fixture.js';
+import type { AccessFixture, FixtureRequest } from './access-fixture.js';
+import type { TestResponse } from '../send-request.js';
 
 const NAVIGATION = { accept: 'text/html', 'sec-fetch-mode': 'navigate' };
 
@@ -16,7 +17,7 @@ export class TestBrowser {
   }
 
   /** The last response of a navigation. */
-  async visit(address: string): Promise<FixtureResponse> {
+  async visit(address: string): Promise<TestResponse> {
     let url = new URL(address);
     for (let hops = 0; hops < 12; hops++) {
       const isForm = url.pathname.startsWith('/interaction/');
@@ -31,7 +32,7 @@ export class TestBrowser {
   }
 
   /** The first response of a navigation. */
-  open(address: string): Promise<FixtureResponse> {
+  open(address: string): Promise<TestResponse> {
     return this.send(address, { headers: NAVIGATION });
   }
 
@@ -39,7 +40,7 @@ export class TestBrowser {
     address: string,
     request: Partial<FixtureRequest> = {},
     fixture = this.#fixture,
-  ): Promise<FixtureResponse> {
+  ): Promise<TestResponse> {
     const { host, pathname, search, protocol } = new URL(address);
     const cookie = this.cookiesFor(host, pathname).join('; ');
     const headers = {

@@ -1,6 +1,7 @@
 /** Manifests of Services with several endpoints in the namespace `shop`, and a client for the routes to them. */
-import { type Agent, type IncomingMessage, request } from 'node:http';
-import { text } from 'node:stream/consumers';
+import { globalAgent } from 'node:http';
+
+import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 
 export interface Endpoint {
   readonly address: string;
@@ -68,41 +69,26 @@ export function manifestsOf(objects: readonly object[]): string {
   return objects.map((object) => JSON.stringify(object)).join('\n---\n');
 }
 
-export interface SiteRequest {
+export interface SiteRequest extends TestRequest {
   readonly port: number;
   readonly name: string;
-  readonly path?: string;
-  /** Makes it a POST. */
-  readonly body?: string;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly agent?: Agent;
   /** The client leaves after this time. */
   readonly patienceMs?: number;
 }
 
-/** Status 0 stands for no complete response. */
-export async function requestSite({
+/** A request with a body is a POST. Status 0 stands for no complete response. */
+export function requestSite({
+  port,
   name,
-  body,
-  headers,
   patienceMs,
-  ...options
-}: SiteRequest): Promise<{ readonly status: number; readonly body: string }> {
-  try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const settings = {
-        ...options,
-        host: '127.0.0.1',
-        method: body === undefined ? 'GET' : 'POST',
-        headers: { host: `${name}.test`, ...headers },
-        ...(patienceMs !== undefined && { signal: AbortSignal.timeout(patienceMs) }),
-      };
-      request(settings, resolve).on('error', reject).end(body);
-    });
-    return { status: response.statusCode ?? 0, body: await text(response) };
-  } catch {
-    return { status: 0, body: '' };
-  }
+  ...request
+}: SiteRequest): Promise<Omit<TestResponse, 'headers'>> {
+  const method = request.body === undefined ? 'GET' : 'POST';
+  const signal = patienceMs === undefined ? undefined : AbortSignal.timeout(patienceMs);
+  return sendRequest(port, { host: `${name}.test`, method, signal, agent: globalAgent, ...request }).then(
+    ({ status, body }) => ({ status, body }),
+    () => ({ status: 0, body: '' }),
+  );
 }
 
 /** An EndpointSlice with one loopback endpoint of a named version. */

@@ -13,7 +13,7 @@ import {
 import { selfSigned } from '../certificates.js';
 import { yamlOf } from '../diff.js';
 import { freePort } from '../free-port.js';
-import { type FixtureResponse, type RequestSpec, sendRequest } from '../ingress/send-request.js';
+import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
 import { FROM_ALL, manifest } from '../translation/manifests.js';
 import { CONTROLLER_NAME } from '../translation/settings.js';
@@ -58,7 +58,7 @@ export function siteRoute(name: string, rules: readonly object[] = [TO_ECHO], me
   return manifest('HTTPRoute', `shop/${name}`, spec, metadata);
 }
 
-export function echoOf({ body }: FixtureResponse): {
+export function echoOf({ body }: TestResponse): {
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
 } {
@@ -128,19 +128,15 @@ export class MigratedSite {
   }
 
   /** `target` is the name of a route, and a path. */
-  send(
-    target: string,
-    headers: RequestSpec['headers'] = {},
-    spec: RequestSpec = {},
-  ): Promise<FixtureResponse> {
+  send(target: string, headers: TestRequest['headers'] = {}, spec: TestRequest = {}): Promise<TestResponse> {
     const [, name = '', path = ''] = /^([^/]+)(.*)$/.exec(target) ?? [];
-    return sendRequest(this.ports, { host: `${name}.test`, path: path || '/' }, { headers, ...spec });
+    return sendRequest(this.ports, { host: `${name}.test`, path: path || '/', headers, ...spec });
   }
 
   async status(
     target: string,
-    headers: RequestSpec['headers'] = {},
-    spec: RequestSpec = {},
+    headers: TestRequest['headers'] = {},
+    spec: TestRequest = {},
   ): Promise<number> {
     return (await this.send(target, headers, spec)).status;
   }

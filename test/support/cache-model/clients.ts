@@ -1,6 +1,6 @@
 /** Sends the requests of a plan over HTTP/1.1 and HTTP/2, and records their outcomes. */
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { Agent, type IncomingHttpHeaders, type IncomingMessage, request as requestHttp1 } from 'node:http';
+import { Agent, type IncomingHttpHeaders } from 'node:http';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import type { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
@@ -8,6 +8,7 @@ import { crc32 } from 'node:zlib';
 import { type Exchange, type History, type Response, STEP_SECONDS, timeOf } from './history.js';
 import { type Origin, representationOf, SITE_HEADER, TENANT_HEADER, variantHeader } from './origin.js';
 import type { Request, Resource } from './plan.js';
+import { openResponse } from '../send-request.js';
 import { once } from '../until.js';
 
 export const PASSWORD = 'password';
@@ -67,17 +68,11 @@ export class Clients {
     this.#sessions.clear();
   }
 
-  #overHttp1(resource: Resource, exchange: Exchange, signal: AbortSignal): Promise<Arriving> {
+  async #overHttp1(resource: Resource, exchange: Exchange, signal: AbortSignal): Promise<Arriving> {
     const { method } = exchange.request;
     const [path, headers] = [pathOf(resource, exchange.request), headersOf(resource, exchange)];
-    return new Promise((resolve, reject) => {
-      requestHttp1({ host: '127.0.0.1', port: this.#port, agent: this.#agent, method, path, headers, signal })
-        .on('response', (response: IncomingMessage) => {
-          resolve([response.statusCode ?? 0, response.headers, response]);
-        })
-        .on('error', reject)
-        .end();
-    });
+    const response = await openResponse(this.#port, { agent: this.#agent, method, path, headers, signal });
+    return [response.statusCode ?? 0, response.headers, response];
   }
 
   async #overHttp2(resource: Resource, exchange: Exchange, signal: AbortSignal): Promise<Arriving> {

@@ -1,9 +1,8 @@
-import { type IncomingMessage, request } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { text } from 'node:stream/consumers';
 
 import { Gateway } from './gateway.js';
 import { type Page, siteObjects, type SiteRequest } from './purge-forms.js';
+import { sendRequest } from '../send-request.js';
 import { once } from '../until.js';
 
 /** A gateway of the purge model, behind a relay that can hold back everything that Redis sends to it. */
@@ -39,10 +38,12 @@ export class PurgeReplica {
 
   /** Resolves with the status, and with the number of the fetch that produced the body. */
   async send(page: Pick<Page, 'host' | 'path'>, { method, path = page.path, headers }: SiteRequest = {}) {
-    const target = { host: '127.0.0.1', port: this.gateway.port, agent: false };
-    const sent = request({ ...target, method, path, headers: { ...headers, host: page.host } }).end();
-    const [response] = (await once(sent, 'response')) as [IncomingMessage];
-    return { status: response.statusCode, fetch: Number.parseInt(await text(response), 10) };
+    const { status, body } = await sendRequest(this.gateway.port, {
+      method,
+      path,
+      headers: { ...headers, host: page.host },
+    });
+    return { status, fetch: Number.parseInt(body, 10) };
   }
 
   lag(): void {

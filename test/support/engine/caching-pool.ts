@@ -1,11 +1,4 @@
-import {
-  createServer,
-  type IncomingHttpHeaders,
-  type OutgoingHttpHeaders,
-  request,
-  type RequestListener,
-  type Server,
-} from 'node:http';
+import { createServer, type RequestListener, type Server } from 'node:http';
 import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { WorkerHandle } from '../../../src/engine/runtime/workers/worker-handle.js';
 import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
@@ -20,26 +13,12 @@ import { CACHING_POLICY } from './cache-harness.js';
 import { simpleConfiguration } from './simple-configuration.js';
 import { ruleControls } from './rule-controls.js';
 import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
+import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 import { once } from '../until.js';
 import { hasReusePort } from '../../../src/shared/util/process/reuse-port.js';
 
-export interface Response {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly body: string;
-}
-
-interface RequestSpec {
-  readonly method?: string;
-  readonly headers?: OutgoingHttpHeaders;
-  /** The first bytes of a body are here. */
-  readonly onBeginning?: () => void;
-  readonly body?: string;
-  /** Makes the client disconnect. */
-  readonly signal?: AbortSignal;
-  /** The port of another gateway. */
-  readonly port?: number;
-}
+/** `port` is that of another gateway. */
+type PoolRequest = TestRequest & { readonly port?: number };
 
 interface CachingPoolOptions {
   readonly workers: number;
@@ -139,39 +118,12 @@ export class CachingPool {
   }
 
   /** On a connection of its own, so that the kernel chooses the worker anew. */
-  sendRequest(
-    path: string,
-    { method = 'GET', headers = {}, body, onBeginning, signal, port = this.port }: RequestSpec = {},
-  ): Promise<Response> {
-    return new Promise((resolve, reject) => {
-      const requests = request(
-        {
-          host: '127.0.0.1',
-          port,
-          path,
-          method,
-          headers: { host: 'a.test', ...headers },
-          agent: false,
-          signal,
-        },
-        (response) => {
-          let received = '';
-          response.setEncoding('latin1');
-          if (onBeginning) response.once('data', onBeginning);
-          response.on('data', (text: string) => (received += text));
-          response.on('error', reject);
-          response.on('end', () => {
-            resolve({ status: response.statusCode ?? 0, headers: response.headers, body: received });
-          });
-        },
-      );
-      requests.on('error', reject);
-      requests.end(body);
-    });
+  sendRequest(path: string, { port = this.port, ...request }: PoolRequest = {}): Promise<TestResponse> {
+    return sendRequest(port, { host: 'a.test', path, ...request });
   }
 
   /** Many at the same time. */
-  requestAll(count: number, path: string, sending?: RequestSpec): Promise<Response[]> {
+  requestAll(count: number, path: string, sending?: PoolRequest): Promise<TestResponse[]> {
     return Promise.all(Array.from({ length: count }, () => this.sendRequest(path, sending)));
   }
 }

@@ -1,26 +1,10 @@
-import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 
 import type { IssuedCertificate } from '../certificates.js';
 import { dataFrame, Http3Client, requestFrame } from './http3-client.js';
+import type { TestRequest, TestResponse } from '../send-request.js';
 
-interface AgentRequest {
-  readonly host: string;
-  readonly path?: string;
-  readonly method?: string;
-  readonly headers?: OutgoingHttpHeaders;
-  readonly body?: string | Buffer;
-  readonly localAddress?: string;
-  readonly certificate?: IssuedCertificate;
-  /** Called with the first bytes of the response body. */
-  readonly onBeginning?: (text: string) => void;
-}
-
-interface AgentResponse {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  /** Decoded as Latin-1. */
-  readonly body: string;
-}
+type AgentRequest = TestRequest & { readonly certificate?: IssuedCertificate };
 
 /** Sends requests over HTTP/3, with one connection for each client address and certificate. */
 export class Http3Agent {
@@ -32,8 +16,8 @@ export class Http3Agent {
   }
 
   /** Rejects if the stream is reset. */
-  async send(request: AgentRequest): Promise<AgentResponse> {
-    const { host, path = '/', method = 'GET', headers = {}, body, onBeginning } = request;
+  async send(request: AgentRequest): Promise<TestResponse> {
+    const { host = 'localhost', path = '/', method = 'GET', headers = {}, body, onBeginning } = request;
     const { connection: _, upgrade, 'transfer-encoding': chunked, ...fields } = headers;
     const head = requestFrame(path, {
       // RFC 9220: extended CONNECT replaces Upgrade.
@@ -61,7 +45,11 @@ export class Http3Agent {
     for (const client of await Promise.all(this.#clients.values())) client.close();
   }
 
-  #clientFor({ host, localAddress = '127.0.0.1', certificate }: AgentRequest): Promise<Http3Client> {
+  #clientFor({
+    host = 'localhost',
+    localAddress = '127.0.0.1',
+    certificate,
+  }: AgentRequest): Promise<Http3Client> {
     const key = `${localAddress} ${certificate?.certificate ?? ''}`;
     const client =
       this.#clients.get(key) ??

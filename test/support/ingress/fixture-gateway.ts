@@ -18,10 +18,14 @@ import { TRANSPORT_NAMES } from '../transports.js';
 import type { PlannedEvent } from '../../../src/control-plane/planning/events.js';
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';
-import type { GatewayPorts } from './send-request.js';
 import { CACHE_EFFECTS } from '../../../src/controls/definitions.js';
 import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 import { createGateway, startUntilReady, testOptions } from '../app/standalone-gateway.js';
+
+export interface GatewayPorts {
+  readonly http: number;
+  readonly https: number;
+}
 
 interface Served {
   readonly options: Options;

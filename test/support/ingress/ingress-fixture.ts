@@ -1,17 +1,11 @@
 import { parse, stringify } from 'yaml';
 
 import type { ClientProtocol } from '../client-protocols.js';
-import {
-  sendRequest,
-  sendOverHttp3,
-  type FixtureResponse,
-  type GatewayPorts,
-  type RequestSpec,
-} from './send-request.js';
 import { expectSameResponse } from './same-response.js';
-import { FixtureGateway } from './fixture-gateway.js';
+import { FixtureGateway, type GatewayPorts } from './fixture-gateway.js';
 import { type Response, FixtureService } from './fixture-service.js';
 import { migrated } from './migrated.js';
+import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 import { releaseGateway, takeIdleGateway } from '../shared-gateways.js';
 
 const BASICS = `
@@ -32,7 +26,7 @@ const NGINX = 'nginx.ingress.kubernetes.io/';
 export interface FixtureIngress {
   readonly name: string;
   readonly service: FixtureService;
-  readonly sendRequest: (path?: string, sending?: RequestSpec) => Promise<FixtureResponse>;
+  readonly sendRequest: (path?: string, sending?: TestRequest) => Promise<TestResponse>;
   /** Messages of the Events that it got. */
   readonly problems: () => readonly string[];
 }
@@ -67,12 +61,12 @@ export class IngressFixture {
   readonly #manifests: string[] = [BASICS];
   #gateway: FixtureGateway | undefined;
   #migrated: FixtureGateway | undefined;
-  readonly #isHttp3: boolean;
+  readonly #protocol: ClientProtocol;
   #isShared = false;
   #served = '';
 
   constructor(protocol: ClientProtocol = 'TCP') {
-    this.#isHttp3 = protocol === 'HTTP/3';
+    this.#protocol = protocol;
   }
 
   /** A Service of the namespace `shop` with port 80, and a server for each response. */
@@ -148,12 +142,12 @@ export class IngressFixture {
 
   async sendRequest(
     location: { readonly host: string; readonly path: string },
-    sending?: RequestSpec,
-  ): Promise<FixtureResponse> {
-    const send = this.#isHttp3 ? sendOverHttp3 : sendRequest;
+    sending?: TestRequest,
+  ): Promise<TestResponse> {
+    const request = { ...location, ...sending };
     const [response, afterwards] = await Promise.all([
-      send(this.ports, location, sending),
-      this.#migrated && sendRequest(this.#migrated.ports, location, sending),
+      sendRequest(this.ports, { ...request, protocol: this.#protocol }),
+      this.#migrated && sendRequest(this.#migrated.ports, request),
     ]);
     if (afterwards) expectSameResponse(location, response, afterwards);
     return response;
@@ -167,16 +161,15 @@ export class IngressFixture {
 
   /** Resolves when everything is served. To be stopped also when it fails. */
   async start({ isMigrated = true, ...options }: FixtureOptions = {}): Promise<void> {
-    const configuration = this.#isHttp3
-      ? { ...options, defaults: { ...options.defaults, http3: true } }
-      : options;
+    const configuration =
+      this.#protocol === 'HTTP/3' ? { ...options, defaults: { ...options.defaults, http3: true } } : options;
     this.#isShared = Object.keys(configuration).length === 0;
     this.#gateway = await this.#startGateway(
       async () => (this.#served = await this.#manifestsWith(this.#services)),
       configuration,
     );
     // The output of `migrate` has no fallback certificate, which HTTP/3 needs here.
-    if (!isMigrated || this.#isHttp3) return;
+    if (!isMigrated || this.#protocol === 'HTTP/3') return;
     this.#twins.push(...this.#services.map((service) => service.twin()));
     this.#migrated = await this.#startGateway(
       async (ports) => migrated(await this.#manifestsWith(this.#twins), ports, configuration),

@@ -1,11 +1,11 @@
-import type { RequestSpec } from './send-request.js';
+import type { TestRequest } from '../send-request.js';
 
 /** A request and what comes of it, as a comment above a manifest says it. */
 export interface ManifestCase {
   readonly line: string;
   readonly host: string;
   readonly path: string;
-  readonly sending: RequestSpec;
+  readonly sending: TestRequest;
   readonly status: number;
   /** For redirects. */
   readonly location?: string;

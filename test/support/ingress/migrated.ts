@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseAllDocuments, stringify } from 'yaml';
 
 import { migrateCommand } from '../../../src/tools/cli/migrate-command.js';
-import type { GatewayPorts } from './send-request.js';
+import { type GatewayPorts } from './fixture-gateway.js';
 
 const CLASS = `
 apiVersion: gateway.networking.k8s.io/v1

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { FixtureResponse } from './send-request.js';
+import type { TestResponse } from '../send-request.js';
 
 /** Headers that differ between responses. The framing of a body depends on when its parts arrive. */
 const PASSING = new Set([
@@ -17,13 +17,13 @@ const PASSING = new Set([
 /** Fails when a client would see a difference. */
 export function expectSameResponse(
   { host, path }: { readonly host: string; readonly path: string },
-  before: FixtureResponse,
-  after: FixtureResponse,
+  before: TestResponse,
+  after: TestResponse,
 ): void {
   expect(lasting(after), `${host}${path} once migrated`).to.deep.equal(lasting(before));
 }
 
-function lasting({ status, headers, body }: FixtureResponse): object {
+function lasting({ status, headers, body }: TestResponse): object {
   return {
     status,
     headers: Object.fromEntries(

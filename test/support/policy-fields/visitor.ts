@@ -1,21 +1,8 @@
-import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request } from 'node:http';
+import type { OutgoingHttpHeaders } from 'node:http';
 
 import type { Http3Agent } from '../engine/http3-agent.js';
 import type { Backend } from './backend.js';
-
-export interface Seen {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly body: string;
-}
-
-interface RequestSpec {
-  readonly method?: string;
-  readonly headers?: OutgoingHttpHeaders;
-  readonly body?: string;
-  /** The first bytes of the response's body are here. */
-  readonly onBeginning?: (text: string) => void;
-}
+import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 
 export interface FixturePorts {
   readonly http: number;
@@ -44,27 +31,9 @@ export class Visitor {
     return this.backends.reduce((sum, { requests: requested }) => sum + requested.length, 0);
   }
 
-  sendRequest(path = '/', spec: RequestSpec = {}): Promise<Seen> {
-    if (this.#ports.http3) return this.#ports.http3.send({ ...spec, host: this.#host, path });
-    const { method = 'GET', headers = {}, body, onBeginning } = spec;
-    return new Promise((resolve, reject) => {
-      const host = { host: this.#host, ...headers };
-      const requested = request(
-        { host: '127.0.0.1', port: this.#ports.http, path, method, headers: host, agent: false },
-        (response) => {
-          let received = '';
-          response.setEncoding('latin1');
-          if (onBeginning) response.once('data', onBeginning);
-          response.on('data', (text: string) => (received += text));
-          response.on('error', reject);
-          response.on('end', () => {
-            resolve({ status: response.statusCode ?? 0, headers: response.headers, body: received });
-          });
-        },
-      );
-      requested.on('error', reject);
-      requested.end(body);
-    });
+  sendRequest(path = '/', request: TestRequest = {}): Promise<TestResponse> {
+    const sent = { ...request, host: this.#host, path };
+    return this.#ports.http3?.send(sent) ?? sendRequest(this.#ports.http, sent);
   }
 
   async purgeTag(tag: string): Promise<void> {
@@ -96,6 +65,6 @@ export class Visitor {
 }
 
 /** `hit`, `kmiss` and so on. */
-export function resultOf({ headers }: Seen): string {
+export function resultOf({ headers }: TestResponse): string {
   return /status=([\w-]+)/.exec(String(headers['x-trickster-result']))?.[1] ?? 'none';
 }

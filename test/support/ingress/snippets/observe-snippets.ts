@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { stringify } from 'yaml';
-import { sendRequest } from '../send-request.js';
 import { IngressFixture } from '../ingress-fixture.js';
 import { SNIPPET_CASES } from './snippet-cases.js';
+import { sendRequest } from '../../send-request.js';
 
 /** What a client sees of each response, by case and request. */
 export type Observations = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
@@ -68,11 +68,7 @@ async function observe(port: number, host: string, request: string): Promise<unk
   const sent = Object.fromEntries(
     lines.map((header) => header.split(': ')).map(([name = '', value]) => [name, value]),
   );
-  const { status, headers, body } = await sendRequest(
-    { http: port, https: 0 },
-    { host, path },
-    { method, headers: sent },
-  );
+  const { status, headers, body } = await sendRequest(port, { host, path, method, headers: sent });
   // Each server has error and redirect pages of its own.
   const isBuiltIn =
     !headers['x-other'] && (headers.location !== undefined || /^\d{3} .*\n$|<center>nginx/.test(body));

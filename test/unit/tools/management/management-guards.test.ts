@@ -1,4 +1,3 @@
-import { type IncomingMessage, request, type RequestOptions } from 'node:http';
 import { PassThrough } from 'node:stream';
 
 import { expect } from 'chai';
@@ -11,6 +10,7 @@ import { dashboardHandlers } from '../../../../src/tools/management/dashboard-ha
 import { ManagementServer } from '../../../../src/tools/management/management-server.js';
 import { purgeAction } from '../../../../src/tools/management/purge-action.js';
 import { tailHandler, tailReply } from '../../../../src/tools/management/tail-handler.js';
+import { openResponse, type TestRequest } from '../../../support/send-request.js';
 
 /** Every source is busy or fails, so a request that passes all guards gets 409, 429 or 500. */
 const fail = (): never => {
@@ -37,14 +37,10 @@ const TOKEN = { authorization: 'right' };
 
 async function statusOf(
   { port }: ManagementServer,
-  options: RequestOptions,
+  options: TestRequest,
   body?: string,
 ): Promise<number | undefined> {
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request({ host: '127.0.0.1', port, agent: false, ...options }, resolve)
-      .on('error', reject)
-      .end(body);
-  });
+  const response = await openResponse(port, { ...options, body });
   response.destroy();
   return response.statusCode;
 }
