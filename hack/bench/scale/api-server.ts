@@ -3,7 +3,7 @@ import { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube
 import { KubeAuthentication } from '../../../src/control-plane/kube/client/kube-authentication.js';
 import { loadKubeConfig } from '../../../src/control-plane/kube/client/kube-config.js';
 import { systemClock } from '../../../src/shared/util/async/clock.js';
-import type { ScaleInput } from './inputs.js';
+import type { ScaleInput } from './scale-input.js';
 import { nameOf, routeObject, type ScaleObject } from './objects.js';
 import { pathOf } from './paths.js';
 

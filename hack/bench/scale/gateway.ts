@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { GatewayProcess } from '../../../test/support/launch-gateway.js';
 import { waitFor } from '../../../test/support/until.js';
-import type { ScaleInput } from './inputs.js';
+import type { ScaleInput } from './scale-input.js';
 import { addressOf, GATEWAYS, hostOf, PORT } from './objects.js';
 
 /** What a route returns: the marker of the route and the name of the origin. */

@@ -8,19 +8,7 @@ import { configFor } from '../../../test/support/kube/connect.js';
 import { openApiServer } from './api-server.js';
 import { routeObject, type ScaleObject } from './objects.js';
 import { pathOf } from './paths.js';
-
-/** Where the product reads its objects. */
-export interface ScaleInput {
-  /** Of its command line. */
-  readonly flags: readonly string[];
-  /** Where backends listen. */
-  readonly backendAddress: string;
-  /** Creates or replaces, one after the other. */
-  apply(objects: readonly ScaleObject[]): Promise<void>;
-  /** Whether this route and all before it have been told that they are accepted; undefined where nobody tells them. */
-  areAccepted(route: number): boolean | undefined;
-  close(): Promise<void>;
-}
+import type { ScaleInput } from './scale-input.js';
 
 export const INPUTS: Readonly<Record<string, (directory: string) => Promise<ScaleInput>>> = {
   files: openFiles,

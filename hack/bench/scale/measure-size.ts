@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { MeasuredGateway } from './gateway.js';
-import type { ScaleInput } from './inputs.js';
+import type { ScaleInput } from './scale-input.js';
 import { inParallel } from './in-parallel.js';
 import { Measurement } from './measurement.js';
 import {

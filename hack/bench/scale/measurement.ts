@@ -5,7 +5,7 @@ import { cpuMicros, machineCpuMicros, mostResidentBytes, residentBytes, wakeUps 
 import { CHANGES, type Change, type Origins } from './changes.js';
 import type { MeasuredGateway } from './gateway.js';
 import { inParallel } from './in-parallel.js';
-import type { ScaleInput } from './inputs.js';
+import type { ScaleInput } from './scale-input.js';
 import { PORT, routeObject, serviceObject, sliceObject } from './objects.js';
 import type { LoadResult } from '../load/load-result.js';
 
