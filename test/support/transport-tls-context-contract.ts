@@ -156,6 +156,21 @@ export function transportTlsContextContract(name: string, create: (report: Fault
         expect(withOtherKeys).to.include({ resumed: false });
       });
 
+      it(`takes no ticket of another server of its group, and keeps its keys when another group changes them (${maxVersion})`, async () => {
+        const [ours, theirs] = [{}, {}];
+        const create = (site: ServerContextOptions, group: object) =>
+          bench.transport.createServerContext({ ...site, group });
+        const context = create(siteA, ours);
+        const renewed = create({ ...siteA, keyPairs: [pairOf(authority.server(['a.test']))] }, ours);
+        const atRenewed = await comeAgain({ context }, { maxVersion }, () => ({ context: renewed }));
+        expect(atRenewed).to.include({ resumed: false });
+        const afterRotation = await comeAgain({ context }, { maxVersion }, () => {
+          create(siteA, theirs).setTicketKeys(randomBytes(TICKET_KEY_BYTES));
+          return { context };
+        });
+        expect(afterRotation).to.include({ resumed: true });
+      });
+
       it(`resumes nothing when it should not (${maxVersion})`, async () => {
         const context = bench.transport.createServerContext({
           ...siteA,

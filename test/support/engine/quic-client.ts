@@ -5,7 +5,7 @@ import { OpenSslStream, OpenStreams } from '../../../src/engine/protocols/quic/o
 import { encodeAddress } from '../../../src/engine/transport/epoll/socket-addresses.js';
 import { loadSystemCalls } from '../../../src/engine/transport/epoll/system-calls.js';
 import { loadKoffi } from '../../../src/engine/transport/load-koffi.js';
-import { OpenSslContext } from '../../../src/engine/transport/openssl/openssl-context.js';
+import { ParsedKeyPair } from '../../../src/engine/transport/openssl/pem.js';
 import { readPeerCertificate } from '../../../src/engine/transport/openssl/peer-certificate.js';
 import type { IssuedCertificate } from '../certificates.js';
 import { noteWait, once } from '../until.js';
@@ -139,16 +139,7 @@ export class QuicClient {
   }
 
   #show({ certificate, privateKey }: IssuedCertificate): void {
-    const { openssl, q } = this.#library;
-    const keyPairs = [{ chain: certificate, privateKey }];
-    const { pointer } = new OpenSslContext(openssl, { keyPairs, ticketKeys: Buffer.alloc(48) });
-    q.SSL_use_cert_and_key(
-      this.#ssl,
-      q.SSL_CTX_get0_certificate(pointer),
-      q.SSL_CTX_get0_privatekey(pointer),
-      0,
-      1,
-    );
+    new ParsedKeyPair(this.#library.openssl, { chain: certificate, privateKey }).addTo(this.#ssl);
   }
 
   #adopt(ssl: number): OpenSslStream | undefined {

@@ -7,10 +7,6 @@ import { loadQuic, type QuicLibrary } from './library.js';
 /** Commands of `SSL_CTX_ctrl` and `SSL_ctrl`. */
 const SET_SESSION_CACHE_MODE = 44;
 const SET_VERIFY_STORE = 106;
-const GET_CHAIN = 115;
-const SELECT_CERTIFICATE = 117;
-const FIRST = 1;
-const NEXT = 2;
 const VERIFY_PEER = 1;
 const FAIL_WITHOUT_CERTIFICATE = 2;
 const SERVER_NAME_EXTENSION = 0;
@@ -72,7 +68,7 @@ export class Handshakes {
     const { pointer } = tls.context;
     if (tls.cipherSuites !== '' && this.#library.q.SSL_set_ciphersuites(ssl, tls.cipherSuites) !== 1)
       return false;
-    return this.#copyCertificates(ssl, pointer) && this.#requestCertificate(ssl, pointer, tls);
+    return tls.context.addCertificates(ssl) && this.#requestCertificate(ssl, pointer, tls);
   }
 
   /** `''` if the client names none; undefined if the extension is malformed. */
@@ -87,20 +83,6 @@ export class Handshakes {
     return extension.toString('latin1', NAME_AT).toLowerCase();
   }
 
-  #copyCertificates(ssl: number, context: number): boolean {
-    const { openssl, q, scratch } = this.#library;
-    const { c } = openssl;
-    for (let which = FIRST; c.SSL_CTX_ctrl(context, SELECT_CERTIFICATE, which, 0) === 1; which = NEXT) {
-      c.SSL_CTX_ctrl(context, GET_CHAIN, 0, scratch.address);
-      const certificate = q.SSL_CTX_get0_certificate(context);
-      if (
-        q.SSL_use_cert_and_key(ssl, certificate, q.SSL_CTX_get0_privatekey(context), scratch.get(0), 1) !== 1
-      )
-        return false;
-    }
-    return true;
-  }
-
   #requestCertificate(ssl: number, context: number, { clientCertificate }: QuicTls): boolean {
     const { openssl, q } = this.#library;
     const { c } = openssl;
@@ -108,6 +90,6 @@ export class Handshakes {
     if (clientCertificate !== 'require') return true;
     c.SSL_set_verify(ssl, VERIFY_PEER | FAIL_WITHOUT_CERTIFICATE, 0);
     q.SSL_set_client_CA_list(ssl, q.SSL_dup_CA_list(q.SSL_CTX_get_client_CA_list(context)));
-    return q.SSL_ctrl(ssl, SET_VERIFY_STORE, 1, c.SSL_CTX_get_cert_store(context)) === 1;
+    return c.SSL_ctrl(ssl, SET_VERIFY_STORE, 1, c.SSL_CTX_get_cert_store(context)) === 1;
   }
 }

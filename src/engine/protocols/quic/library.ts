@@ -12,15 +12,11 @@ const PROTOTYPES = {
 
   OSSL_QUIC_server_method: 'uintptr_t OSSL_QUIC_server_method()',
   SSL_CTX_set_client_hello_cb: 'void SSL_CTX_set_client_hello_cb(uintptr_t, uintptr_t, uintptr_t)',
-  SSL_CTX_get0_certificate: 'uintptr_t SSL_CTX_get0_certificate(uintptr_t)',
-  SSL_CTX_get0_privatekey: 'uintptr_t SSL_CTX_get0_privatekey(uintptr_t)',
   SSL_CTX_get_client_CA_list: 'uintptr_t SSL_CTX_get_client_CA_list(uintptr_t)',
   SSL_client_hello_get0_ext: 'int SSL_client_hello_get0_ext(uintptr_t, unsigned int, uintptr_t, uintptr_t)',
-  SSL_use_cert_and_key: 'int SSL_use_cert_and_key(uintptr_t, uintptr_t, uintptr_t, uintptr_t, int)',
   SSL_dup_CA_list: 'uintptr_t SSL_dup_CA_list(uintptr_t)',
   SSL_set_client_CA_list: 'void SSL_set_client_CA_list(uintptr_t, uintptr_t)',
   SSL_set_ciphersuites: 'int SSL_set_ciphersuites(uintptr_t, const char *)',
-  SSL_ctrl: 'long SSL_ctrl(uintptr_t, int, long, uintptr_t)',
 
   SSL_new_listener: 'uintptr_t SSL_new_listener(uintptr_t, uint64_t)',
   SSL_listen: 'int SSL_listen(uintptr_t)',

@@ -95,7 +95,7 @@ export class OpenSslStream implements QuicStream {
     const held = this.#memory.bytes;
     const length = Math.min(bytes.length, this.#reserve(used + bytes.length) - used);
     if (length <= 0) return 0;
-    if (!this.#hasWritten) q.SSL_ctrl(ssl, SET_MODE, PARTIAL_WRITES, 0);
+    if (!this.#hasWritten) this.#library.openssl.c.SSL_ctrl(ssl, SET_MODE, PARTIAL_WRITES, 0);
     this.#hasWritten = true;
     const flags = ends && length === bytes.length ? CONCLUDE : 0;
     const taken = q.SSL_write_ex2(ssl, bytes, length, flags, scratch.address) === 1 ? scratch.get(0) : 0;

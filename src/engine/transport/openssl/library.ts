@@ -26,6 +26,7 @@ const PROTOTYPES = {
   PEM_read_bio_PrivateKey: 'uintptr_t PEM_read_bio_PrivateKey(uintptr_t, uintptr_t, uintptr_t, const char *)',
   EVP_PKEY_free: 'void EVP_PKEY_free(uintptr_t)',
   X509_free: 'void X509_free(uintptr_t)',
+  X509_check_private_key: 'int X509_check_private_key(uintptr_t, uintptr_t)',
   X509_STORE_add_cert: 'int X509_STORE_add_cert(uintptr_t, uintptr_t)',
   X509_STORE_set_flags: 'int X509_STORE_set_flags(uintptr_t, unsigned long)',
   i2d_X509_bio: 'int i2d_X509_bio(uintptr_t, uintptr_t)',
@@ -41,15 +42,15 @@ const PROTOTYPES = {
   SSL_CTX_set_cipher_list: 'int SSL_CTX_set_cipher_list(uintptr_t, const char *)',
   SSL_CTX_set_ciphersuites: 'int SSL_CTX_set_ciphersuites(uintptr_t, const char *)',
   SSL_CTX_set_num_tickets: 'int SSL_CTX_set_num_tickets(uintptr_t, size_t)',
-  SSL_CTX_set_session_id_context: 'int SSL_CTX_set_session_id_context(uintptr_t, void *, unsigned int)',
   SSL_CTX_set_alpn_select_cb: 'void SSL_CTX_set_alpn_select_cb(uintptr_t, uintptr_t, uintptr_t)',
-  SSL_CTX_use_certificate: 'int SSL_CTX_use_certificate(uintptr_t, uintptr_t)',
-  SSL_CTX_use_PrivateKey: 'int SSL_CTX_use_PrivateKey(uintptr_t, uintptr_t)',
   SSL_CTX_get_cert_store: 'uintptr_t SSL_CTX_get_cert_store(uintptr_t)',
   SSL_CTX_add_client_CA: 'int SSL_CTX_add_client_CA(uintptr_t, uintptr_t)',
 
   SSL_new: 'uintptr_t SSL_new(uintptr_t)',
   SSL_free: 'void SSL_free(uintptr_t)',
+  SSL_ctrl: 'long SSL_ctrl(uintptr_t, int, long, uintptr_t)',
+  SSL_use_cert_and_key: 'int SSL_use_cert_and_key(uintptr_t, uintptr_t, uintptr_t, uintptr_t, int)',
+  SSL_set_session_id_context: 'int SSL_set_session_id_context(uintptr_t, const char *, unsigned int)',
   SSL_set_bio: 'void SSL_set_bio(uintptr_t, uintptr_t, uintptr_t)',
   SSL_set_verify: 'void SSL_set_verify(uintptr_t, int, uintptr_t)',
   SSL_accept: 'int SSL_accept(uintptr_t)',
@@ -165,6 +166,11 @@ export class OpenSsl {
     const message = this.c.ERR_reason_error_string(this.c.ERR_peek_error()) ?? 'unknown error';
     this.c.ERR_clear_error();
     return { code: `ERR_SSL_${message.toUpperCase().replaceAll(/\W+/g, '_')}`, message };
+  }
+
+  /** Throws OpenSSL's error if a call has returned 0. */
+  check(result: number, what: string): void {
+    if (result === 0) throw this.failure(what);
   }
 
   /** Like `takeError`, but returns an Error to throw. */

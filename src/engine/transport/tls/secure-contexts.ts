@@ -44,7 +44,7 @@ export class SecureContexts {
   /** Throws OpenSSL's error if a PEM is invalid or a key does not match its certificate. */
   server(options: Omit<ServerContextOptions, 'ticketKeys'>): ServerContext {
     return this.#servers.remember(serverDigest(options), () =>
-      this.#createServer({ ...options, ticketKeys: this.#ticketKeys }),
+      this.#createServer({ ...options, ticketKeys: this.#ticketKeys, group: this }),
     );
   }
 

@@ -18,6 +18,8 @@ export interface ServerContextOptions {
   /** 48 bytes that session tickets are encrypted with. */
   readonly ticketKeys: Buffer;
   readonly parameters?: TlsParameters | undefined;
+  /** The contexts of one group always have the same ticket keys, so a transport may share their settings. */
+  readonly group?: object;
 }
 
 /** Length of {@link ServerContextOptions.ticketKeys}. */
