@@ -8,13 +8,19 @@ import {
   isTricksterFilter,
   orderResponseSteps,
   restricts,
+  type RuleControl,
   stepsOf,
   TRUST_LEVELS,
 } from '../../../shared/ir/request-order.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
 import type { RuleEntry } from '../exchange/exchange.js';
-import { type CompiledFilters, compileFilters, type FilterServices } from '../filters/compile-filters.js';
-import type { ControlSlots } from './control-slot.js';
+import {
+  type CompiledFilters,
+  compileFilters,
+  type FilterServices,
+  isStateless,
+} from '../filters/compile-filters.js';
+import type { ControlSlot, ControlSlots } from './control-slot.js';
 import { credentialsFor, identityRemoval, removalPosition, sourcesOf } from './identity-headers.js';
 import { continuing } from './interactions/edits.js';
 import { StepInteractions } from './interactions/step-interactions.js';
@@ -22,6 +28,8 @@ import { claimForListener, claimForRule, SEAL, showingTo } from './trust-steps.j
 import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
 
 export type CompiledSteps = CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
+
+type RuleGuards = NonNullable<RuleEntry['guards']>;
 
 type Rule = Pick<HttpRule, 'steps' | 'filters' | 'accessControls' | 'trustLevels' | 'listenerLevel'> &
   Partial<Pick<HttpRule, 'backends'>>;
@@ -96,15 +104,39 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
       identityRemoval(identities),
       claimForRule(lowest, { trustLevels, authenticators, skipped }),
     ),
-    guards: {
-      names: controls.filter(restricts).map(({ key }) => key),
-      isCredentialHeader: (name) =>
-        owners.some(({ slot }) => slot.control?.identityFields?.isCredential(name)),
-      isIdentityHeader: (name) => owners.some(({ slot }) => slot.control?.identityFields?.has(name)),
-    },
+    guards: guardsOf(controls, [...authenticators, ...skipped]),
     requestSteps: toExactLength([...requestSteps, ...interactions.limitKeyReads()]),
     responseSteps: toExactLength(responseSteps),
   };
+}
+
+/** A function of its own, because closures in `compileGuarded` would keep all its intermediate results alive. */
+function guardsOf(controls: readonly RuleControl[], authenticators: readonly ControlSlot[]): RuleGuards {
+  const names = toExactLength(controls.filter(restricts).map(({ key }) => key));
+  if (authenticators.length === 0) return { names, isCredentialHeader: never, isIdentityHeader: never };
+  return {
+    names,
+    isCredentialHeader: (name) =>
+      authenticators.some(({ control }) => control?.identityFields?.isCredential(name)),
+    isIdentityHeader: (name) => authenticators.some(({ control }) => control?.identityFields?.has(name)),
+  };
+}
+
+const never = (): boolean => false;
+
+/** Whether `compileSteps` gives two rules equal steps, without any state of their own. */
+export function mayShareSteps(a: Rule, b: Rule): boolean {
+  const hasNoService = ({ backends = [] }: Rule): boolean => servicesOf(backends).length === 0;
+  return (
+    a.steps === b.steps &&
+    a.filters === b.filters &&
+    a.accessControls === b.accessControls &&
+    a.trustLevels === b.trustLevels &&
+    a.listenerLevel === b.listenerLevel &&
+    a.filters.every(isStateless) &&
+    hasNoService(a) &&
+    hasNoService(b)
+  );
 }
 
 function servicesOf(parts: readonly Pick<Rule, 'filters'>[]): readonly ExternalAuth[] {

@@ -2,8 +2,8 @@
  * Compiles the filters of a rule or backendRef into flat lists of request and response steps.
  *
  * It takes the IR's filters and the engine services that they need, and returns steps that the exchange runs.
- * They are created once per rule, and a rule without filters has empty lists. Steps depend on heads, never on
- * a codec, and do I/O only through {@link FilterServices}.
+ * Rules share the steps of stateless filters, and a rule without filters has empty lists. Steps depend on heads,
+ * never on a codec, and do I/O only through {@link FilterServices}.
  */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type {
@@ -49,11 +49,36 @@ export const NO_FILTERS: CompiledFilters = { requestSteps: [], responseSteps: []
 
 export function compileFilters(filters: readonly HttpFilter[], services: FilterServices): CompiledFilters {
   if (filters.length === 0) return NO_FILTERS;
-  const compiled = filters.map((filter) => compileFilter(filter, services));
+  const compiled = filters.map((filter) => compileShared(filter, services));
   return {
     requestSteps: toExactLength(compiled.flatMap(({ requestSteps }) => requestSteps)),
     responseSteps: toExactLength(compiled.flatMap(({ responseSteps }) => responseSteps)),
   };
+}
+
+/** Whether the steps of a filter depend only on its settings. The others count, cache or refer to an upstream. */
+const IS_STATELESS: Readonly<Record<HttpFilter['type'], boolean>> = {
+  'request-headers': true,
+  'response-headers': true,
+  redirect: true,
+  rewrite: true,
+  cors: true,
+  trace: false,
+  mirror: false,
+  'external-auth': false,
+};
+
+export function isStateless({ type }: HttpFilter): boolean {
+  return IS_STATELESS[type];
+}
+
+/** Translation makes equal filters one object, and they stay one within each message to a worker. */
+const sharedSteps = new WeakMap<HttpFilter, CompiledFilters>();
+
+function compileShared(filter: HttpFilter, services: FilterServices): CompiledFilters {
+  const compiled = sharedSteps.get(filter) ?? compileFilter(filter, services);
+  if (isStateless(filter)) sharedSteps.set(filter, compiled);
+  return compiled;
 }
 
 function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFilters {

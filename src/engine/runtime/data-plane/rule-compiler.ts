@@ -20,7 +20,7 @@ import type { SessionTable } from '../../backends/upstream/session-table.js';
 import { TableAffinity } from '../../backends/upstream/table-affinity.js';
 import { WeightedBackends } from '../../backends/upstream/weighted-backends.js';
 import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
-import type { CompiledSteps } from '../../pipeline/access/compile-steps.js';
+import { type CompiledSteps, mayShareSteps } from '../../pipeline/access/compile-steps.js';
 import { neverForwards } from '../../pipeline/routing/guard-readings.js';
 import { isSeenBy, pathsOf } from '../../../shared/ir/merge-guards.js';
 import { isPolicyRewrite } from '../../../shared/ir/request-order.js';
@@ -49,13 +49,15 @@ export interface RuleServices extends FilterServices {
 export class RuleCompiler {
   readonly #services: RuleServices;
   readonly #plain = new WeakMap<UpstreamTarget, WeightedBackends>();
+  #previous:
+    { readonly route: HttpRoute; readonly rule: HttpRule; readonly steps: CompiledSteps } | undefined;
 
   constructor(services: RuleServices) {
     this.#services = services;
   }
 
   compile(rule: HttpRule, route: HttpRoute): RuleEntry {
-    const { requestSteps, responseSteps, claimCredentials, guards } = this.#services.steps(rule);
+    const { requestSteps, responseSteps, claimCredentials, guards } = this.#steps(rule, route);
     const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
     const backends = this.#backends(rule, route, policy);
     const { timeouts } = rule;
@@ -84,6 +86,16 @@ export class RuleCompiler {
       isUnlogged: rule.isUnlogged,
       guards: guardsOf(rule, guards),
     };
+  }
+
+  /** The paths of an Ingress become consecutive rules with the same filters and controls. */
+  #steps(rule: HttpRule, route: HttpRoute): CompiledSteps {
+    const previous = this.#previous;
+    const isShared =
+      previous?.route === route && previous.rule !== rule && mayShareSteps(previous.rule, rule);
+    const steps = isShared ? previous.steps : this.#services.steps(rule);
+    this.#previous = { route, rule, steps };
+    return steps;
   }
 
   #backends(rule: HttpRule, route: HttpRoute, policy: CachePolicy | undefined): BackendChoice {

@@ -4,10 +4,11 @@ import {
   RuleCompiler,
 } from '../../../../../src/engine/runtime/data-plane/rule-compiler.js';
 import { CONTINUE } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
-import { NO_FILTERS } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
+import { compileFilters, NO_FILTERS } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
 import { SessionTokens } from '../../../../../src/engine/pipeline/filters/session-token.js';
 import { SessionTable } from '../../../../../src/engine/backends/upstream/session-table.js';
 import { toCachePolicy } from '../../../../../src/control-plane/translation/routes.js';
+import type { HttpFilter } from '../../../../../src/shared/ir/http-filter.js';
 import type { HttpRule, WeightedBackend } from '../../../../../src/shared/ir/http.js';
 import { matchOf, routeOf, ruleOf } from '../../../../support/engine/routing-fixture.js';
 import { IdentityFields } from '../../../../../src/engine/pipeline/exchange/message/identity-fields.js';
@@ -71,6 +72,41 @@ describe('RuleCompiler', () => {
       for (const [index, entry] of first.backends.entries.entries())
         expect(entry).to.not.equal(second.backends.entries[index]);
     }
+  });
+
+  describe('the steps of two rules with the same filter', () => {
+    const sharing = (
+      filter: HttpFilter,
+      routes: readonly string[],
+      second: Partial<HttpRule> = {},
+    ): boolean[] => {
+      const steps: RuleServices['steps'] = (rule) => compileFilters(rule.filters, services);
+      const compiler = new RuleCompiler({ ...services, steps });
+      const filters = [filter];
+      const known = new Map(routes.map((name) => [name, routeOf(name, [])]));
+      const [a, b] = [{}, second].map(
+        (own, index) =>
+          compiler.compile(ruleOf(index, [matchOf()], { filters, ...own }), known.get(routes[index]!)!)
+            .requestSteps,
+      );
+      return [a === b, a![0] === b![0]];
+    };
+    const redirect: HttpFilter = { type: 'redirect', scheme: 'https', status: 308 };
+
+    it('are one list within a route, and have the same members in another route', () => {
+      expect(sharing(redirect, ['a', 'a'])).to.deep.equal([true, true]);
+      expect(sharing(redirect, ['a', 'b'])).to.deep.equal([false, true]);
+    });
+
+    it('are compiled again if the controls differ', () => {
+      for (const own of [{ accessControls: ['other'] }, { steps: [] }, { trustLevels: {} }])
+        expect(sharing(redirect, ['a', 'a'], own)[0], JSON.stringify(own)).to.equal(false);
+    });
+
+    it('are separate if the filter counts requests', () => {
+      const mirror: HttpFilter = { type: 'mirror', upstream: 'two', numerator: 1, denominator: 2 };
+      expect(sharing(mirror, ['a', 'a'])).to.deep.equal([false, false]);
+    });
   });
 
   describe('how long a backend may take to begin its response', () => {
