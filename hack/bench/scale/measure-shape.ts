@@ -1,8 +1,10 @@
-/** What a cluster of some shape costs: the start, memory beside its estimate, each kind of change, and the delay of probes. */
+/**
+ * What a cluster of some shape costs: the start, each kind of change, and the delay of probes. It fails if the peak memory
+ * exceeds the estimate by which the gateway chooses its number of workers.
+ */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
-import https from 'node:https';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
@@ -13,7 +15,8 @@ import { waitFor } from '../../../test/support/until.js';
 import { cpuMicros, mostResidentBytes, residentBytes } from '../process-meter.js';
 import { inParallel } from './in-parallel.js';
 import { type FakeCluster, openCluster } from './inputs.js';
-import { configMap, type Ports, type Shape, sharedObjects, type Tenant } from './shapes.js';
+import { configMap, editOfEveryRoute, type Ports, type Shape, sharedObjects, type Tenant } from './shapes.js';
+import { CACHE_BYTES, originHandler, SiteTraffic, statusOf } from './site-traffic.js';
 
 const WORKERS = Number(process.env['WORKERS'] ?? 1);
 const CHANGES = Number(process.env['CHANGES'] ?? 9);
@@ -27,7 +30,7 @@ export async function measureShape(name: string, shape: Shape, size: number): Pr
   const directory = mkdtempSync('build/scale-');
   const [plain = 0, secure = 0, origin = 0, management = 0] = await freePorts(4);
   const ports = { http: plain, https: secure, origin, management };
-  const backend = http.createServer((_, response) => response.end()).listen(origin, '127.0.0.1');
+  const backend = http.createServer(originHandler).listen(origin, '127.0.0.1');
   await once(backend, 'listening');
   const cluster = await openCluster(directory);
   // The first statuses of a large cluster take minutes, and would be counted as the cost of the changes.
@@ -39,6 +42,7 @@ export async function measureShape(name: string, shape: Shape, size: number): Pr
   try {
     await run.measureStart(tenants);
     if (CHANGES > 0) await run.measureChanges((nth) => shape(size + nth, ports), tenants);
+    await run.checkPeak(tenants);
   } finally {
     await run.gateway.stop();
     await cluster.close();
@@ -52,9 +56,11 @@ class ShapeRun {
   readonly #cluster: FakeCluster;
   readonly #ports: AllPorts;
   readonly #file: string;
+  readonly #traffic: SiteTraffic;
 
   constructor(cluster: FakeCluster, ports: AllPorts, file: string) {
     [this.#cluster, this.#ports, this.#file] = [cluster, ports, file];
+    this.#traffic = new SiteTraffic(ports);
     this.#configure('60s');
     this.gateway = new GatewayProcess(['run', '--config', file, ...cluster.flags], {
       dist: process.env['BUILD'],
@@ -66,6 +72,7 @@ class ShapeRun {
     await gateway.until('its management port', async () => (await this.#manage('ping')) === 200);
     const isReady = async (): Promise<boolean> => !gateway.isRunning || (await this.#manage('ready')) === 200;
     await this.#measure('start', 1, () => waitFor('readiness', isReady, QUIET.ms, TIMEOUT_MS), 'ping');
+    console.log(`  ready: ${this.#memory()}`);
     // Each connection reaches one worker.
     for (let round = 0; round < WORKERS; round++)
       await inParallel(tenants.length, (nth) => this.#untilServed(tenants[nth]));
@@ -104,7 +111,43 @@ class ShapeRun {
       this.#configure('70s');
       return wait(3 * QUIET.ms);
     });
-    console.log(`  at the end: ${this.#memory()}`);
+    console.log(`  after these changes: ${this.#memory()}`);
+  }
+
+  /** Two successive edits that change every route, under traffic and with a full cache. */
+  async checkPeak(tenants: readonly Tenant[]): Promise<void> {
+    const { gateway } = this;
+    const traffic = this.#traffic;
+    await traffic.fillCache();
+    await traffic.during(tenants, async () => {
+      for (const nth of [0, 1]) {
+        await this.#cluster.apply(editOfEveryRoute(nth));
+        await this.#untilApplied();
+      }
+    });
+    const estimate = Number(/"mebibytes":.*"total":(\d+)/.exec(gateway.output)?.[1]);
+    const peak = Math.round(mostResidentBytes(gateway.pid) / 2 ** 20);
+    const statuses = JSON.stringify(Object.fromEntries(traffic.statuses));
+    console.log(
+      `  two edits of every route: peak ${peak} MiB, estimate ${estimate} MiB; statuses ${statuses}`,
+    );
+    const problems = [
+      ...(peak <= estimate ? [] : ['the peak exceeds the estimate']),
+      ...([...traffic.statuses.keys()].every((status) => status === '200') ? [] : ['a request has failed']),
+    ];
+    for (const problem of problems) console.log(`  FAIL: ${problem}`);
+    if (problems.length > 0) process.exitCode = 1;
+  }
+
+  /** A large change is applied in several passes, so this waits until the main thread is idle after one of them. */
+  async #untilApplied(): Promise<void> {
+    const { gateway } = this;
+    const applied = (): number => gateway.output.split('configuration applied').length;
+    const mainCpuMs = (): number =>
+      Number(readFileSync(`/proc/${gateway.pid}/schedstat`, 'utf8').split(' ')[0]) / 1e6;
+    const before = applied();
+    await waitFor('the edit', () => !gateway.isRunning || applied() > before, QUIET.ms, TIMEOUT_MS);
+    await untilQuiet(mainCpuMs);
   }
 
   /** Prints the median CPU time until the gateway is idle again, and how a probe fares meanwhile. */
@@ -122,11 +165,7 @@ class ShapeRun {
     for (let nth = 0; nth < rounds; nth++) {
       const before = cpuMs();
       await change(nth);
-      let last: number;
-      do {
-        last = cpuMs();
-        await wait(QUIET.ms);
-      } while (cpuMs() - last > QUIET.cpuMs);
+      await untilQuiet(cpuMs);
       costs.push(cpuMs() - before);
     }
     prober.postMessage('stop');
@@ -158,7 +197,8 @@ class ShapeRun {
         published_service: { namespace: 'infra', name: 'edge' },
         ingress,
       },
-      engine: { workers: WORKERS, warm_up: '0s' },
+      engine: { workers: WORKERS, warm_up: '0s', max_queue_delay: '0s' },
+      caches: { default: { memory: { max_size_bytes: CACHE_BYTES } } },
       listeners: { default: { keep_alive_timeout: keepAlive } },
       mgmt: { listen_address: '127.0.0.1', listen_port: ports.management },
       metrics: { listen_address: '127.0.0.1', listen_port: 0 },
@@ -171,31 +211,18 @@ class ShapeRun {
     return statusOf(http, { port: this.#ports.management, path: `/trickster/${route}` });
   }
 
-  #untilServed({ host = '', path: target, secret }: Partial<Tenant> = {}): Promise<void> {
-    const options = {
-      port: this.#ports[secret ? 'https' : 'http'],
-      path: target,
-      headers: { host },
-      rejectUnauthorized: false,
-    };
+  #untilServed(tenant: Tenant | undefined): Promise<void> {
     return this.gateway.until(
-      `serving ${host}`,
-      async () => (await statusOf(secret ? https : http, options)) === 200,
+      `serving ${tenant?.host}`,
+      async () => (await this.#traffic.visit(tenant)) === 200,
     );
   }
 }
 
-/** 0 without a response. */
-function statusOf(client: Pick<typeof https, 'get'>, options: https.RequestOptions): Promise<number> {
-  return new Promise((resolve) => {
-    client
-      .get({ ...options, host: '127.0.0.1', agent: false }, (response) => {
-        response.resume().on('close', () => {
-          resolve(response.statusCode ?? 0);
-        });
-      })
-      .on('error', () => {
-        resolve(0);
-      });
-  });
+async function untilQuiet(cpuMs: () => number): Promise<void> {
+  let last: number;
+  do {
+    last = cpuMs();
+    await wait(QUIET.ms);
+  } while (cpuMs() - last > QUIET.cpuMs);
 }

@@ -42,7 +42,23 @@ function object(type: string, id: string, fields: object, metadata?: object): Sc
 
 export const configMap = (id: string, data: object): ScaleObject => object('ConfigMap v1', id, { data });
 
-export function sharedObjects({ http, https }: Ports): readonly ScaleObject[] {
+export const CACHED_HOST = 'cached.example.test';
+
+function policy(kind: string, id: string, target: string, spec: object): ScaleObject {
+  const targetRefs = [{ group: GROUP, kind: target, name: id.split('/')[1] }];
+  return object(`Trickster${kind}Policy trickstercache.org/v1alpha1`, id, { spec: { targetRefs, ...spec } });
+}
+
+/** Changes every Ingress through the settings of ingress-nginx, and every HTTPRoute through a policy of the Gateway. */
+export function editOfEveryRoute(nth: number): readonly ScaleObject[] {
+  return [
+    configMap('infra/nginx', { 'proxy-read-timeout': `${61 + nth}`, 'proxy-send-timeout': `${61 + nth}` }),
+    policy('Traffic', 'infra/edge', 'Gateway', { compression: { minSize: `${1000 + nth}` } }),
+  ];
+}
+
+export function sharedObjects(ports: Ports): readonly ScaleObject[] {
+  const { http, https } = ports;
   const all = { namespaces: { from: 'All' } };
   return [
     object('Namespace v1', 'infra', {}),
@@ -63,6 +79,18 @@ export function sharedObjects({ http, https }: Ports): readonly ScaleObject[] {
         listeners: [{ name: 'http', port: http, protocol: 'HTTP', allowedRoutes: all }],
       },
     }),
+    ...backendOf('infra/cached', ports),
+    route({ id: 'infra/cached', name: 'cached', host: CACHED_HOST }),
+    policy('Cache', 'infra/cached', 'HTTPRoute', { handler: 'proxycache' }),
+  ];
+}
+
+function backendOf(id: string, { origin }: Ports): readonly ScaleObject[] {
+  const slice = { addressType: 'IPv4', ports: [{ port: origin }], endpoints: [{ addresses: ['127.0.0.1'] }] };
+  const labels = { 'kubernetes.io/service-name': id.split('/')[1] };
+  return [
+    object('Service v1', id, { spec: { ports: [{ port: 80 }] } }),
+    object('EndpointSlice discovery.k8s.io/v1', id, slice, { labels }),
   ];
 }
 
@@ -72,19 +100,7 @@ function shape(build: (site: Site, ports: Ports) => Partial<Tenant>, namespaces 
     const [namespace, name] = [`team-${nth % namespaces}`, `app-${nth}`];
     const [id, host] = [`${namespace}/${name}`, `${name}.${namespace}.example.test`];
     const tenant = { host, path: '/', objects: [], ...build({ id, name, host }, ports) };
-    const slice = {
-      addressType: 'IPv4',
-      ports: [{ port: ports.origin }],
-      endpoints: [{ addresses: ['127.0.0.1'] }],
-    };
-    const objects = [
-      object('Service v1', id, { spec: { ports: [{ port: 80 }] } }),
-      object('EndpointSlice discovery.k8s.io/v1', id, slice, {
-        labels: { 'kubernetes.io/service-name': name },
-      }),
-      ...(tenant.secret ? [tenant.secret()] : []),
-      ...tenant.objects,
-    ];
+    const objects = [...backendOf(id, ports), ...(tenant.secret ? [tenant.secret()] : []), ...tenant.objects];
     return { ...tenant, objects };
   };
 }
