@@ -16,7 +16,7 @@ export const MEMORY_COSTS = {
   rules: { process: 7, worker: 3 },
   backends: { process: 4, worker: 2 },
   controls: { process: 5, worker: 2 },
-  certificates: { process: 30, worker: 30 },
+  certificates: { process: 30, worker: 15 },
   patterns: { process: 0, worker: 20 },
 } as const;
 
