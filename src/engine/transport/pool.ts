@@ -9,8 +9,8 @@ import { writeSync } from 'node:fs';
 import { BroadcastChannel, isMainThread } from 'node:worker_threads';
 
 /** `TRICKSTER_DEBUG_BUFFERS=1` turns the checking mode on. All tests run in it. */
-export const CHECKS_OWNERSHIP = process.env['TRICKSTER_DEBUG_BUFFERS'] === '1';
-/** Receives the stack trace of every {@link OwnershipError} in any thread. */
+export const IS_CHECKING_MODE = process.env['TRICKSTER_DEBUG_BUFFERS'] === '1';
+/** Receives the stack trace of every violation that the checking mode finds, in any thread. */
 export const VIOLATIONS_CHANNEL = 'ownership-violations';
 /** The checking mode overwrites expired bytes with this value. */
 export const POISON_BYTE = 0xdb;
@@ -19,9 +19,12 @@ export class OwnershipError extends Error {
   override readonly name = 'OwnershipError';
 }
 
-/** Also reports the error, because a transport that catches it merely closes one connection. */
 export function violation(message: string): OwnershipError {
-  const error = new OwnershipError(message);
+  return reportViolation(new OwnershipError(message));
+}
+
+/** Reports an error before it is thrown, because a transport that catches it merely closes one connection. */
+export function reportViolation<E extends Error>(error: E): E {
   if (!isMainThread) writeSync(2, `${error.stack?.replaceAll('\n', ' ')}\n`);
   const channel = new BroadcastChannel(VIOLATIONS_CHANNEL);
   channel.postMessage(error.stack);
@@ -49,7 +52,7 @@ export function poison(object: object): void {
 
 /** Marks bytes of a shared buffer as expired, so that code that still refers to them sends visible garbage. */
 export function expireBytes(buffer: Buffer, start: number, end: number): void {
-  if (CHECKS_OWNERSHIP) buffer.fill(POISON_BYTE, start, end);
+  if (IS_CHECKING_MODE) buffer.fill(POISON_BYTE, start, end);
 }
 
 /** Keeps a value valid after its owner has released it. A lease that never ends leaves it to the garbage collector. */
@@ -88,7 +91,7 @@ export abstract class Pool<T extends Pooled> {
   readonly #isChecking: boolean;
 
   /** Beyond `limit` free objects, released ones are left to the garbage collector. */
-  constructor(limit: number, isChecking = CHECKS_OWNERSHIP) {
+  constructor(limit: number, isChecking = IS_CHECKING_MODE) {
     this.#limit = limit;
     this.#isChecking = isChecking;
   }

@@ -59,7 +59,7 @@ export class Product {
   /** Errors in the log, and an unexpected exit. */
   get faults(): readonly string[] {
     const { output, errors, isRunning } = this.#process;
-    const misuses = output.split('\n').filter((line) => line.includes('OwnershipError'));
+    const misuses = output.split('\n').filter((line) => /OwnershipError|FetchStateError/.test(line));
     return [...new Set([...errors, ...misuses]), ...(isRunning ? [] : ['exited'])].map(
       (line) => `gateway: ${line.slice(0, 1500)}`,
     );

@@ -5,7 +5,7 @@ import type { Transport } from '../../transport/transport.js';
 import type { BufferPool } from '../../transport/buffer-pool.js';
 import { RawResponseHead } from './raw-heads.js';
 import { newScratch, nextScratch } from './scratch.js';
-import { CHECKS_OWNERSHIP, poison } from '../../transport/pool.js';
+import { IS_CHECKING_MODE, poison } from '../../transport/pool.js';
 
 /** The buffer size for a request head followed by a small body. */
 const SCRATCH_BYTES = 128 * 1024;
@@ -45,7 +45,7 @@ export class Http1UpstreamWorker {
 
   /** Called after the head was delivered. */
   expireHead(): void {
-    if (!CHECKS_OWNERSHIP) return;
+    if (!IS_CHECKING_MODE) return;
     poison(this.head.fields);
     poison(this.head);
     this.head = new RawResponseHead();

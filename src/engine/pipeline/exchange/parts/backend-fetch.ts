@@ -2,6 +2,7 @@ import { failureOfAttempt } from '../attempts/failure-causes.js';
 import { type Failure, failureOf } from '../contracts/failure.js';
 import type { RetryPolicy } from '../../../../shared/ir/upstream.js';
 import { UPSTREAM_RETRIES_TOTAL } from '../../../../shared/telemetry/engine-counters.js';
+import { IS_CHECKING_MODE } from '../../../transport/pool.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { Attempts, Pause, reportFailure, type Sender } from '../attempts/attempts.js';
 import {
@@ -33,6 +34,7 @@ import { QueueEntry } from '../queue/backend-queue.js';
 import { applyBackendHooks } from '../responses/response-steps.js';
 import type { ClientResponse } from './client-response.js';
 import type { ExchangeState } from './exchange-state.js';
+import { checkTransition, type FetchState } from './fetch-state.js';
 import { followBackendEdit } from './follow-backend-edit.js';
 import type { RuleEntry } from '../exchange.js';
 
@@ -52,18 +54,6 @@ const LARGE_BODY_BYTES = 64 * 1024;
 
 /** Reused to avoid an allocation per request. A callee must not keep it after it returns. */
 const scratch = new BodyChunk();
-
-/**
- * | State | Meaning | Left for |
- * | --- | --- | --- |
- * | `unsent` | No attempt has been made since `begin`. | `sent` |
- * | `sent` | An attempt was made. Its response passes through the tap to the client. | any other |
- * | `sending` | Like `sent`, but a body that is too large for a retry is kept, until a connection has taken it. | `sent` |
- * | `intercepted` | The response is for the tap alone. The cache may then fetch again. | `unsent`, `sent` |
- * | `separating` | During `ResponseTap.onHead`, after `Exchange.separateFetch`. | `separate` |
- * | `separate` | Like `intercepted`, but the fetch outlives the client's response. | `unsent`, `sent` |
- */
-type FetchState = 'unsent' | 'sent' | 'sending' | 'intercepted' | 'separating' | 'separate';
 
 /** Sends the request of an exchange to the backend, and passes the response through the tap to the client. */
 export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler {
@@ -113,11 +103,16 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   intercept(): void {
-    this.#state = this.isSeparate ? 'separate' : 'intercepted';
+    this.#enter(this.isSeparate ? 'separate' : 'intercepted');
   }
 
   separate(): void {
-    this.#state = this.isIntercepted ? 'separate' : 'separating';
+    this.#enter(this.isIntercepted ? 'separate' : 'separating');
+  }
+
+  #enter(state: FetchState): void {
+    if (IS_CHECKING_MODE) checkTransition(this.#state, state);
+    this.#state = state;
   }
 
   get isOnOtherVersion(): boolean {
@@ -131,7 +126,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     if (this.stream || this.#attempts.isWaiting) return;
     const exchange = this.#exchange;
     this.count();
-    this.#state = 'unsent';
+    this.#enter('unsent');
     if (this.#search) [exchange.backend, this.#search] = [this.#search.backend, undefined];
     if (exchange.body.wasCollected) followBackendEdit(exchange);
     const target = exchange.backend?.upstream;
@@ -146,7 +141,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   beginElsewhere(): boolean {
     this.#abortStream();
-    if (this.#state !== 'unsent') this.#state = 'sent';
+    if (this.#state !== 'unsent') this.#enter('sent');
     return !this.#exchange.closed && this.#attempts.follow('failover');
   }
 
@@ -224,7 +219,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const now = exchange.now();
     reachability?.requested(now);
     if (this.#state === 'unsent') {
-      this.#state = 'sent';
+      this.#enter('sent');
       this.#uncountedStatus = 0;
     } else exchange.count(UPSTREAM_RETRIES_TOTAL, 1);
     if (exchange.attempts++ === 0) exchange.backend?.retryBudget?.recordRequest();
@@ -247,13 +242,13 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     // Keep the body while connecting, so that a connect failure can be retried. The client is paused
     // meanwhile, which bounds the memory.
     const isKept = body.bytes > 0 && (stream.isConnecting === true || this.#isSendingWhole);
-    if (this.#state === 'sent' || this.#state === 'sending') this.#state = isKept ? 'sending' : 'sent';
+    if (this.#state === 'sent' || this.#state === 'sending') this.#enter(isKept ? 'sending' : 'sent');
     return isKept;
   }
 
   #forgetSent(): void {
     if (this.#state !== 'sending' || this.stream?.isConnecting === true) return;
-    this.#state = 'sent';
+    this.#enter('sent');
     this.#exchange.body.forget();
   }
 
@@ -491,7 +486,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   #intercepts(head: ResponseHead, chunk: BodyChunk): boolean {
     const exchange = this.#exchange;
     if (exchange.tap?.onHead(exchange, head) === INTERCEPT) this.intercept();
-    else this.#state = 'sent';
+    else this.#enter('sent');
     if (chunk.length > 0) exchange.tap?.onData(chunk);
     return this.isIntercepted;
   }
