@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import type { DefaultCertificate } from '../ingress/default-certificate.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import { SecretBytes } from '../../shared/util/secret-bytes.js';
-import type { DefaultCertificateSource } from '../../options/sections/tls.js';
+
+/** The source of the default certificate, for clients whose SNI name matches no listener. */
+export type DefaultCertificateSource =
+  /** `namespace/name`. */
+  | { readonly secret: string }
+  /** PEM file with certificate and key, or a folder with `tls.crt` and `tls.key`. */
+  | { readonly file: string };
 
 /** Throws ERR_CONFIG_INVALID when a file of it cannot be read. */
 export function readDefaultCertificate(

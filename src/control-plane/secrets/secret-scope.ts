@@ -1,4 +1,3 @@
-import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { originalSecretKey } from '../ingress/copied-secrets.js';
 
@@ -10,7 +9,7 @@ export interface SecretScope {
 }
 
 export function secretScope(
-  { secretNamespaces: listed }: KubernetesOptions,
+  { secretNamespaces: listed }: { readonly secretNamespaces?: readonly string[] },
   ownNamespace: string,
 ): SecretScope {
   const namespaces = listed && new Set([ownNamespace, ...listed]);

@@ -1,14 +1,8 @@
 import { Type } from '@sinclair/typebox';
 
+import type { DefaultCertificateSource } from '../../control-plane/secrets/default-certificate.js';
 import { section, value } from '../../shared/formats/options/fields.js';
 import { type Reader, readName } from '../../shared/formats/options/readers.js';
-
-/** The source of the default certificate, for clients whose SNI name matches no listener. */
-export type DefaultCertificateSource =
-  /** `namespace/name`. */
-  | { readonly secret: string }
-  /** PEM file with certificate and key, or a folder with `tls.crt` and `tls.key`. */
-  | { readonly file: string };
 
 const SECRET = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?\/[a-z0-9]([-.a-z0-9]*[a-z0-9])?$/;
 
