@@ -1,8 +1,9 @@
 /**
  * Checks, such as the WAF, that the final request and its body must pass before a backend receives them.
  *
- * A step adds a check. The exchange runs it only when something is about to be sent: the request itself, a
- * mirrored request, or a background fetch for it. A cache hit therefore costs nothing.
+ * A step adds a check. By default, the check runs just before the request, a mirror of it or a background
+ * fetch for it is sent, so a plain cache hit skips it. With `precedesCache`, or for a time-series backend, it
+ * runs before the cache lookup.
  */
 import type { Failure } from './contracts/failure.js';
 import type { WafFinding } from '../../../shared/ir/waf-finding.js';
@@ -23,8 +24,8 @@ export interface CheckSubject {
 /** A copy of the request that stays valid after the exchange has ended. */
 export interface CheckedRequest extends CheckSubject {
   /**
-   * The part of the body that has arrived. It is shorter than `bodyLimit` only if the body has ended or the
-   * memory budget ran out.
+   * The part of the body that has arrived. It may be shorter than `bodyLimit` if the body has ended, the
+   * client has disconnected or the memory budget ran out.
    */
   readonly body: Buffer;
   readonly isWholeBody: boolean;
@@ -33,7 +34,10 @@ export interface CheckedRequest extends CheckSubject {
 }
 
 export interface CheckResult {
-  /** Set if the check rejects the request. The failure's detail is shown to the client. */
+  /**
+   * Set if the check rejects the request. The failure's detail is shown to the client, unless a custom error
+   * page applies.
+   */
   readonly refusal?: Failure | undefined;
   readonly finding?: WafFinding | undefined;
 }
@@ -60,7 +64,7 @@ export class BackendChecks {
   readonly #checks: BackendCheck[];
   /**
    * Memoizes the results, so that an identical request to a mirror and to the backend is checked once.
-   * Undefined without mirrors.
+   * Undefined until a mirror is checked.
    */
   #results: Map<string, CheckResult> | undefined = undefined;
 

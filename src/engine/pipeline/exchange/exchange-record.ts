@@ -12,8 +12,9 @@ import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
 import type { TraceContext } from './message/trace-context.js';
 
 /**
- * The request as the client sent it, which no step can change. The exchange itself has these members, so they cost no
- * allocation. For the headers that steps have removed or replaced, see `Fields.recordRemovals`.
+ * The request as the client sent it. Steps cannot change it, except to redact credentials from
+ * `originalPath`. The exchange itself has these members, so they cost no allocation. For the headers that
+ * steps have removed or replaced, see `Fields.recordRemovals`.
  */
 export interface ReceivedRequest {
   readonly context: DownstreamContext;
@@ -42,7 +43,10 @@ export interface ExchangeRecord extends ReceivedRequest {
   /** The endpoint of the last attempt. */
   readonly endpoint: UpstreamEndpoint | undefined;
   readonly attempts: number;
-  /** The status sent to the client. 0 if the client disconnected first, and 101 for a tunnel. */
+  /**
+   * The status sent to the client. 0 if no response was started, as after an early disconnect, and 101 for a
+   * tunnel.
+   */
   readonly status: number;
   /** The payload bytes of the body, or the relayed bytes of a tunnel. */
   readonly responseBytes: number;

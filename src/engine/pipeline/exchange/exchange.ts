@@ -6,7 +6,8 @@
  * ExchangeRecord}. It must not depend on a codec.
  *
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
- * backend quota → backend checks → attempts → tap → response steps (backend's, then rule's) → client.
+ * backend quota → backend checks → attempts → `ResponseTap` (the cache's copy) → response steps (backend's,
+ * then rule's) → client.
  */
 import type { FailureOptions } from './contracts/failure.js';
 import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
@@ -39,8 +40,7 @@ import type { StepHistory } from './client/step-history.js';
 
 /**
  * The part of an exchange that every step may use: the received and the outgoing request, settings for later
- * stages, and the methods that respond. A step cannot reach a backend, a streamed response or the client's
- * connection.
+ * stages, and the methods that respond. It has no methods to forward the request or to stream a response.
  */
 export interface StepExchange extends ReceivedRequest, CpuAccount {
   /** The outgoing request. Steps change it in place, and must not keep a copy to send later. */
@@ -75,7 +75,10 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
    * cannot make it cacheable. `cause` is set if the response rejects the request.
    */
   sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean, cause?: RefusalId): void;
-  /** Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` replaces the cause's text in logs. */
+  /**
+   * Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` replaces the
+   * cause's text; see `Failure.detail` for where it appears.
+   */
   refuse(cause: RefusalId, detail?: string, options?: FailureOptions): void;
   /** Ends the request without a response, and with it the connection or stream. `detail` is logged only. */
   drop(cause: CauseId, detail: string): void;
@@ -130,9 +133,7 @@ export interface MirrorExchange extends StepExchange {
   respondForBackend(head: ResponseHead, body?: Buffer): void;
 }
 
-/**
- * The part of an exchange for authenticators, the only steps that may suspend a request or set its caller.
- */
+/** The part of an exchange for authenticators, which may suspend a request and set its caller. */
 export interface AuthExchange extends StepExchange {
   /** Set by the step that authenticates the request. */
   caller: Caller | undefined;
@@ -151,8 +152,8 @@ export interface AuthExchange extends StepExchange {
    * is suspended.
    *
    * `body` is undefined if the body exceeds `limit`, the client disconnected, or the memory budget ran out
-   * (`requestBytes` is then within the limit). `start` is the part that has arrived in that case. An
-   * oversized body is still forwarded in full.
+   * (`requestBytes` is then within the limit). `start` is then the part that has arrived, or undefined after
+   * a disconnect. An oversized body is still forwarded in full.
    */
   collectBody(limit: number, done: (body: Buffer | undefined, start?: Buffer) => void): void;
   /** Reports a warning about the rule, which the `status` command shows. */
@@ -203,8 +204,8 @@ export interface PipelineExchange extends LimitExchange, MirrorExchange, FilterE
    */
   credentials: Credentials | undefined;
   /**
-   * The request was retried on another version of the backend after a 404. Session persistence must not move
-   * the client there.
+   * The request was retried on another version of the backend after a 404. Session persistence must not pin
+   * the client to that endpoint.
    */
   readonly isOnOtherVersion?: boolean;
   trace: TraceContext | undefined;
@@ -223,7 +224,7 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
    * to one endpoint.
    */
   queryHash?: number | undefined;
-  /** Sees the backend's response before the client does. The cache sets it before the attempt. */
+  /** The observer through which the cache copies the backend's response, before the client gets it. */
   tap: ResponseTap | undefined;
 
   /** Sends the request to the backend. The cache calls it for a request that it had taken over (`TAKEN`). */
@@ -263,13 +264,14 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
   /** Resumes reading from the backend after `ResponseTap.isBehind` has paused it. */
   resumeBackend(): void;
   /**
-   * Makes the backend fetch independent of the client's response. The fetch continues for the tap after that
-   * response is complete, and its failure is reported only to the tap. Call it during `ResponseTap.onHead`,
-   * before returning `INTERCEPT`.
+   * Lets the backend fetch continue in the background, to fill the cache, while the client gets another
+   * response, such as a 304 or a byte range. A failure of the fetch is then reported to the tap instead of
+   * the client. Call it during `ResponseTap.onHead`, before returning `INTERCEPT`.
    */
   separateFetch(): void;
   /**
-   * Calls `separateFetch`, and sends the client this head without a body. The caller must not reuse the head.
+   * Sends the client a head without a body, such as a 304, while the fetch continues (see `separateFetch`).
+   * The caller must not reuse the head.
    */
   respondWithoutBody(head: ResponseHead): void;
   /** Aborts the backend request and its tap, but not the response to the client. `forward` may follow. */
@@ -324,8 +326,9 @@ export interface InboundExchange {
   /** The request body ended with trailers. */
   onRequestTrailers(fields: Fields): void;
   /**
-   * The client disconnected, or the codec has ended the stream with a `cause`, which it has reported itself. No call to the
-   * stream follows.
+   * Called when the client has disconnected, or when the codec has ended the request because of an error. If
+   * `cause` is set, the codec has already reported it. The exchange sends nothing more, but still calls
+   * `DownstreamStream.release`.
    */
   onRequestAbort(detail: string, cause?: CauseId): void;
   /**
@@ -338,7 +341,10 @@ export interface InboundExchange {
   onResponseDrain(): void;
 }
 
-/** Wraps the stream to the client. Its writes run under the CPU meter. */
+/**
+ * Wraps the stream to the client to change the response body. Its work counts towards the request's CPU
+ * limit.
+ */
 export type BodyFilter = (stream: DownstreamStream) => DownstreamStream;
 
 /** The result of routing: a rule, and how the request's path matched it. */
@@ -356,7 +362,7 @@ export interface RouteEntry {
 }
 
 export interface RuleEntry extends RuleInfo {
-  /** Set if the rule is invalid. Every request then gets this error, and the other fields are ignored. */
+  /** Set if the rule is invalid. Its requests then get this error, and no request step runs. */
   readonly refusal: Refusal | undefined;
   /**
    * Runs before all steps. Removes identity headers that the client sent, and tells `exchange.credentials`
@@ -379,8 +385,8 @@ export interface RuleEntry extends RuleInfo {
   readonly requestMs: number;
   readonly backendRequestMs: number;
   /**
-   * The longest wait for a response head in ms, from the last byte of the request. 0 means no limit. Always 0
-   * if the rule has its own timeout, so that this one never shortens it.
+   * The longest wait for a response head in ms, from the last byte of the request. 0 means no limit. It is 0
+   * if the rule configures a timeout itself, so that this default cannot cut the configured one short.
    */
   readonly awaitHeadMs: number;
   readonly retry: RetryPolicy | undefined;
@@ -463,7 +469,7 @@ export interface ResponseTap {
   /** The response is complete. */
   onEnd(trailers: Fields | undefined): void;
   /**
-   * Called if there is no complete response: after a connect failure, a timeout, a truncation or a rejection.
+   * Called if there is no complete response, for example after a connect failure, a timeout or a truncation.
    */
   onAbort(): void;
   /**
@@ -478,13 +484,16 @@ export interface ResponseTap {
   onOverQuota?(): boolean;
   /** This background fetch is exempt from the client's rate limit for backend requests. */
   readonly isOutsideQuota?: boolean;
-  /** The same query is still running and may hang, so this fetch should go to another endpoint. */
+  /**
+   * An earlier fetch of the same time-series query is overdue and may hang, so this fetch should go to
+   * another endpoint.
+   */
   readonly isRepeat?: boolean;
   /** Whether `onFailure` would serve a stale response now. */
   readonly hasFallback?: boolean;
   /**
-   * Called when the client disconnects. Returns true to continue the fetch, so that the response can be
-   * cached.
+   * Called when the client disconnects, or when its response ends before the fetch does (see
+   * `separateFetch`). Returns true to continue the fetch, so that the response can be cached.
    */
   wantsRest(): boolean;
   /**

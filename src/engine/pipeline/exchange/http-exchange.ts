@@ -53,7 +53,7 @@ import type { StepHistory } from './client/step-history.js';
 /**
  * The implementation of {@link Exchange}. It holds the log record, receives the request body and ends the
  * exchange. It delegates the rest to `RequestStages`, `BackendFetch`, `ClientResponse` and `ExchangeClock`.
- * The fetch and the clock are created on first use, so a cache hit has neither.
+ * The fetch and the clock are created on first use, so that a cache hit can avoid allocating them.
  */
 export class HttpExchange implements ExchangeState, InboundExchange {
   readonly context: DownstreamContext;
@@ -266,8 +266,9 @@ export class HttpExchange implements ExchangeState, InboundExchange {
   #refusesOverQuota(quota: BackendQuota): boolean {
     const refusal = quota.charge();
     if (!refusal) return false;
-    // Aborting the tap hands the fetch to the next collapsed request, which may be over its quota too. Defer,
-    // so that a long chain of them cannot overflow the stack.
+    // Aborting the cache's tap makes the next request that waits for this fetch (request collapsing) fetch
+    // instead, and that one may be over its quota too. Defer, so that a long chain of refusals cannot
+    // overflow the stack.
     queueMicrotask(() => {
       if (this.closed || this.response.responded) return;
       const { tap } = this;

@@ -1,7 +1,8 @@
 /**
- * Counters that all workers share: the retry budget of a Service, and the counter of a rule that selects requests for
- * mirroring. The main thread allocates shared memory for each such Service and route, and sends it with the route. Every
- * worker maps the same part of the route to the same part of that memory.
+ * Counters that all workers share: the retry budget of a Service, and the counter of a rule that selects
+ * requests for mirroring. The main thread allocates shared memory for each such Service and route, and sends
+ * it with the route. Every worker lists a route's mirror filters in the same order, so all use the same
+ * offset for each counter.
  */
 import type { HttpFilter } from '../../../shared/ir/http-filter.js';
 import type { HttpRoute, RetryBudgetPolicy } from '../../../shared/ir/http.js';

@@ -24,7 +24,10 @@ const BYTES_PER_UPDATE = 8;
  */
 const BYTES_PER_PING = 512;
 
-/** The budget for frames without payload. Each `spend` method returns false once the peer has exceeded it. */
+/**
+ * The flood budget: a token bucket for frames that carry no request or response data. Each `spend` method
+ * returns false once the peer has exceeded it.
+ */
 export class FrameBudget {
   readonly #bucket = new TokenBucket({ burst: BURST, perSecond: PER_SECOND });
   /**

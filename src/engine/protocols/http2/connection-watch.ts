@@ -25,8 +25,8 @@ export interface WatchedConnection {
   /** The number of socket reads so far. */
   readonly reads: number;
   /**
-   * How long the socket has delivered none of its queued bytes; see `SocketProgress.stalledMs`. It costs a
-   * system call.
+   * How long the kernel's send buffer has made no progress, or `Infinity` if it is empty; see
+   * `SocketProgress.stalledMs`. It costs a system call.
    */
   socketStalledMs(): number;
   /** Sends a PING. Returns false if the previous one was not acknowledged. */
@@ -63,17 +63,18 @@ const PONG_MS = 60_000;
 /** How long a request body may pause, as over HTTP/1.1. */
 const BODY_PAUSE_MS = 60_000;
 /**
- * If a connection receives this many body bytes in a period, none of its uploads counts as paused: the client
- * may be sending them one after another.
+ * If a connection receives this many body bytes between two checks, none of its uploads counts as paused: the
+ * client may be sending them one after another.
  */
 const BUSY_UPLOAD_BYTES = 4096;
 const LONGEST_LINGER_MS = LONG_LINGER_PERIODS * LINGER_PERIOD_MS;
 
 /**
- * Enforces the timeouts of a connection and its streams. A stream's timeout ends only that stream, and no
- * timeout fires while there is progress, which includes bytes leaving the kernel's send buffer.
+ * Enforces the timeouts of a connection and its streams. The write, flow-control and idle timeouts do not
+ * fire while bytes are still leaving the kernel's send buffer, so a slow reader is not disconnected.
  *
- * It polls, so the timeouts cost nothing per frame, and fire at most two periods late.
+ * It polls every `#periodMs` instead of setting timers for each frame, so a timeout can fire up to two
+ * periods late.
  */
 export class ConnectionWatch extends Timer implements Evictable {
   readonly #connection: WatchedConnection;

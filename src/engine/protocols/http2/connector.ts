@@ -46,18 +46,19 @@ export interface Http2ConnectorOptions {
 }
 
 /**
- * The default number of busy connections from which clients start to share them. More would isolate more
- * clients, but cost both sides CPU time, because each write would carry fewer frames.
+ * By default, each client gets its own backend connection until this many are busy, and further clients share
+ * them. A higher number would isolate more clients, but cost both sides CPU time, because each write would
+ * carry fewer frames.
  */
 const CONNECTIONS_BEFORE_SHARING = 8;
 /**
- * After the backend has closed an optional connection (one opened only to isolate clients), all clients share
- * the existing connections for this long.
+ * After the backend has closed an optional connection (one opened only to isolate clients), it may be at its
+ * connection limit. All clients then share the existing connections for this long.
  */
 const SHARING_MS = 300_000;
 /**
- * Like `SHARING_MS`, after an optional connection has timed out. It is shorter because a brief stall of the
- * backend has the same effect.
+ * Like `SHARING_MS`, after an optional connection has timed out. It is shorter because the cause may be a
+ * brief stall of the backend rather than a connection limit.
  */
 const LATE_SHARING_MS = 10_000;
 /** Up to this many connections are opened to spread load before the existing ones are full. */
@@ -67,8 +68,8 @@ const STREAMS_BEFORE_ANOTHER = 128;
 /** The connection limit when all connections are full, as with long-lived streams. Beyond it, requests wait. */
 const MAX_CONNECTIONS = 256;
 /**
- * The fraction of the connection limit for requests whose headers exceed the backend's announced limit.
- * Beyond it, such requests share connections with each other.
+ * The fraction of the connection limit for requests whose headers exceed the backend's announced limit. Each
+ * such request gets its own connection until that fraction is used, and then they share those connections.
  */
 const LARGE_HEADS_SHARE = 0.25;
 /**
@@ -84,14 +85,14 @@ const LIMITS: WatchLimits = {
   quietMs: QUIET_MS,
 };
 /**
- * Optional connections have a short idle timeout. A backend may limit its connections, and they must not lock
- * out other workers or replicas.
+ * Optional connections have a short idle timeout. A backend may limit its connections, and idle ones must not
+ * lock out other workers or replicas.
  */
 const OPTIONAL_LIMITS: WatchLimits = { ...LIMITS, idleMs: 5_000 };
 
 /**
- * Whether the connection can take the request. A body also needs send window, which one unread upload can use
- * up for the whole connection, as with Go's server.
+ * Whether the connection can take the request. A request with a body also needs room in the connection's
+ * flow-control window. With some servers, such as Go's, one unread upload can fill that window.
  */
 function canServe(connection: Http2UpstreamConnection, hasBody: boolean): boolean {
   return connection.hasRoom && (!hasBody || connection.sendWindow > 0);
@@ -186,8 +187,8 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   #finishIfUnshared(connection: Http2UpstreamConnection, stream: Http2UpstreamStream): void {
     const { isSingleUse = false } = this.#options;
-    // A tunnel is closed normally: a passive close can end in a TCP RST, which could cut off data that the
-    // backend is still reading.
+    // `finishPassively` sends a TCP RST if the backend does not close first. That could discard tunnel data
+    // that the backend has not read yet, so a tunnel's connection is closed with FIN instead.
     if (isSingleUse && !stream.isUpgrade) connection.finishPassively();
     else if (isSingleUse || stream.isExclusive) connection.finish();
   }
@@ -220,10 +221,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   }
 
   /**
-   * Whether an idle connection must be replaced because another client cancelled many requests on it, so that
-   * the backend may close it at the next request. This does not apply while all clients share connections.
-   * The connection is closed here, unless it is the only fallback in case the backend refuses its
-   * replacement.
+   * Whether to open a new connection instead of using this idle one, on which another client has cancelled
+   * many requests. The backend may close such a connection at the next request (see `hasManyCancellations`).
+   * Returns false while all clients must share connections. Also closes the old connection, unless it is the
+   * only one left to use if the backend refuses the new one.
    */
   #replaces(connection: Http2UpstreamConnection, client: object | undefined): boolean {
     if (connection.load > 0 || connection.servedClient === client || !connection.hasManyCancellations)

@@ -24,7 +24,7 @@ export interface DataReceiverHost<S extends ReceivingStream> {
 /**
  * Delivers the DATA frames of one connection to its streams. Consecutive frames of a stream are gathered into
  * one chunk, which is delivered by the end of the read. The gather buffer is shared by the whole thread, so
- * it is always delivered or dropped before another stream uses it.
+ * its contents must be delivered or dropped before another stream's data is added.
  */
 export class DataReceiver<S extends ReceivingStream> {
   readonly #host: DataReceiverHost<S>;
@@ -71,7 +71,10 @@ export class DataReceiver<S extends ReceivingStream> {
     }
   }
 
-  /** Assigns the data that is received next to this stream. */
+  /**
+   * Delivers the data gathered so far, and starts a new chunk for `stream`. The next `flush` calls
+   * `takeGathered` for that stream even if no DATA has arrived, which delivers a head that was held back.
+   */
   gatherFor(stream: S): void {
     this.flush();
     this.#gathering = stream;

@@ -9,7 +9,7 @@ const NAMES: readonly string[] = (
 
 /**
  * Maps RST_STREAM codes to gRPC statuses ("gRPC over HTTP/2", Errors). Other codes become INTERNAL, except
- * REFUSED_STREAM, which is handled as a failed connection.
+ * REFUSED_STREAM, after which the request is sent again or fails like a refused connection.
  */
 const GRPC_STATUS: Readonly<Record<string, string>> = {
   // The specification says INTERNAL, which clients do not retry. Node.js servers send NO_ERROR when they

@@ -1,11 +1,14 @@
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
 
 const MIN_FRAME = 256;
-/** If a backend's initial window is smaller than this, small frames do not wait for more window. */
+/**
+ * If the backend's SETTINGS_INITIAL_WINDOW_SIZE is below this, frames are sent as soon as flow control
+ * allows, however small. With such a window, waiting for room for `MIN_FRAME` bytes could delay every frame.
+ */
 const MIN_INITIAL_WINDOW = 1024;
 /**
- * The longest wait for more data or window, plus up to 20 ms of timer granularity. Without a limit, a server
- * that refills only an empty window would deadlock.
+ * The longest wait for more data or window, plus up to 20 ms of timer granularity. Without a limit, an upload
+ * would deadlock with a server that sends WINDOW_UPDATE only once its window is used up.
  */
 const WAIT_MS = 80;
 

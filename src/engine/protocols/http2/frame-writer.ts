@@ -42,8 +42,8 @@ const POOLED_LENGTH = 65_536;
 export const frameBuffers = new BufferPool({ bytes: POOLED_LENGTH, limit: 64 });
 
 /**
- * The output of one connection. Frames are appended to one buffer, which is written once per event-loop
- * iteration.
+ * The output of one connection. Frames are appended to one buffer, which is written at the end of the
+ * event-loop iteration, or earlier if it is full.
  *
  * The first frame borrows the buffer from the pool. A write that returns `WRITTEN` releases it, and one that
  * returns `PENDING` leaves it with the transport until `onDrain`. DATA is accepted only while nothing is

@@ -7,11 +7,11 @@
  * and `Http2UpstreamConnection` handle.
  *
  * A stream error ends only that stream. The connection ends for a connection error that the RFC prescribes,
- * for a dead peer, and for abuse as `abuse-budgets.ts` measures it.
+ * for a timeout, and for abuse as `abuse-budgets.ts` measures it.
  *
- * Limits: a header block is at most 256 KiB encoded, and 64 KiB of it are kept. Unconsumed input is at most 8
- * MiB, the sum of the receive windows. Output is 64 KiB of DATA, plus at most 8 MiB of other frames, of which
- * 1 MiB may be control frames.
+ * Limits: a header block is at most 256 KiB encoded, and 64 KiB of it are kept. Unconsumed input is bounded
+ * by the receive windows: 64 KiB per stream, plus 1.75 MiB by which they may grow in total. Output is 64 KiB
+ * of DATA, plus at most 8 MiB of other frames, of which 1 MiB may be control frames.
  */
 import type { CauseId } from '../../../shared/causes/causes.js';
 import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';

@@ -5,8 +5,8 @@ import type { Connection, ConnectionHandler, TransportError } from '../../transp
 import { FrameWriter } from './frame-writer.js';
 
 /**
- * After a fatal error, up to this many bytes are read and dropped. Closing with unread input sends a TCP RST,
- * which could make the peer lose the GOAWAY.
+ * Once the connection is `stopped`, up to this many bytes are read and dropped. Closing with unread input
+ * sends a TCP RST, which could make the peer lose the GOAWAY.
  */
 const MAX_DROPPED = 1_048_576;
 
@@ -15,10 +15,13 @@ const sharedReadBuffer = Buffer.allocUnsafeSlow(65_536);
 
 const PROBE = Buffer.from('presence', 'latin1');
 
-/** The transport side of an HTTP/2 connection: reading until it is stopped, writing, and closing. */
+/** The transport side of an HTTP/2 connection: reading, writing and closing. */
 export abstract class Http2Link implements ConnectionHandler {
   readonly writer: FrameWriter;
-  /** A fatal error was sent or received, so nothing more is read. */
+  /**
+   * The connection is closing or closed, after an error or gracefully. Further input is read and discarded,
+   * up to `MAX_DROPPED` bytes.
+   */
   stopped = false;
   /** The transport is closed. */
   closed = false;
@@ -130,12 +133,12 @@ export abstract class Http2Link implements ConnectionHandler {
     return stalledMsOf(this.transport);
   }
 
-  /** Closes the transport without a GOAWAY. The caller has reported why. */
+  /** Closes the transport at once. Unlike `abort`, it reports no cause. */
   destroy(): void {
     this.transport.destroy();
   }
 
-  /** Closes the transport without a GOAWAY. */
+  /** Reports `cause`, and closes the transport without a GOAWAY. */
   abort(cause: CauseId): void {
     this.#report(cause, '');
     this.transport.destroy();

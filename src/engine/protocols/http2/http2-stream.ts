@@ -63,7 +63,10 @@ export abstract class Http2Stream {
   localClosed = false;
   /** The peer has sent END_STREAM. */
   remoteClosed = false;
-  /** Reset by either side, or the connection is lost: nothing is sent or delivered any more. */
+  /**
+   * Reset by either side, or the connection is lost: nothing more is sent. Newly received data is ignored,
+   * but a complete message may still be delivered (see `keepInput`).
+   */
   gone = false;
   /** In the connection's queue of streams that may send. */
   queued = false;
@@ -165,8 +168,8 @@ export abstract class Http2Stream {
       this.#outStart = chunk.start;
       this.#outEnd = chunk.end;
     } else {
-      // Append to the pending output. That can only be our own copy: the chunk sent with the head, or a few
-      // bytes held back to avoid a tiny frame.
+      // Append to the pending output. The pending bytes are the stream's own copy: the chunk sent with the
+      // head, or a few bytes held back to avoid a tiny frame.
       this.#out = Buffer.concat([this.#out.subarray(this.#outStart, this.#outEnd), chunk.view()]);
       this.#outStart = 0;
       this.#outEnd = this.#out.length;

@@ -1,7 +1,10 @@
 import { DEFAULT_WINDOW } from './frame.js';
 import type { FrameWriter } from './frame-writer.js';
 
-/** The receive window of the connection. It is large enough never to limit a stream. */
+/**
+ * The receive window of the connection. It is refilled as data arrives rather than as it is consumed, so a
+ * paused stream does not block the others.
+ */
 const CONNECTION_WINDOW = 16 * 1024 * 1024;
 /** The total growth allowed for all receive windows beyond their initial size, and the limit for a single stream. */
 const GROWTH = 1_835_008;

@@ -17,9 +17,9 @@ interface Upload {
 
 /**
  * Limits how long the rest of an upload is discarded after its response is complete. RFC 9113 §8.1 allows an
- * immediate reset, but Java 17's HttpClient then never reports the response. Chromium does the opposite: it
- * reports the response only after a reset or the whole upload. Browsers are recognized by `Sec-Fetch-Dest`,
- * because scripts often copy their `User-Agent`.
+ * immediate reset, but Java 17's HttpClient then never reports the response. Chromium, in contrast, reports
+ * the response only after a reset or the whole upload, so browsers get the reset sooner. Browsers are
+ * recognized by `Sec-Fetch-Dest`, because other clients often send a browser's `User-Agent`.
  */
 export class RefusedUpload extends Timer {
   readonly #upload: Upload;

@@ -18,7 +18,7 @@ import {
 export class PeerSettings {
   headerTableSize = 4096;
   initialWindow = DEFAULT_WINDOW;
-  /** Capped at the largest frame that the gateway sends. */
+  /** The largest frame to send. It stays at the protocol's default, even if the peer allows more. */
   maxFrame = MAX_FRAME_LENGTH;
   /** RFC 9113 sets no limit until the peer announces one. 100 is its recommended minimum. */
   maxConcurrentStreams = 100;

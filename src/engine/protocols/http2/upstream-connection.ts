@@ -120,8 +120,8 @@ export class Http2UpstreamConnection
   readonly sizer: FrameSizer<Http2Stream>;
   /**
    * Set by the connector if the connection carries only requests that exceed the backend's header size limit.
-   * It closes after the last of them, because Node.js accepts such a request only before its SETTINGS are
-   * acknowledged.
+   * The connection is not reused once it is idle, because a Node.js backend accepts oversized headers only on
+   * a new connection, until the gateway acknowledges its SETTINGS.
    */
   isForLargeHeads = false;
   /** The client connection that sent all requests since this connection was last idle, or `several`. */
@@ -195,8 +195,8 @@ export class Http2UpstreamConnection
 
   /**
    * Whether another stream may be opened. Each recent reset counts as two streams, which keeps the resets
-   * well below the backend's stream limit. Jetty uses the same limit for both, and counts other control
-   * frames as resets.
+   * well below the backend's stream limit. Jetty's limit on resets equals its stream limit, and other control
+   * frames count towards it too.
    */
   get hasRoom(): boolean {
     const announced = this.#hasSettings ? MAX_STREAMS : (this.#owner.maxStreams ?? MAX_STREAMS);
@@ -204,8 +204,9 @@ export class Http2UpstreamConnection
   }
 
   /**
-   * Whether Tomcat may close this connection at the next request. It compares the resets over a connection's
-   * lifetime with its other frames, and counts a reset again when the application notices it.
+   * Whether a Tomcat backend may close this connection at the next request. Tomcat weighs the stream resets
+   * over a connection's lifetime against the other frames, and counts a reset a second time when the
+   * application notices the cancellation.
    */
   get hasManyCancellations(): boolean {
     const requests = (this.#nextId - 1) / 2;
@@ -234,7 +235,7 @@ export class Http2UpstreamConnection
     return this.#nextId;
   }
 
-  /** True once the connection accepts no more streams. The watch then closes it when it is idle. */
+  /** True once the connection accepts no more streams. `ConnectionWatch` then closes it when it is idle. */
   get isDraining(): boolean {
     return !this.#usable;
   }
@@ -372,8 +373,8 @@ export class Http2UpstreamConnection
 
   /**
    * Probes the backend with an empty SETTINGS frame, which it must acknowledge (RFC 9113 §6.5.3). PING is
-   * unsuitable, because gRPC servers close a connection that sends several without a response in between
-   * (`too_many_pings`).
+   * unsuitable, because a gRPC server closes the connection if it gets several PINGs while it is sending no
+   * response (`too_many_pings`).
    */
   requestAcknowledgement(): void {
     if (!this.stopped) this.writer.settings([]);

@@ -21,7 +21,7 @@ import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import type { ResponseTemplate } from './response-head.js';
 import type { Lease } from '../../transport/pool.js';
 
-/** The connector that created a stream and queues it. */
+/** The callbacks from a stream to the connector that created it. */
 export interface UpstreamStreamOwner {
   readonly endpoint: UpstreamEndpoint;
   /** The stream is over: the request no longer counts as active. */
@@ -40,7 +40,7 @@ export interface UpstreamStreamInit {
  * processed, so with the default window such a stream has taken at most one window and one pending chunk.
  */
 const MAX_REPLAYED = DEFAULT_WINDOW + 1 + WIDE_READ_BYTES;
-/** A body up to this size is kept for a replay even if the memory budget is short. */
+/** A body up to this size is kept for a replay without checking `mayBuffer`. */
 const ALWAYS_REPLAYED = 16_384;
 const MAX_RESTARTS = 2;
 
@@ -75,8 +75,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   /** The bytes of a declared `Content-Length` that the stream has not been given yet. */
   #missingBytes: number;
   /**
-   * The latest chunk was split off by our own flow control, so more data is likely. See
-   * `BodyChunk.isRemainder`.
+   * The latest chunk is probably the rest of a client's write that the gateway's receive window split, so
+   * more data is likely. See `BodyChunk.isRemainder`.
    */
   #endsWithRemainder = false;
   readonly #isHead: boolean;

@@ -236,8 +236,9 @@ export class Attempts<C extends Reachable> {
   }
 
   /**
-   * How long the attempt may take to connect, so that an endpoint that ignores connections leaves time for the others.
-   * `timeoutMs` is the sender's own timeout, or 0. Returns undefined if only the backend's connect timeout applies.
+   * How long the attempt may take to connect, so that an endpoint that drops SYNs leaves time to try the
+   * others. `timeoutMs` is the sender's own timeout, or 0. Returns undefined if only the backend's connect
+   * timeout applies.
    */
   connectLimitMs(timeoutMs: number): number | undefined {
     if (timeoutMs === 0) return undefined;
@@ -292,7 +293,7 @@ export class Attempts<C extends Reachable> {
       return !this.#acquire(decision);
     }
     // Retry on the same endpoint: a closed keep-alive connection is no sign of failure, and a sticky session
-    // or hash key maps there.
+    // or consistent hashing may depend on that endpoint.
     this.#hasReplaced = true;
     return !this.#acquire(decision, addressOf(failed.endpoint));
   }
@@ -327,7 +328,7 @@ export class Attempts<C extends Reachable> {
   /**
    * Called when the backend stops acknowledging packets. The connection may recover, so the request is sent
    * again only to an endpoint that has responded recently, which may be the same one. `abort` is called
-   * first. With `isPinned`, no other endpoint is used.
+   * first. With `isPinned` (a sticky session), no other endpoint is used.
    */
   leaveSilent(isPinned: boolean, abort: () => void): void {
     const { current } = this;

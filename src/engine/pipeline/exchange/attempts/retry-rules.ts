@@ -62,7 +62,7 @@ interface BegunAttempt {
 
 /**
  * Whether another attempt is possible, so that the request body must be buffered. Without a policy, a
- * non-idempotent request is buffered only while its connection is not open yet.
+ * non-idempotent request is buffered only on a new connection, which may still fail to open.
  */
 export function mayReplay(
   { bytes, done }: { readonly bytes: number; readonly done: boolean },
@@ -115,7 +115,8 @@ export function isUnsent({ kind }: UpstreamFailure): boolean {
 }
 
 /**
- * Whether a response with this status is retried. A status that the route lists is retried for any method.
+ * Whether a response with this status is retried. A status that the policy lists is retried for any method,
+ * unless the policy has `onlyIdempotent`.
  */
 export function isRetriedStatus(
   policy: RetryPolicy | undefined,
@@ -139,7 +140,7 @@ export function isUnanswered({ kind, isLocal }: UpstreamFailure, reused: boolean
   return kind === 'timeout' || (kind === 'early' && isLocal !== true && !reused);
 }
 
-/** The status that the client gets. A connection that cannot be made is 503, never 502. */
+/** The default status for the client. A failed connection results in 503, where nginx would send 502. */
 export function statusOf(failure: UpstreamFailure): number {
   switch (failure.kind) {
     case 'timeout':

@@ -170,8 +170,8 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   }
 
   /**
-   * Only a check that fails closed waits for an endpoint, since its alternative is to reject the client.
-   * Other calls have a fallback.
+   * Only an authentication call that fails closed waits for an endpoint, since its alternative is to reject
+   * the client. Other calls have a fallback.
    */
   get mayWait(): boolean {
     return this.#options.isQuery === true && this.#options.failsOpen !== true && this.#open.length === 0;
@@ -251,8 +251,8 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
 
   /**
    * Returns whether this attempt's response is used. The first response wins, except that an error is ignored
-   * while an earlier attempt is still open. Of the losing attempts, only those that began before the winner
-   * count against their endpoints.
+   * while an earlier attempt is still open (with `failsOpen`, any other attempt). Of the losing attempts,
+   * only those that began before the winner count against their endpoints.
    */
   #settle(attempt: Attempt, isError: boolean): boolean {
     const open = this.#open;
@@ -274,7 +274,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   onAttemptFailed(attempt: Attempt, failure: UpstreamFailure): void {
     if (this.#isOver) return;
     const { status, kind, cause } = failure;
-    // Any failure but a timeout counts as dropped. That includes `connect`, which in HTTP/2 is also reported
+    // Any failure but a timeout sets `isDropped`. That includes `connect`, which in HTTP/2 is also reported
     // for a request that was queued on a connection when another request caused it to close.
     this.isDropped ||= kind !== 'timeout' && cause !== 'backend-connect-timeout';
     const { isQuery } = this.#options;

@@ -12,8 +12,8 @@ import type { IdentityFields } from '../message/identity-fields.js';
 /** An authentication method. It keeps no per-request state. */
 export interface Authenticator extends CredentialSource {
   /**
-   * The request headers that carry the caller's identity. Values that the client sends under these names are
-   * removed first.
+   * The request headers that carry the caller's identity. The client's own values under these names are
+   * removed, so that it cannot forge an identity.
    */
   readonly identityFields: IdentityFields;
   /**

@@ -13,8 +13,8 @@ interface Collection {
 }
 
 /**
- * The exchange that owns the body. Its rule, which names the namespace to charge, is read late because
- * routing sets it.
+ * The exchange that owns the body. Its rule names the namespace that buffered bytes are charged to. The rule
+ * is read on demand, because the body is created before routing.
  */
 interface BodyOwner {
   readonly rule: { readonly namespace: string } | undefined;
@@ -28,7 +28,7 @@ export type Retention = 'required' | 'for-retry' | 'none';
 
 /**
  * The incoming body of one request. It buffers the bytes that arrive before a backend is ready and those that
- * a retry may need, and passes chunks to mirrors. It never buffers more than its limits plus one read.
+ * a retry may need, and passes chunks to mirrors.
  */
 export class InboundBody {
   /** The number of payload bytes received. */

@@ -11,7 +11,9 @@ import type { ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from './body-chunk.js';
 import { StreamWrapper } from './stream-wrapper.js';
 
-/** Runs the body filters of an exchange under its CPU meter, and aborts the response past the limit. */
+/**
+ * Charges the work of an exchange's body filters to its CPU limit, and aborts the response past that limit.
+ */
 export class MeteredStream extends StreamWrapper {
   isOverLimit = false;
   readonly #account: CpuAccount;

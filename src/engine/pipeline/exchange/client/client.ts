@@ -1,7 +1,7 @@
 /**
  * The sender of a request and the origin that it addressed. It is resolved once per request from the socket,
- * the PROXY header and trusted proxies. Every feature reads it from the exchange; none reads the connection's
- * address or `X-Forwarded-*` itself.
+ * the PROXY header and trusted proxies. Features read it from the exchange instead of parsing `X-Forwarded-*`
+ * themselves, so that they all agree.
  */
 export interface Client {
   /** The client IP in canonical form. An IPv4-mapped IPv6 address is converted to IPv4. */

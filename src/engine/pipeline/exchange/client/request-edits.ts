@@ -87,8 +87,8 @@ export function exceptHeader(parts: Withheld, name: string): Withheld {
 }
 
 /**
- * Drops from `parts` the query parameters that a step set by changing the URL from `before` to `after`. If it
- * wrote an identical URL, all of its parameters count as set.
+ * Drops from `parts` the query parameters that a step set by changing the URL from `before` to `after`. If
+ * the step wrote an identical URL, all of its parameters count as set.
  */
 export function exceptWritten(parts: Withheld, before: string, after: string): Withheld {
   const written = missing(parametersOf(after), before === after ? [] : parametersOf(before));

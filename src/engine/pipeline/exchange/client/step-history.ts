@@ -67,7 +67,8 @@ export class StepHistory {
   prechecked: Withheld | undefined = undefined;
   /**
    * The part of `prechecked` that was restored for the filters' regular run, and that no filter has written
-   * since. The request is refused if it still contains any of it after that run.
+   * since. The request is refused if it still contains any of these values after that run, because the access
+   * controls have not seen them.
    */
   unchecked: Withheld | undefined = undefined;
   /**

@@ -45,8 +45,9 @@ export class CacheDirectives {
   /** A digest of the variables in `proxy_cache_key`; `''` if the URL is the whole key. */
   snippetKey = '';
   /**
-   * The part of the cache key that holds the filters' versions, a digest of the values that they added, and
-   * the client's GeoIP values.
+   * Extra text for the cache key, so that requests that were processed differently do not share a response.
+   * Each TricksterFilter (a user's script) appends its version and a digest of any key values that the script
+   * supplies. `addLocation` appends GeoIP values.
    */
   filterKey: string | undefined = undefined;
   /**

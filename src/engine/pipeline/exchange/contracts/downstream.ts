@@ -24,7 +24,7 @@ export interface DownstreamContext {
   sniServer: string | undefined;
   /**
    * The address of the TCP peer, or the source address in its PROXY header. It may be a proxy's address, so
-   * features read `Client.address` instead.
+   * use `Client.address` for the client IP.
    */
   readonly remoteAddress: string;
   readonly remotePort: number;
@@ -53,15 +53,15 @@ export interface DownstreamContext {
 /**
  * The client-facing side of one request in a codec. The exchange calls it.
  *
- * After a `sendHead`, `sendData` or `sendTrailers` that is marked as the last, or after `abort`, the exchange
- * makes no further calls. With status 101 the stream becomes a tunnel: chunks are relayed without framing in
- * both directions, and `last` closes only that direction.
+ * The response ends with a chunk that is marked `last`, with `sendTrailers` or with `abort`. However it ends,
+ * the exchange finally calls `release`. With status 101 the stream becomes a tunnel: chunks are relayed
+ * without framing in both directions, and `last` closes only that direction.
  */
 export interface DownstreamStream {
   readonly context: DownstreamContext;
   /**
-   * Sends 103 and other interim responses except 100 and 101. A codec or client that does not support them ignores
-   * them.
+   * Sends 103 and other interim responses except 100 and 101. The codec drops the response if it or the
+   * client does not support interim responses.
    */
   sendInformational(head: ResponseHead): void;
   /**

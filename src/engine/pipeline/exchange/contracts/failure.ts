@@ -18,7 +18,10 @@ export interface FailureOptions {
 export interface Failure extends FailureOptions {
   readonly cause: CauseId;
   readonly status: number;
-  /** For the logs and `grpc-message`. */
+  /**
+   * The explanation for the logs. gRPC clients get it in `grpc-message`. Other clients may get it in the body
+   * of a 413 or of a rejection by a backend check.
+   */
   readonly detail: string;
   /** For `grpc-status`, which otherwise follows from `status`. */
   readonly grpcCode?: number | undefined;

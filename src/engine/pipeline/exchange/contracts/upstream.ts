@@ -135,11 +135,11 @@ export interface UpstreamStream {
  * Receives the response. Nothing is called after a last chunk, `onUpstreamTrailers` or `onUpstreamFailure`.
  */
 export interface UpstreamHandler {
-  /** Receives a 1xx response other than 100, which codecs drop, and 101, which goes to `onUpstreamHead`. */
+  /** Receives 1xx responses except 100 and 101. Codecs drop a 100, and pass a 101 to `onUpstreamHead`. */
   onUpstreamInformational(head: ResponseHead): void;
   /**
-   * Receives the final head, or a 101, after which a tunnel follows. For HEAD, 204 and 304 the chunk is empty
-   * and last. The head may point into the read buffer, so it is valid only during the call.
+   * Receives the final head, or a 101, after which a tunnel follows. For HEAD, 204 and 304, no body bytes are
+   * delivered. The head may point into the read buffer, so it is valid only during the call.
    */
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
   onUpstreamData(chunk: BodyChunk): WriteOutcome;
@@ -156,24 +156,22 @@ export interface UpstreamHandler {
 }
 
 /**
- * - `connect`: refused, unreachable or timed out; no byte was sent.
+ * - `connect`: the connection was refused, unreachable or timed out, or an HTTP/2 backend refused the stream.
+ *   The backend has not processed the request.
  * - `exhausted`: the gateway has no socket left to connect with, which is no fault of the endpoint.
  * - `tls`: the handshake or the verification of the certificate failed; no byte of the request was sent.
- * - `early`: the connection ended before the first byte of a response.
- * - `timeout`: nothing came for longer than the connector waits.
+ * - `early`: the connection or stream ended before the first byte of a response.
+ * - `timeout`: the backend did not respond in time.
  * - `protocol`: the response breaks its framing.
- * - `truncated`: the connection ended within the response.
+ * - `truncated`: the connection or stream ended within the response.
  */
 export interface UpstreamFailure {
   readonly kind: 'connect' | 'exhausted' | 'tls' | 'early' | 'timeout' | 'protocol' | 'truncated';
   /** More exact than the cause that `kind` implies. The exchange reports it if the request fails. */
   readonly cause?: CauseId | undefined;
-  /** For the access log: `ECONNREFUSED`, `bad chunk size`, … */
+  /** For the access log and `grpc-message`: `ECONNREFUSED`, `bad chunk size`, … */
   readonly detail: string;
-  /**
-   * The gateway itself ended the request, so the failure does not count against the endpoint and is not
-   * retried.
-   */
+  /** The gateway itself ended the request, so the endpoint is not at fault. */
   readonly isLocal?: boolean;
   /** The status of a response that failed before its head was delivered. */
   readonly status?: number | undefined;

@@ -104,8 +104,8 @@ export function bitOfName(name: string): number {
 }
 
 /**
- * Immutable headers together with their HTTP/1.1 serialization. A block is built once per configuration,
- * connection or cached response.
+ * Immutable headers together with their HTTP/1.1 serialization. A block is built once and sent many times,
+ * for example for a connection or a cached response.
  */
 export class FieldBlock {
   /** Alternating names and values. */

@@ -28,8 +28,8 @@ export interface RequestHead {
   readonly hostname: string;
   readonly fields: Fields;
   /**
-   * The client's `Proxy-Authorization` values, for authenticators. They are not among `fields`, so no backend, mirror,
-   * filter or log can get them.
+   * The client's `Proxy-Authorization` values, for access controls such as authenticators. They are kept out
+   * of `fields`, so that they are not passed to backends, mirrors or filters.
    */
   readonly proxyAuthorization?: readonly string[] | undefined;
   /** The length of the body in bytes: 0 if there is none, and -1 if it is unknown until the body ends. */

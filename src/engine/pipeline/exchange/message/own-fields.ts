@@ -48,7 +48,10 @@ export function dateNow(): FieldBlock {
   return dateBlock;
 }
 
-/** Adds `Via` and the forwarding headers. The codec has already removed any that an untrusted client sent. */
+/**
+ * Adds `Via` and the forwarding headers. The codec has already removed the forwarding headers of an untrusted
+ * client.
+ */
 export function addRequestFields(head: RequestHead, context: DownstreamContext): void {
   context.addForwarded(head.fields, head.authority);
   head.fields.addBlock(namesOf(head.protocol).via);

@@ -46,7 +46,7 @@ const MAX_ABANDONED_MS = 60_000;
 const ABANDONED_CHECK_MS = 1_000;
 /**
  * The delay before the backend connection of a disconnected client is half-closed. Some backends react by
- * closing the connection while they keep working, which would free the slot too early.
+ * closing the connection while they keep working, which would free the concurrency slot too early.
  */
 const HALF_CLOSE_AFTER_MS = 2_000;
 
@@ -548,7 +548,8 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   /**
-   * Aborts the attempt, or the wait for it. A concurrency slot is kept, because the cache may fetch again.
+   * Aborts the attempt, or the wait for it. An active request keeps its concurrency slot, because the cache
+   * may fetch again.
    */
   abort(): void {
     if (this.#attempts.isWaiting) this.release();

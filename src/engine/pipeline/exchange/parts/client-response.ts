@@ -88,8 +88,7 @@ export class ClientResponse implements Carrier {
   }
 
   /**
-   * Sends the gateway's error response. Every error passes through here, so all configuration errors are
-   * reported.
+   * Sends the gateway's error response for a failure. A configuration error is also reported to the observer.
    */
   refuse(failure: Failure): void {
     const exchange = this.#exchange;
@@ -124,8 +123,9 @@ export class ClientResponse implements Carrier {
   }
 
   /**
-   * The failure's detail is shown to the client only for a 413, which names the setting to change, and for a
-   * rejection by a backend check such as the WAF. Other details are only logged.
+   * Returns the error response for a client that does not use gRPC: a custom error page, or else plain text.
+   * The text includes the failure's detail for a 413, to name the setting to change, and for a rejection by a
+   * backend check such as the WAF. (gRPC clients get every detail, in `grpc-message`.)
    */
   #pageOf(failure: Failure, cause: PageCause): ErrorResponse {
     const { errorPages, checks } = this.#exchange;
@@ -254,7 +254,7 @@ export class ClientResponse implements Carrier {
   }
 
   /**
-   * Sends an error because a response step failed. The skipped steps might have added or removed security
+   * Sends an error because a response step failed. The remaining steps might have added or removed security
    * headers, so the original response must not be sent.
    */
   #refuseInstead({ failure }: StepFailure, isOver: boolean): WriteOutcome {
@@ -313,7 +313,7 @@ export class ClientResponse implements Carrier {
     // RFC 9110 §9.3.2: HEAD gets the same headers as GET, but no Content-Length, which is unknown without
     // compressing the body.
     if (exchange.originalMethod === 'HEAD') return this.#sendHead(heads.encoded(coding, -1), chunk);
-    // The cache's compressed copy was made before the body filter, so it cannot be used with one.
+    // The cache's compressed copy was made before the body filter, so it lacks the filter's changes.
     const stored = this.#bodyFilter ? undefined : this.source?.stored;
     if (!stored) return this.#compress(heads, coding, chunk);
     return this.#sendEncoded(heads, coding, stored) ?? this.#awaitEncoded(heads, coding, stored);

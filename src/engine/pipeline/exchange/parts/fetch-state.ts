@@ -23,7 +23,7 @@ export class FetchStateError extends Error {
   override readonly name = 'FetchStateError';
 }
 
-/** Throws unless the table allows the change. Call it only in the checking mode. */
+/** Throws unless the table allows the change. Call it only in debug mode (`IS_CHECKING_MODE`). */
 export function checkTransition(from: FetchState, to: FetchState): void {
   if (from !== to && !NEXT_STATES[from].includes(to))
     throw reportViolation(new FetchStateError(`a backend fetch cannot change from ${from} to ${to}`));

@@ -197,8 +197,8 @@ export class RequestStages {
   /** Returns false if the request was refused. */
   #isAdmitted({ rule, next }: RouteEntry): boolean {
     const exchange = this.#exchange;
-    // `next` is set for a listener's filters. They serve all namespaces, so no namespace's throttle applies
-    // yet.
+    // `next` is set for a listener's filters. They run before routing has determined the namespace, so
+    // throttling and load shedding do not apply yet.
     const shortage = next ? undefined : exchange.services.throttle?.(rule.namespace);
     if (rule.refusal)
       exchange.refuse('invalid-configuration', rule.refusal.reason, { status: rule.refusal.status });
@@ -273,8 +273,9 @@ export class RequestStages {
     const allowed: MirrorCopy[] = [];
     for (const copy of copies) {
       const { head: request } = copy;
-      // Skip the mirror if only its checks need more of a body of unknown length. A streaming client may wait
-      // for the response before it ends the body, so reading on could deadlock.
+      // Skip the mirror if the body's length is unknown and the mirror's checks need more of the body than
+      // the original request's did. Waiting for more could deadlock: a streaming client may send the rest
+      // only after it gets a response.
       const wouldStall =
         request.contentLength < 0 && checks.bodyLimit({ ...own, request }) > checks.bodyLimit(own);
       if (wouldStall || !isWaiting()) continue;
@@ -304,8 +305,8 @@ export class RequestStages {
     const exchange = this.#exchange;
     if (exchange.closed) return;
     if (!exchange.response.responded) exchange.fail(failure);
-    // A stale response is complete without the rejected fetch, so it continues. A response assembled from
-    // slices needs the fetch, so it is aborted.
+    // A stale response from the cache does not need the rejected fetch, so it continues. A response that is
+    // assembled from separately fetched byte ranges does need it, and is aborted.
     else if (!exchange.response.source?.stored && !exchange.response.isSent)
       exchange.response.breakOff(failure, 'gateway');
   }

@@ -22,7 +22,7 @@ export interface QueuedUpstream {
   readonly concurrency: Concurrency | undefined;
 }
 
-/** A queued request. The queue never calls `resume` synchronously from one of that request's own calls. */
+/** A queued request. The queue does not call `resume` from inside that request's `acquire` or `leave`. */
 type Waiter = Pick<Attempts<EndpointConnector>, 'choose' | 'resume'>;
 type Choice = EndpointConnector | Unavailable;
 
@@ -32,12 +32,12 @@ const RETRY_AFTER = ['retry-after', '1'];
 /**
  * The largest fraction of the slots, and of the queue, that a lagging endpoint may take. An endpoint lags if
  * it completes no response while others respond. The fraction is generous because sessions and hash keys are
- * not spread evenly. It is over half, so at most one endpoint can be at this cap while a slot is free.
+ * not spread evenly. It exceeds one half, so at most one endpoint can be at this cap while a slot is free.
  */
 const MAX_ENDPOINT_SHARE = 3 / 4;
 /**
- * For this long after a 5xx, an endpoint's successes do not add to the other endpoints' lag. Otherwise a
- * failing endpoint would attract their requests.
+ * For this long after a 5xx, an endpoint's successes do not add to the other endpoints' lag. Otherwise slower
+ * but healthy endpoints would be capped, and their requests would go to the failing one.
  */
 const FAILING_MS = 1_000;
 const MAX_FAILING = 64;
@@ -65,8 +65,9 @@ export class QueueEntry extends Timer implements Admission<EndpointConnector> {
     readonly waiter: Waiter,
     public target: UpstreamTarget,
     /**
-     * Time that the request has already waited elsewhere. It shortens the queue timeout, to no less than a
-     * quarter.
+     * Time that passed before the request reached the queue, such as a wait for another request's fetch
+     * (request collapsing). It is deducted from the queue timeout, but a quarter of that timeout always
+     * remains.
      */
     readonly spentMs = 0,
   ) {
@@ -165,8 +166,9 @@ export class BackendQueue {
   }
 
   /**
-   * Extra queue capacity: one place for each slot that is free or whose client has disconnected. Such
-   * requests are within the concurrency limit, so a small queue must not reject them.
+   * Extra queue capacity: one place for each slot that is free or whose client has disconnected. A request
+   * that waits while fewer clients than the limit are being served must not be rejected just because the
+   * queue is small.
    */
   #unusedSlots(line: Line, limit: number | undefined): number {
     const { abandoned, active } = this.#counts;

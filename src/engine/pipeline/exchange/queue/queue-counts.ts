@@ -53,8 +53,8 @@ const WAITED_MS = RESULTS.length;
 const TOTALS_BYTES = (RESULTS.length + 1) * BigInt64Array.BYTES_PER_ELEMENT;
 
 /**
- * The requests that one backend is serving and those that wait for it, counted in memory that all workers share.
- * Nothing here takes a lock, so a worker may be terminated at any point.
+ * The requests that one backend is serving and those that wait for it, counted in memory that all workers
+ * share. Nothing here takes a lock, so a worker that dies cannot block the others.
  */
 export class QueueCounts {
   readonly #totals: BigInt64Array;

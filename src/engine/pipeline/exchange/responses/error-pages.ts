@@ -85,7 +85,10 @@ export class ErrorPages {
       : cause;
   }
 
-  /** Replaces the body of a backend's error, and keeps its other headers. */
+  /**
+   * Returns the page that replaces a backend's error, if any. A page with its own body keeps the backend's
+   * headers, except those that describe the content.
+   */
   replace({ status, fields, protocol }: ResponseHead): ErrorResponse | undefined {
     if (status < 400) return undefined;
     const page = this.#find({ status, isUnavailable: false });

@@ -15,9 +15,9 @@ const RING = 128;
 /** The number of names that a connection remembers for indexing. Past this limit, the list is pruned. */
 const MAX_NAMES = 256;
 /**
- * A request ID or trace context up to this length is sent without Huffman coding, which would save a few
- * bytes at several times the CPU cost. Other values are Huffman-coded, because nginx applies its size limits
- * to the encoded length.
+ * A request ID or trace context up to this length is copied from an HTTP/1.1 message without Huffman coding,
+ * which would save a few bytes at several times the CPU cost. Other values are Huffman-coded if that is
+ * shorter, because nginx applies its size limits to the encoded length.
  */
 const MAX_COPIED_BYTES = 64;
 
@@ -55,7 +55,7 @@ const lines = new FieldLines();
 
 /**
  * Encodes header blocks (RFC 7541) with a dynamic table. A value enters the table at once if its name has few
- * values, and otherwise when it is seen twice in a row, so unique values never evict the others.
+ * values, and otherwise when it is seen twice in a row, so that one-off values do not evict useful entries.
  */
 export class HeaderEncoder {
   /** Length of the block so far. */
@@ -150,7 +150,9 @@ export class HeaderEncoder {
     }
   }
 
-  /** @param value undefined if the value never repeats, so indexing it would be useless. */
+  /**
+   * Encodes the current line of `lines`. Without `value`, its bytes are sent as a literal and not indexed.
+   */
   #line(seen: SeenName, value: string | undefined): void {
     const { text, policy } = seen.name;
     if (value !== undefined) {

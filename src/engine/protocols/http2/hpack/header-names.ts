@@ -9,7 +9,7 @@ export const EAGER = 1;
 export const PLAIN = 2;
 export const NEVER = 3;
 
-/** Names whose values are unique, so looking them up in the table is useless. */
+/** Names whose values rarely repeat, so looking them up in the table is useless. */
 const PLAIN_NAMES =
   'x-request-id traceparent tracestate grpc-message grpc-timeout grpc-status-details-bin range';
 /** Names with few distinct values, which are indexed when first seen. */
