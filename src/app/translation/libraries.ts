@@ -1,4 +1,4 @@
-import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 
 import { compileWholeText } from '../../shared/formats/regex/metered-regex.js';
@@ -80,7 +80,8 @@ function checkCertificate(chain: string, privateKey: string, now: number): Certi
   }
   try {
     const certificates = blocks.map((block) => new X509Certificate(block));
-    const at = certificates.findIndex(({ publicKey }) => samePublicKey(publicKey, key));
+    // `KeyObject.equals` leaves an error in OpenSSL's queue for keys of different types, which fails the next Secret.
+    const at = certificates.findIndex((certificate) => certificate.checkPrivateKey(key));
     const leaf = certificates[at];
     if (!leaf) return { ok: false, problem: 'has a key that does not match the certificate' };
     const ordered = at === 0 ? chain : [blocks[at], ...blocks.toSpliced(at, 1), ''].join('\n');
@@ -97,10 +98,6 @@ function checkCertificate(chain: string, privateKey: string, now: number): Certi
   } catch (error) {
     return { ok: false, problem: `contains an invalid certificate: ${messageOf(error)}` };
   }
-}
-
-function samePublicKey(publicKey: KeyObject, privateKey: KeyObject): boolean {
-  return publicKey.equals(createPublicKey(privateKey));
 }
 
 function dnsNames(leaf: X509Certificate): string[] {

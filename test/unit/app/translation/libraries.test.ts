@@ -66,6 +66,16 @@ describe('createLibraries', () => {
       .that.includes('expired');
   });
 
+  it('accepts a valid pair after one whose key has another type', () => {
+    const { privateKey } = generateKeyPairSync('ed25519');
+    const otherType = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+    const next = issue();
+    expect(libraries.checkCertificate(good.certificate, otherType)).to.include({
+      problem: 'has a key that does not match the certificate',
+    });
+    expect(libraries.checkCertificate(next.certificate, next.privateKey)).to.include({ ok: true });
+  });
+
   it('keeps what is usable of a CA bundle', () => {
     const junk = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
     expect(libraries.checkCaBundle(junk + good.certificate)).to.deep.equal({
