@@ -171,6 +171,15 @@ export function transportTlsContextContract(name: string, create: (report: Fault
         expect(afterRotation).to.include({ resumed: true });
       });
 
+      it(`has the keys that it was created with, whatever its group had before (${maxVersion})`, async () => {
+        const [group, ticketKeys] = [{}, randomBytes(TICKET_KEY_BYTES)];
+        bench.transport.createServerContext({ ...siteA, group });
+        const context = bench.transport.createServerContext({ ...siteA, group, ticketKeys });
+        const ofOtherWorker = bench.transport.createServerContext({ ...siteA, ticketKeys });
+        const session = await comeAgain({ context }, { maxVersion }, () => ({ context: ofOtherWorker }));
+        expect(session).to.include({ resumed: true });
+      });
+
       it(`resumes nothing when it should not (${maxVersion})`, async () => {
         const context = bench.transport.createServerContext({
           ...siteA,

@@ -37,7 +37,7 @@ export class HandshakeSettings {
   #ticketKeys: Buffer | undefined;
 
   /** Throws OpenSSL's error if the ciphers or the client CAs are invalid. */
-  constructor(openssl: OpenSsl, { clientCa, ticketKeys, parameters = {} }: ServerContextOptions) {
+  constructor(openssl: OpenSsl, { clientCa, parameters = {} }: ServerContextOptions) {
     const { c } = openssl;
     const context = c.SSL_CTX_new(c.TLS_server_method());
     this.#openssl = openssl;
@@ -51,7 +51,6 @@ export class HandshakeSettings {
     this.#setCiphers(parameters);
     // Session state is kept only in tickets, not in a server-side cache.
     c.SSL_CTX_ctrl(context, SET_SESSION_CACHE_MODE, 0, 0);
-    this.setTicketKeys(ticketKeys);
     if (clientCa !== undefined) this.#trust(clientCa);
   }
 

@@ -23,6 +23,8 @@ export class OpenSslContext implements ServerContext {
     openssl.c.ERR_clear_error();
     this.#openssl = openssl;
     this.#settings = settingsOf(openssl, options);
+    // Shared settings miss a rotation of the keys while no server uses them.
+    this.setTicketKeys(options.ticketKeys);
     this.#keyPairs = options.keyPairs.map((pair) => new ParsedKeyPair(openssl, pair));
     this.#sessionIdContext = sessionIdContext(options);
     // A certificate that is too weak for the settings must fail now, and not in a client's handshake.
