@@ -5,10 +5,15 @@
 import { BoundedMap } from '../../shared/util/collections/bounded-map.js';
 import { editDistance } from '../../shared/util/text/nearest.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { controllerOfAnnotation, isSwitchedOff } from '../apis/ingress/foreign-annotations.js';
+import {
+  controllerOfAnnotation,
+  isSwitchedOff,
+  OLD_NGINX_PREFIX,
+} from '../apis/ingress/foreign-annotations.js';
 import { classNameOf, type Ingress, serviceNamesOf } from '../apis/ingress/ingress.js';
 import { keyOf, type KubernetesObject } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { ignoredPoliciesOf } from '../graph/policies/foreign/foreign-targets.js';
 import { selectedTargets } from '../graph/policies/selected-targets.js';
 import type { ObjectProblem } from './planned-problems.js';
@@ -128,17 +133,23 @@ function classHint(key: string): string {
     : ' Unless the class is one of ingress-nginx, also set kubernetes.ingress.nginx_annotations: true.';
 }
 
-/** Whether a policy on the Ingress replaces the annotation. An address list does not replace a login. */
+/** Whether a policy on the Ingress replaces the annotation. */
 function hasPolicy({ metadata }: Ingress, key: string, cluster: ClusterSnapshot): boolean {
-  if (!/source-range$|auth-(?!tls)/.test(key)) return false;
   return [...cluster.TricksterTrafficPolicy.values()].some(
     (policy) =>
       policy.metadata.namespace === metadata.namespace &&
-      policy.spec[key.endsWith('source-range') ? 'ipACL' : 'authentication'] !== undefined &&
+      hasPurposeOf(policy, key) &&
       [...(policy.spec.targetRefs ?? []), ...selectedTargets(policy, cluster)].some(
         ({ kind, name }) => kind === 'Ingress' && name === metadata.name,
       ),
   );
+}
+
+/** An address list does not replace a login, nor a deny list an allow list. */
+function hasPurposeOf({ spec: { ipACL, authentication } }: TricksterTrafficPolicy, key: string): boolean {
+  if (!key.endsWith('source-range')) return /auth-(?!tls)/.test(key) && authentication !== undefined;
+  if (!ipACL || key.includes('denylist')) return ipACL !== undefined;
+  return (ipACL.default ?? ((ipACL.allow ?? ipACL.allowFrom) ? 'deny' : 'allow')) === 'deny';
 }
 
 /** The allow list has two names. */
@@ -168,8 +179,8 @@ const knownKeys = new BoundedMap<string>(1_000);
 /** Returns `''` for a key that resembles no access annotation. */
 function meantAnnotation(key: string): string {
   if (isNear(key.replace(/policy$/, 'policies'), REQUIRED_POLICIES)) return REQUIRED_POLICIES;
-  // These have their own report, and their values may be invalid for ingress-nginx.
-  if (controllerOfAnnotation(key)) return '';
+  // Annotations of other controllers have their own report, and their values may be invalid for ingress-nginx.
+  if (controllerOfAnnotation(key) && !key.startsWith(OLD_NGINX_PREFIX)) return '';
   const start = key.lastIndexOf(key.includes('/') ? '/' : '.') + 1;
   // Other tools have annotations such as `example.com/auth-url`.
   if (start > 0 && !/nginx|ingress|trickster/i.test(key.slice(0, start))) return '';

@@ -212,6 +212,26 @@ describe('the report of a mistake in a cluster', () => {
     expect(statusOf({ others, onService: { [`${NGINX}auth-type`]: 'basic' } }).join()).to.include('is open');
   });
 
+  it('accepts no deny list in place of an allow list', () => {
+    const spec = {
+      targetRefs: [{ group: NETWORKING, kind: 'Ingress', name: 'app' }],
+      ipACL: { deny: [OFFICE] },
+    };
+    const metadata = { namespace: 'shop', name: 'office' };
+    const others = [
+      { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterTrafficPolicy', metadata, spec },
+    ];
+    expect(statusOf({ others, annotations: { [`${ALLOW}s`]: OFFICE } }).join()).to.include('is open');
+    expect(statusOf({ others, onService: { [`${NGINX}denylist-source-range`]: OFFICE } })).to.deep.equal([]);
+  });
+
+  it('reports a misspelled or misplaced annotation with the former prefix of ingress-nginx', () => {
+    const key = 'ingress.kubernetes.io/whitelist-source-range';
+    expect(statusOf({ annotations: { [`${key}s`]: OFFICE } }).join()).to.include('is open');
+    expect(statusOf({ onService: { [key]: OFFICE } }).join()).to.include('is open');
+    expect(statusOf({ annotations: { [key]: OFFICE } }).join()).not.to.include('is open');
+  });
+
   it('advises no renaming that would close the site', () => {
     expect(
       statusOf({ annotations: { 'alb.ingress.kubernetes.io/auth-type': 'cognito' } }).join(),
