@@ -16,7 +16,8 @@ export const MEMORY_COSTS = {
   rules: { process: 7, worker: 3 },
   backends: { process: 4, worker: 2 },
   controls: { process: 5, worker: 2 },
-  certificates: { process: 30, worker: 15 },
+  // With `epoll`, a worker needs a third of this, unless the host has its own client CA. Other transports need all of it.
+  certificates: { process: 30, worker: 30 },
   patterns: { process: 0, worker: 20 },
 } as const;
 

@@ -49,10 +49,14 @@ function policy(kind: string, id: string, target: string, spec: object): ScaleOb
   return object(`Trickster${kind}Policy trickstercache.org/v1alpha1`, id, { spec: { targetRefs, ...spec } });
 }
 
-/** Changes every Ingress through the settings of ingress-nginx, and every HTTPRoute through a policy of the Gateway. */
+/** Changes every Ingress and its TLS server through the settings of ingress-nginx, and every HTTPRoute through a policy of the Gateway. */
 export function editOfEveryRoute(nth: number): readonly ScaleObject[] {
   return [
-    configMap('infra/nginx', { 'proxy-read-timeout': `${61 + nth}`, 'proxy-send-timeout': `${61 + nth}` }),
+    configMap('infra/nginx', {
+      'proxy-read-timeout': `${61 + nth}`,
+      'proxy-send-timeout': `${61 + nth}`,
+      'ssl-ciphers': nth % 2 === 0 ? 'ECDHE+AESGCM' : 'ECDHE+AESGCM:ECDHE+CHACHA20',
+    }),
     policy('Traffic', 'infra/edge', 'Gateway', { compression: { minSize: `${1000 + nth}` } }),
   ];
 }
