@@ -1,5 +1,5 @@
 /** What each layer, and each folder of the engine, does and may import; ARCHITECTURE.md shows the same. */
-const { layers, engine } = require('./hack/boundaries.json');
+const { order, layers, engine } = require('./hack/boundaries.json');
 
 /** Layers are named by the last part of their path. `tokens` is a file. */
 const pathOf = (name) =>
@@ -11,7 +11,7 @@ const CONFIGS = '^src/controls/.*/config[.]ts$';
 
 /** A layer may import itself, `util`, `formats`, `causes`, and what is listed. */
 const layerRules = Object.entries(layers)
-  .filter(([, { mayImport }]) => mayImport !== 'everything')
+  .filter(([, { mayImport }]) => Array.isArray(mayImport))
   .map(([layer, { mayImport }]) => ({
     name: `layer-${layer}`,
     severity: 'error',
@@ -21,6 +21,17 @@ const layerRules = Object.entries(layers)
       pathNot: `^(src/)?(${[layer, ...['util', ...(layer === 'shared/util' ? [] : ['formats', 'causes']), ...mayImport].map(pathOf)].join('|')})[/.]`,
     },
   }));
+
+/** A top-level folder imports only the folders of its own row of `order` and of earlier rows. */
+const orderRules = order.map((row, index) => {
+  const allowed = order.slice(0, index + 1).flat();
+  return {
+    name: `order-${row.join('-')}`,
+    severity: 'error',
+    from: { path: `^(src/)?(${row.join('|')})/` },
+    to: { path: '^(src|controllers)/', pathNot: `^(src/)?(${allowed.join('|')})/` },
+  };
+});
 
 const engineFolderOf = (name) => Object.keys(engine).find((folder) => folder.split('/').at(-1) === name);
 
@@ -46,13 +57,14 @@ const engineOrderRules = engineTops.map((top, index) => ({
 
 module.exports = {
   forbidden: [
+    ...orderRules,
     ...layerRules,
     ...engineRules,
     ...engineOrderRules,
     {
       name: 'control-plane-without-steps',
       severity: 'error',
-      from: { path: [DEFINITIONS, CONFIGS, '^src/(control-plane|options|tools)/'] },
+      from: { path: [DEFINITIONS, CONFIGS, '^src/(control-plane|options|operations|tools)/'] },
       to: { path: '^src/controls/', pathNot: [DEFINITIONS, CONFIGS] },
     },
     {
@@ -84,7 +96,7 @@ module.exports = {
       name: 'di-only-at-the-edge',
       severity: 'error',
       from: {
-        path: '^src/(shared/(util|formats|ir)|options|controls|engine|tools/(diagnostics|demo|cli)|control-plane/(secrets|apis|graph|planning|translation|kube|files|status))/',
+        path: '^src/(shared/(util|formats|ir)|options|controls|engine|operations/diagnostics|tools/cli|control-plane/(secrets|apis|graph|planning|translation|kube|files|status))/',
         // The metadata must be there before the first class that is injected.
         pathNot: '^src/tools/cli/start[.]ts$',
       },

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
-import { countText } from '../src/tools/management/api/format.js';
-import type { Overview } from '../src/tools/management/api/overview.js';
+import { countText } from '../src/operations/management/api/format.js';
+import type { Overview } from '../src/operations/management/api/overview.js';
 import { type Location, useLocation } from './data/location.js';
 import { type Theme, useTheme } from './data/theme.js';
 import { type Observation, useObservation } from './data/use-observation.js';

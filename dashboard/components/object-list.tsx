@@ -2,9 +2,9 @@
 import type { VNode } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 
-import { labelOf, latencyText, percentText } from '../../src/tools/management/api/format.js';
-import type { Overview } from '../../src/tools/management/api/overview.js';
-import { NO_TRAFFIC } from '../../src/tools/management/api/traffic.js';
+import { labelOf, latencyText, percentText } from '../../src/operations/management/api/format.js';
+import type { Overview } from '../../src/operations/management/api/overview.js';
+import { NO_TRAFFIC } from '../../src/operations/management/api/traffic.js';
 import { setQuery } from '../data/location.js';
 import { orDash, rateText, ratio } from '../data/numbers.js';
 import type { Traffic, TrafficById } from '../data/use-traffic.js';

@@ -3,8 +3,8 @@ import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
 import { withoutSection } from '../../src/shared/formats/object-keys.js';
-import { partsOf, percentText } from '../../src/tools/management/api/format.js';
-import type { Setting } from '../../src/tools/management/api/routes.js';
+import { partsOf, percentText } from '../../src/operations/management/api/format.js';
+import type { Setting } from '../../src/operations/management/api/routes.js';
 import { type RequestError, storeToken } from '../data/request.js';
 
 export function Card({

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { countText } from '../../src/tools/management/api/format.js';
-import type { Problem } from '../../src/tools/management/api/overview.js';
+import { countText } from '../../src/operations/management/api/format.js';
+import type { Problem } from '../../src/operations/management/api/overview.js';
 import { ObjectName, ObjectNames } from './parts.js';
 import { remedyText } from '../../src/shared/causes/object-problems.js';
 

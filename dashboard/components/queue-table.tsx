@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 
-import type { QueueView } from '../../src/tools/management/api/traffic.js';
+import type { QueueView } from '../../src/operations/management/api/traffic.js';
 import type { TrafficById } from '../data/use-traffic.js';
 import { Card, type Column, ObjectName, Table } from './parts.js';
 

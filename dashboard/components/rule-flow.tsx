@@ -1,12 +1,12 @@
 import type { VNode } from 'preact';
 
-import { countText, percentText } from '../../src/tools/management/api/format.js';
+import { countText, percentText } from '../../src/operations/management/api/format.js';
 import type {
   BackendView,
   ListenerView,
   PolicyView,
   RuleView,
-} from '../../src/tools/management/api/routes.js';
+} from '../../src/operations/management/api/routes.js';
 import { orDash, rateText, ratio } from '../data/numbers.js';
 import type { Traffic } from '../data/use-traffic.js';
 import { ObjectName, Settings, Wrapping } from './parts.js';

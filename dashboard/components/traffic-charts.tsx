@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 
-import { latencyText, percentText } from '../../src/tools/management/api/format.js';
-import { NO_TRAFFIC, type TrafficCounts } from '../../src/tools/management/api/traffic.js';
+import { latencyText, percentText } from '../../src/operations/management/api/format.js';
+import { NO_TRAFFIC, type TrafficCounts } from '../../src/operations/management/api/traffic.js';
 import { numberText, orDash, rateText, ratio } from '../data/numbers.js';
 import type { Theme } from '../data/theme.js';
 import { RECENT_SECONDS, type TrafficById } from '../data/use-traffic.js';

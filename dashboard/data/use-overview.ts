@@ -1,5 +1,5 @@
-import type { Overview } from '../../src/tools/management/api/overview.js';
-import { HISTORY_MS, SAMPLE_MS } from '../../src/tools/management/api/traffic.js';
+import type { Overview } from '../../src/operations/management/api/overview.js';
+import { HISTORY_MS, SAMPLE_MS } from '../../src/operations/management/api/traffic.js';
 import { requestJson } from './request.js';
 import { type Polled, usePolling } from './use-polling.js';
 

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 
 import type { TailEntry } from '../../src/shared/ir/tail.js';
-import { tailLines } from '../../src/tools/management/api/tail.js';
+import { tailLines } from '../../src/operations/management/api/tail.js';
 import { request, RequestError } from './request.js';
 
 export interface TailRow extends TailEntry {

@@ -1,5 +1,11 @@
-import { combineCounts, minus, NO_TRAFFIC, plus, SAMPLE_MS } from '../../src/tools/management/api/traffic.js';
-import type { TrafficCounts, TrafficReport } from '../../src/tools/management/api/traffic.js';
+import {
+  combineCounts,
+  minus,
+  NO_TRAFFIC,
+  plus,
+  SAMPLE_MS,
+} from '../../src/operations/management/api/traffic.js';
+import type { TrafficCounts, TrafficReport } from '../../src/operations/management/api/traffic.js';
 import { requestJson } from './request.js';
 import { usePolling } from './use-polling.js';
 

@@ -7,7 +7,7 @@ import {
   type Obstacle,
   remedyText,
   type RouteAdvice,
-} from '../../src/tools/management/api/advice.js';
+} from '../../src/operations/management/api/advice.js';
 import {
   ageText,
   countText,
@@ -15,7 +15,7 @@ import {
   latencyText,
   percentText,
   sizeText,
-} from '../../src/tools/management/api/format.js';
+} from '../../src/operations/management/api/format.js';
 import {
   Card,
   type Column,

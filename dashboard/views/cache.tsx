@@ -8,8 +8,8 @@ import {
   rangeQueriesOf,
   type SeriesReport,
   type TierReport,
-} from '../../src/tools/management/api/cache.js';
-import { ageText, sizeText } from '../../src/tools/management/api/format.js';
+} from '../../src/operations/management/api/cache.js';
+import { ageText, sizeText } from '../../src/operations/management/api/format.js';
 import { Card, type Column, Failure, Meter, ObjectName, Table, TokenForm } from '../components/parts.js';
 import { numberText, orDash } from '../data/numbers.js';
 import { useJson } from '../data/use-polling.js';

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 
-import { EXPIRY_WARNING_MS, type InventoryEntry } from '../../src/tools/management/api/certificates.js';
-import { ageText, countText, labelOf } from '../../src/tools/management/api/format.js';
+import { EXPIRY_WARNING_MS, type InventoryEntry } from '../../src/operations/management/api/certificates.js';
+import { ageText, countText, labelOf } from '../../src/operations/management/api/format.js';
 import { Card, type Column, Failure, Table } from '../components/parts.js';
 import { useJson } from '../data/use-polling.js';
 

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 
-import type { ExplainedResponse, Explanation } from '../../src/tools/management/api/routes.js';
+import type { ExplainedResponse, Explanation } from '../../src/operations/management/api/routes.js';
 import { Empty, Failure } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
 import { RuleFlow } from '../components/rule-flow.js';

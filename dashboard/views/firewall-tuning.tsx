@@ -1,10 +1,13 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { countText } from '../../src/tools/management/api/format.js';
-import { proposalYaml } from '../../src/tools/management/api/waf/proposal-yaml.js';
-import { DEFAULT_MIN_CLIENTS, proposePolicies } from '../../src/tools/management/api/waf/propose-policy.js';
-import type { TuningData } from '../../src/tools/management/api/waf/tuning-data.js';
+import { countText } from '../../src/operations/management/api/format.js';
+import { proposalYaml } from '../../src/operations/management/api/waf/proposal-yaml.js';
+import {
+  DEFAULT_MIN_CLIENTS,
+  proposePolicies,
+} from '../../src/operations/management/api/waf/propose-policy.js';
+import type { TuningData } from '../../src/operations/management/api/waf/tuning-data.js';
 import { Card, Failure } from '../components/parts.js';
 import { useJson } from '../data/use-polling.js';
 

@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
 import type { WafEvent, WafFinding } from '../../src/shared/ir/waf-finding.js';
-import { countText, partsOf } from '../../src/tools/management/api/format.js';
+import { countText, partsOf } from '../../src/operations/management/api/format.js';
 import { Card, type Column, Failure, Table, TokenForm } from '../components/parts.js';
 import { submitToQuery } from '../data/location.js';
 import { useJson } from '../data/use-polling.js';

@@ -2,9 +2,9 @@
 import { Fragment, type VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import { labelOf } from '../../src/tools/management/api/format.js';
-import type { Overview } from '../../src/tools/management/api/overview.js';
-import type { ObjectSummary, RelatedObjects } from '../../src/tools/management/api/routes.js';
+import { labelOf } from '../../src/operations/management/api/format.js';
+import type { Overview } from '../../src/operations/management/api/overview.js';
+import type { ObjectSummary, RelatedObjects } from '../../src/operations/management/api/routes.js';
 import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
 import { Card, type Column, Empty, Failure, ObjectNames, Settings } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';

@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import { latencyText, percentText, sizeText } from '../../src/tools/management/api/format.js';
-import type { Overview } from '../../src/tools/management/api/overview.js';
-import { combineTotals, NO_TRAFFIC, plus, SAMPLE_MS } from '../../src/tools/management/api/traffic.js';
-import type { TrafficSample, TrafficTotals } from '../../src/tools/management/api/traffic.js';
+import { latencyText, percentText, sizeText } from '../../src/operations/management/api/format.js';
+import type { Overview } from '../../src/operations/management/api/overview.js';
+import { combineTotals, NO_TRAFFIC, plus, SAMPLE_MS } from '../../src/operations/management/api/traffic.js';
+import type { TrafficSample, TrafficTotals } from '../../src/operations/management/api/traffic.js';
 import { Chart, type Series } from '../components/chart.js';
 import { ProblemList } from '../components/problem-list.js';
 import { setQuery } from '../data/location.js';

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 
-import { labelOf } from '../../src/tools/management/api/format.js';
-import type { Overview } from '../../src/tools/management/api/overview.js';
-import type { RouteDetail } from '../../src/tools/management/api/routes.js';
+import { labelOf } from '../../src/operations/management/api/format.js';
+import type { Overview } from '../../src/operations/management/api/overview.js';
+import type { RouteDetail } from '../../src/operations/management/api/routes.js';
 import { Failure } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
 import { RuleFlow } from '../components/rule-flow.js';

@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 
-import { labelOf, partsOf, percentText } from '../../src/tools/management/api/format.js';
-import type { Overview, Problem } from '../../src/tools/management/api/overview.js';
-import type { RouteSummary } from '../../src/tools/management/api/routes.js';
+import { labelOf, partsOf, percentText } from '../../src/operations/management/api/format.js';
+import type { Overview, Problem } from '../../src/operations/management/api/overview.js';
+import type { RouteSummary } from '../../src/operations/management/api/routes.js';
 import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
 import { type Column, Failure, isRoute, Wrapping } from '../components/parts.js';
 import { numberText, orDash, ratio } from '../data/numbers.js';

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { countText, latencyText, partsOf } from '../../src/tools/management/api/format.js';
+import { countText, latencyText, partsOf } from '../../src/operations/management/api/format.js';
 import { type Column, Failure, Table, TokenForm } from '../components/parts.js';
 import { submitToQuery } from '../data/location.js';
 import { type TailRow, useTail } from '../data/use-tail.js';

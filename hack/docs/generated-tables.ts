@@ -24,7 +24,7 @@ import { liveKeys, optionRows, withoutRepeatedSections } from './option-rows.js'
 
 interface Boundary {
   readonly does: string;
-  readonly mayImport: readonly string[] | 'everything';
+  readonly mayImport: readonly string[] | 'everything but tools';
 }
 
 /** What .dependency-cruiser.cjs reads. */

@@ -57,7 +57,7 @@ function chartFacts(value: unknown, path: string): readonly Fact[] {
 
 /** The paths that the handlers of the management and metrics ports name. */
 function routeFacts(): readonly Fact[] {
-  return globSync('src/{tools/management,app}/**/*.ts').flatMap((file) =>
+  return globSync('src/{operations/management,app}/**/*.ts').flatMap((file) =>
     [...readFileSync(file, 'utf8').matchAll(/'(\/trickster\/[\w/-]+|\/metrics)'/g)].map(
       ([, path = '']): Fact => [`route ${path}`, ''],
     ),

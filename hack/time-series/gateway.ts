@@ -1,7 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-import { type CacheReport, rangeQueriesOf, type SeriesReport } from '../../src/tools/management/api/cache.js';
+import {
+  type CacheReport,
+  rangeQueriesOf,
+  type SeriesReport,
+} from '../../src/operations/management/api/cache.js';
 import { type Product, startProduct } from '../h2spec/product.js';
 
 interface Route {

@@ -18,7 +18,7 @@ import { ACME_KEY_PREFIX } from '../shared/ir/tls.js';
 import { METRICS } from '../shared/telemetry/metrics-catalog.js';
 import { registerAtScrape } from '../shared/telemetry/scraped-metric.js';
 import { productVersion } from '../shared/util/version.js';
-import type { Problem } from '../tools/management/api/overview.js';
+import type { Problem } from '../operations/management/api/overview.js';
 
 /** Connects the certificate manager to the configuration, the workers, the metrics and `status`. */
 export class AutomaticCertificates {

@@ -6,10 +6,10 @@ import { auditTime, BehaviorSubject, EMPTY, NEVER, type Observable, Subject, Sub
 import type { PassOutcome } from '../control-plane/aggregation/control-pass.js';
 import { registerGaps, registerOutcome } from '../control-plane/aggregation/outcome-metrics.js';
 import { describeGaps, isReported, type SourceGap } from '../control-plane/apis/source-gaps.js';
-import type { ManagementServer } from '../tools/management/management-server.js';
+import type { ManagementServer } from '../operations/management/management-server.js';
 import { overlayStoring } from '../control-plane/status/overlay-storing.js';
 import { RolloutEvents } from '../control-plane/status/rollout-events.js';
-import { Readiness } from '../tools/management/readiness.js';
+import { Readiness } from '../operations/management/readiness.js';
 import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../shared/telemetry/logger.js';
 import { SHUTDOWN_BEGUN } from '../engine/runtime/data-plane/handover.js';
@@ -18,7 +18,7 @@ import { readUsableControls } from '../options/access-controls/read-usable-contr
 import { ClassSessionKeys } from '../control-plane/secrets/class-session-keys.js';
 import { connectFiles } from './environment/connect-files.js';
 import { readDefaultCertificate } from '../control-plane/secrets/default-certificate.js';
-import { DemoOrigin } from '../tools/demo/demo-origin.js';
+import { DemoOrigin } from './demo-origin.js';
 import { failingBackendEvents } from '../control-plane/status/failing-backends.js';
 import { openManagementPort, openMetricsPort } from './management-port.js';
 import { createMemoryCheck, type MemoryCheck } from './memory-check.js';
@@ -30,9 +30,9 @@ import { pipelineModule } from './modules/pipeline-module.js';
 import { publishKeys } from '../control-plane/secrets/publish-keys.js';
 import { FirewallCheck } from '../controls/waf/firewall-check.js';
 import { overlayFirewallProblems } from '../control-plane/status/overlay-firewall-problems.js';
-import { ListenerReport } from '../tools/diagnostics/listener-report.js';
-import { EndpointLog } from '../tools/diagnostics/report-endpoints.js';
-import { controlProblems, ReloadReport } from '../tools/diagnostics/reload-report.js';
+import { ListenerReport } from '../operations/diagnostics/listener-report.js';
+import { EndpointLog } from '../operations/diagnostics/report-endpoints.js';
+import { controlProblems, ReloadReport } from '../operations/diagnostics/reload-report.js';
 import type { RunOptions } from '../options/run-options.js';
 import { sessionKeyOf } from '../control-plane/secrets/session-key.js';
 import { apiProblem, type Environment } from './environment/environment.js';
@@ -46,7 +46,7 @@ import { overlayFilterFailures } from '../control-plane/status/overlay-filter-fa
 import { AutomaticCertificates } from './automatic-certificates.js';
 import { GeoDatabases } from './geo-databases.js';
 import { warmUpWorkers } from './warm-up/warm-up-workers.js';
-import type { Problem } from '../tools/management/api/overview.js';
+import type { Problem } from '../operations/management/api/overview.js';
 
 /** After a start, every cached rule reports its first stored response. Publishing all statuses for each is quadratic. */
 const STORING_DELAY_MS = 250;

@@ -11,7 +11,7 @@ import { GEO_DATABASES, MAIN_FIELDS, type GeoDatabase } from '../shared/ir/geoip
 import type { Logger } from '../shared/telemetry/logger.js';
 import { fileChanges } from '../shared/util/async/file-changes.js';
 import { messageOf } from '../shared/util/errors.js';
-import type { Problem } from '../tools/management/api/overview.js';
+import type { Problem } from '../operations/management/api/overview.js';
 
 const POLL_MS = 1_000;
 const MAX_BYTES = 512 * 1024 * 1024;

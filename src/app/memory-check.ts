@@ -14,7 +14,7 @@ import type { Options } from '../options/options.js';
 import type { ProxyConfiguration } from '../shared/ir/proxy-configuration.js';
 import type { Logger } from '../shared/telemetry/logger.js';
 import { processLimits } from '../shared/util/process/process-limits.js';
-import type { Problem } from '../tools/management/api/overview.js';
+import type { Problem } from '../operations/management/api/overview.js';
 
 interface MemoryCheckParts {
   readonly options: Options;

@@ -17,7 +17,7 @@ import type { MessageBus } from '../engine/base/threads/message-bus.js';
 import type { CachePurger, PurgeRequest, PurgeResult } from '../shared/ir/purge-request.js';
 import { messageOf } from '../shared/util/errors.js';
 import { isRecord } from '../shared/util/is-record.js';
-import { json, type Reply } from '../tools/management/management-server.js';
+import { json, type Reply } from '../operations/management/management-server.js';
 
 export const RELAY_PATH = '/trickster/purge/relay';
 

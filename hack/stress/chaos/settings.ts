@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { Agent } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { TrafficReport } from '../../../src/tools/management/api/traffic.js';
+import type { TrafficReport } from '../../../src/operations/management/api/traffic.js';
 import { gatewayOf, manifestsOf, requestSite, serviceOf } from '../../../test/support/app/endpoint-sites.js';
 import { startStandalone } from '../../../test/support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../../test/support/basic-objects.js';

@@ -21,7 +21,7 @@ import { findMissingListeners } from '../../control-plane/status/missing-listene
 import { secretScope } from '../../control-plane/secrets/secret-scope.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
-import { reportGatewayApi } from '../../tools/diagnostics/report-gateway-api.js';
+import { reportGatewayApi } from '../../operations/diagnostics/report-gateway-api.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import { ClusterWriters } from './cluster-writers.js';
 import { apiProblem, type Environment, type ObjectSources } from './environment.js';

@@ -17,7 +17,7 @@ import { OperatorError } from '../../shared/util/errors.js';
 import type { Environment } from './environment.js';
 import type { Options } from '../../options/options.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
-import type { Problem } from '../../tools/management/api/overview.js';
+import type { Problem } from '../../operations/management/api/overview.js';
 import { DEFAULT_NAMESPACE, objectKey } from '../../control-plane/files/object-key.js';
 import { gatewayClassProblems, ingressClassProblems } from '../translation/class-problems.js';
 import { ingressSettings } from '../translation/translation-settings.js';

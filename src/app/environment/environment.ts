@@ -9,11 +9,11 @@ import type { SourceGap } from '../../control-plane/apis/source-gaps.js';
 import type { SharedKeys } from '../../control-plane/kube/keys/key-secret.js';
 import type { Leadership } from '../../control-plane/kube/election/leadership.js';
 import type { ResourceSource } from '../../control-plane/kube/watch/resource-source.js';
-import type { TokenReviewer } from '../../tools/management/action-gate.js';
+import type { TokenReviewer } from '../../operations/management/action-gate.js';
 import type { PurgeReports } from '../../control-plane/purges/purge-report.js';
 import type { PurgeTimes } from '../../control-plane/purges/purge-times.js';
 import type { Replica } from '../../control-plane/purges/replica-names.js';
-import type { Problem } from '../../tools/management/api/overview.js';
+import type { Problem } from '../../operations/management/api/overview.js';
 import { PROBLEMS } from '../../shared/causes/object-problems.js';
 
 /**

@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads';
 
 import { ThreadChannel } from '../../engine/base/threads/thread-channel.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
-import type { HttpPort, PortAddress, Responder } from '../../tools/management/http-port.js';
+import type { HttpPort, PortAddress, Responder } from '../../operations/management/http-port.js';
 import { CLOSE_STREAM, LISTEN, READ_STREAM, RESPOND } from './protocol.js';
 
 const ENTRY = new URL(import.meta.url.endsWith('.ts') ? './thread.ts' : './thread.js', import.meta.url);

@@ -1,5 +1,5 @@
 import { messageOf } from '../../shared/util/errors.js';
-import type { PortReply } from '../../tools/management/http-port.js';
+import type { PortReply } from '../../operations/management/http-port.js';
 
 type Reply = PortReply<string | Uint8Array>;
 

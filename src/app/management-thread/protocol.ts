@@ -1,5 +1,5 @@
 import { ThreadMethod } from '../../engine/base/threads/thread-channel.js';
-import type { PortAddress, PortReply, PortRequest } from '../../tools/management/http-port.js';
+import type { PortAddress, PortReply, PortRequest } from '../../operations/management/http-port.js';
 
 /** To the management thread. Returns the port that was bound. */
 export const LISTEN = new ThreadMethod<PortAddress, number>('listen');

@@ -3,7 +3,7 @@ import type { Writable } from 'node:stream';
 import { parentPort } from 'node:worker_threads';
 
 import { ThreadChannel } from '../../engine/base/threads/thread-channel.js';
-import { openHttpPort, type PortReply, type PortRequest } from '../../tools/management/http-port.js';
+import { openHttpPort, type PortReply, type PortRequest } from '../../operations/management/http-port.js';
 import { Probe } from './probe.js';
 import { CLOSE_STREAM, LISTEN, READ_STREAM, RESPOND } from './protocol.js';
 

@@ -1,5 +1,12 @@
-import { type Advice, remedyText, type RouteAdvice } from '../management/api/advice.js';
-import { ageText, countText, labelOf, latencyText, percentText, sizeText } from '../management/api/format.js';
+import { type Advice, remedyText, type RouteAdvice } from '../../operations/management/api/advice.js';
+import {
+  ageText,
+  countText,
+  labelOf,
+  latencyText,
+  percentText,
+  sizeText,
+} from '../../operations/management/api/format.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { type ManagementAccess, requestManagement } from './query-management.js';
 import { printable } from './terminal-text.js';

@@ -4,9 +4,9 @@ import {
   rangeQueriesOf,
   type SeriesReport,
   type TierReport,
-} from '../management/api/cache.js';
-import { ageText, countText, labelOf, sizeText } from '../management/api/format.js';
-import type { Explanation } from '../management/api/routes.js';
+} from '../../operations/management/api/cache.js';
+import { ageText, countText, labelOf, sizeText } from '../../operations/management/api/format.js';
+import type { Explanation } from '../../operations/management/api/routes.js';
 import { describeRefusal } from '../../control-plane/status/storing-refusals.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';

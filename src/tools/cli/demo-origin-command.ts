@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 
-import { DemoOrigin } from '../demo/demo-origin.js';
+import { DemoOrigin } from '../../app/demo-origin.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import { leaveSignals } from './early-signals.js';
 

@@ -1,7 +1,12 @@
 import { stringify } from 'yaml';
 
-import { labelOf, percentText } from '../management/api/format.js';
-import type { BackendView, ExplainedResponse, Explanation, PolicyView } from '../management/api/routes.js';
+import { labelOf, percentText } from '../../operations/management/api/format.js';
+import type {
+  BackendView,
+  ExplainedResponse,
+  Explanation,
+  PolicyView,
+} from '../../operations/management/api/routes.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
 import { remedyText } from '../../shared/causes/object-problems.js';

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 
 import { purgeProblems, type PurgeRequest } from '../../shared/ir/purge-request.js';
-import { countText } from '../management/api/format.js';
+import { countText } from '../../operations/management/api/format.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import { findLocalProxy } from './local-proxies.js';
 import { ManagementRefusal, readToken, requestManagement } from './query-management.js';

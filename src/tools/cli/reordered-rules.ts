@@ -11,8 +11,8 @@ import {
   type RuleStep,
   stepsOf,
 } from '../../shared/ir/request-order.js';
-import { routeId } from '../diagnostics/object-ids.js';
-import { stepTitles } from '../diagnostics/step-titles.js';
+import { routeId } from '../../operations/diagnostics/object-ids.js';
+import { stepTitles } from '../../operations/diagnostics/step-titles.js';
 
 export function reorderedRules(
   { objects }: FilesState,

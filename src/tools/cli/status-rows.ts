@@ -1,7 +1,7 @@
 import type { StoredCondition } from '../../control-plane/apis/meta.js';
 import type { ObjectRef, ParentReference } from '../../control-plane/apis/object-ref.js';
-import { objectId } from '../diagnostics/object-ids.js';
-import { countText, labelOf } from '../management/api/format.js';
+import { objectId } from '../../operations/diagnostics/object-ids.js';
+import { countText, labelOf } from '../../operations/management/api/format.js';
 
 /** One element of `/trickster/status`. */
 export interface ShownStatus {

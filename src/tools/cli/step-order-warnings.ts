@@ -27,7 +27,7 @@ import {
 } from '../../shared/ir/request-order.js';
 import type { BlockSettings } from '../../shared/ir/snippet.js';
 import { someField } from '../../shared/util/some-field.js';
-import { routeId } from '../diagnostics/object-ids.js';
+import { routeId } from '../../operations/diagnostics/object-ids.js';
 import { isSeenBy, pathsOf } from '../../shared/ir/merge-guards.js';
 import type { FilterControl } from '../../controls/filter/config.js';
 

@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
 
 import { OperatorError } from '../../shared/util/errors.js';
-import { proposalYaml } from '../management/api/waf/proposal-yaml.js';
-import { DEFAULT_MIN_CLIENTS, proposePolicies } from '../management/api/waf/propose-policy.js';
-import type { TuningData } from '../management/api/waf/tuning-data.js';
+import { proposalYaml } from '../../operations/management/api/waf/proposal-yaml.js';
+import { DEFAULT_MIN_CLIENTS, proposePolicies } from '../../operations/management/api/waf/propose-policy.js';
+import type { TuningData } from '../../operations/management/api/waf/tuning-data.js';
 import { type ManagementAccess, queryManagement } from './query-management.js';
 
 export interface TuneWafOptions {

@@ -5,10 +5,10 @@ import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { List } from '../../shared/util/collections/list.js';
-import { listenerName, routeId } from '../diagnostics/object-ids.js';
-import { labelOf } from '../management/api/format.js';
-import { DASHBOARD_PATH } from '../management/dashboard-files.js';
-import { FALLBACK_ADDRESS } from '../management/http-port.js';
+import { listenerName, routeId } from '../../operations/diagnostics/object-ids.js';
+import { labelOf } from '../../operations/management/api/format.js';
+import { DASHBOARD_PATH } from '../../operations/management/dashboard-files.js';
+import { FALLBACK_ADDRESS } from '../../operations/management/http-port.js';
 
 /** The start-up banner of the standalone mode: the addresses that are bound, and what they serve. */
 export function welcome(

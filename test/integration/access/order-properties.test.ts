@@ -11,7 +11,7 @@ import { buffer, text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
 
-import type { Problem } from '../../../src/tools/management/api/overview.js';
+import type { Problem } from '../../../src/operations/management/api/overview.js';
 import { PASSWORD, passwordOf } from '../../support/access/access-fixture.js';
 import {
   type Attachment,

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 
 import { expect } from 'chai';
 
-import type { Explanation } from '../../../src/tools/management/api/routes.js';
+import type { Explanation } from '../../../src/operations/management/api/routes.js';
 import { AccessFixture, BASIC, passwordOf } from '../../support/access/access-fixture.js';
 
 const backendRef = { name: 'login', port: 80 };

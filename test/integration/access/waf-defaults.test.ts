@@ -3,7 +3,7 @@ import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
-import type { TuningData } from '../../../src/tools/management/api/waf/tuning-data.js';
+import type { TuningData } from '../../../src/operations/management/api/waf/tuning-data.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import {
   ORDINARY_FILE_NAMES,

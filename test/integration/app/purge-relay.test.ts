@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { PurgeRelay, RELAY_PATH } from '../../../src/app/purge-relay.js';
 import { listReplicas, replicaNames } from '../../../src/control-plane/purges/replica-names.js';
 import type { PurgeRequest } from '../../../src/shared/ir/purge-request.js';
-import { ManagementServer } from '../../../src/tools/management/management-server.js';
+import { ManagementServer } from '../../../src/operations/management/management-server.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
 
-import type { QueueView, TrafficReport } from '../../../src/tools/management/api/traffic.js';
+import type { QueueView, TrafficReport } from '../../../src/operations/management/api/traffic.js';
 import { gatewayOf, manifestsOf, policyOf, routeOf, serviceOf } from '../../support/app/endpoint-sites.js';
 import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
-import type { QueueView, TrafficReport } from '../../../src/tools/management/api/traffic.js';
+import type { QueueView, TrafficReport } from '../../../src/operations/management/api/traffic.js';
 import {
   gatewayOf,
   manifestsOf,

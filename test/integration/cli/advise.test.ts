@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { Pool } from 'undici';
 
 import { adviseCommand } from '../../../src/tools/cli/advise-command.js';
-import type { AdviceState, RouteAdvice } from '../../../src/tools/management/api/advice.js';
+import type { AdviceState, RouteAdvice } from '../../../src/operations/management/api/advice.js';
 import { type GeneratedRequest, seeded, type Workload, WORKLOADS } from '../../support/advice-workloads.js';
 import { yamlOf } from '../../support/diff.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';

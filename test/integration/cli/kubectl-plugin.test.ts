@@ -10,10 +10,10 @@ import { createPlugin } from '../../../src/tools/cli/plugin/plugin-program.js';
 import { olderVersionWarnings, type Replica } from '../../../src/tools/cli/plugin/pod-forwards.js';
 import { queryManagement } from '../../../src/tools/cli/query-management.js';
 import { tailCommand } from '../../../src/tools/cli/tail-command.js';
-import type { Overview } from '../../../src/tools/management/api/overview.js';
-import type { RouteDetail } from '../../../src/tools/management/api/routes.js';
-import type { TrafficReport } from '../../../src/tools/management/api/traffic.js';
-import type { ManagementServer } from '../../../src/tools/management/management-server.js';
+import type { Overview } from '../../../src/operations/management/api/overview.js';
+import type { RouteDetail } from '../../../src/operations/management/api/routes.js';
+import type { TrafficReport } from '../../../src/operations/management/api/traffic.js';
+import type { ManagementServer } from '../../../src/operations/management/management-server.js';
 import {
   MANAGEMENT_TOKEN,
   type StandaloneGateway,

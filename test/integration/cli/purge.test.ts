@@ -2,9 +2,9 @@ import { expect } from 'chai';
 
 import { purgeCommand, type PurgeOptions } from '../../../src/tools/cli/purge-command.js';
 import type { PurgeRequest } from '../../../src/shared/ir/purge-request.js';
-import { TokenGate } from '../../../src/tools/management/action-gate.js';
-import { ManagementServer } from '../../../src/tools/management/management-server.js';
-import { purgeAction } from '../../../src/tools/management/purge-action.js';
+import { TokenGate } from '../../../src/operations/management/action-gate.js';
+import { ManagementServer } from '../../../src/operations/management/management-server.js';
+import { purgeAction } from '../../../src/operations/management/purge-action.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { purgeRequest } from '../../support/purge-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';

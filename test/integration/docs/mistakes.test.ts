@@ -9,8 +9,8 @@ import { readFiles } from '../../../src/control-plane/files/read-files.js';
 import { loadOptions } from '../../../src/options/load-options.js';
 import { remedyText } from '../../../src/shared/causes/object-problems.js';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
-import { Diagnostics } from '../../../src/tools/diagnostics/diagnostics.js';
-import { labelOf } from '../../../src/tools/management/api/format.js';
+import { Diagnostics } from '../../../src/operations/diagnostics/diagnostics.js';
+import { labelOf } from '../../../src/operations/management/api/format.js';
 import { type Example, type Mistake, mistakesOfManual } from '../../support/docs/mistakes.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
-import { objectProblems } from '../../../src/tools/diagnostics/object-problems.js';
+import { objectProblems } from '../../../src/operations/diagnostics/object-problems.js';
 import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { selfSigned } from '../../support/certificates.js';

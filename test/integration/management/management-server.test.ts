@@ -2,9 +2,9 @@ import { expect } from 'chai';
 
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';
-import { ManagementServer } from '../../../src/tools/management/management-server.js';
-import { managementHandlers } from '../../../src/tools/management/management-handlers.js';
-import { Readiness } from '../../../src/tools/management/readiness.js';
+import { ManagementServer } from '../../../src/operations/management/management-server.js';
+import { managementHandlers } from '../../../src/operations/management/management-handlers.js';
+import { Readiness } from '../../../src/operations/management/readiness.js';
 import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 
 describe('management port', () => {

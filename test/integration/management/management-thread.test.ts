@@ -4,7 +4,7 @@ import type { Writable } from 'node:stream';
 import { expect } from 'chai';
 
 import { openThreadedPort } from '../../../src/app/management-thread/open-threaded-port.js';
-import { ManagementServer } from '../../../src/tools/management/management-server.js';
+import { ManagementServer } from '../../../src/operations/management/management-server.js';
 import { silentLogger } from '../../support/kube/objects.js';
 import { once, until } from '../../support/until.js';
 

@@ -2,7 +2,7 @@
 import { stringify } from 'yaml';
 
 import type { TailEntry } from '../../../src/shared/ir/tail.js';
-import { tailLines } from '../../../src/tools/management/api/tail.js';
+import { tailLines } from '../../../src/operations/management/api/tail.js';
 import { BASIC_OBJECTS } from '../basic-objects.js';
 import { freePorts } from '../free-ports.js';
 import { type GatewayProcess, launchGateway } from '../launch-gateway.js';

@@ -15,7 +15,7 @@ import type { ApplyResult, ProxyEngine } from '../../../src/shared/ir/proxy-engi
 import type { Logger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { systemClock as clock } from '../../../src/shared/util/async/clock.js';
-import { Readiness } from '../../../src/tools/management/readiness.js';
+import { Readiness } from '../../../src/operations/management/readiness.js';
 import type { FaultyClient } from './faulty-client.js';
 
 export interface ReplicaParts {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { pino } from 'pino';
 
-import { ListenerReport } from '../../../src/tools/diagnostics/listener-report.js';
+import { ListenerReport } from '../../../src/operations/diagnostics/listener-report.js';
 import type { ListenerOutcome } from '../../../src/shared/ir/proxy-engine.js';
 
 function logOf() {

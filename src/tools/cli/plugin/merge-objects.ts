@@ -1,9 +1,14 @@
 /** Replicas serve the same objects. Where they differ, the worst state wins, so that no failure is hidden. */
-import { objectId } from '../../diagnostics/object-ids.js';
-import { sumBy } from '../../management/api/cache.js';
-import type { InventoryEntry } from '../../management/api/certificates.js';
-import { MAX_ENDPOINTS } from '../../management/api/routes.js';
-import type { EndpointView, Explanation, RouteDetail, RuleView } from '../../management/api/routes.js';
+import { objectId } from '../../../operations/diagnostics/object-ids.js';
+import { sumBy } from '../../../operations/management/api/cache.js';
+import type { InventoryEntry } from '../../../operations/management/api/certificates.js';
+import { MAX_ENDPOINTS } from '../../../operations/management/api/routes.js';
+import type {
+  EndpointView,
+  Explanation,
+  RouteDetail,
+  RuleView,
+} from '../../../operations/management/api/routes.js';
 import { isBad } from '../../../control-plane/planning/condition-state.js';
 import { type ShownStatus, statusRows } from '../status-rows.js';
 import type { Responses } from './replica-responses.js';

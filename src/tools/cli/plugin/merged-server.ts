@@ -3,9 +3,20 @@ import { Readable, type Writable } from 'node:stream';
 import type { AddressReport, StoredAddress, StoredSum } from '../../../shared/ir/cache-survey.js';
 import type { WafEvent } from '../../../shared/ir/waf-finding.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { type CacheReport, sumBy, sumMisses, sumRouteHits, sumSeries } from '../../management/api/cache.js';
-import { bySeverity, MAX_PROBLEMS, type Overview, type Problem } from '../../management/api/overview.js';
-import type { RouteDetail, RouteSummary } from '../../management/api/routes.js';
+import {
+  type CacheReport,
+  sumBy,
+  sumMisses,
+  sumRouteHits,
+  sumSeries,
+} from '../../../operations/management/api/cache.js';
+import {
+  bySeverity,
+  MAX_PROBLEMS,
+  type Overview,
+  type Problem,
+} from '../../../operations/management/api/overview.js';
+import type { RouteDetail, RouteSummary } from '../../../operations/management/api/routes.js';
 import {
   combineTotals,
   plus,
@@ -13,15 +24,15 @@ import {
   sumQueues,
   type TrafficReport,
   type TrafficSample,
-} from '../../management/api/traffic.js';
-import { mergeTuningData, type TuningData } from '../../management/api/waf/tuning-data.js';
-import { dashboardFiles } from '../../management/dashboard-files.js';
+} from '../../../operations/management/api/traffic.js';
+import { mergeTuningData, type TuningData } from '../../../operations/management/api/waf/tuning-data.js';
+import { dashboardFiles } from '../../../operations/management/dashboard-files.js';
 import {
   compactJson,
   type Handler,
   ManagementServer,
   type Reply,
-} from '../../management/management-server.js';
+} from '../../../operations/management/management-server.js';
 import { ManagementRefusal, queryManagement, requestManagement } from '../query-management.js';
 import { mergeCertificates, mergeExplanations, mergeRouteDetails, mergeStatuses } from './merge-objects.js';
 import { mergedTail } from './merged-tail.js';

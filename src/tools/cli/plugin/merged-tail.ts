@@ -1,6 +1,6 @@
-import { type TailLine, tailLines } from '../../management/api/tail.js';
-import type { Reply } from '../../management/management-server.js';
-import { tailReply } from '../../management/tail-handler.js';
+import { type TailLine, tailLines } from '../../../operations/management/api/tail.js';
+import type { Reply } from '../../../operations/management/management-server.js';
+import { tailReply } from '../../../operations/management/tail-handler.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { ManagementRefusal, requestManagement } from '../query-management.js';
 import type { Replicas } from './pod-forwards.js';

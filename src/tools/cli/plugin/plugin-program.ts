@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 
 import { Command } from 'commander';
 
-import { DASHBOARD_PATH } from '../../management/dashboard-files.js';
+import { DASHBOARD_PATH } from '../../../operations/management/dashboard-files.js';
 import { tolerateLostOutput } from '../../../shared/telemetry/standard-output.js';
 import { productVersion } from '../../../shared/util/version.js';
 import { clusterOptions, runCommandLine, toPort, withClusterOptions } from '../command-line.js';

@@ -7,7 +7,7 @@ import { isImplied } from '../../../control-plane/apis/ingress/implied-names.js'
 import type { HttpRule, WeightedBackend } from '../../../shared/ir/http.js';
 import type { Server } from '../../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
-import { routeId } from '../../diagnostics/object-ids.js';
+import { routeId } from '../../../operations/diagnostics/object-ids.js';
 import { locationOf } from '../../../shared/formats/http/location-pattern.js';
 
 export interface ServedPart {

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
-import { explainRequest } from '../../../../src/tools/diagnostics/explain.js';
+import { explainRequest } from '../../../../src/operations/diagnostics/explain.js';
 import type { StatusAddress } from '../../../../src/control-plane/graph/addresses/address-outcome.js';
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
 import type { Translation } from '../../../../src/control-plane/translation/translation.js';

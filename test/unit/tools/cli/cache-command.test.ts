@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { describeAddress, describeSurvey } from '../../../../src/tools/cli/cache-command.js';
-import { sumSeries } from '../../../../src/tools/management/api/cache.js';
-import type { ExplainedResponse, Explanation } from '../../../../src/tools/management/api/routes.js';
+import { sumSeries } from '../../../../src/operations/management/api/cache.js';
+import type { ExplainedResponse, Explanation } from '../../../../src/operations/management/api/routes.js';
 
 const explained = (answer: Partial<ExplainedResponse>): Explanation => ({
   answers: [{ summary: '', entrances: [], routeId: 'HTTPRoute/a/b', ...answer }],

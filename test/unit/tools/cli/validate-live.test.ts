@@ -12,7 +12,7 @@ import { parseOptions } from '../../../../src/options/parse-options.js';
 import type { ProxyConfiguration } from '../../../../src/shared/ir/proxy-configuration.js';
 import { compareWithLive } from '../../../../src/tools/cli/plugin/validate-live.js';
 import type { Report } from '../../../../src/tools/cli/validate-command.js';
-import { redactConfiguration } from '../../../../src/tools/management/management-handlers.js';
+import { redactConfiguration } from '../../../../src/operations/management/management-handlers.js';
 import { selfSigned } from '../../../support/certificates.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import {

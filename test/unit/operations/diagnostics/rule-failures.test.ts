@@ -3,7 +3,7 @@ import { pino } from 'pino';
 
 import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { RULE_FAILURES } from '../../../../src/engine/runtime/data-plane/rule-watch.js';
-import { RuleFailures } from '../../../../src/tools/diagnostics/rule-failures.js';
+import { RuleFailures } from '../../../../src/operations/diagnostics/rule-failures.js';
 import { workerBusOf } from '../../../support/linked-buses.js';
 
 describe('RuleFailures', () => {

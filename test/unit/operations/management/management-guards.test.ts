@@ -3,13 +3,13 @@ import { PassThrough } from 'node:stream';
 import { expect } from 'chai';
 
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
-import type { ActionGate } from '../../../../src/tools/management/action-gate.js';
-import { adviceHandlers } from '../../../../src/tools/management/advice-handlers.js';
-import { cacheHandler } from '../../../../src/tools/management/cache-handler.js';
-import { dashboardHandlers } from '../../../../src/tools/management/dashboard-handlers.js';
-import { ManagementServer } from '../../../../src/tools/management/management-server.js';
-import { purgeAction } from '../../../../src/tools/management/purge-action.js';
-import { tailHandler, tailReply } from '../../../../src/tools/management/tail-handler.js';
+import type { ActionGate } from '../../../../src/operations/management/action-gate.js';
+import { adviceHandlers } from '../../../../src/operations/management/advice-handlers.js';
+import { cacheHandler } from '../../../../src/operations/management/cache-handler.js';
+import { dashboardHandlers } from '../../../../src/operations/management/dashboard-handlers.js';
+import { ManagementServer } from '../../../../src/operations/management/management-server.js';
+import { purgeAction } from '../../../../src/operations/management/purge-action.js';
+import { tailHandler, tailReply } from '../../../../src/operations/management/tail-handler.js';
 import { openResponse, type TestRequest } from '../../../support/send-request.js';
 
 /** Every source is busy or fails, so a request that passes all guards gets 409, 429 or 500. */

@@ -3,15 +3,15 @@ import fc from 'fast-check';
 import { parse } from 'yaml';
 
 import type { WafObservation } from '../../../../../../src/shared/ir/waf-finding.js';
-import { proposalYaml } from '../../../../../../src/tools/management/api/waf/proposal-yaml.js';
+import { proposalYaml } from '../../../../../../src/operations/management/api/waf/proposal-yaml.js';
 import {
   type Proposal,
   proposePolicies,
-} from '../../../../../../src/tools/management/api/waf/propose-policy.js';
+} from '../../../../../../src/operations/management/api/waf/propose-policy.js';
 import {
   mergeTuningData,
   type ObservedFirewall,
-} from '../../../../../../src/tools/management/api/waf/tuning-data.js';
+} from '../../../../../../src/operations/management/api/waf/tuning-data.js';
 
 const targetRefs = [{ kind: 'HTTPRoute', name: 'shop' }];
 const FIREWALL: ObservedFirewall = {

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
-import { predict } from '../../../../src/tools/advice/advise-route.js';
-import { SampleStore } from '../../../../src/tools/advice/sample-store.js';
-import { sharingRisk } from '../../../../src/tools/advice/sharing-risk.js';
+import { predict } from '../../../../src/operations/advice/advise-route.js';
+import { SampleStore } from '../../../../src/operations/advice/sample-store.js';
+import { sharingRisk } from '../../../../src/operations/advice/sharing-risk.js';
 import { hashText } from '../../../../src/shared/util/hash.js';
 import type { TrafficSample } from '../../../../src/shared/ir/traffic-sample.js';
 import { seeded, zipf } from '../../../support/advice-workloads.js';

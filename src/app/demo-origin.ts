@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Server } from 'node:http';
 
-import { createServer } from '../../shared/util/process/node-http.js';
+import { createServer } from '../shared/util/process/node-http.js';
 
 const PODS = ['cart-a', 'cart-b', 'cart-c'];
 const MAX_POINTS = 11_000;

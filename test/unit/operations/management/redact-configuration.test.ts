@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { parseObject } from '../../../../src/control-plane/apis/validate.js';
-import { redactConfiguration } from '../../../../src/tools/management/management-handlers.js';
+import { redactConfiguration } from '../../../../src/operations/management/management-handlers.js';
 
 describe('the configuration on the management port', () => {
   const pair = { name: 'x-key', value: 'canary' };

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { TokenGate, type TokenReviewer } from '../../../../src/tools/management/action-gate.js';
+import { TokenGate, type TokenReviewer } from '../../../../src/operations/management/action-gate.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 
 const NOBODY: TokenReviewer = {

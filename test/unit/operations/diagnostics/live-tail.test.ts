@@ -2,14 +2,14 @@ import { PassThrough } from 'node:stream';
 
 import { expect } from 'chai';
 
-import { TailHub } from '../../../../src/tools/diagnostics/tail-hub.js';
+import { TailHub } from '../../../../src/operations/diagnostics/tail-hub.js';
 import { RequestTail, TAIL_BATCHES } from '../../../../src/engine/runtime/data-plane/request-tail.js';
 import type { ExchangeRecord } from '../../../../src/engine/pipeline/exchange/exchange-record.js';
 import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { maskUrl } from '../../../../src/shared/formats/http/mask-url.js';
 import type { TailEntry } from '../../../../src/shared/ir/tail.js';
-import type { TailLine } from '../../../../src/tools/management/api/tail.js';
-import { tailReply } from '../../../../src/tools/management/tail-handler.js';
+import type { TailLine } from '../../../../src/operations/management/api/tail.js';
+import { tailReply } from '../../../../src/operations/management/tail-handler.js';
 import { workerBusOf } from '../../../support/linked-buses.js';
 import { settled } from '../../../support/manual-clock.js';
 

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 
 import { mergeOverviews } from '../../../../src/tools/cli/plugin/merged-server.js';
-import { TrafficHistory } from '../../../../src/tools/diagnostics/traffic-history.js';
-import { trafficTotals } from '../../../../src/tools/diagnostics/traffic-report.js';
-import type { Overview } from '../../../../src/tools/management/api/overview.js';
-import { HISTORY_MS, SAMPLE_MS } from '../../../../src/tools/management/api/traffic.js';
+import { TrafficHistory } from '../../../../src/operations/diagnostics/traffic-history.js';
+import { trafficTotals } from '../../../../src/operations/diagnostics/traffic-report.js';
+import type { Overview } from '../../../../src/operations/management/api/overview.js';
+import { HISTORY_MS, SAMPLE_MS } from '../../../../src/operations/management/api/traffic.js';
 import { TrafficCounters } from '../../../../src/shared/telemetry/traffic-counters.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { policySettings } from '../../../../src/tools/diagnostics/settings.js';
+import { policySettings } from '../../../../src/operations/diagnostics/settings.js';
 
 function lines(spec: object): readonly string[] {
   return policySettings(spec).map(({ name, value }) => `${name}: ${value}`);

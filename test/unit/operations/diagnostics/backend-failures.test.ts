@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { pino } from 'pino';
 
-import { BackendFailures } from '../../../../src/tools/diagnostics/backend-failures.js';
+import { BackendFailures } from '../../../../src/operations/diagnostics/backend-failures.js';
 import { BACKEND_EVENTS, BackendWatch } from '../../../../src/engine/runtime/data-plane/backend-watch.js';
 import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { workerBusOf } from '../../../support/linked-buses.js';

@@ -5,7 +5,7 @@ import {
   EMPTY_CONFIGURATION,
   type ProxyConfiguration,
 } from '../../../../src/shared/ir/proxy-configuration.js';
-import { certificateInventory } from '../../../../src/tools/management/certificate-inventory.js';
+import { certificateInventory } from '../../../../src/operations/management/certificate-inventory.js';
 import { SecretBytes } from '../../../../src/shared/util/secret-bytes.js';
 import { type IssuedCertificate, TestAuthority } from '../../../support/certificates.js';
 

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { effectsOf } from '../../../../src/control-plane/translation/foreign-routes.js';
 import { translate } from '../../../../src/control-plane/translation/translate.js';
 import { remedyText } from '../../../../src/shared/causes/object-problems.js';
-import { Diagnostics } from '../../../../src/tools/diagnostics/diagnostics.js';
+import { Diagnostics } from '../../../../src/operations/diagnostics/diagnostics.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { testInput, testSettings } from '../../../support/translation/settings.js';

@@ -1,8 +1,11 @@
 import { pathToFileURL } from 'node:url';
 import { expect } from 'chai';
 
-import { dashboardFiles } from '../../../../src/tools/management/dashboard-files.js';
-import { guardRequestData, ManagementServer } from '../../../../src/tools/management/management-server.js';
+import { dashboardFiles } from '../../../../src/operations/management/dashboard-files.js';
+import {
+  guardRequestData,
+  ManagementServer,
+} from '../../../../src/operations/management/management-server.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 
 describe('the dashboard on the management port', () => {
