@@ -1,5 +1,5 @@
-import { resolveClient } from '../../src/engine/pipeline/exchange/client/resolve-client.js';
-import type { DownstreamContext } from '../../src/engine/pipeline/exchange/contracts/downstream.js';
+import { resolveClient } from '../../src/engine/pipeline/exchange/client-address/resolve-client.js';
+import type { DownstreamContext } from '../../src/engine/pipeline/exchange/downstream/downstream.js';
 import type { ExchangeRecord } from '../../src/engine/pipeline/exchange/exchange-record.js';
 import { FieldList } from '../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../src/engine/pipeline/exchange/message/heads.js';

@@ -1,4 +1,4 @@
-import { type Caller, joinCallers } from '../../engine/pipeline/exchange/client/caller.js';
+import { type Caller, joinCallers } from '../../engine/pipeline/exchange/authentication/caller.js';
 import type { AuthExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import {

@@ -1,5 +1,5 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { AuthExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { AddressGuard } from '../ip-acl/step.js';
 import { apiKeyStep } from './api-key/step.js';
@@ -20,7 +20,7 @@ import { IdentityFields } from '../../engine/pipeline/exchange/message/identity-
 import { jwtStep } from './jwt/step.js';
 import { stripSessionCookies } from './oidc/session-cookies.js';
 import { oidcStep } from './oidc/step.js';
-import type { CredentialSource } from '../../engine/pipeline/exchange/client/credentials.js';
+import type { CredentialSource } from '../../engine/pipeline/exchange/authentication/credentials.js';
 import { PolicyMemory } from './oidc/policy-memory.js';
 import { withNothingHidden } from '../../engine/pipeline/access/interactions/prechecks.js';
 

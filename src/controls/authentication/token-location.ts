@@ -5,7 +5,7 @@ import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.j
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import type { TokenLocation } from './jwt/config.js';
 import { onlyValue } from './only-value.js';
-import { fieldsWith } from '../../engine/pipeline/exchange/client/credentials.js';
+import { fieldsWith } from '../../engine/pipeline/exchange/authentication/credentials.js';
 
 /** The token at a location, or undefined if there is none. */
 export function tokenAt(location: TokenLocation, request: RequestHead): string | undefined {

@@ -1,5 +1,5 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import { RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { MirrorExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';

@@ -1,4 +1,4 @@
-import type { UpstreamTarget } from '../../engine/pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../engine/pipeline/exchange/backend/upstream.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { writeCdnLoop } from '../../engine/pipeline/exchange/message/cdn-loop.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
@@ -8,8 +8,8 @@ import {
   type RequestHead,
 } from '../../engine/pipeline/exchange/message/heads.js';
 import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
-import type { PageCause, PageService } from '../../engine/pipeline/exchange/responses/error-pages.js';
-import type { GatewayResponse } from '../../engine/pipeline/exchange/responses/gateway-response.js';
+import type { PageCause, PageService } from '../../engine/pipeline/exchange/gateway-responses/error-pages.js';
+import type { GatewayResponse } from '../../engine/pipeline/exchange/gateway-responses/gateway-response.js';
 import {
   isAboutContent,
   isForwardable,

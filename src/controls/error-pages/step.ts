@@ -1,7 +1,7 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { PipelineExchange } from '../../engine/pipeline/exchange/exchange.js';
-import { ErrorPages, type GivenPage } from '../../engine/pipeline/exchange/responses/error-pages.js';
+import { ErrorPages, type GivenPage } from '../../engine/pipeline/exchange/gateway-responses/error-pages.js';
 import type { ErrorPageSet } from './config.js';
 import { ErrorPageService, type PageServices } from './error-page-service.js';
 

@@ -2,23 +2,23 @@
 import { hash } from 'node:crypto';
 
 import { parseObjectKey, splitRouteKey } from '../../shared/formats/object-keys.js';
-import { failureOf } from '../../engine/pipeline/exchange/contracts/failure.js';
+import { failureOf } from '../../engine/pipeline/exchange/gateway-responses/failure.js';
 import type {
   CompiledControl,
   ControlServices,
   ControlStep,
   PlainControl,
 } from '../../engine/pipeline/access/compiled-control.js';
-import { StepFailure } from '../../engine/pipeline/exchange/contracts/filter-effects.js';
+import { StepFailure } from '../../engine/pipeline/exchange/steps/filter-effects.js';
 import {
   CONTINUE,
   RESPONDED,
   type StepOutcome,
   SUSPENDED,
-} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+} from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { RuleEntry, FilterExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
-import { isGrpc } from '../../engine/pipeline/exchange/responses/grpc-response.js';
+import { isGrpc } from '../../engine/pipeline/exchange/gateway-responses/grpc-response.js';
 import { isDenied } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
 import {
   addToCacheKey,

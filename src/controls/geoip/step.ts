@@ -1,11 +1,7 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import { locate } from '../../engine/pipeline/exchange/client/client-location.js';
-import { directivesOf } from '../../engine/pipeline/exchange/contracts/cache-directives.js';
-import {
-  CONTINUE,
-  RESPONDED,
-  type StepOutcome,
-} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { locate } from '../../engine/pipeline/exchange/client-address/client-location.js';
+import { directivesOf } from '../../engine/pipeline/exchange/caching/cache-directives.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { removeEverySpelling } from '../../engine/pipeline/exchange/message/field-spellings.js';
 import { MAIN_FIELDS } from '../../shared/ir/geoip.js';

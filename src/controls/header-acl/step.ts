@@ -1,13 +1,9 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import {
-  CONTINUE,
-  RESPONDED,
-  type StepOutcome,
-} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { AuthExchange, StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { compilePatternSet, type PatternSet } from '../../engine/pipeline/routing/pattern.js';
 import type { HeaderAcl } from './config.js';
-import { fieldsWith } from '../../engine/pipeline/exchange/client/credentials.js';
+import { fieldsWith } from '../../engine/pipeline/exchange/authentication/credentials.js';
 
 /** Denies requests by their headers. */
 export class HeaderGuard implements CompiledControl {

@@ -1,10 +1,6 @@
 import type { RefusalId } from '../../shared/causes/causes.js';
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import {
-  CONTINUE,
-  RESPONDED,
-  type StepOutcome,
-} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { addressFilterOf, closureOf, type IpAcl } from './config.js';
 

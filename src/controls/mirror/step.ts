@@ -4,7 +4,7 @@ import type {
   ControlServices,
   ControlStep,
 } from '../../engine/pipeline/access/compiled-control.js';
-import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { MirrorExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { RequestMirrors } from './config.js';

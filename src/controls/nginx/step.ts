@@ -1,5 +1,5 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import { CONTINUE } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import { SnippetAuthenticator } from '../../engine/scripting/snippets/auth-request.js';
 import { ProxyPassControl } from '../../engine/scripting/snippets/proxy-pass.js';
 import {

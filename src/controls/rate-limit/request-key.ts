@@ -1,10 +1,10 @@
-import type { Snapshot } from '../../engine/pipeline/exchange/client/request-edits.js';
+import type { Snapshot } from '../../engine/pipeline/exchange/steps/request-edits.js';
 import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { cookieOf } from '../../engine/pipeline/exchange/message/cookies.js';
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { KEY_HEADER, WITH_SCHEME } from '../authentication/api-key/config.js';
 import { withoutPrefix } from '../authentication/token-location.js';
-import { fieldsWith } from '../../engine/pipeline/exchange/client/credentials.js';
+import { fieldsWith } from '../../engine/pipeline/exchange/authentication/credentials.js';
 
 /** Extracts the rate limit key of a request, or `''` if the request lacks it. */
 export type RequestKey = (exchange: LimitExchange, request: Snapshot) => string;

@@ -1,12 +1,8 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import { BackendQuota } from '../../engine/pipeline/exchange/backend-quota.js';
-import type { Snapshot } from '../../engine/pipeline/exchange/client/request-edits.js';
-import { failureOf, type RefusalFailure } from '../../engine/pipeline/exchange/contracts/failure.js';
-import {
-  CONTINUE,
-  RESPONDED,
-  type StepOutcome,
-} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { BackendQuota } from '../../engine/pipeline/exchange/backend/backend-quota.js';
+import type { Snapshot } from '../../engine/pipeline/exchange/steps/request-edits.js';
+import { failureOf, type RefusalFailure } from '../../engine/pipeline/exchange/gateway-responses/failure.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { FieldBlock } from '../../engine/pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';

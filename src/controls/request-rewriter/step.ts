@@ -1,7 +1,7 @@
 import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import type { Captures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
-import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Captures } from '../../engine/pipeline/exchange/route/path-captures.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { removeEverySpelling } from '../../engine/pipeline/exchange/message/field-spellings.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';

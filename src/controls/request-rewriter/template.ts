@@ -1,6 +1,6 @@
 import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
-import type { Captures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
+import type { Captures } from '../../engine/pipeline/exchange/route/path-captures.js';
 import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
 
 /** The request variables that a template may use. A capture group of the same name takes precedence. */

@@ -2,12 +2,8 @@ import { createHash } from 'node:crypto';
 
 import { escapeHighBytes } from '../../shared/formats/http/paths.js';
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import type { Captures, PathCaptures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
-import {
-  CONTINUE,
-  RESPONDED,
-  type StepOutcome,
-} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Captures, PathCaptures } from '../../engine/pipeline/exchange/route/path-captures.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';

@@ -1,5 +1,5 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
-import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';

@@ -1,5 +1,5 @@
 /** Describes a request in detect mode for `tune-waf`, in terms that a policy can use. */
-import type { CheckedRequest } from '../../engine/pipeline/exchange/backend-checks.js';
+import type { CheckedRequest } from '../../engine/pipeline/exchange/backend/backend-checks.js';
 import { formatIp, parseIp } from '../../shared/formats/network/ip-range.js';
 import {
   needsExclusion,

@@ -1,5 +1,5 @@
 import { CAUSES, type RefusalId } from '../../shared/causes/causes.js';
-import { failureOf } from '../../engine/pipeline/exchange/contracts/failure.js';
+import { failureOf } from '../../engine/pipeline/exchange/gateway-responses/failure.js';
 import type {
   CompiledControl,
   ControlServices,
@@ -12,8 +12,8 @@ import type {
   CheckedRequest,
   CheckResult,
   CheckSubject,
-} from '../../engine/pipeline/exchange/backend-checks.js';
-import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+} from '../../engine/pipeline/exchange/backend/backend-checks.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/steps/step-outcome.js';
 import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { hostnameOf } from '../../engine/pipeline/exchange/message/heads.js';
 import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';

@@ -1,6 +1,6 @@
 /** Presents a request to ModSecurity in the same form, whichever protocol carried it. */
 import { trimOws } from '../../shared/formats/http/white-space.js';
-import type { CheckedRequest, CheckSubject } from '../../engine/pipeline/exchange/backend-checks.js';
+import type { CheckedRequest, CheckSubject } from '../../engine/pipeline/exchange/backend/backend-checks.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
 import type { Transaction } from './inspector/protocol.js';

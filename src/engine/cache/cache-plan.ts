@@ -1,7 +1,7 @@
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { ContentCoding } from '../../shared/ir/http.js';
 import { siblingsOf } from '../pipeline/exchange/attempts/version-search.js';
-import type { UpstreamTarget } from '../pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../pipeline/exchange/backend/upstream.js';
 import type { BackendEntry, RuleEntry } from '../pipeline/exchange/exchange.js';
 import { type ResponseChanges, responseChangesOf } from '../pipeline/filters/policy-response-headers.js';
 import { CacheKeys, type EntryPointOf, socketOf } from './keys/cache-keys.js';
@@ -15,7 +15,7 @@ import { type StoringUpdate, StoringRecord } from './admin/storing-record.js';
 import { RequesterRules } from './sharing/requester-rules.js';
 import { StoringScope } from './sharing/storing-scope.js';
 import type { FormerKey } from './tiers/lower-tier.js';
-import type { CacheOwner } from '../pipeline/exchange/contracts/cache-directives.js';
+import type { CacheOwner } from '../pipeline/exchange/caching/cache-directives.js';
 
 /** The caches of the configuration file by name, and the settings that apply to all of them. */
 export interface CacheStores {

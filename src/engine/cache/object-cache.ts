@@ -14,7 +14,7 @@ import {
   PASS,
   type ResponseCache,
   TAKEN,
-} from '../pipeline/exchange/contracts/response-cache.js';
+} from '../pipeline/exchange/caching/response-cache.js';
 import type { Exchange } from '../pipeline/exchange/exchange.js';
 import type { RequestHead } from '../pipeline/exchange/message/heads.js';
 import type { TimerWheel } from '../base/time/timer-wheel.js';

@@ -19,7 +19,7 @@ import {
   TAKEN,
   type BackgroundFetcher,
   type CacheVerdict,
-} from '../pipeline/exchange/contracts/response-cache.js';
+} from '../pipeline/exchange/caching/response-cache.js';
 import { RecentRefusals } from './fetch/recent-refusals.js';
 import type { RecordingServices } from './fetch/recording-tap.js';
 import { HeaderMisses } from './query/header-misses.js';

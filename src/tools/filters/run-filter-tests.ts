@@ -14,7 +14,7 @@ import { Sandbox } from '../../engine/scripting/sandbox/sandbox.js';
 import type { FilterHook } from '../../shared/ir/filter-program.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { readTestFile, type TestCase } from './test-file.js';
-import type { UpstreamTarget } from '../../engine/pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../engine/pipeline/exchange/backend/upstream.js';
 
 const TAG_FIELD = 'cache-tag';
 const DEFAULT_ORIGIN = 'https://example.com';

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
-import type { ResponseCache } from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import type { ResponseCache } from '../../../src/engine/pipeline/exchange/caching/response-cache.js';
 import type { ResponseStep } from '../../../src/engine/pipeline/exchange/exchange.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';

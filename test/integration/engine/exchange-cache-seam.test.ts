@@ -8,9 +8,9 @@ import {
   PASS,
   TAKEN,
   type ResponseCache,
-} from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+} from '../../../src/engine/pipeline/exchange/caching/response-cache.js';
 import type { ResponseTap } from '../../../src/engine/pipeline/exchange/exchange.js';
-import { RELAY, INTERCEPT } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, INTERCEPT } from '../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';

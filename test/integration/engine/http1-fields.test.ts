@@ -1,11 +1,7 @@
 import { expect } from 'chai';
 import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
-import {
-  RESPONDED,
-  CONTINUE,
-  SUSPENDED,
-} from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { RESPONDED, CONTINUE, SUSPENDED } from '../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import type { RequestStep, ResponseStep } from '../../../src/engine/pipeline/exchange/exchange.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { RESPONDED } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { RESPONDED } from '../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { once, until } from '../../support/until.js';

@@ -12,8 +12,8 @@ import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk
 import {
   type BackgroundFetcher,
   FETCH,
-} from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
-import { RELAY } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+} from '../../../src/engine/pipeline/exchange/caching/response-cache.js';
+import { RELAY } from '../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { FakeExchange, routeEntryOf } from './fake-exchange.js';
 import type { RequestFixture } from './routing-fixture.js';

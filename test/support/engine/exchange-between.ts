@@ -1,20 +1,20 @@
 import type { ExchangeServices } from '../../../src/engine/pipeline/exchange/exchange-services.js';
 import type { RetryPolicy } from '../../../src/shared/ir/upstream.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
-import type { DownstreamStream } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { DownstreamStream } from '../../../src/engine/pipeline/exchange/downstream/downstream.js';
 import { FieldList, type Fields } from '../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
 import { HttpExchange } from '../../../src/engine/pipeline/exchange/http-exchange.js';
 import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import type { ResponseTap, BackendEntry, RuleEntry } from '../../../src/engine/pipeline/exchange/exchange.js';
-import { RELAY, type INTERCEPT } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, type INTERCEPT } from '../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import type {
   EndpointConnector,
   Unavailable,
   UpstreamHandler,
   UpstreamStream,
-} from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import { contextOf } from './exchange-fixture.js';
 

@@ -1,5 +1,5 @@
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
-import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/downstream/downstream.js';
 
 /** A clear-text connection from 192.0.2.1 to port 80. */
 export function contextOf(context: Partial<DownstreamContext> = {}): DownstreamContext {

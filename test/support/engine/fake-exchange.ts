@@ -1,18 +1,21 @@
-import { failureOf, type FailureOptions } from '../../../src/engine/pipeline/exchange/contracts/failure.js';
+import {
+  failureOf,
+  type FailureOptions,
+} from '../../../src/engine/pipeline/exchange/gateway-responses/failure.js';
 import type { CauseId, RefusalId } from '../../../src/shared/causes/causes.js';
-import type { Caller } from '../../../src/engine/pipeline/exchange/client/caller.js';
-import type { Client } from '../../../src/engine/pipeline/exchange/client/client.js';
+import type { Caller } from '../../../src/engine/pipeline/exchange/authentication/caller.js';
+import type { Client } from '../../../src/engine/pipeline/exchange/client-address/client.js';
 import {
   alignWithClient,
   resolveClient,
-} from '../../../src/engine/pipeline/exchange/client/resolve-client.js';
-import { applyOwnResponseSteps } from '../../../src/engine/pipeline/exchange/responses/response-steps.js';
+} from '../../../src/engine/pipeline/exchange/client-address/resolve-client.js';
+import { applyOwnResponseSteps } from '../../../src/engine/pipeline/exchange/steps/response-steps.js';
 import type { UpstreamEndpoint } from '../../../src/shared/ir/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import type { ResponsePace } from '../../../src/engine/pipeline/exchange/body/byte-allowance.js';
-import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/downstream/downstream.js';
 import type { Termination } from '../../../src/engine/pipeline/exchange/exchange-record.js';
-import type { ErrorPages } from '../../../src/engine/pipeline/exchange/responses/error-pages.js';
+import type { ErrorPages } from '../../../src/engine/pipeline/exchange/gateway-responses/error-pages.js';
 import type {
   Exchange,
   RequestBodyTap,

@@ -1,11 +1,11 @@
-import { TrustedProxies } from '../../../src/engine/pipeline/exchange/client/trusted-proxies.js';
+import { TrustedProxies } from '../../../src/engine/pipeline/exchange/client-address/trusted-proxies.js';
 import {
   ConnectionContext,
   type ForwardedForm,
-} from '../../../src/engine/pipeline/exchange/contracts/connection-context.js';
-import type { ResponseCache } from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
-import { NO_ROUTE } from '../../../src/engine/pipeline/exchange/contracts/route-status.js';
-import type { Router } from '../../../src/engine/pipeline/exchange/contracts/router.js';
+} from '../../../src/engine/pipeline/exchange/downstream/connection-context.js';
+import type { ResponseCache } from '../../../src/engine/pipeline/exchange/caching/response-cache.js';
+import { NO_ROUTE } from '../../../src/engine/pipeline/exchange/route/route-status.js';
+import type { Router } from '../../../src/engine/pipeline/exchange/route/router.js';
 import type {
   ExchangeObserver,
   ExchangeRecord,
@@ -26,7 +26,7 @@ import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';
 import type { Acceptor, Transport } from '../../../src/engine/transport/transport.js';
-import type { EndpointConnector } from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import type { EndpointConnector } from '../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { UpstreamRegistry } from '../../../src/engine/backends/upstream/upstream-registry.js';
 import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../src/shared/ir/listener.js';

@@ -4,7 +4,7 @@ import { connect as connectTls } from 'node:tls';
 import type { CauseId } from '../../../src/shared/causes/causes.js';
 import { watchCauses } from '../../../src/shared/causes/report-cause.js';
 import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
-import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/downstream/downstream.js';
 import type { ExchangeRunner } from '../../../src/engine/pipeline/exchange/exchange-runner.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import { Http2Connector, type Http2ConnectorOptions } from '../../../src/engine/protocols/http2/connector.js';

@@ -4,7 +4,7 @@ import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk
 import type {
   UpstreamHandler,
   UpstreamTarget,
-} from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../src/engine/pipeline/exchange/backend/upstream.js';
 
 /** A service that the test plays. */
 export class PlayedService implements UpstreamTarget {

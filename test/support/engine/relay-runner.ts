@@ -1,5 +1,5 @@
 import { type RefusalId, statusOfCause } from '../../../src/shared/causes/causes.js';
-import type { DownstreamStream } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { DownstreamStream } from '../../../src/engine/pipeline/exchange/downstream/downstream.js';
 import type { InboundExchange } from '../../../src/engine/pipeline/exchange/exchange.js';
 import type { ExchangeRunner } from '../../../src/engine/pipeline/exchange/exchange-runner.js';
 import type { Fields } from '../../../src/engine/pipeline/exchange/message/fields.js';
@@ -15,7 +15,7 @@ import {
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../src/engine/pipeline/exchange/backend/upstream.js';
 import type { Http2Connector } from '../../../src/engine/protocols/http2/connector.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 

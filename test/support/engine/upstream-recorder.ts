@@ -12,7 +12,7 @@ import {
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import { until } from '../until.js';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { HeaderGuard } from '../../../src/controls/header-acl/step.js';
-import { CONTINUE, RESPONDED } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED } from '../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { FakeExchange } from '../../support/engine/fake-exchange.js';
 import type { RequestFixture } from '../../support/engine/routing-fixture.js';
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import type { IpAcl } from '../../../src/controls/ip-acl/config.js';
 import { AddressGuard } from '../../../src/controls/ip-acl/step.js';
-import { CONTINUE, RESPONDED } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED } from '../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import { ipAclOf } from '../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../support/engine/fake-exchange.js';

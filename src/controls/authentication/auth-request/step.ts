@@ -1,6 +1,6 @@
 import { addressOf } from '../../../engine/pipeline/exchange/attempts/endpoint-names.js';
 import type { ServiceResponse } from '../../../engine/pipeline/exchange/attempts/service-call.js';
-import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../../engine/pipeline/exchange/backend/upstream.js';
 import type { SnippetExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { ownPassesOf } from '../../../engine/pipeline/exchange/message/cdn-loop.js';
 import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
@@ -37,9 +37,9 @@ import {
   serviceUserOf,
   stripperOf,
 } from '../../../engine/pipeline/exchange/authentication/auth-service.js';
-import { isVerifiedHeader } from '../../../engine/pipeline/exchange/client/caller.js';
+import { isVerifiedHeader } from '../../../engine/pipeline/exchange/authentication/caller.js';
 import { PROXY_AUTHORIZATION } from '../../../engine/base/http/known-fields.js';
-import { fieldsForService } from '../../../engine/pipeline/exchange/client/credentials.js';
+import { fieldsForService } from '../../../engine/pipeline/exchange/authentication/credentials.js';
 
 export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;

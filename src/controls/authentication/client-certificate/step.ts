@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 
-import type { DownstreamContext } from '../../../engine/pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../../engine/pipeline/exchange/downstream/downstream.js';
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { compilePattern, type Pattern } from '../../../engine/pipeline/routing/pattern.js';

@@ -1,7 +1,7 @@
 import type { CustomFetchOptions } from 'openid-client';
 
 import type { ProviderOrigin } from './config.js';
-import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../../engine/pipeline/exchange/backend/upstream.js';
 import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { PSEUDONYM } from '../../../engine/pipeline/exchange/message/own-fields.js';

@@ -10,7 +10,7 @@ import {
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 
 /** How much of a response is read. Text that a check expects must be near the start of the body. */

@@ -2,7 +2,7 @@ import type { GrpcProbe, HealthCheck, HttpProbe } from '../../../shared/ir/upstr
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
+import type { EndpointConnector } from '../../pipeline/exchange/backend/upstream.js';
 import { ProtoWriter, readMessage } from '../../../shared/formats/protobuf.js';
 import type { StreamEndpoint } from '../upstream/stream-endpoint.js';
 import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';

@@ -6,7 +6,7 @@ import type {
   EndpointSource,
   SlotUsage,
   Unavailable,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import type { ClientTlsOptions } from '../../transport/transport.js';
 import { chooseEndpoint, defaultPickers, type Pickers } from './choose-endpoint.js';
 import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';

@@ -2,7 +2,7 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
 import { isIdempotent } from '../../pipeline/exchange/attempts/retry-rules.js';
-import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/contracts/upstream.js';
+import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/backend/upstream.js';
 import { addressOf, isSameEndpoint } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { EndpointHealth } from '../../pipeline/exchange/attempts/reachability.js';
 import type { ResponseTap } from '../../pipeline/exchange/exchange.js';

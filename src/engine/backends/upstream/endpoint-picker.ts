@@ -1,5 +1,5 @@
 import type { Balancing } from '../../../shared/ir/upstream.js';
-import type { BalancingSubject } from '../../pipeline/exchange/contracts/upstream.js';
+import type { BalancingSubject } from '../../pipeline/exchange/backend/upstream.js';
 import type { EndpointState } from './endpoint-state.js';
 import { MaglevTable } from './maglev.js';
 import { highest, highestOnes } from './rendezvous.js';

@@ -1,6 +1,6 @@
 import type { RequestKey } from '../../../shared/ir/upstream.js';
 import type { BackendChoice, BackendEntry } from '../../pipeline/exchange/exchange.js';
-import type { BalancingSubject } from '../../pipeline/exchange/contracts/upstream.js';
+import type { BalancingSubject } from '../../pipeline/exchange/backend/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
 import { backendIdentities } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { highestByWeight } from './rendezvous.js';

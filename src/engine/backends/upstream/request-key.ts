@@ -2,7 +2,7 @@ import type { RequestKey } from '../../../shared/ir/upstream.js';
 import { cookieOf } from '../../pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { queryParam } from '../../pipeline/routing/query-string.js';
-import type { BalancingSubject } from '../../pipeline/exchange/contracts/upstream.js';
+import type { BalancingSubject } from '../../pipeline/exchange/backend/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
 
 const BY_ADDRESS: RequestKey = { source: 'client-ip' };

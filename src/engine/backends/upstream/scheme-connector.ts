@@ -4,7 +4,7 @@ import type {
   OutboundRequest,
   UpstreamHandler,
   UpstreamStream,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 
 /** Connects to an endpoint with or without TLS, according to the scheme of each request. */
 export class SchemeConnector implements EndpointConnector {

@@ -1,7 +1,7 @@
 import type { Certificate, UpstreamTls } from '../../../shared/ir/tls.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
+import type { EndpointConnector } from '../../pipeline/exchange/backend/upstream.js';
 import { createIdentityCheck } from '../../transport/tls/identity.js';
 import type { SecureContexts } from '../../transport/tls/secure-contexts.js';
 import type { ClientTlsOptions } from '../../transport/transport.js';

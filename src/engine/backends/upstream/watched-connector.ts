@@ -12,7 +12,7 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { TunnelEnd } from '../../pipeline/exchange/tunnel.js';

@@ -5,7 +5,7 @@ import type { CachePolicy, PurgeAccess } from '../../../shared/ir/cache-policy.j
 import { describePurge, type PurgeRequest } from '../../../shared/ir/purge-request.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
+import { TrustedProxies } from '../../pipeline/exchange/client-address/trusted-proxies.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';

@@ -1,6 +1,6 @@
 import type { ContentCoding } from '../../../shared/ir/http.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
+import type { BackgroundFetcher } from '../../pipeline/exchange/caching/response-cache.js';
 import type { Exchange, ResponseSource, StoredBody } from '../../pipeline/exchange/exchange.js';
 import { type ResponseHead, SharedResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';

@@ -1,6 +1,6 @@
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
-import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { BackgroundFetcher } from '../../pipeline/exchange/caching/response-cache.js';
+import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange, ResponseSource, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { PENDING } from '../../transport/transport.js';

@@ -1,4 +1,4 @@
-import { type BackgroundFetcher, FETCH } from '../../pipeline/exchange/contracts/response-cache.js';
+import { type BackgroundFetcher, FETCH } from '../../pipeline/exchange/caching/response-cache.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import {
   addValidators,

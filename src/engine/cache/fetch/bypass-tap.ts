@@ -1,7 +1,7 @@
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
-import { RELAY, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { CachePlan } from '../cache-plan.js';
 import { applyPolicy, markMiss } from '../semantics/received-fields.js';
 

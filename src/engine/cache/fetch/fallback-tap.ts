@@ -1,4 +1,4 @@
-import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';

@@ -1,7 +1,7 @@
 import type { CauseId } from '../../../shared/causes/causes.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import { RELAY, INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, INTERCEPT, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';

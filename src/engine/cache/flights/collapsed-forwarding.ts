@@ -1,4 +1,4 @@
-import { type CacheVerdict, FETCH, TAKEN } from '../../pipeline/exchange/contracts/response-cache.js';
+import { type CacheVerdict, FETCH, TAKEN } from '../../pipeline/exchange/caching/response-cache.js';
 import { hasPassedGateway } from '../../pipeline/exchange/message/cdn-loop.js';
 import { type CacheRequest, hitOf } from '../cache-request.js';
 import type { BackendFetches, FetchCause } from '../fetch/backend-fetches.js';

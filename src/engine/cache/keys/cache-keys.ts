@@ -1,7 +1,7 @@
 import { createHash, hash as digestOf } from 'node:crypto';
 
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import type { CacheDirectives } from '../../pipeline/exchange/contracts/cache-directives.js';
+import type { CacheDirectives } from '../../pipeline/exchange/caching/cache-directives.js';
 import type { Exchange, StepExchange } from '../../pipeline/exchange/exchange.js';
 import { cookiePairsOf, mayBeReadAs } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';

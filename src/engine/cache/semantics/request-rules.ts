@@ -1,6 +1,6 @@
 import { trimToVisible } from '../../../shared/formats/http/white-space.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
+import { TrustedProxies } from '../../pipeline/exchange/client-address/trusted-proxies.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';

@@ -4,7 +4,7 @@
  */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheKeys } from '../keys/cache-keys.js';

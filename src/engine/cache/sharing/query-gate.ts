@@ -1,7 +1,7 @@
 /** The part of the gate that decides which time-series queries share data. */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import { hasConnectionLogin } from '../../pipeline/exchange/client/connection-logins.js';
+import { hasConnectionLogin } from '../../pipeline/exchange/authentication/connection-logins.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';

@@ -6,7 +6,7 @@ import {
   type Caller,
   hasVerifiedAuthorization,
   isVerifiedHeader,
-} from '../../pipeline/exchange/client/caller.js';
+} from '../../pipeline/exchange/authentication/caller.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { cookieNamesOf, hasOrHad, hiddenValuesOf, loginCookieNamesOf } from '../keys/hidden-fields.js';

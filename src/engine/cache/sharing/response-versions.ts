@@ -1,6 +1,6 @@
 /** Names the version of a response. Two Services may use the same name, so a sibling's version includes its backend. */
 import { backendNameOf } from '../../../shared/ir/upstream.js';
-import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 
 type Sibling = Pick<UpstreamTarget, 'key' | 'versions'>;

@@ -1,6 +1,6 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
-import type { Caller } from '../../pipeline/exchange/client/caller.js';
+import type { Caller } from '../../pipeline/exchange/authentication/caller.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';

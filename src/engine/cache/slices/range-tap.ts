@@ -1,5 +1,5 @@
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange, ResponseSource } from '../../pipeline/exchange/exchange.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';

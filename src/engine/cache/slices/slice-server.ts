@@ -3,7 +3,7 @@ import {
   type BackgroundFetcher,
   type CacheVerdict,
   FETCH,
-} from '../../pipeline/exchange/contracts/response-cache.js';
+} from '../../pipeline/exchange/caching/response-cache.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import {

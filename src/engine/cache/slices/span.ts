@@ -1,6 +1,6 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { Fetch, FetchServices } from '../fetch/fetch.js';
 import { type ProgressHandler, ProgressWatch } from '../fetch/progress-watch.js';

@@ -1,5 +1,5 @@
 import { ASN, COUNTRY } from '../../../shared/ir/geoip.js';
-import { locate } from '../../pipeline/exchange/client/client-location.js';
+import { locate } from '../../pipeline/exchange/client-address/client-location.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import {
   escaped,

@@ -5,7 +5,7 @@ import { selectorsOf } from '../../cache/keys/vary.js';
 import { initialAge } from '../../cache/semantics/lifetime.js';
 import { isShared, predictTerms, type StoringRules } from '../../cache/sharing/gate.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import { RELAY, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';

@@ -11,7 +11,7 @@ import {
   type ServiceFault,
   type ServiceResponse,
 } from '../../pipeline/exchange/attempts/service-call.js';
-import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';

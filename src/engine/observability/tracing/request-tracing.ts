@@ -1,7 +1,7 @@
 import type { RequestTrace, TracePolicy } from '../../../shared/ir/http-filter.js';
 import type { Span } from '../../../shared/telemetry/tracing/span.js';
 import { newSpanId, newTraceId } from '../../../shared/telemetry/tracing/trace-ids.js';
-import { CONTINUE } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import type { PipelineExchange, RequestStep } from '../../pipeline/exchange/exchange.js';
 import type { TraceContext } from '../../pipeline/exchange/message/trace-context.js';

@@ -1,15 +1,15 @@
 import type { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { AccessControl } from '../../../shared/ir/access-control.js';
 import type { Revealed } from '../../../shared/util/revealed.js';
-import type { StepOutcome } from '../exchange/contracts/step-outcome.js';
-import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
+import type { StepOutcome } from '../exchange/steps/step-outcome.js';
+import type { UpstreamTarget } from '../exchange/backend/upstream.js';
 import type { PipelineExchange, StepExchange } from '../exchange/exchange.js';
-import type { Snapshot } from '../exchange/client/request-edits.js';
+import type { Snapshot } from '../exchange/steps/request-edits.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { MirrorSender } from '../filters/mirror.js';
 import type { Signer } from '../filters/signer.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
-import type { CredentialSource } from '../exchange/client/credentials.js';
+import type { CredentialSource } from '../exchange/authentication/credentials.js';
 
 /**
  * A compiled access control. One object serves all rules that refer to it while its content is unchanged. It

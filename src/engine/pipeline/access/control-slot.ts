@@ -1,5 +1,5 @@
 import type { RequestStep, ResponseStep, PipelineExchange } from '../exchange/exchange.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/steps/step-outcome.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { CompiledControl, ControlTypes } from './compiled-control.js';
 

@@ -11,11 +11,11 @@ import {
 } from '../../../shared/ir/request-order.js';
 import type { StepExchange } from '../exchange/exchange.js';
 import { removeEverySpelling, withHyphens } from '../exchange/message/field-spellings.js';
-import { historyOf } from '../exchange/client/step-history.js';
+import { historyOf } from '../exchange/steps/step-history.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { CompiledControl } from './compiled-control.js';
-import { isForwardingHeader } from '../exchange/client/resolve-client.js';
+import { isForwardingHeader } from '../exchange/client-address/resolve-client.js';
 
 /** An authenticator. Its control may be replaced while the rule stays. */
 export interface IdentitySource {

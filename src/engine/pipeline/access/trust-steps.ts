@@ -1,7 +1,7 @@
 /** Runs the controls of a rule at their trust levels, so that none has to check what it may see. */
 import { TRUST_LEVELS, type TrustLevel } from '../../../shared/ir/request-order.js';
-import { Credentials, type CredentialSource } from '../exchange/client/credentials.js';
-import { CONTINUE } from '../exchange/contracts/step-outcome.js';
+import { Credentials, type CredentialSource } from '../exchange/authentication/credentials.js';
+import { CONTINUE } from '../exchange/steps/step-outcome.js';
 import type { PipelineExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
 

@@ -1,14 +1,14 @@
-import type { GrpcOutcome } from './responses/grpc-response.js';
-import type { Failure } from './contracts/failure.js';
+import type { GrpcOutcome } from './gateway-responses/grpc-response.js';
+import type { Failure } from './gateway-responses/failure.js';
 import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import type { BackendChecks } from './backend-checks.js';
-import type { Caller } from './client/caller.js';
-import type { Client } from './client/client.js';
-import type { DownstreamContext } from './contracts/downstream.js';
-import type { UpstreamFailure } from './contracts/upstream.js';
+import type { BackendChecks } from './backend/backend-checks.js';
+import type { Caller } from './authentication/caller.js';
+import type { Client } from './client-address/client.js';
+import type { DownstreamContext } from './downstream/downstream.js';
+import type { UpstreamFailure } from './backend/upstream.js';
 import type { RequestHead } from './message/heads.js';
-import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
+import type { BackendInfo, RuleInfo } from './route/rule-info.js';
 import type { TraceContext } from './message/trace-context.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { RefusalId } from '../../../shared/causes/causes.js';
 import type { InboundExchange } from './exchange.js';
-import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
+import type { DownstreamContext, DownstreamStream } from './downstream/downstream.js';
 import type { RequestHead } from './message/heads.js';
 import type { BodyChunk } from './body/body-chunk.js';
 

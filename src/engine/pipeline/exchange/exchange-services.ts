@@ -1,9 +1,9 @@
 import type { Counters } from '../../../shared/telemetry/engine-counters.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { ExchangeObserver } from './exchange-record.js';
-import type { ResponseCache } from './contracts/response-cache.js';
-import type { Throttle } from './contracts/throttle.js';
-import type { Router } from './contracts/router.js';
+import type { ResponseCache } from './caching/response-cache.js';
+import type { Throttle } from './throttle.js';
+import type { Router } from './route/router.js';
 import type { BackendQueues } from './queue/backend-queues.js';
 import type { Exchange } from './exchange.js';
 import type { LoadShedder } from './load-shedder.js';

@@ -9,34 +9,34 @@
  * backend quota → backend checks → attempts → `ResponseTap` (the cache's copy) → response steps (backend's,
  * then rule's) → client.
  */
-import type { FailureOptions } from './contracts/failure.js';
+import type { FailureOptions } from './gateway-responses/failure.js';
 import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
 import type { RetryPolicy, Refusal } from '../../../shared/ir/upstream.js';
 import type { HeaderValue } from '../../../shared/ir/http-filter.js';
 import type { CpuAccount } from '../../../shared/util/cpu-meter.js';
 import type { FileSpan, WriteOutcome } from '../../transport/transport.js';
-import type { BackendCheck } from './backend-checks.js';
-import type { BackendQuota } from './backend-quota.js';
+import type { BackendCheck } from './backend/backend-checks.js';
+import type { BackendQuota } from './backend/backend-quota.js';
 import type { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
-import type { Caller } from './client/caller.js';
-import type { Credentials } from './client/credentials.js';
-import type { CacheDirectives, CacheOwner } from './contracts/cache-directives.js';
-import type { DownstreamStream } from './contracts/downstream.js';
-import type { FilterEffects, RuleGuards } from './contracts/filter-effects.js';
-import type { PathCaptures } from './contracts/path-captures.js';
-import type { NO_ROUTE } from './contracts/route-status.js';
-import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
-import type { StepOutcome, TapVerdict } from './contracts/step-outcome.js';
-import type { BalancingSubject, Unavailable } from './contracts/upstream.js';
+import type { Caller } from './authentication/caller.js';
+import type { Credentials } from './authentication/credentials.js';
+import type { CacheDirectives, CacheOwner } from './caching/cache-directives.js';
+import type { DownstreamStream } from './downstream/downstream.js';
+import type { FilterEffects, RuleGuards } from './steps/filter-effects.js';
+import type { PathCaptures } from './route/path-captures.js';
+import type { NO_ROUTE } from './route/route-status.js';
+import type { BackendInfo, RuleInfo } from './route/rule-info.js';
+import type { StepOutcome, TapVerdict } from './steps/step-outcome.js';
+import type { BalancingSubject, Unavailable } from './backend/upstream.js';
 import type { ExchangeRecord, ReceivedRequest } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
 import type { TraceContext } from './message/trace-context.js';
-import type { ErrorPages } from './responses/error-pages.js';
+import type { ErrorPages } from './gateway-responses/error-pages.js';
 import type { QueuedMirror } from './mirror-queue.js';
-import type { StepHistory } from './client/step-history.js';
+import type { StepHistory } from './steps/step-history.js';
 
 /**
  * The part of an exchange that every step may use: the received and the outgoing request, settings for later

@@ -1,14 +1,14 @@
 import { reportCause } from '../../../shared/causes/report-cause.js';
 import { CAUSES, type RefusalId, statusOfCause } from '../../../shared/causes/causes.js';
 import { DetachedStream } from './body/detached-stream.js';
-import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
+import type { DownstreamContext, DownstreamStream } from './downstream/downstream.js';
 import type { ExchangeRunner } from './exchange-runner.js';
 import type { ExchangeServices } from './exchange-services.js';
 import type { Exchange, InboundExchange, ResponseTap } from './exchange.js';
 import type { RequestHead } from './message/heads.js';
 import { HttpExchange } from './http-exchange.js';
 import { BodyChunk } from './body/body-chunk.js';
-import type { BackgroundFetcher } from './contracts/response-cache.js';
+import type { BackgroundFetcher } from './caching/response-cache.js';
 import { AdvertisingStream } from './body/advertising-stream.js';
 
 const NO_BODY = Buffer.alloc(0);

@@ -1,23 +1,23 @@
-import type { GrpcOutcome } from './responses/grpc-response.js';
-import type { Unavailable } from './contracts/upstream.js';
-import { type Failure, failureOf, type FailureOptions } from './contracts/failure.js';
+import type { GrpcOutcome } from './gateway-responses/grpc-response.js';
+import type { Unavailable } from './backend/upstream.js';
+import { type Failure, failureOf, type FailureOptions } from './gateway-responses/failure.js';
 import type { CauseId, RefusalId } from '../../../shared/causes/causes.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { TUNNELS_ACTIVE } from '../../../shared/telemetry/engine-counters.js';
 import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
-import type { BackendCheck, BackendChecks } from './backend-checks.js';
-import type { BackendQuota } from './backend-quota.js';
+import type { BackendCheck, BackendChecks } from './backend/backend-checks.js';
+import type { BackendQuota } from './backend/backend-quota.js';
 import { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { DetachedStream } from './body/detached-stream.js';
 import { InboundBody, NO_BODY } from './body/inbound-body.js';
 import { keepUnattendedUpload } from './body/unattended-uploads.js';
-import type { Caller } from './client/caller.js';
-import type { Client } from './client/client.js';
-import type { Credentials } from './client/credentials.js';
-import { resolveClient, withoutForgedTrailers } from './client/resolve-client.js';
-import type { CacheDirectives } from './contracts/cache-directives.js';
-import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
+import type { Caller } from './authentication/caller.js';
+import type { Client } from './client-address/client.js';
+import type { Credentials } from './authentication/credentials.js';
+import { resolveClient, withoutForgedTrailers } from './client-address/resolve-client.js';
+import type { CacheDirectives } from './caching/cache-directives.js';
+import type { DownstreamContext, DownstreamStream } from './downstream/downstream.js';
 import type { Termination } from './exchange-record.js';
 import type { ExchangeServices } from './exchange-services.js';
 import type {
@@ -40,15 +40,15 @@ import {
 } from './message/heads.js';
 import type { TraceContext } from './message/trace-context.js';
 import type { QueuedMirror } from './mirror-queue.js';
-import { BackendFetch } from './parts/backend-fetch.js';
-import { ClientResponse, UNTIL_DRAINED } from './parts/client-response.js';
-import { ExchangeClock } from './parts/exchange-clock.js';
-import type { ExchangeState } from './parts/exchange-state.js';
-import { buffersRequest, fetchAfterBody } from './parts/request-buffering.js';
-import { RequestStages } from './parts/request-stages.js';
-import type { ErrorPages } from './responses/error-pages.js';
+import { BackendFetch } from './backend/backend-fetch.js';
+import { ClientResponse, UNTIL_DRAINED } from './downstream/client-response.js';
+import { ExchangeClock } from './exchange-clock.js';
+import type { ExchangeState } from './exchange-state.js';
+import { buffersRequest, fetchAfterBody } from './backend/request-buffering.js';
+import { RequestStages } from './steps/request-stages.js';
+import type { ErrorPages } from './gateway-responses/error-pages.js';
 import { Tunnel } from './tunnel.js';
-import type { StepHistory } from './client/step-history.js';
+import type { StepHistory } from './steps/step-history.js';
 
 /**
  * The implementation of {@link Exchange}. It holds the log record, receives the request body and ends the

@@ -15,8 +15,8 @@ import type {
   UrlRewrite,
 } from '../../../shared/ir/http-filter.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
-import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/steps/step-outcome.js';
+import type { UpstreamTarget } from '../exchange/backend/upstream.js';
 import type { MirrorExchange, StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldBlock, FieldList } from '../exchange/message/fields.js';
 import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';

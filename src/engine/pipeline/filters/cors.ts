@@ -3,7 +3,7 @@ import type { Cors } from '../../../shared/ir/http-filter.js';
 import type { StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
-import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/steps/step-outcome.js';
 import { compileOrigins, type OriginTest } from './origin-pattern.js';
 
 const OURS = [

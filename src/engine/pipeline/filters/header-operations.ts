@@ -4,7 +4,7 @@ import type { StepExchange, RequestStep, ResponseStep } from '../exchange/exchan
 import { removeEverySpelling } from '../exchange/message/field-spellings.js';
 import { FieldBlock, type Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import { CONTINUE, type StepOutcome } from '../exchange/steps/step-outcome.js';
 import { setUrlDerivedAuthority } from '../exchange/sent-authority.js';
 import { toFieldValue } from './literal.js';
 

@@ -1,6 +1,6 @@
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import { fairRoom, isWithinFairShare } from '../../../shared/util/fair-share.js';
-import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../exchange/backend/upstream.js';
 import type { MirrorExchange } from '../exchange/exchange.js';
 import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 import type { RequestHead } from '../exchange/message/heads.js';

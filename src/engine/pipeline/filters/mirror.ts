@@ -1,8 +1,8 @@
 import type { RequestMirror } from '../../../shared/ir/http-filter.js';
 import type { MirrorExchange, RequestStep } from '../exchange/exchange.js';
-import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import { CONTINUE, type StepOutcome } from '../exchange/steps/step-outcome.js';
 import { countsOf } from '../exchange/shared-counts.js';
-import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../exchange/backend/upstream.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 
 /** Sends mirrored requests and discards their responses. Must neither throw nor delay the exchange. */

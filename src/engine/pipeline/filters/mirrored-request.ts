@@ -9,7 +9,7 @@ import {
   type UpstreamHandler,
   type UpstreamStream,
   type UpstreamTarget,
-} from '../exchange/contracts/upstream.js';
+} from '../exchange/backend/upstream.js';
 import type { RequestBodyTap } from '../exchange/exchange.js';
 import type { RequestHead, ResponseHead } from '../exchange/message/heads.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';

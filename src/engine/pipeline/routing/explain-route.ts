@@ -1,5 +1,5 @@
 import type { RequestHead } from '../exchange/message/heads.js';
-import { handshakeOf } from '../exchange/contracts/handshake.js';
+import { handshakeOf } from '../exchange/downstream/handshake.js';
 import { isMisdirected } from './table-router.js';
 import { type RoutingTables, serverBySni, type ServerTable } from './routing-tables.js';
 

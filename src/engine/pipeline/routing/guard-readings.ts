@@ -1,7 +1,7 @@
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
 import type { RequestStep, RouteEntry, RuleEntry, StepExchange } from '../exchange/exchange.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/steps/step-outcome.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, mayGuard } from './candidate.js';
 

@@ -5,7 +5,7 @@ import {
 } from '../../../shared/formats/regex/metered-regex.js';
 import { WeakCache } from '../../../shared/util/collections/weak-cache.js';
 import { hashText } from '../../../shared/util/hash.js';
-import type { Captures, PathCaptures } from '../exchange/contracts/path-captures.js';
+import type { Captures, PathCaptures } from '../exchange/route/path-captures.js';
 import { mergeSlashes } from '../../../shared/formats/http/paths.js';
 import { nginxPathOf } from '../../../shared/formats/http/path-readings.js';
 

@@ -1,8 +1,8 @@
 import { isAmbiguous } from '../../../shared/formats/http/path-readings.js';
 import type { Server } from '../../../shared/ir/listener.js';
-import type { DownstreamContext } from '../exchange/contracts/downstream.js';
-import { MISDIRECTED, NO_ROUTE } from '../exchange/contracts/route-status.js';
-import type { Router } from '../exchange/contracts/router.js';
+import type { DownstreamContext } from '../exchange/downstream/downstream.js';
+import { MISDIRECTED, NO_ROUTE } from '../exchange/route/route-status.js';
+import type { Router } from '../exchange/route/router.js';
 import type { RouteEntry, RuleEntry } from '../exchange/exchange.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type GuardMerger, guardReadings } from './guard-readings.js';

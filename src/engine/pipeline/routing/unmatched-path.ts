@@ -1,4 +1,4 @@
-import { RESPONDED } from '../exchange/contracts/step-outcome.js';
+import { RESPONDED } from '../exchange/steps/step-outcome.js';
 import type { RequestStep } from '../exchange/exchange.js';
 
 /** Ends the rule for the unmatched paths of an Ingress, with the response that a request without any rule gets. */

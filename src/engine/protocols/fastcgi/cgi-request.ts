@@ -2,7 +2,7 @@ import type { FastCgi } from '../../../shared/ir/upstream.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
-import type { OutboundRequest, RequestSender } from '../../pipeline/exchange/contracts/upstream.js';
+import type { OutboundRequest, RequestSender } from '../../pipeline/exchange/backend/upstream.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { cgiVariables } from './cgi-variables.js';
 import { encodeBeginning, encodeBody } from './records.js';

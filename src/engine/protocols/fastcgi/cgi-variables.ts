@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 
 import type { FastCgi } from '../../../shared/ir/upstream.js';
-import type { RequestSender } from '../../pipeline/exchange/contracts/upstream.js';
+import type { RequestSender } from '../../pipeline/exchange/backend/upstream.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { PSEUDONYM } from '../../pipeline/exchange/message/own-fields.js';
 

@@ -5,7 +5,7 @@ import type {
   OutboundRequest,
   UpstreamHandler,
   UpstreamStream,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import { type FastCgiOptions, FastCgiStream } from './fastcgi-stream.js';
 
 /**

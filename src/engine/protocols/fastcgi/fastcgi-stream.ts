@@ -13,9 +13,9 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
-import { gatewayResponse } from '../../pipeline/exchange/responses/gateway-response.js';
+import { gatewayResponse } from '../../pipeline/exchange/gateway-responses/gateway-response.js';
 import {
   type ClientTlsOptions,
   type Connection,

@@ -4,12 +4,12 @@ import {
   confirmsLogin,
   ConnectionLogins,
   logsInConnection,
-} from '../../pipeline/exchange/client/connection-logins.js';
+} from '../../pipeline/exchange/authentication/connection-logins.js';
 import {
   FRESH,
   type OutboundRequest,
   type UpstreamHandler,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import type { Http1UpstreamConnection } from './upstream-connection.js';
 
 interface Binding extends BoundConnection {

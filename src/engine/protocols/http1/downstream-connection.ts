@@ -1,6 +1,6 @@
 import { reportCause } from '../../../shared/causes/report-cause.js';
 import { CAUSES, type CauseId, type RefusalId } from '../../../shared/causes/causes.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import { LINGER_PERIOD_MS, lingerPeriods, SHORT_LINGER_PERIODS } from '../../base/time/lingering.js';
 import { Timer } from '../../base/time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../../pipeline/exchange/tunnel.js';

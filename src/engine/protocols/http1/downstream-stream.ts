@@ -1,5 +1,5 @@
 import type { CauseId } from '../../../shared/causes/causes.js';
-import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/downstream/downstream.js';
 import type { InboundExchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';

@@ -9,10 +9,10 @@ import {
   type Reuse,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import type { ClientTlsOptions, TransportError } from '../../transport/transport.js';
 import type { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
-import { logsInConnection } from '../../pipeline/exchange/client/connection-logins.js';
+import { logsInConnection } from '../../pipeline/exchange/authentication/connection-logins.js';
 import { BoundConnections } from './bound-connections.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';

@@ -4,7 +4,7 @@
  * It takes accepted connections (after TLS and PROXY headers) with their contexts, and starts exchanges at an
  * {@link ExchangeRunner}. It must not depend on routes, filters, caches or backends.
  */
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Connection } from '../../transport/transport.js';

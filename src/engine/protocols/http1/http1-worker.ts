@@ -1,5 +1,5 @@
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import type { Connection } from '../../transport/transport.js';

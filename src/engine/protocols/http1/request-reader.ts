@@ -1,5 +1,5 @@
 import type { RequestFault } from '../../../shared/causes/message-causes.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import { isForeignPreface } from '../../base/http/preface.js';
 import type { Connection } from '../../transport/transport.js';
 import type { Http1Worker } from './http1-worker.js';

@@ -1,7 +1,7 @@
 import type { ResponseFault } from '../../../shared/causes/message-causes.js';
 import type { FieldList } from '../../pipeline/exchange/message/fields.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
-import type { UpstreamHandler } from '../../pipeline/exchange/contracts/upstream.js';
+import type { UpstreamHandler } from '../../pipeline/exchange/backend/upstream.js';
 import { HEADROOM, type PooledBuffer, WIDE_READ_BYTES } from '../../transport/buffer-pool.js';
 import type { Connection } from '../../transport/transport.js';
 import { ChunkedDecoder } from './chunked-decoder.js';

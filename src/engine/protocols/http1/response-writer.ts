@@ -1,7 +1,7 @@
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { type RefusalId, statusOfCause } from '../../../shared/causes/causes.js';
-import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/responses/proxy-status.js';
-import { gatewayResponse } from '../../pipeline/exchange/responses/gateway-response.js';
+import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/gateway-responses/proxy-status.js';
+import { gatewayResponse } from '../../pipeline/exchange/gateway-responses/gateway-response.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { PooledBuffer } from '../../transport/buffer-pool.js';

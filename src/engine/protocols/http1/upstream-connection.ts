@@ -13,7 +13,7 @@ import {
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import {
   PENDING,
   type Connection,

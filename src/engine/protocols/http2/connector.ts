@@ -9,7 +9,7 @@ import {
   type ConnectLimits,
   type OutboundRequest,
   type UpstreamHandler,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { NO_HANDLER } from '../../transport/transport-faults.js';
 import type { ClientTlsOptions, Transport } from '../../transport/transport.js';

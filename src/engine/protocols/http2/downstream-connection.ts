@@ -1,8 +1,8 @@
 import { CAUSES, type RefusalId, statusOfCause } from '../../../shared/causes/causes.js';
 import { reportCause } from '../../../shared/causes/report-cause.js';
 import type { RequestFault } from '../../../shared/causes/message-causes.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/responses/proxy-status.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
+import { PROXY_STATUS, proxyStatusOf } from '../../pipeline/exchange/gateway-responses/proxy-status.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';

@@ -1,5 +1,5 @@
 import type { CauseId } from '../../../shared/causes/causes.js';
-import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/downstream/downstream.js';
 import type { InboundExchange } from '../../pipeline/exchange/exchange.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import type { FieldList, Fields } from '../../pipeline/exchange/message/fields.js';
@@ -9,7 +9,7 @@ import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js
 import { INTERNAL_ERROR, NO_ERROR } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import { RefusedUpload } from './refused-upload.js';
-import { isGrpc } from '../../pipeline/exchange/responses/grpc-response.js';
+import { isGrpc } from '../../pipeline/exchange/gateway-responses/grpc-response.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 
 /** Whether the request uses gRPC or the streaming form of the Connect RPC protocol. */

@@ -1,7 +1,7 @@
 import { reportCause } from '../../../shared/causes/report-cause.js';
 import { LINGER_PERIOD_MS, lingerPeriods } from '../../base/time/lingering.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
 
 /** How long a browser may keep uploading after the response, so that a short upload ends without a reset. */

@@ -11,7 +11,7 @@ import type {
   OutboundRequest,
   UpstreamFailure,
   UpstreamHandler,
-} from '../../pipeline/exchange/contracts/upstream.js';
+} from '../../pipeline/exchange/backend/upstream.js';
 import { isMoving } from '../../base/time/idle-connections.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import { isExhaustion } from '../../transport/transport-faults.js';

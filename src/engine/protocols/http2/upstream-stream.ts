@@ -10,8 +10,8 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../../pipeline/exchange/contracts/upstream.js';
-import { isGrpc } from '../../pipeline/exchange/responses/grpc-response.js';
+} from '../../pipeline/exchange/backend/upstream.js';
+import { isGrpc } from '../../pipeline/exchange/gateway-responses/grpc-response.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { WIDE_READ_BYTES } from '../../transport/buffer-pool.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';

@@ -5,7 +5,7 @@
  */
 import type { CauseId } from '../../../shared/causes/causes.js';
 import { reportCause } from '../../../shared/causes/report-cause.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import { MAX_HEADER_LENGTH } from '../http2/header-assembler.js';
 import type { QuicConnection, QuicHandler, QuicStream } from '../quic/quic.js';

@@ -9,7 +9,7 @@
  * ports, so the datagrams of a client reach the same worker while the set of workers is unchanged.
  */
 import { reportCause } from '../../../shared/causes/report-cause.js';
-import { isUnavailable } from '../../pipeline/exchange/contracts/upstream.js';
+import { isUnavailable } from '../../pipeline/exchange/backend/upstream.js';
 import type { Listener, ListenerSettings } from '../../../shared/ir/listener.js';
 import type {
   DatagramHandler,

@@ -5,7 +5,7 @@ import { IdleWatch, type Carrier } from '../../base/time/idle-watch.js';
 import { Timer } from '../../base/time/timer-wheel.js';
 import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
 import { Attempts, type Sender } from '../../pipeline/exchange/attempts/attempts.js';
-import type { Shortage } from '../../pipeline/exchange/contracts/throttle.js';
+import type { Shortage } from '../../pipeline/exchange/throttle.js';
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../../backends/upstream/balanced-upstream.js';
 import { RECEIVED, SENT, type ForwardedBytes } from '../../transport/forwarder.js';

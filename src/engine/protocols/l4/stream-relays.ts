@@ -6,7 +6,7 @@
  */
 import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import type { Listener } from '../../../shared/ir/listener.js';
-import type { Throttle } from '../../pipeline/exchange/contracts/throttle.js';
+import type { Throttle } from '../../pipeline/exchange/throttle.js';
 import type { Connection } from '../../transport/transport.js';
 import type { RelayServices } from './relay-services.js';
 import { Relay, type Arrival } from './relay.js';

@@ -8,7 +8,7 @@ import {
   previousOwnerOf,
 } from '../../../shared/ir/cache-owner.js';
 import { keyPart } from '../../cache/keys/cache-keys.js';
-import type { CacheOwner } from '../../pipeline/exchange/contracts/cache-directives.js';
+import type { CacheOwner } from '../../pipeline/exchange/caching/cache-directives.js';
 
 type ControlOf = ControlLookup['controlOf'];
 

@@ -1,5 +1,5 @@
 import type { Counters } from '../../../shared/telemetry/engine-counters.js';
-import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
+import type { EndpointConnector } from '../../pipeline/exchange/backend/upstream.js';
 import { FastCgiConnector } from '../../protocols/fastcgi/fastcgi-connector.js';
 import { Http1Connector } from '../../protocols/http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../../protocols/http1/http1-upstream-worker.js';

@@ -1,7 +1,7 @@
 import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
-import { ConnectionContext } from '../../pipeline/exchange/contracts/connection-context.js';
-import { handshakeOf } from '../../pipeline/exchange/contracts/handshake.js';
+import { ConnectionContext } from '../../pipeline/exchange/downstream/connection-context.js';
+import { handshakeOf } from '../../pipeline/exchange/downstream/handshake.js';
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import { Http3Connection } from '../../protocols/http3/http3-connection.js';
 import {

@@ -2,7 +2,7 @@ import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { Certificate } from '../../../shared/ir/tls.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { Steps } from '../../../shared/util/async/steps.js';
-import { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
+import { TrustedProxies } from '../../pipeline/exchange/client-address/trusted-proxies.js';
 import type { ListenerRuntime, TlsServer } from '../listeners/connection-acceptor.js';
 import { StreamDestination } from '../../protocols/l4/stream-destination.js';
 import { HostTable } from '../../pipeline/routing/host-table.js';

@@ -3,7 +3,7 @@ import {
   Http2DownstreamConnection,
   type Http2DownstreamOptions,
 } from '../../protocols/http2/downstream-connection.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type {
   AcceptorServices,
   ConnectionCounts,

@@ -1,6 +1,6 @@
 import type { RefusalId } from '../../../shared/causes/causes.js';
-import { resolveClient } from '../../pipeline/exchange/client/resolve-client.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import { resolveClient } from '../../pipeline/exchange/client-address/resolve-client.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 

@@ -5,7 +5,7 @@ import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../.
 import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../../pipeline/exchange/exchange.js';
 import { RetryBudget } from '../../pipeline/exchange/attempts/retry-budget.js';
 import { countsOf } from '../../pipeline/exchange/shared-counts.js';
-import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
 import {
   compileFilters,
   compileOwnResponseHeaders,

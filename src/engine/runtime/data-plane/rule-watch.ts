@@ -1,7 +1,7 @@
-import type { Failure } from '../../pipeline/exchange/contracts/failure.js';
+import type { Failure } from '../../pipeline/exchange/gateway-responses/failure.js';
 import { CAUSES } from '../../../shared/causes/causes.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
-import type { RuleInfo } from '../../pipeline/exchange/contracts/rule-info.js';
+import type { RuleInfo } from '../../pipeline/exchange/route/rule-info.js';
 
 /** A request has failed because of the configuration. */
 export interface RuleFailure extends Pick<RuleInfo, 'route' | 'index'> {

@@ -5,7 +5,7 @@ import { DatagramListener, type DatagramServices } from '../../protocols/l4/data
 import type { RelayServices } from '../../protocols/l4/relay-services.js';
 import { StreamEndpoints, type StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 import { StreamRelays } from '../../protocols/l4/stream-relays.js';
-import type { Throttle } from '../../pipeline/exchange/contracts/throttle.js';
+import type { Throttle } from '../../pipeline/exchange/throttle.js';
 import type { RelayServer } from '../listeners/connection-acceptor.js';
 import type { EndpointStates } from '../../backends/upstream/endpoint-states.js';
 import { type UpstreamChanges, UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';

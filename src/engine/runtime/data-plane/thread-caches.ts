@@ -19,7 +19,7 @@ import {
   PASS,
   type ResponseCache,
   TAKEN,
-} from '../../pipeline/exchange/contracts/response-cache.js';
+} from '../../pipeline/exchange/caching/response-cache.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { HttpExchangeRunner } from '../../pipeline/exchange/http-exchange-runner.js';
 import { DeltaCache } from '../../time-series/delta-cache.js';

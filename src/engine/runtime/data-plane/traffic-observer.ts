@@ -2,17 +2,17 @@ import { recordOfRejected } from './rejected-request.js';
 import { MESSAGE_CAUSES } from '../../../shared/causes/message-causes.js';
 import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
 import { CAUSES, type CauseId, type RefusalId } from '../../../shared/causes/causes.js';
-import type { Failure } from '../../pipeline/exchange/contracts/failure.js';
+import type { Failure } from '../../pipeline/exchange/gateway-responses/failure.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import type { UpstreamFailure } from '../../pipeline/exchange/contracts/upstream.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream.js';
 import type { ExchangeObserver, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import type { BackendWatch } from './backend-watch.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
 import type { RequestTail } from './request-tail.js';
 import type { RuleWatch } from './rule-watch.js';
-import type { RuleInfo } from '../../pipeline/exchange/contracts/rule-info.js';
+import type { RuleInfo } from '../../pipeline/exchange/route/rule-info.js';
 
 /** Gets one line of the access log for each exchange. */
 export interface AccessLog {

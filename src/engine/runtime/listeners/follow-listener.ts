@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
-import { type Handshake, handshakeOf } from '../../pipeline/exchange/contracts/handshake.js';
+import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
+import { type Handshake, handshakeOf } from '../../pipeline/exchange/downstream/handshake.js';
 import { type ListenerRuntime, tlsServerFor } from './connection-acceptor.js';
 import { NO_SERVER } from '../../pipeline/routing/table-router.js';
 

@@ -35,9 +35,9 @@ import {
 import { expandIdentity, exportVariables } from './auth-snippet.js';
 import type { SnippetIdentity } from '../../../shared/ir/access-control.js';
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
-import { fieldsForService } from '../../pipeline/exchange/client/credentials.js';
+import { fieldsForService } from '../../pipeline/exchange/authentication/credentials.js';
 import { PROXY_AUTHORIZATION } from '../../base/http/known-fields.js';
-import { copyHeaders } from '../../pipeline/exchange/client/request-edits.js';
+import { copyHeaders } from '../../pipeline/exchange/steps/request-edits.js';
 
 export class SnippetAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;

@@ -1,9 +1,9 @@
 /** `proxy_pass` to a backend other than that of the rule. The request takes the pipeline's usual way to it. */
 import type { ProxyPass } from '../../../shared/ir/snippet.js';
 import type { ControlServices } from '../../pipeline/access/compiled-control.js';
-import { partsOf } from '../../pipeline/exchange/client/request-edits.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../pipeline/exchange/contracts/step-outcome.js';
-import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import { partsOf } from '../../pipeline/exchange/steps/request-edits.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../pipeline/exchange/steps/step-outcome.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/backend/upstream.js';
 import type { SnippetExchange } from '../../pipeline/exchange/exchange.js';
 import { setAuthority, setProxyHeaders } from './header-edits.js';
 import { failingClosed, hasLeftLocation } from './snippet-control.js';

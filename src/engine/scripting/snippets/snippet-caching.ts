@@ -7,7 +7,7 @@ import { parseDirectives, parseSeconds, secondsOf } from '../../cache/semantics/
 import { parseHttpDate } from '../../cache/semantics/http-date.js';
 import type { ArrivedResponse } from '../../cache/semantics/lifetime.js';
 import { restrictionOf } from '../../cache/sharing/gate.js';
-import { directivesOf, type SnippetStoring } from '../../pipeline/exchange/contracts/cache-directives.js';
+import { directivesOf, type SnippetStoring } from '../../pipeline/exchange/caching/cache-directives.js';
 import type { SnippetExchange } from '../../pipeline/exchange/exchange.js';
 import type { SnippetState } from './snippet-state.js';
 import { cpuMeter } from '../../../shared/util/cpu-meter.js';

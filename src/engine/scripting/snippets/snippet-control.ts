@@ -16,7 +16,7 @@ import {
 } from '../../../shared/ir/snippet.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { CompiledControl, ControlServices } from '../../pipeline/access/compiled-control.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { SnippetExchange } from '../../pipeline/exchange/exchange.js';
 import { hostnameOf, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { allowsAddress } from './address-rules.js';

@@ -1,5 +1,5 @@
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import type { DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
+import type { DownstreamStream } from '../../pipeline/exchange/downstream/downstream.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';

@@ -6,9 +6,9 @@ import { hostname } from 'node:os';
 
 import { VARIABLE_FAMILIES, type VariableFamily, type VariableName } from '../../../shared/ir/snippet.js';
 import { GEO_VARIABLES, type GeoField } from '../../../shared/ir/geoip.js';
-import { locate } from '../../pipeline/exchange/client/client-location.js';
-import { directivesOf } from '../../pipeline/exchange/contracts/cache-directives.js';
-import { isVerifiedHeader } from '../../pipeline/exchange/client/caller.js';
+import { locate } from '../../pipeline/exchange/client-address/client-location.js';
+import { directivesOf } from '../../pipeline/exchange/caching/cache-directives.js';
+import { isVerifiedHeader } from '../../pipeline/exchange/authentication/caller.js';
 import type { SnippetExchange } from '../../pipeline/exchange/exchange.js';
 import { cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';

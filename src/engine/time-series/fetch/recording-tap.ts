@@ -1,4 +1,4 @@
-import type { Unavailable } from '../../pipeline/exchange/contracts/upstream.js';
+import type { Unavailable } from '../../pipeline/exchange/backend/upstream.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { ProgressHandler, ProgressWatch } from '../../cache/fetch/progress-watch.js';
@@ -7,7 +7,7 @@ import { permitResult } from '../../cache/sharing/query-gate.js';
 import type { SharedResult } from '../../cache/sharing/verdicts.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { ResponseTap, Exchange } from '../../pipeline/exchange/exchange.js';
-import { RELAY, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import { RELAY, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { ClientQuery } from '../query/client-query.js';
 import { type BackendResponse, decodeBody } from './backend-response.js';

@@ -2,7 +2,7 @@ import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { combine, hashText } from '../../../shared/util/hash.js';
 import { BypassTap } from '../../cache/fetch/bypass-tap.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
-import type { TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { ObjectQuery } from '../provider.js';

@@ -6,7 +6,7 @@ import {
   STORED,
 } from '../../cache/flights/flight-table.js';
 import { resultTerms } from '../../cache/sharing/query-gate.js';
-import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
+import type { BackgroundFetcher } from '../../pipeline/exchange/caching/response-cache.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { firstDifference } from '../check/compare-parts.js';

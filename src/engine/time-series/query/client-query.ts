@@ -8,7 +8,7 @@ import { SERIES_KEY_PREFIX } from '../../cache/stores/series-key.js';
 import { TextMemo } from '../text-memo.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
-import { type CacheVerdict, FETCH } from '../../pipeline/exchange/contracts/response-cache.js';
+import { type CacheVerdict, FETCH } from '../../pipeline/exchange/caching/response-cache.js';
 import { withScopeTag } from '../../cache/semantics/response-tags.js';
 import type { QueryPermit } from '../../cache/sharing/verdicts.js';
 import type { FormerKey } from '../../cache/tiers/lower-tier.js';

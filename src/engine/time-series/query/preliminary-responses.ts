@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { FAILED, OWN_TABLE } from '../../cache/flights/flight-table.js';
-import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
+import type { BackgroundFetcher } from '../../pipeline/exchange/caching/response-cache.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { CollapsedFetch } from '../fetch/collapsed-fetch.js';
 import {

@@ -11,7 +11,7 @@ import {
   type CacheVerdict,
   FETCH,
   TAKEN,
-} from '../../pipeline/exchange/contracts/response-cache.js';
+} from '../../pipeline/exchange/caching/response-cache.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { recentLifetimeMs } from '../check/self-check.js';

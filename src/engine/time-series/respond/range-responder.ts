@@ -9,7 +9,7 @@ import {
   type CacheVerdict,
   FETCH,
   TAKEN,
-} from '../../pipeline/exchange/contracts/response-cache.js';
+} from '../../pipeline/exchange/caching/response-cache.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { SelfCheck } from '../check/self-check.js';

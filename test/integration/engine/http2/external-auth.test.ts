@@ -2,9 +2,9 @@ import * as grpc from '@grpc/grpc-js';
 import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
-import { SUSPENDED } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { SUSPENDED } from '../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { TimerWheel } from '../../../../src/engine/base/time/timer-wheel.js';
-import type { UpstreamTarget } from '../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import {
   authorizationService,
   ExternalAuthorization,

@@ -6,7 +6,7 @@ import { expect } from 'chai';
 import * as counter from '../../../../src/shared/telemetry/engine-counters.js';
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import type { Http2Connector } from '../../../../src/engine/protocols/http2/connector.js';
-import { FRESH } from '../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import { FRESH } from '../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import * as frame from '../../../../src/engine/protocols/http2/frame.js';
 import { PENDING } from '../../../../src/engine/transport/transport.js';
 import { TestAuthority } from '../../../support/certificates.js';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { INTERCEPT } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT } from '../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { CacheHarness, type PendingFetch } from '../../../support/engine/cache-harness.js';
 
 describe('ObjectCache: progressive collapsed forwarding', () => {

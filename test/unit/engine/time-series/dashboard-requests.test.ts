@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { TimerWheel } from '../../../../src/engine/base/time/timer-wheel.js';
 import { ProgressWatch } from '../../../../src/engine/cache/fetch/progress-watch.js';
 import { BodyChunk } from '../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { TAKEN } from '../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import { TAKEN } from '../../../../src/engine/pipeline/exchange/caching/response-cache.js';
 import type { Exchange, ResponseTap } from '../../../../src/engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import {

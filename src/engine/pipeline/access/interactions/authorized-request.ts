@@ -1,5 +1,5 @@
 /** What ExternalAuth checks first on a rule with TricksterFilters: a copy without what the filters of policies have set. */
-import { isVerifiedHeader } from '../../exchange/client/caller.js';
+import { isVerifiedHeader } from '../../exchange/authentication/caller.js';
 import {
   copyHeaders,
   hasSameValues,
@@ -7,12 +7,12 @@ import {
   removals,
   snapshotOf,
   withhold,
-} from '../../exchange/client/request-edits.js';
+} from '../../exchange/steps/request-edits.js';
 import type { PipelineExchange } from '../../exchange/exchange.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import { CREDENTIAL_HEADERS } from '../../exchange/message/identity-fields.js';
 import { checkpoint, revertHeaders } from './edits.js';
-import { type Edit, historyOf } from '../../exchange/client/step-history.js';
+import { type Edit, historyOf } from '../../exchange/steps/step-history.js';
 
 export function firstRequest(exchange: PipelineExchange): PlainRequestHead {
   const undo = checkpoint(exchange);

@@ -4,16 +4,16 @@
  */
 import type { RuleControl } from '../../../../shared/ir/request-order.js';
 import { type Denial, UNCHANGED, type Verdict } from '../../exchange/authentication/authenticator.js';
-import { type Caller, joinCallers } from '../../exchange/client/caller.js';
-import { changedHeaders, copyHeaders, snapshotOf } from '../../exchange/client/request-edits.js';
-import { CONTINUE, RESPONDED, type StepOutcome, SUSPENDED } from '../../exchange/contracts/step-outcome.js';
+import { type Caller, joinCallers } from '../../exchange/authentication/caller.js';
+import { changedHeaders, copyHeaders, snapshotOf } from '../../exchange/steps/request-edits.js';
+import { CONTINUE, RESPONDED, type StepOutcome, SUSPENDED } from '../../exchange/steps/step-outcome.js';
 import type { PipelineExchange, RequestStep } from '../../exchange/exchange.js';
 import type { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { ExternalAuthorization } from '../../filters/external-auth/external-auth.js';
 import type { ControlSlot } from '../control-slot.js';
 import { maySetHeader } from '../identity-headers.js';
 import { checkpoint, revertHeaders } from './edits.js';
-import { EarlyReads, type Edit, historyOf } from '../../exchange/client/step-history.js';
+import { EarlyReads, type Edit, historyOf } from '../../exchange/steps/step-history.js';
 
 /** An ExternalAuth of the rule that follows a filter. */
 export interface LaterService {

@@ -1,7 +1,7 @@
 /** Records, reverts and overrides the edits of steps. All wrapped steps are synchronous. */
 import type { HttpFilter } from '../../../../shared/ir/http-filter.js';
 import type { TrustLevel } from '../../../../shared/ir/request-order.js';
-import { isVerifiedHeader } from '../../exchange/client/caller.js';
+import { isVerifiedHeader } from '../../exchange/authentication/caller.js';
 import {
   changedHeaders,
   copyHeaders,
@@ -10,14 +10,14 @@ import {
   restore,
   type Snapshot,
   snapshotOf,
-} from '../../exchange/client/request-edits.js';
-import { CacheDirectives } from '../../exchange/contracts/cache-directives.js';
-import { CONTINUE, RESPONDED } from '../../exchange/contracts/step-outcome.js';
+} from '../../exchange/steps/request-edits.js';
+import { CacheDirectives } from '../../exchange/caching/cache-directives.js';
+import { CONTINUE, RESPONDED } from '../../exchange/steps/step-outcome.js';
 import type { PipelineExchange, RequestStep } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { ControlSlot } from '../control-slot.js';
-import { type Edit, historyOf } from '../../exchange/client/step-history.js';
+import { type Edit, historyOf } from '../../exchange/steps/step-history.js';
 
 export function continuing(run: (exchange: PipelineExchange) => void): RequestStep {
   return {

@@ -1,6 +1,6 @@
 /** The additional, early run of a TricksterFilter in front of the steps of a less trusted owner. */
 import type { RuleControl } from '../../../../shared/ir/request-order.js';
-import { type Caller, isVerifiedHeader } from '../../exchange/client/caller.js';
+import { type Caller, isVerifiedHeader } from '../../exchange/authentication/caller.js';
 import {
   containsAny,
   difference,
@@ -9,12 +9,12 @@ import {
   type Snapshot,
   snapshotOf,
   withhold,
-} from '../../exchange/client/request-edits.js';
-import { CONTINUE, RESPONDED } from '../../exchange/contracts/step-outcome.js';
+} from '../../exchange/steps/request-edits.js';
+import { CONTINUE, RESPONDED } from '../../exchange/steps/step-outcome.js';
 import type { RequestStep, StepExchange } from '../../exchange/exchange.js';
 import type { ControlSlot } from '../control-slot.js';
 import { checkpoint, continuing, revertHeaders } from './edits.js';
-import { historyOf } from '../../exchange/client/step-history.js';
+import { historyOf } from '../../exchange/steps/step-history.js';
 
 const KEPT_UNCHECKED = 'a TricksterFilter keeps a value that its precheck has hidden from other guards';
 const KEPT_UNCHECKED_FIX = 'Attach the filter and those guards at the same level.';

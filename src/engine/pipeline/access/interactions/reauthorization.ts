@@ -17,8 +17,8 @@ import {
   copyHeaders,
   copyParameters,
   hasSameValues,
-} from '../../exchange/client/request-edits.js';
-import { CONTINUE, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
+} from '../../exchange/steps/request-edits.js';
+import { CONTINUE, type StepOutcome } from '../../exchange/steps/step-outcome.js';
 import type { AuthExchange, RequestStep } from '../../exchange/exchange.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';

@@ -19,7 +19,7 @@ import {
   type RuleStep,
   TRUST_LEVELS,
 } from '../../../../shared/ir/request-order.js';
-import { CONTINUE, RESPONDED } from '../../exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED } from '../../exchange/steps/step-outcome.js';
 import type { RequestStep } from '../../exchange/exchange.js';
 import type { CompiledFilters } from '../../filters/compile-filters.js';
 import { ExternalAuthorization } from '../../filters/external-auth/external-auth.js';

@@ -14,7 +14,7 @@ import {
   type Reuse,
   type SlotUsage,
   type Unavailable,
-} from '../contracts/upstream.js';
+} from '../backend/upstream.js';
 import { addressOf, isSameEndpoint } from './endpoint-names.js';
 import { SLOW_CONNECT_MS } from './reachability.js';
 import {

@@ -5,7 +5,7 @@ import {
   type ServiceResponse,
   type ServiceFault,
 } from './service-call.js';
-import type { UpstreamTarget } from '../contracts/upstream.js';
+import type { UpstreamTarget } from '../backend/upstream.js';
 
 /** Sends one request to a service. Never rejects. */
 export function callService(

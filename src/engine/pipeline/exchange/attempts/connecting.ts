@@ -1,7 +1,7 @@
 import { isExhaustion } from '../../../transport/transport-faults.js';
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import type { ClientTlsOptions, ConnectOptions, TransportError } from '../../../transport/transport.js';
-import type { ConnectLimits } from '../contracts/upstream.js';
+import type { ConnectLimits } from '../backend/upstream.js';
 
 /** How a connector opens its connections. */
 export interface ConnectSettings {

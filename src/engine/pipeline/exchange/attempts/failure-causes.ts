@@ -1,8 +1,8 @@
 /** Names the cause of a failed attempt. */
 import { CAUSES, type RefusalId } from '../../../../shared/causes/causes.js';
 import type { TransportError } from '../../../transport/transport.js';
-import type { Failure } from '../contracts/failure.js';
-import type { UpstreamFailure } from '../contracts/upstream.js';
+import type { Failure } from '../gateway-responses/failure.js';
+import type { UpstreamFailure } from '../backend/upstream.js';
 import { statusOf } from './retry-rules.js';
 
 const BY_KIND: Readonly<Record<UpstreamFailure['kind'], RefusalId>> = {

@@ -1,4 +1,4 @@
-import type { UpstreamTarget } from '../contracts/upstream.js';
+import type { UpstreamTarget } from '../backend/upstream.js';
 
 /**
  * Limits the hedged calls to one service. Hedging helps while other endpoints respond promptly. If none does,

@@ -13,7 +13,7 @@ import {
   type UpstreamHandler,
   type UpstreamStream,
   type UpstreamTarget,
-} from '../contracts/upstream.js';
+} from '../backend/upstream.js';
 import { BodyStore } from '../body/body-store.js';
 import { Attempts, reportFailure, type Sender } from './attempts.js';
 import { HedgeBudget } from './hedge-budget.js';

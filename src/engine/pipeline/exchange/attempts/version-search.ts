@@ -3,7 +3,7 @@
  * lacks. A request that gets 404 is therefore retried on the other versions.
  */
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
-import { type EndpointConnector, isUnavailable, type Unavailable } from '../contracts/upstream.js';
+import { type EndpointConnector, isUnavailable, type Unavailable } from '../backend/upstream.js';
 import type { BackendEntry, Exchange, RuleEntry } from '../exchange.js';
 import { addressOf, isSameEndpoint } from './endpoint-names.js';
 

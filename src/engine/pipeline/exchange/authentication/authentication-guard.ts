@@ -1,14 +1,14 @@
 import { messageOf } from '../../../../shared/util/errors.js';
-import { joinCallers } from '../client/caller.js';
+import { joinCallers } from './caller.js';
 import type { AuthExchange, StepExchange, PipelineExchange } from '../exchange.js';
 import { FieldList, type Fields } from '../message/fields.js';
-import { isGrpc } from '../responses/grpc-response.js';
+import { isGrpc } from '../gateway-responses/grpc-response.js';
 import { type ResponseHead, PlainResponseHead } from '../message/heads.js';
-import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../contracts/step-outcome.js';
+import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../steps/step-outcome.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 import type { IdentityFields } from '../message/identity-fields.js';
-import type { CredentialSource } from '../client/credentials.js';
-import { addSessionCookies } from '../responses/response-steps.js';
+import type { CredentialSource } from './credentials.js';
+import { addSessionCookies } from '../steps/response-steps.js';
 import { CpuLimitExceeded } from '../../../../shared/util/cpu-meter.js';
 
 /** Allows a request if its authenticator does, and passes the caller's identity to the backend. */

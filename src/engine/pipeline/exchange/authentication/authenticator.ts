@@ -3,8 +3,8 @@
  * `auth_request` in snippets.
  */
 import type { RefusalId } from '../../../../shared/causes/causes.js';
-import type { Caller } from '../client/caller.js';
-import type { CredentialSource } from '../client/credentials.js';
+import type { Caller } from './caller.js';
+import type { CredentialSource } from './credentials.js';
 import type { AuthExchange } from '../exchange.js';
 import type { FieldList, Fields } from '../message/fields.js';
 import type { IdentityFields } from '../message/identity-fields.js';

@@ -1,5 +1,5 @@
 import type { WriteOutcome } from '../../../transport/transport.js';
-import type { DownstreamStream } from '../contracts/downstream.js';
+import type { DownstreamStream } from '../downstream/downstream.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 import type { TunnelEnd } from '../tunnel.js';
 import type { BodyChunk } from './body-chunk.js';

@@ -4,7 +4,7 @@ import { reportCause } from '../../../../shared/causes/report-cause.js';
 import type { ContentCoding } from '../../../../shared/ir/http.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { ENCODERS } from '../compression/encoders.js';
-import type { DownstreamStream } from '../contracts/downstream.js';
+import type { DownstreamStream } from '../downstream/downstream.js';
 import type { InboundExchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';

@@ -1,5 +1,5 @@
 import { WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
-import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
+import type { DownstreamContext, DownstreamStream } from '../downstream/downstream.js';
 
 /**
  * A stream without a client: the client has disconnected, or there never was one. It accepts every write at

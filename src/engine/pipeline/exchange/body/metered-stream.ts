@@ -5,7 +5,7 @@ import {
   creditBodyBytes,
 } from '../../../../shared/util/cpu-meter.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
-import type { DownstreamStream } from '../contracts/downstream.js';
+import type { DownstreamStream } from '../downstream/downstream.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from './body-chunk.js';

@@ -1,7 +1,7 @@
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { ByteAllowance, type ResponsePace } from './byte-allowance.js';
-import type { DownstreamStream } from '../contracts/downstream.js';
+import type { DownstreamStream } from '../downstream/downstream.js';
 import type { InboundExchange } from '../exchange.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';

@@ -1,5 +1,5 @@
 import type { WriteOutcome } from '../../../transport/transport.js';
-import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
+import type { DownstreamContext, DownstreamStream } from '../downstream/downstream.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import type { TunnelEnd } from '../tunnel.js';

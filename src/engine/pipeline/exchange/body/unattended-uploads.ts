@@ -1,7 +1,7 @@
 import { isSafe } from '../attempts/retry-rules.js';
-import type { UpstreamStream } from '../contracts/upstream.js';
+import type { UpstreamStream } from '../backend/upstream.js';
 import type { Exchange } from '../exchange.js';
-import { isGrpc } from '../responses/grpc-response.js';
+import { isGrpc } from '../gateway-responses/grpc-response.js';
 
 /**
  * The maximum number of uploads per worker that continue after their client has disconnected. They have no

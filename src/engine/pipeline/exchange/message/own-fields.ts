@@ -1,4 +1,4 @@
-import type { DownstreamContext } from '../contracts/downstream.js';
+import type { DownstreamContext } from '../downstream/downstream.js';
 import { FieldBlock } from './fields.js';
 import type { RequestHead, ResponseHead } from './heads.js';
 

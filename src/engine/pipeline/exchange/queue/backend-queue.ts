@@ -9,7 +9,7 @@ import {
   isUnavailable,
   type Unavailable,
   type UpstreamTarget,
-} from '../contracts/upstream.js';
+} from '../backend/upstream.js';
 import type { ResponseHead } from '../message/heads.js';
 import { isSameEndpoint } from '../attempts/endpoint-names.js';
 import { Timer, type TimerWheel } from '../../../base/time/timer-wheel.js';

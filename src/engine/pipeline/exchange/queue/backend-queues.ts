@@ -1,5 +1,5 @@
 import { backendNameOf, backendPortOf, type Upstream } from '../../../../shared/ir/upstream.js';
-import type { UpstreamTarget } from '../contracts/upstream.js';
+import type { UpstreamTarget } from '../backend/upstream.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
 import { BackendQueue, type QueuedUpstream } from './backend-queue.js';
 import { QueueCounts } from './queue-counts.js';

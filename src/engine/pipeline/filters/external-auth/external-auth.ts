@@ -9,9 +9,9 @@ import {
   misconfigured,
   type Verdict,
 } from '../../exchange/authentication/authenticator.js';
-import { changedHeaders } from '../../exchange/client/request-edits.js';
-import type { StepOutcome } from '../../exchange/contracts/step-outcome.js';
-import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import { changedHeaders } from '../../exchange/steps/request-edits.js';
+import type { StepOutcome } from '../../exchange/steps/step-outcome.js';
+import type { UpstreamTarget } from '../../exchange/backend/upstream.js';
 import type { AuthExchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
 import { GrpcAuthorization } from './grpc-authorization.js';

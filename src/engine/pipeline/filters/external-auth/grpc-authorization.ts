@@ -7,7 +7,7 @@ import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead, type ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
-import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../exchange/backend/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
 import { ServiceCall, type ServiceCallOptions } from '../../exchange/attempts/service-call.js';
 import { authorized, denied, failed } from './authorization-outcome.js';
@@ -30,7 +30,7 @@ import {
   type Verdict,
 } from '../../exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../exchange/message/identity-fields.js';
-import { fieldsForService } from '../../exchange/client/credentials.js';
+import { fieldsForService } from '../../exchange/authentication/credentials.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** The length of the flag and size prefix before each gRPC message. */

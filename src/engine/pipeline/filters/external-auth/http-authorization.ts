@@ -3,14 +3,14 @@ import type { AuthExchange } from '../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
-import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../exchange/backend/upstream.js';
 import { authorized, denied, failed } from './authorization-outcome.js';
 import { checkWithBody } from './forwarded-body.js';
 import { forwardableNames } from './forwardable-fields.js';
 import { callAuthService } from '../../exchange/authentication/auth-service.js';
 import type { Authenticator, Verdict } from '../../exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../exchange/message/identity-fields.js';
-import { fieldsForService } from '../../exchange/client/credentials.js';
+import { fieldsForService } from '../../exchange/authentication/credentials.js';
 
 /** Calls an HTTP service. 200 allows the request, and any other response goes to the client. */
 export class HttpAuthorization implements Authenticator {

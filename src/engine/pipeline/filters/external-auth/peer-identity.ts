@@ -7,7 +7,7 @@ import {
 } from '../../../../shared/formats/tls/verify-chain.js';
 import { BoundedMap } from '../../../../shared/util/collections/bounded-map.js';
 import { alternativeNamesOf } from '../../../transport/tls/identity.js';
-import type { DownstreamContext } from '../../exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../exchange/downstream/downstream.js';
 
 /** A client certificate as `AttributeContext.Peer` describes it. */
 interface PeerIdentity {

@@ -8,7 +8,7 @@ import {
 } from '../../../../../src/controls/authentication/auth-request/step.js';
 import { AuthenticationGuard } from '../../../../../src/engine/pipeline/exchange/authentication/authentication-guard.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
-import { SUSPENDED } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { SUSPENDED } from '../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { FakeExchange, fieldsOf } from '../../../../support/engine/fake-exchange.js';
 import { PlayedService } from '../../../../support/engine/played-service.js';

@@ -4,8 +4,8 @@ import {
   ClientCertificateAuthenticator,
   type ClientCertificateOptions,
 } from '../../../../../src/controls/authentication/client-certificate/step.js';
-import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
-import { handshakeOf } from '../../../../../src/engine/pipeline/exchange/contracts/handshake.js';
+import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/downstream/downstream.js';
+import { handshakeOf } from '../../../../../src/engine/pipeline/exchange/downstream/handshake.js';
 import type { Server } from '../../../../../src/shared/ir/listener.js';
 import { serverOf } from '../../../../support/engine/routing-fixture.js';
 import { compilePattern } from '../../../../../src/engine/pipeline/routing/pattern.js';

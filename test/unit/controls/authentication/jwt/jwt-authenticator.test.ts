@@ -20,7 +20,7 @@ import { BusNode } from '../../../../../src/engine/base/threads/message-bus.js';
 import { workerBusOf } from '../../../../support/linked-buses.js';
 import { jwtStep } from '../../../../../src/controls/authentication/jwt/step.js';
 import { controlServices } from '../../../../support/engine/access-fixture.js';
-import type { UpstreamTarget } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 
 const NOW_MS = 1_800_000_000_000;
 const NOW = NOW_MS / 1000;

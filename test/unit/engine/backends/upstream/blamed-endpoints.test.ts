@@ -4,7 +4,7 @@ import type {
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
-} from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { DatagramSession } from '../../../../../src/engine/protocols/l4/datagram-session.js';
 import { Relay } from '../../../../../src/engine/protocols/l4/relay.js';
 import { StreamDestination } from '../../../../../src/engine/protocols/l4/stream-destination.js';

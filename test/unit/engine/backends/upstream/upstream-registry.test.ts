@@ -8,7 +8,7 @@ import { SecretBytes } from '../../../../../src/shared/util/secret-bytes.js';
 import {
   isUnavailable,
   type EndpointConnector,
-} from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { UpstreamRegistry } from '../../../../../src/engine/backends/upstream/upstream-registry.js';
 import { SecureContexts } from '../../../../../src/engine/transport/tls/secure-contexts.js';
 import type { ClientTlsOptions } from '../../../../../src/engine/transport/transport.js';

@@ -11,7 +11,7 @@ import type { CacheStore, StoredObject } from '../../../../../src/engine/cache/s
 import {
   type CacheDirectives,
   directivesOf,
-} from '../../../../../src/engine/pipeline/exchange/contracts/cache-directives.js';
+} from '../../../../../src/engine/pipeline/exchange/caching/cache-directives.js';
 import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { BackendEntry } from '../../../../../src/engine/pipeline/exchange/exchange.js';
-import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import { FETCH } from '../../../../../src/engine/pipeline/exchange/caching/response-cache.js';
 import { isPrivate } from '../../../../../src/engine/cache/sharing/gate.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { backendOf, CacheHarness, type OriginResponse } from '../../../../support/engine/cache-harness.js';

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 
 import { CacheKeys } from '../../../../../src/engine/cache/keys/cache-keys.js';
 import { permitQuery, permitResult } from '../../../../../src/engine/cache/sharing/query-gate.js';
-import type { Caller } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
-import { directivesOf } from '../../../../../src/engine/pipeline/exchange/contracts/cache-directives.js';
+import type { Caller } from '../../../../../src/engine/pipeline/exchange/authentication/caller.js';
+import { directivesOf } from '../../../../../src/engine/pipeline/exchange/caching/cache-directives.js';
 import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { responseChangesOf } from '../../../../../src/engine/pipeline/filters/policy-response-headers.js';

@@ -6,8 +6,11 @@ import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js'
 import { stripSessionCookies } from '../../../../../src/controls/authentication/oidc/session-cookies.js';
 import { Bypass } from '../../../../../src/engine/cache/semantics/request-rules.js';
 import { Tenants } from '../../../../../src/engine/cache/sharing/tenants.js';
-import { type Caller, joinCallers } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
-import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import {
+  type Caller,
+  joinCallers,
+} from '../../../../../src/engine/pipeline/exchange/authentication/caller.js';
+import { FETCH } from '../../../../../src/engine/pipeline/exchange/caching/response-cache.js';
 import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
 import { includesScope, storingScopeOf } from '../../../../../src/shared/ir/storing-scope.js';
 import { CacheHarness, CACHING_POLICY } from '../../../../support/engine/cache-harness.js';

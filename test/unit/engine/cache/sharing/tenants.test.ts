@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { type TenantPolicy, Tenants } from '../../../../../src/engine/cache/sharing/tenants.js';
-import type { Caller } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
+import type { Caller } from '../../../../../src/engine/pipeline/exchange/authentication/caller.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
 interface Query {

@@ -4,7 +4,7 @@ import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body
 import type {
   UpstreamHandler,
   UpstreamTarget,
-} from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';

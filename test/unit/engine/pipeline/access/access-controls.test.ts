@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import type { IpAcl } from '../../../../../src/controls/ip-acl/config.js';
 import { AccessControls } from '../../../../../src/engine/pipeline/access/access-controls.js';
 import type { PlainControl } from '../../../../../src/engine/pipeline/access/compiled-control.js';
-import { CONTINUE } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE } from '../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { controlServices, ipAclOf } from '../../../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 import { toClassControl } from '../../../../../src/controls/definitions.js';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { ExchangeClock } from '../../../../../src/engine/pipeline/exchange/parts/exchange-clock.js';
+import { ExchangeClock } from '../../../../../src/engine/pipeline/exchange/exchange-clock.js';
 import { manualWheel } from '../../../../support/engine/manual-wheel.js';
 
 type TimedExchange = ConstructorParameters<typeof ExchangeClock>[0];

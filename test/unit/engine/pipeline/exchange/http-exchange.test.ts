@@ -9,11 +9,11 @@ import {
 import type { HttpExchange } from '../../../../../src/engine/pipeline/exchange/http-exchange.js';
 import { HttpExchangeRunner } from '../../../../../src/engine/pipeline/exchange/http-exchange-runner.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { INTERCEPT } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { INTERCEPT } from '../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import type {
   Unavailable,
   UpstreamFailure,
-} from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { FAILED, PENDING, WRITTEN } from '../../../../../src/engine/transport/transport.js';
 import { exchangeBetween as setUp, Tap } from '../../../../support/engine/exchange-between.js';
 

@@ -7,8 +7,8 @@ import {
   RESPONDED,
   CONTINUE,
   type StepOutcome,
-} from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
-import type { UpstreamTarget } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
+import type { UpstreamTarget } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import {
   type CompiledFilters,
   compileFilters,

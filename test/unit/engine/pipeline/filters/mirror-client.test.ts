@@ -9,7 +9,7 @@ import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body
 import type {
   UpstreamHandler,
   UpstreamTarget,
-} from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { MirrorClient } from '../../../../../src/engine/pipeline/filters/mirror-client.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../../../src/engine/transport/transport.js';
 import { FakeExchange, routeEntryOf } from '../../../../support/engine/fake-exchange.js';

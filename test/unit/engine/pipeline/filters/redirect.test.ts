@@ -4,7 +4,7 @@ import type { ResponseStep } from '../../../../../src/engine/pipeline/exchange/e
 import {
   RESPONDED,
   type StepOutcome,
-} from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+} from '../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { Redirect } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
 import type { RequestRedirect } from '../../../../../src/shared/ir/http-filter.js';
 import { FakeExchange, routeEntryOf } from '../../../../support/engine/fake-exchange.js';

@@ -7,7 +7,7 @@ import {
   FRESH,
   type Reuse,
   type UpstreamHandler,
-} from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { Http1Connector } from '../../../../../src/engine/protocols/http1/http1-connector.js';
 import { Http1UpstreamWorker } from '../../../../../src/engine/protocols/http1/http1-upstream-worker.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/downstream/downstream.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import {
   DEFAULT_DOWNSTREAM_TIMEOUTS,

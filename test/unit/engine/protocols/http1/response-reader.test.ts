@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
-import type { UpstreamHandler } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import type { UpstreamHandler } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { Http1UpstreamWorker } from '../../../../../src/engine/protocols/http1/http1-upstream-worker.js';
 import {
   AWAITING_HEAD,

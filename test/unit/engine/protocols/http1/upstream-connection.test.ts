@@ -3,7 +3,7 @@ import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/me
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
-import { ANY, type UpstreamHandler } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import { ANY, type UpstreamHandler } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { Http1UpstreamConnection } from '../../../../../src/engine/protocols/http1/upstream-connection.js';
 import { Http1UpstreamWorker } from '../../../../../src/engine/protocols/http1/http1-upstream-worker.js';
 import { BufferPool, type PooledBuffer } from '../../../../../src/engine/transport/buffer-pool.js';

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect } from 'chai';
 import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { ANY, type UpstreamFailure } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import { ANY, type UpstreamFailure } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { Http2Connector } from '../../../../../src/engine/protocols/http2/connector.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { WRITTEN } from '../../../../../src/engine/transport/transport.js';

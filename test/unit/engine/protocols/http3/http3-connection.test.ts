@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 import { statusOfCause } from '../../../../../src/shared/causes/causes.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
-import { ConnectionContext } from '../../../../../src/engine/pipeline/exchange/contracts/connection-context.js';
-import type { DownstreamStream } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import { ConnectionContext } from '../../../../../src/engine/pipeline/exchange/downstream/connection-context.js';
+import type { DownstreamStream } from '../../../../../src/engine/pipeline/exchange/downstream/downstream.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import {
   PlainResponseHead,

@@ -3,7 +3,7 @@ import {
   type RuleServices,
   RuleCompiler,
 } from '../../../../../src/engine/runtime/data-plane/rule-compiler.js';
-import { CONTINUE } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE } from '../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { compileFilters, NO_FILTERS } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
 import { SessionTokens } from '../../../../../src/engine/pipeline/filters/session-token.js';
 import { SessionTable } from '../../../../../src/engine/backends/upstream/session-table.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { TrustedProxies } from '../../../../../src/engine/pipeline/exchange/client/trusted-proxies.js';
-import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import { TrustedProxies } from '../../../../../src/engine/pipeline/exchange/client-address/trusted-proxies.js';
+import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/downstream/downstream.js';
 import { TimerWheel } from '../../../../../src/engine/base/time/timer-wheel.js';
 import { StreamDestination } from '../../../../../src/engine/protocols/l4/stream-destination.js';
 import {

@@ -6,7 +6,7 @@ import { SeriesFindings } from '../../../../../src/engine/cache/admin/series-fin
 import { ProgressWatch } from '../../../../../src/engine/cache/fetch/progress-watch.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import type { Exchange, ResponseTap } from '../../../../../src/engine/pipeline/exchange/exchange.js';
-import { TAKEN } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import { TAKEN } from '../../../../../src/engine/pipeline/exchange/caching/response-cache.js';
 import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import type { MessageBus, Topic } from '../../../../../src/engine/base/threads/message-bus.js';

@@ -8,7 +8,7 @@ import {
   type AttemptOutcome,
 } from '../../../../../../src/engine/pipeline/exchange/attempts/retry-rules.js';
 import { SHED } from '../../../../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
-import type { UpstreamFailure } from '../../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import type { UpstreamFailure } from '../../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 
 const outcome = (kind: UpstreamFailure['kind'], extra: Partial<AttemptOutcome> = {}): AttemptOutcome => ({
   failure: { kind, detail: '' },

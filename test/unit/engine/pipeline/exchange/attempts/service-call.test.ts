@@ -8,7 +8,7 @@ import { BodyChunk } from '../../../../../../src/engine/pipeline/exchange/body/b
 import type {
   UpstreamHandler,
   UpstreamTarget,
-} from '../../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+} from '../../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { FieldList } from '../../../../../../src/engine/pipeline/exchange/message/fields.js';
 import {
   PlainRequestHead,

@@ -14,10 +14,7 @@ import {
   denial,
   type Verdict,
 } from '../../../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
-import {
-  CONTINUE,
-  SUSPENDED,
-} from '../../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { CONTINUE, SUSPENDED } from '../../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { FieldList } from '../../../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { IdentityFields } from '../../../../../../src/engine/pipeline/exchange/message/identity-fields.js';

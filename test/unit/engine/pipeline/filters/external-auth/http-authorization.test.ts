@@ -5,7 +5,7 @@ import type { ExternalAuth } from '../../../../../../src/shared/ir/http-filter.j
 import {
   type StepOutcome,
   SUSPENDED,
-} from '../../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+} from '../../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
 import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
 import {
   authorizationService,

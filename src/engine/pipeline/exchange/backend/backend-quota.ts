@@ -1,0 +1,45 @@
+import type { RefusalFailure } from '../gateway-responses/failure.js';
+
+/**
+ * A rate limit that counts only requests that reach a backend. Its key was computed when the limit's step
+ * ran.
+ */
+export interface BackendLimit {
+  /** Returns the refusal that `take` would return now, and counts nothing. */
+  peek(): RefusalFailure | undefined;
+  take(): RefusalFailure | undefined;
+}
+
+/**
+ * Decides once whether a request's rate limits allow it to reach a backend. The cache's background fetches
+ * for that request share the decision.
+ */
+export class BackendQuota {
+  /** Set once the request has been refused. */
+  refusal: RefusalFailure | undefined = undefined;
+  #undecided: BackendLimit[] = [];
+
+  add(limit: BackendLimit): void {
+    this.#undecided.push(limit);
+  }
+
+  /**
+   * Whether `charge` would refuse. Such a request should not start a fetch that other requests are collapsed
+   * onto.
+   */
+  get isExhausted(): boolean {
+    return this.refusal !== undefined || this.#undecided.some((limit) => limit.peek());
+  }
+
+  /**
+   * Charges the request to its limits on the first call, and returns the refusal if there is one. If one
+   * limit refuses it, the others are not charged.
+   */
+  charge(): RefusalFailure | undefined {
+    const limits = this.#undecided;
+    this.#undecided = [];
+    if (limits.length > 1) for (const limit of limits) this.refusal ??= limit.peek();
+    for (const limit of limits) this.refusal ??= limit.take();
+    return this.refusal;
+  }
+}

@@ -1,0 +1,131 @@
+import { isIPv6 } from 'node:net';
+import { isOffloadedFor } from '../client-address/tls-offload.js';
+import type { ListenerSettings } from '../../../../shared/ir/listener.js';
+import type { DownstreamContext } from './downstream.js';
+import type { Handshake } from './handshake.js';
+import { FieldBlock, type Fields } from '../message/fields.js';
+import { stalledMsOf } from '../../../transport/tcp-info.js';
+import type { Connection, PeerCertificate } from '../../../transport/transport.js';
+
+/**
+ * The headers that pass the origin of a request to a backend. `x`: `X-Forwarded-For`, `-Proto` and `-Host`.
+ * `standard`: `Forwarded` (RFC 7239).
+ */
+export type ForwardedForm = 'x' | 'standard' | 'both' | 'none';
+
+export interface ConnectionContextInit {
+  readonly listener: string;
+  readonly settings: ListenerSettings;
+  readonly secure: boolean;
+  readonly isTlsOffloaded?: boolean;
+  readonly handshake?: Handshake | undefined;
+  readonly sniServer: string | undefined;
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localAddress: string;
+  readonly publicPort: number;
+  readonly trusted: boolean;
+  readonly forwarded: ForwardedForm;
+  /** The source of the client certificate, which is read on demand. */
+  readonly connection?: Pick<Connection, 'peerCertificate' | 'progress'>;
+  readonly offersHttp3?: DownstreamContext['offersHttp3'];
+}
+
+export class ConnectionContext implements DownstreamContext {
+  readonly listener: string;
+  readonly settings: ListenerSettings;
+  readonly secure: boolean;
+  readonly isTlsOffloaded: boolean;
+  readonly handshake: Handshake | undefined;
+  sniServer: string | undefined;
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localAddress: string;
+  readonly publicPort: number;
+  readonly trusted: boolean;
+  readonly isClientVerified: boolean;
+  readonly offersHttp3: DownstreamContext['offersHttp3'];
+  logins: DownstreamContext['logins'] = undefined;
+  readonly #connection: Pick<Connection, 'peerCertificate' | 'progress'> | undefined;
+  readonly #form: ForwardedForm;
+  #lastAuthority: string | undefined = undefined;
+  #lastBlock: FieldBlock | undefined = undefined;
+
+  constructor(init: ConnectionContextInit) {
+    this.listener = init.listener;
+    this.settings = init.settings;
+    this.secure = init.secure;
+    this.isTlsOffloaded = init.isTlsOffloaded ?? false;
+    this.handshake = init.handshake;
+    this.sniServer = init.sniServer;
+    this.remoteAddress = withoutMapping(init.remoteAddress);
+    this.remotePort = init.remotePort;
+    this.localAddress = withoutMapping(init.localAddress);
+    this.publicPort = init.publicPort;
+    this.trusted = init.trusted;
+    this.#form = init.forwarded;
+    this.#connection = init.connection;
+    this.isClientVerified = init.handshake?.clientValidation === 'require';
+    this.offersHttp3 = init.offersHttp3;
+  }
+
+  get clientCertificate(): PeerCertificate | undefined {
+    return this.secure ? this.#connection?.peerCertificate() : undefined;
+  }
+
+  stalledMs(): number {
+    return stalledMsOf(this.#connection);
+  }
+
+  addForwarded(fields: Fields, authority: string): void {
+    if (this.trusted || this.isTlsOffloaded) mergeForwarded(fields, this.#forwarded(authority));
+    // Serializing the headers into a `FieldBlock` costs more than adding them once, so that is done only when
+    // a connection repeats an authority.
+    else if (authority === this.#lastAuthority) fields.addBlock(this.#preparedFor(authority));
+    else {
+      this.#lastAuthority = authority;
+      this.#lastBlock = undefined;
+      const flat = this.#forwarded(authority);
+      for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+    }
+  }
+
+  #preparedFor(authority: string): FieldBlock {
+    return (this.#lastBlock ??= new FieldBlock(this.#forwarded(authority)));
+  }
+
+  #forwarded(authority: string): string[] {
+    const proto = this.secure || isOffloadedFor(this, authority) ? 'https' : 'http';
+    const flat: string[] = [];
+    if (this.#form === 'x' || this.#form === 'both') {
+      flat.push('x-forwarded-for', this.remoteAddress, 'x-forwarded-proto', proto);
+      if (authority !== '') flat.push('x-forwarded-host', authority);
+    }
+    if (this.#form === 'standard' || this.#form === 'both') {
+      // RFC 7239 section 6: IPv6 addresses are bracketed, and values that are not tokens are quoted.
+      const client = isIPv6(this.remoteAddress) ? `"[${this.remoteAddress}]"` : this.remoteAddress;
+      const host = authority === '' ? '' : `;host="${authority}"`;
+      flat.push('forwarded', `for=${client}${host};proto=${proto}`);
+    }
+    return flat;
+  }
+}
+
+/** Dual-stack sockets report ::ffff:10.0.0.1, whereas backends and access lists expect 10.0.0.1. */
+function withoutMapping(address: string): string {
+  return address.startsWith('::') ? address.replace(/^::ffff:(?=\d+\.)/i, '') : address;
+}
+
+/**
+ * Appends this hop to `Forwarded` and `X-Forwarded-For`. Keeps the scheme and host that a trusted proxy sent.
+ */
+function mergeForwarded(fields: Fields, flat: readonly string[]): void {
+  for (let i = 0; i + 1 < flat.length; i += 2) {
+    const name = flat[i] ?? '';
+    const value = flat[i + 1] ?? '';
+    const before = fields.getAll(name);
+    if (before.length === 0) fields.add(name, value);
+    else if (name === 'forwarded' || name === 'x-forwarded-for')
+      fields.set(name, [...before, value].join(', '));
+  }
+}

@@ -1,0 +1,48 @@
+import type { Failure } from './gateway-responses/failure.js';
+import type { InboundBody } from './body/inbound-body.js';
+import type { DownstreamStream } from './downstream/downstream.js';
+import type { Termination } from './exchange-record.js';
+import type { ExchangeServices } from './exchange-services.js';
+import type { Exchange, InboundExchange, RuleEntry } from './exchange.js';
+import type { Tunnel } from './tunnel.js';
+import type { ExchangeClock } from './exchange-clock.js';
+
+type Writable<T> = { -readonly [K in keyof T]: T[K] };
+
+/**
+ * The writable view of an exchange for `RequestStages`, `BackendFetch` and `ClientResponse`. They fill in the
+ * log record, which steps and caches only read.
+ */
+export interface ExchangeState
+  extends Writable<Exchange>, Pick<InboundExchange, 'onRequestAbort' | 'onResponseDrain'> {
+  readonly services: ExchangeServices;
+  /** The client's stream, or a substitute once the client has disconnected. */
+  stream: DownstreamStream;
+  readonly body: InboundBody;
+  readonly clock: ExchangeClock;
+  /** Set after a 101. */
+  readonly tunnel: Tunnel | undefined;
+  /** The exchange has been reported to the log and metrics, although its backend fetch may continue. */
+  readonly recorded: boolean;
+  /** The endpoint that session persistence prefers. */
+  preferred: string | undefined;
+
+  /**
+   * Returns `performance.now()`, or `startedAt` during the synchronous start of the request, to save a clock
+   * read.
+   */
+  now(): number;
+  startClock(rule: RuleEntry): void;
+  stopClock(): void;
+  pauseBody(): void;
+  resumeBody(): void;
+  /** The backend has accepted the part of the request body that it was given. */
+  onBodyDrain(): void;
+  enterTunnel(): void;
+  count(cell: number, by: number): void;
+  /** Cancels the producer of the response, because the rest is not needed. */
+  abandon(): void;
+  /** Sends an error response, like `refuse`, for an existing `Failure`. */
+  fail(failure: Failure): void;
+  finish(termination: Termination, detail: string, now?: number): void;
+}
