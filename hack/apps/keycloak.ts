@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeJwt } from 'jose';
 import type { Browser, Page } from 'playwright-core';
 
-import { merged } from '../../test/support/docs/example-state.js';
+import { merged } from '../../test/support/merged.js';
 import { until } from '../../test/support/until.js';
 import { Gateway } from './support/gateway.js';
 import { CLIENT_SECRET, KeycloakRealm, PASSWORD } from './support/keycloak-realm.js';

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer, get, type IncomingMessage, request } from 'node:http';
+import { createServer, request } from 'node:http';
 
 import type { Page } from 'playwright-core';
 
 import { serveMerged } from '../../src/tools/cli/plugin/merged-server.js';
 import { freePort } from '../../test/support/free-port.js';
+import { sendRequest } from '../../test/support/send-request.js';
 import { until } from '../../test/support/until.js';
 import type { DemoGateway } from '../demo/demo-gateway.js';
 import { httpRoute, object, rule, toYaml } from '../demo/shop-objects.js';
@@ -68,14 +69,8 @@ export async function checkFirewall({ page, gateway, check, open, screenshot }: 
     let id = '';
     await until(
       async () => {
-        const sent = get({
-          host: '127.0.0.1',
-          port: gateway.ports.http,
-          path,
-          headers: { host: 'guarded.localhost' },
-        });
-        const [response] = (await once(sent, 'response')) as [IncomingMessage];
-        id = String(response.resume().headers['x-trickster-waf-id'] ?? '');
+        const { headers } = await sendRequest(gateway.ports.http, { host: 'guarded.localhost', path });
+        id = String(headers['x-trickster-waf-id'] ?? '');
         return id !== '';
       },
       300,
@@ -99,16 +94,9 @@ export async function checkFirewallTuning({ page, gateway, check, screenshot }: 
     gateway.writeObjects('firewall.yaml', toYaml([route, policy]));
     await page.getByLabel('Clients that must trigger a rule').fill('1');
     const path = "/pages/17?text=canary'+or+'1'='1";
-    const request = {
-      host: '127.0.0.1',
-      port: gateway.ports.http,
-      path,
-      headers: { host: 'guarded.localhost' },
-    };
     await until(
       async () => {
-        const [response] = (await once(get(request), 'response')) as [IncomingMessage];
-        response.resume();
+        await sendRequest(gateway.ports.http, { host: 'guarded.localhost', path });
         await page.getByRole('button', { name: 'Propose a policy' }).click();
         return (await page.locator('main').innerText()).includes('path: /pages/*');
       },
@@ -199,10 +187,7 @@ async function checkForms({ page, gateway, check, open, screenshot }: Session): 
     await open('tail?host=markup.localhost');
     const row = page.locator('tbody tr', { hasText: path });
     const isShown = async (): Promise<boolean> => {
-      get(
-        { host: '127.0.0.1', port: gateway.ports.http, path, headers: { host: 'markup.localhost' } },
-        (response) => response.resume(),
-      );
+      await sendRequest(gateway.ports.http, { host: 'markup.localhost', path });
       return (await row.count()) > 0;
     };
     await until(isShown, 300, 30_000);

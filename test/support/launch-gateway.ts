@@ -1,4 +1,4 @@
-/** The one way in which tests and scripts start the built gateway. */
+/** Runs the built gateway with any command line. To serve objects, use `startGateway`. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';

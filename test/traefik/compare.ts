@@ -202,7 +202,7 @@ async function serveConverted(
   ingressPort: number,
 ): Promise<readonly string[]> {
   const { migrateCommand } = await import('../../src/tools/cli/migrate-command.js');
-  const { startStandalone } = await import('../support/app/standalone-gateway.js');
+  const { startGateway } = await import('../support/start-gateway.js');
   const { OUR_CLASS } = await import('../support/translation/manifests.js');
   const file = join(RESULTS, 'config.yaml');
   writeFileSync(file, JSON.stringify({ kubernetes: { ingress: { http_port: ingressPort } } }));
@@ -225,8 +225,11 @@ async function serveConverted(
   if (outputs.some(({ exitCode }) => exitCode !== 0)) throw new Error(report);
   await mustRun(['kubectl', 'create', '--dry-run=server', '--validate=false', '-f', '-'], { input: text });
   const objects = [OUR_CLASS, ...backends].map((one) => JSON.stringify(one));
-  await startStandalone([...objects, text].join('\n---\n'), {
-    kubernetes: { defaults: { addressing: 'shared' } },
+  await startGateway({
+    objects: [...objects, text].join('\n---\n'),
+    config: {
+      kubernetes: { defaults: { addressing: 'shared' } },
+    },
   });
   return report.split('\n');
 }

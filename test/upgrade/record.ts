@@ -2,85 +2,49 @@
  * `record.ts CHECKOUT SCENARIOS OUTCOMES` serves the scenarios with the built gateway of a checkout, and writes the
  * outcome of each request. It runs in a network namespace of its own, so both releases use the manifests' own ports.
  */
-import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import http from 'node:http';
-import https from 'node:https';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 
-import { merged } from '../support/docs/example-state.js';
-import { GatewayProcess } from '../support/launch-gateway.js';
-import { TemporaryDirectory } from '../support/temporary-directory.js';
+import { merged } from '../support/merged.js';
+import { sendRequest, type TestResponse } from '../support/send-request.js';
+import { MANAGEMENT_TOKEN, TestGateway } from '../support/start-gateway.js';
 import { Backends } from './backends.js';
-import {
-  CONTROLLER,
-  GATEWAY_API,
-  type Manifest,
-  type Outcome,
-  type Probe,
-  type Scenario,
-} from './scenario.js';
+import type { Manifest, Outcome, Probe, Scenario } from './scenario.js';
 
-const MANAGEMENT = 'http://127.0.0.1:8484/trickster';
-const TOKEN = 'token-of-the-upgrade-test';
+/** No scenario has a listener on the management or metrics port. */
+const PORTS = { http: 80, https: 443, mgmt: 8484, metrics: 8481 };
 
 const [checkout = '', input = '', output = ''] = process.argv.slice(2);
 const log = `${output}.log`;
 writeFileSync(log, '');
 const backends = new Backends();
 
-class Gateway {
-  readonly #directory = new TemporaryDirectory();
-  readonly #process: GatewayProcess;
-  #revision = 0;
-
-  constructor(configuration: unknown) {
-    const file = merged(configuration, {
-      engine: { workers: 1 },
-      mgmt: { token_file: this.#directory.write('token', TOKEN) },
-    });
-    this.#directory.write('objects/all.yaml', '');
-    const flags = ['--config', this.#directory.write('config.yaml', JSON.stringify(file))];
-    this.#process = new GatewayProcess(['run', ...flags, '--source', this.#directory.at('objects')], {
+async function start(gateway: TestGateway, configuration: unknown): Promise<void> {
+  await gateway.reservePorts(PORTS);
+  await gateway.start({
+    objects: [],
+    config: merged({ kubernetes: { defaults: { addressing: 'shared' } } }, configuration) as object,
+    child: {
       dist: join(checkout, 'dist'),
       node: [join(checkout, 'node_modules/.bin/node')],
       env: { TRICKSTER_WARM_UP: '0s' },
-    });
-  }
-
-  /** Leaves nothing of the earlier scenario: no cached response, and no last valid version of an object. */
-  async serve(objects: readonly Manifest[]): Promise<void> {
-    await this.#apply([]);
-    const purge = await fetch(`${MANAGEMENT}/purge`, {
-      method: 'POST',
-      headers: { authorization: `Bearer ${TOKEN}` },
-      body: 'everything=true',
-    });
-    if (!purge.ok) throw new Error(`the purge failed: ${await purge.text()}`);
-    await this.#apply(objects);
-  }
-
-  async stop(): Promise<void> {
-    await this.#process.stop();
-    appendFileSync(log, this.#process.output);
-    this.#directory.remove();
-  }
-
-  /** Status describes what is served, so the objects are served once a marker among them has a status. */
-  async #apply(objects: readonly Manifest[]): Promise<void> {
-    const name = `revision-${++this.#revision}-marker`;
-    const spec = { controllerName: CONTROLLER };
-    const marker = { apiVersion: `${GATEWAY_API}/v1`, kind: 'GatewayClass', metadata: { name }, spec };
-    const yaml = [...objects, marker].map((object) => JSON.stringify(object)).join('\n---\n');
-    renameSync(this.#directory.write('next', yaml), this.#directory.at('objects/all.yaml'));
-    await this.#process.until(`the status of ${name}`, async () => {
-      const status = await fetch(`${MANAGEMENT}/status`).catch(() => undefined);
-      return (await status?.text())?.includes(name) === true;
-    });
-  }
+    },
+  });
 }
 
-function cacheOutcomeOf({ headers }: http.IncomingMessage): string {
+/** Leaves nothing of the earlier scenario: no cached response, and no last valid version of an object. */
+async function serve(gateway: TestGateway, objects: readonly Manifest[]): Promise<void> {
+  await gateway.edit([]);
+  const purge = await fetch(`${gateway.mgmt}/trickster/purge`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${MANAGEMENT_TOKEN}` },
+    body: 'everything=true',
+  });
+  if (!purge.ok) throw new Error(`the purge failed: ${await purge.text()}`);
+  await gateway.edit(objects);
+}
+
+function cacheOutcomeOf({ headers }: TestResponse): string {
   const status = String(headers['cache-status']);
   if (/; hit\b/.test(status)) return 'hit';
   if (status.includes('fwd=partial')) return 'partial';
@@ -91,25 +55,19 @@ async function send(probe: Probe): Promise<Outcome> {
   const { host, path, port = 80, method, headers, body } = probe;
   backends.probe = probe;
   const signal = AbortSignal.timeout(30_000);
-  const options = {
-    host: '127.0.0.1',
-    port,
-    path,
-    method,
-    headers: { host, ...headers },
-    agent: false,
-    signal,
-  };
   try {
-    const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-      const request = probe.isTls
-        ? https.request({ ...options, servername: host, rejectUnauthorized: false }, resolve)
-        : http.request(options, resolve);
-      request.on('error', reject).end(body);
+    const response = await sendRequest(port, {
+      host,
+      path,
+      method,
+      headers,
+      body,
+      signal,
+      isSecure: probe.isTls === true,
     });
-    const content = await text(response);
+    const content = Buffer.from(response.body, 'latin1').toString();
     return {
-      status: String(response.statusCode),
+      status: String(response.status),
       location: response.headers.location,
       'proxy-status': response.headers['proxy-status']?.toString(),
       cache: cacheOutcomeOf(response),
@@ -123,19 +81,21 @@ async function send(probe: Probe): Promise<Outcome> {
 const scenarios = JSON.parse(readFileSync(input, 'utf8')) as readonly Scenario[];
 const outcomes: Record<string, Outcome[]> = {};
 
-async function run({ common, sites }: Scenario, gateway: Gateway): Promise<void> {
-  await gateway.serve(backends.standInFor([...common, ...sites.flatMap(({ objects }) => objects)]));
+async function run({ common, sites }: Scenario, gateway: TestGateway): Promise<void> {
+  await serve(gateway, backends.standInFor([...common, ...sites.flatMap(({ objects }) => objects)]));
   for (const { name, probes } of sites)
     for (const probe of probes) (outcomes[name] ??= []).push(await send(probe));
 }
 
 await backends.listen();
 for (const group of Map.groupBy(scenarios, ({ configuration }) => JSON.stringify(configuration)).values()) {
-  const gateway = new Gateway(group[0]?.configuration);
+  const gateway = new TestGateway();
   try {
+    await start(gateway, group[0]?.configuration);
     for (const scenario of group) await run(scenario, gateway);
   } finally {
     await gateway.stop();
+    appendFileSync(log, gateway.child?.output ?? '');
   }
 }
 writeFileSync(output, JSON.stringify(outcomes, undefined, 1));

@@ -5,8 +5,9 @@ import { basename, join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 
 import { KINDS } from '../../src/control-plane/apis/kinds.js';
-import { AUTHORITY, ExampleState, merged } from '../support/docs/example-state.js';
+import { AUTHORITY, ExampleState } from '../support/docs/example-state.js';
 import { codeBlocks, proseOf } from '../support/docs/pages.js';
+import { merged } from '../support/merged.js';
 import type { TemporaryDirectory } from '../support/temporary-directory.js';
 import { BACKEND_PORT, type Manifest, type Probe, type Scenario } from './scenario.js';
 

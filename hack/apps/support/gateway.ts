@@ -6,9 +6,9 @@ import { type Browser, chromium } from 'playwright-core';
 import { stringify } from 'yaml';
 
 import { TestAuthority } from '../../../test/support/certificates.js';
-import { merged } from '../../../test/support/docs/example-state.js';
 import { freePort } from '../../../test/support/free-port.js';
 import { gatewayCommand } from '../../../test/support/launch-gateway.js';
+import { merged } from '../../../test/support/merged.js';
 import { until } from '../../../test/support/until.js';
 import { fromManual, type Manifest, sampleManifests, service } from './manifests.js';
 import { installDebian } from './packages.js';

@@ -10,7 +10,7 @@ import { Dice } from '../../../test/support/seeded-random.js';
 import { TemporaryDirectory } from '../../../test/support/temporary-directory.js';
 import { until } from '../../../test/support/until.js';
 import { type Fault, FAULTS, Pod, prepareNetwork } from './pod.js';
-import { type Proxy, SITE, startGateway, startHaproxy, startNginx } from './proxies.js';
+import { type Proxy, SITE, startHaproxy, startNginx, startTrickster } from './proxies.js';
 
 const SEED = Number(process.env['STRESS_SEED'] ?? 1);
 /** Each round has every fault once. */
@@ -60,7 +60,7 @@ const laneOf = (proxy: Proxy): Lane => ({
   agent: new Agent({ keepAlive: true }),
   lost: { GET: 0, POST: 0 },
 });
-const ours = laneOf(await startGateway(8000, addresses()));
+const ours = laneOf(await startTrickster(8000, addresses()));
 const peers = [
   startNginx(8001, addresses(), directory, 0),
   startNginx(8002, addresses(), directory, 1),

@@ -4,15 +4,9 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 
-import {
-  gatewayOf,
-  manifestsOf,
-  policyOf,
-  routeOf,
-  serviceOf,
-} from '../../../test/support/app/endpoint-sites.js';
-import { startStandalone } from '../../../test/support/app/standalone-gateway.js';
+import { gatewayOf, policyOf, routeOf, serviceOf } from '../../../test/support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../../test/support/basic-objects.js';
+import { startGateway } from '../../../test/support/start-gateway.js';
 import type { TemporaryDirectory } from '../../../test/support/temporary-directory.js';
 import { POD_PORT } from './pod.js';
 
@@ -29,24 +23,23 @@ export interface Proxy {
   stop(): Promise<unknown>;
 }
 
-export async function startGateway(port: number, initial: readonly string[]): Promise<Proxy> {
-  const objectsOf = (addresses: readonly string[]): string =>
-    manifestsOf([
-      ...BASIC_OBJECTS,
-      gatewayOf(port),
-      ...serviceOf(
-        SITE,
-        addresses.map((address) => ({ address, port: POD_PORT })),
-      ),
-      routeOf(SITE, SITE, { retry: { attempts: RETRIES }, timeouts: { backendRequest: `${RESPONSE_MS}ms` } }),
-      policyOf('Service', SITE, { backends: { connectTimeout: `${CONNECT_MS}ms` } }),
-    ]);
-  const gateway = await startStandalone(objectsOf(initial));
+export async function startTrickster(port: number, initial: readonly string[]): Promise<Proxy> {
+  const objectsOf = (addresses: readonly string[]): object[] => [
+    ...BASIC_OBJECTS,
+    gatewayOf(port),
+    ...serviceOf(
+      SITE,
+      addresses.map((address) => ({ address, port: POD_PORT })),
+    ),
+    routeOf(SITE, SITE, { retry: { attempts: RETRIES }, timeouts: { backendRequest: `${RESPONSE_MS}ms` } }),
+    policyOf('Service', SITE, { backends: { connectTimeout: `${CONNECT_MS}ms` } }),
+  ];
+  const gateway = await startGateway({ objects: objectsOf(initial) });
   return {
     name: 'gateway',
     port,
     setEndpoints: (addresses) => {
-      gateway.edit(() => objectsOf(addresses));
+      gateway.write(objectsOf(addresses));
     },
     stop: () => gateway.stop(),
   };

@@ -9,10 +9,10 @@ import { Agent } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { TrafficReport } from '../../../src/operations/management/api/traffic.js';
-import { gatewayOf, manifestsOf, requestSite, serviceOf } from '../../../test/support/app/endpoint-sites.js';
-import { startStandalone } from '../../../test/support/app/standalone-gateway.js';
+import { gatewayOf, requestSite, serviceOf } from '../../../test/support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../../test/support/basic-objects.js';
 import { Dice } from '../../../test/support/seeded-random.js';
+import { startGateway } from '../../../test/support/start-gateway.js';
 import { TemporaryDirectory } from '../../../test/support/temporary-directory.js';
 import { until } from '../../../test/support/until.js';
 import { Pod, POD_PORT, prepareNetwork } from './pod.js';
@@ -204,12 +204,11 @@ const common = [
   ...serviceOf('healthy', [{ address: healthy.address, port: POD_PORT }]),
 ];
 const directory = new TemporaryDirectory();
-const gateway = await startStandalone(manifestsOf(common), {
-  engine: { workers: 2 },
-  kubernetes: {
-    defaults: { addressing: 'pool' },
-    external_names: true,
-    allowed_local_networks: ['127.2.0.0/16'],
+const gateway = await startGateway({
+  objects: common,
+  config: {
+    engine: { workers: 2 },
+    kubernetes: { external_names: true, allowed_local_networks: ['127.2.0.0/16'] },
   },
 });
 
@@ -219,7 +218,7 @@ async function readQueues(): Promise<NonNullable<TrafficReport['queues']>> {
 
 async function runBatch(sites: readonly Site[]): Promise<void> {
   const publish = (): void => {
-    gateway.edit(() => manifestsOf([...common, ...sites.flatMap(({ objects }) => objects)]));
+    gateway.write([...common, ...sites.flatMap(({ objects }) => objects)]);
   };
   const [pods, lanes] = [sites.flatMap((site) => site.pods), sites.flatMap((site) => site.lanes)];
   await Promise.all(pods.map((pod) => pod.start()));

@@ -1,10 +1,9 @@
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { BASIC_OBJECTS, gatewayOn } from '../../support/basic-objects.js';
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { sendRequest } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
 const [CLASS, POOL] = BASIC_OBJECTS;
 const PARAMETERS = { name: 'controls', namespace: 'trickster-gateway' };
@@ -13,11 +12,11 @@ describe('the controls that a class references', () => {
   const app = new FixtureService('app', [
     ({ url, socket }, response) => (url === '/broken' ? socket.destroy() : response.end('app')),
   ]);
-  let gateway: FixtureGateway;
+  let gateway: TestGateway;
 
   before(async () => {
     const objects = [
-      POOL,
+      POOL!,
       {
         ...CLASS,
         spec: {
@@ -39,15 +38,15 @@ describe('the controls that a class references', () => {
       },
       await app.start(),
     ];
-    gateway = await FixtureGateway.start(
-      ({ http }) => [...objects, ...gatewayOn(http, 'TCP')].map((one) => stringify(one)).join('---\n'),
-      {
+    gateway = await startGateway({
+      objects: ({ http }) => [...objects, ...gatewayOn(http, 'TCP')],
+      config: {
         listeners: { default: { trusted_proxies: ['127.0.0.1'] } },
         ip_acls: { office: { allow: ['192.0.2.0/24'] } },
         rate_limiters: { fair: { limit: 2, window: '1h' } },
         error_pages: { friendly: { '5xx': { body: 'We are sorry.' } } },
       },
-    );
+    });
   });
   after(async () => {
     await gateway.stop();

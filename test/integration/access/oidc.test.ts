@@ -379,13 +379,10 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     const [kim, lee] = [await signedIn(address, 'kim'), await signedIn(address, 'lee')];
     const body = `logout_token=${await fixture.logoutToken({ sub: 'lee' })}`;
     await first.send({ host: 'notified.test', path: '/oauth2/notify', method: 'POST', body });
-    first.serveWithout(['HTTPRoute']);
-    await until(async () => (await kim.send(address)).status === 404, 50, 30_000);
-    first.serveWithout([]);
-    await until(async () => (await kim.send(address)).status === 200, 50, 30_000);
-    let status = 404;
-    // The other worker may get the revision a moment later.
-    await until(async () => ({ status } = await lee.send(address)).status !== 404);
-    expect(status).to.equal(401);
+    await first.serveWithout(['HTTPRoute']);
+    expect((await kim.send(address)).status).to.equal(404);
+    await first.serveWithout([]);
+    expect((await kim.send(address)).status).to.equal(200);
+    expect((await lee.send(address)).status).to.equal(401);
   });
 });

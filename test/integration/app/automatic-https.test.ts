@@ -14,8 +14,8 @@ import { calculateJwkThumbprint, type JWK } from 'jose';
 
 import { BASICS } from '../../support/basic-objects.js';
 import { TestAuthority } from '../../support/certificates.js';
-import { FixtureGateway, type GatewayPorts } from '../../support/ingress/fixture-gateway.js';
 import { sendRequest } from '../../support/send-request.js';
+import { type GatewayPorts, startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until } from '../../support/until.js';
 
@@ -40,7 +40,7 @@ const decode = (part: string): { jwk?: JWK; csr?: string } =>
 
 describe('automatic HTTPS', () => {
   let files: TemporaryDirectory;
-  let gateway: FixtureGateway | undefined;
+  let gateway: TestGateway | undefined;
   let ports: GatewayPorts;
   let [orders, thumbprint, challengeResponse, issued] = [0, '', '', ''];
 
@@ -104,7 +104,7 @@ spec:
       tls: { options: { trickstercache.org/acme: 'true' } }
 `;
     };
-    gateway = await FixtureGateway.start(manifests, { acme });
+    gateway = await startGateway({ objects: manifests, config: { acme } });
   }
 
   async function isTrusted(): Promise<boolean> {

@@ -12,11 +12,11 @@ import {
   serviceOf,
   shopObject,
 } from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { runDiff } from '../../support/diff.js';
 import { freePort } from '../../support/free-port.js';
-import { once, until } from '../../support/until.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
+import { once } from '../../support/until.js';
 
 const PATH = { type: 'PathPrefix', value: '/pages' };
 const SESSION = [{ type: 'RegularExpression', name: 'cookie', value: '.*session=.*' }];
@@ -80,7 +80,7 @@ describe('a rule is inserted beside a cached rule', () => {
   const backend = createServer(({ headers }, response) => {
     response.setHeader('cache-control', 'max-age=3600').end(headers.cookie ? 'member' : 'guest');
   });
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let port: number;
   let common: object[];
 
@@ -98,13 +98,13 @@ describe('a rule is inserted beside a cached rule', () => {
       ...serviceOf('site', endpoints),
       ...serviceOf('canary', endpoints),
     ];
-    gateway = await startStandalone(manifests(CASES.flatMap((one) => siteOf(one, false))));
+    gateway = await startGateway({ objects: manifests(CASES.flatMap((one) => siteOf(one, false))) });
     for (const { name } of CASES) {
       await pageOf(name, { cookie: 'session=1' });
       expect(await pageOf(name), name).to.equal('member');
     }
-    gateway.edit(() => manifests([...CASES.flatMap((one) => siteOf(one, true)), routeOf('edited', 'site')]));
-    await until(async () => (await pageOf('edited')) === 'guest');
+    await gateway.edit(manifests([...CASES.flatMap((one) => siteOf(one, true)), routeOf('edited', 'site')]));
+    expect(await pageOf('edited')).to.equal('guest');
   });
 
   after(async () => {

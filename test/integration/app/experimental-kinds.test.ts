@@ -1,15 +1,14 @@
 import { expect } from 'chai';
 
-import { stringify } from 'yaml';
-
 import { readMessage } from '../../../src/shared/formats/protobuf.js';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
 import { freePorts } from '../../support/free-ports.js';
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { CERTIFICATE, FixtureService } from '../../support/ingress/fixture-service.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 import { until } from '../../support/until.js';
 import { describeWithLoopbackRange } from '../../support/loopback.js';
+import { moveToThisThread } from '../../support/engine/move-to-this-thread.js';
 
 const API = 'gateway.networking.k8s.io/v1';
 const EXPERIMENTAL = 'gateway.networking.x-k8s.io';
@@ -92,7 +91,7 @@ describeWithLoopbackRange('XBackend, XTelemetryPolicy and zones', function () {
     },
   );
   let servers: readonly AnyProtocolServer[] = [];
-  let gateway: FixtureGateway;
+  let gateway: TestGateway;
   const get = (name: string, headers = {}) =>
     fetch(`http://${addressOf(name)}:${gateway.ports.http}/`, { headers }).then((response) =>
       response.text(),
@@ -122,44 +121,41 @@ describeWithLoopbackRange('XBackend, XTelemetryPolicy and zones', function () {
       targetRefs: [{ kind: 'Service', name: 'probed' }],
       backends: { healthCheck: { tcp: {} } },
     };
-    gateway = await FixtureGateway.start(
-      async ({ http }) =>
-        [
-          await collector.start(),
-          {
-            apiVersion: 'trickstercache.org/v1alpha1',
-            kind: 'AddressPool',
-            metadata: { name: 'lab' },
-            spec: { addresses: SITES.map(addressOf) },
-          },
-          {
-            apiVersion: API,
-            kind: 'GatewayClass',
-            metadata: { name: 'lab' },
-            spec: { controllerName: CONTROLLER_NAME },
-          },
-          {
-            apiVersion: 'certificates.k8s.io/v1',
-            kind: 'ClusterTrustBundle',
-            metadata: { name: 'lab' },
-            spec: { trustBundle: CERTIFICATE.certificate },
-          },
-          object('XBackend', 'external', external, `${EXPERIMENTAL}/v1alpha1`),
-          ...site('external', http, { group: EXPERIMENTAL, kind: 'XBackend', name: 'external' }),
-          ...['healthy', 'down', 'probed'].flatMap((name) => [
-            ...zoned(name, [name === 'healthy' ? near : closed, far]),
-            ...site(name, http, { name, port: 80 }),
-          ]),
-          object('TricksterTrafficPolicy', 'probed', probed, 'trickstercache.org/v1alpha1'),
-          ...site('json', http, { name: 'healthy', port: 80 }),
-          telemetry('json', 4318),
-          ...site('grpc', http, { name: 'healthy', port: 80 }),
-          telemetry('grpc', 4317, { parentBasedSampling: { mode: 'Disabled' } }),
-        ]
-          .map((one) => stringify(one))
-          .join('---\n'),
-      { kubernetes: { zone: 'here', defaults: { addressing: 'pool' } } },
-    );
+    gateway = await startGateway({
+      objects: async ({ http }) => [
+        await collector.start(),
+        {
+          apiVersion: 'trickstercache.org/v1alpha1',
+          kind: 'AddressPool',
+          metadata: { name: 'lab' },
+          spec: { addresses: SITES.map(addressOf) },
+        },
+        {
+          apiVersion: API,
+          kind: 'GatewayClass',
+          metadata: { name: 'lab' },
+          spec: { controllerName: CONTROLLER_NAME },
+        },
+        {
+          apiVersion: 'certificates.k8s.io/v1',
+          kind: 'ClusterTrustBundle',
+          metadata: { name: 'lab' },
+          spec: { trustBundle: CERTIFICATE.certificate },
+        },
+        object('XBackend', 'external', external, `${EXPERIMENTAL}/v1alpha1`),
+        ...site('external', http, { group: EXPERIMENTAL, kind: 'XBackend', name: 'external' }),
+        ...['healthy', 'down', 'probed'].flatMap((name) => [
+          ...zoned(name, [name === 'healthy' ? near : closed, far]),
+          ...site(name, http, { name, port: 80 }),
+        ]),
+        object('TricksterTrafficPolicy', 'probed', probed, 'trickstercache.org/v1alpha1'),
+        ...site('json', http, { name: 'healthy', port: 80 }),
+        telemetry('json', 4318),
+        ...site('grpc', http, { name: 'healthy', port: 80 }),
+        telemetry('grpc', 4317, { parentBasedSampling: { mode: 'Disabled' } }),
+      ],
+      config: { kubernetes: { zone: 'here' } },
+    });
   });
 
   after(async () => {
@@ -204,7 +200,7 @@ describeWithLoopbackRange('XBackend, XTelemetryPolicy and zones', function () {
   });
 
   it('the last spans are exported at shutdown, with UTF-8 in their attributes', async () => {
-    const dataPlane = await gateway.moveToThisThread();
+    const dataPlane = await moveToThisThread(gateway);
     await get('json', { 'x-tenant': Buffer.from('münchen').toString('latin1') });
     await dataPlane.close();
     expect(String(exported.get('/v1/traces secret'))).to.contain('"münchen"');

@@ -1,9 +1,10 @@
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { until } from '../../support/until.js';
+import { ingressConfig } from '../../support/ingress/ingress-config.js';
 
 const OURS = 'trickstercache.org/v1alpha1';
 const metadata = { name: 'web', namespace: 'shop' };
@@ -23,7 +24,7 @@ describe('a TricksterFilter on an Ingress', function () {
     (_request, response) => response.setHeader('cache-control', 'max-age=600').end(String(++serial)),
   ]);
   let serviceObject: object;
-  let gateway: FixtureGateway;
+  let gateway: TestGateway;
 
   const manifests = (source: string, key: string): string => {
     const backend = { service: { name: 'web', port: { number: 80 } } };
@@ -69,17 +70,17 @@ describe('a TricksterFilter on an Ingress', function () {
   };
   const get = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${gateway.ports.http}${path}`);
   const body = async (): Promise<string> => (await get('/')).text();
-  const status = async (): Promise<string> =>
-    (await fetch(`http://127.0.0.1:${gateway.ports.mgmt ?? 0}/trickster/status`)).text();
+  const status = async (): Promise<string> => (await fetch(`${gateway.mgmt}/trickster/status`)).text();
   const change = async (version: string, key: string): Promise<void> => {
-    gateway.replace(manifests(sourceOf(version), key));
-    await until(async () => (await get('/other')).headers.get('x-version') === version + String(key.length));
+    await gateway.edit(manifests(sourceOf(version), key));
+    expect((await get('/other')).headers.get('x-version')).to.equal(version + String(key.length));
   };
 
   before(async () => {
     serviceObject = await service.start();
-    gateway = await FixtureGateway.start(() => manifests(sourceOf('a'), 'hunter2'), {
-      defaults: { filters: true },
+    gateway = await startGateway({
+      objects: manifests(sourceOf('a'), 'hunter2'),
+      config: ingressConfig({ defaults: { filters: true } }),
     });
   });
 
@@ -105,8 +106,8 @@ describe('a TricksterFilter on an Ingress', function () {
   });
 
   it('fails closed while its source is invalid', async () => {
-    gateway.replace(manifests('export function (', 'hunter2'));
-    await until(async () => (await get('/')).status === 500);
+    await gateway.edit(manifests('export function (', 'hunter2'));
+    expect((await get('/')).status).to.equal(500);
     await until(async () => (await status()).includes('filter.ts in ConfigMap shop/web: line 1, column 17'));
   });
 });

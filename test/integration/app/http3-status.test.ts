@@ -7,34 +7,19 @@ import { HTTP3_CONDITION } from '../../../src/control-plane/graph/conditions/htt
 import { siteOn } from '../../support/basic-objects.js';
 import { describeWithHttp3 } from '../../support/client-protocols.js';
 import { freePort } from '../../support/free-port.js';
-import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { once, until } from '../../support/until.js';
-import { createGateway, testOptions } from '../../support/app/standalone-gateway.js';
+import { startGateway } from '../../support/start-gateway.js';
+import { once } from '../../support/until.js';
 
 describe('the HTTP/3 condition of a running listener', function () {
   this.timeout(60_000);
 
   /** Also checks that the listener is programmed. */
   async function conditionOn(port: number, engine: object): Promise<Condition | undefined> {
-    const directory = new TemporaryDirectory();
-    directory.write('objects/all.yaml', siteOn(port, port, 'HTTP/3'));
-    let conditions: readonly Condition[] = [];
-    const gateway = await createGateway(
-      directory.at('objects'),
-      testOptions({ engine: { workers: 1, ...engine } }),
-      ({ statuses }) => {
-        conditions = statuses
-          .flatMap(({ status }) => (status.shape === 'gateway' ? status.listeners : []))
-          .flatMap((listener) => listener.conditions);
-      },
-    );
-    try {
-      await gateway.start();
-      await until(() => conditions.length > 0, 5, 50_000);
-    } finally {
-      await gateway.stop(AbortSignal.abort());
-      directory.remove();
-    }
+    const gateway = await startGateway({ objects: siteOn(port, port, 'HTTP/3'), config: { engine } });
+    const conditions = gateway
+      .outcome!.statuses.flatMap(({ status }) => (status.shape === 'gateway' ? status.listeners : []))
+      .flatMap((listener) => listener.conditions);
+    await gateway.stop();
     expect(conditions.find(({ type }) => type === 'Programmed')?.status).to.equal('True');
     return conditions.find(({ type }) => type === HTTP3_CONDITION);
   }

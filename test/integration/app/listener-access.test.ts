@@ -1,10 +1,8 @@
 import { expect } from 'chai';
 
-import { stringify } from 'yaml';
-
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { sendRequest, type TestRequest } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 
 const API = 'gateway.networking.k8s.io/v1';
@@ -47,76 +45,77 @@ describe('access control on listeners', function () {
   ]);
   const second = new FixtureService('second');
   const services = [app, other, auth, second];
-  let gateway: FixtureGateway;
+  let gateway: TestGateway;
   const get = (host: string, target = '/', context: TestRequest = {}) =>
     sendRequest(gateway.ports, { host, path: target, ...context });
 
   before(async () => {
-    gateway = await FixtureGateway.start(async ({ http: port }) => {
-      const listener = (name: string, ...requests: readonly object[]): object => ({
-        name,
-        port,
-        protocol: 'HTTP',
-        hostname: `${name}.test`,
-        ...(requests.length > 0 && { filters: { requests } }),
-      });
-      const extension = {
-        type: 'ExtensionRef',
-        extensionRef: { group: 'example.com', kind: 'Firewall', name: 'a' },
-      };
-      const rewrite = {
-        type: 'URLRewrite',
-        urlRewrite: { path: { type: 'ReplaceFullPath', replaceFullPath: '/' } },
-      };
-      const objects = [
-        ...(await Promise.all(services.map((service) => service.start()))),
-        {
-          apiVersion: 'trickstercache.org/v1alpha1',
-          kind: 'AddressPool',
-          metadata: { name: 'a' },
-          spec: { addresses: ['127.0.0.1'] },
-        },
-        {
-          apiVersion: API,
-          kind: 'GatewayClass',
-          metadata: { name: 'lab' },
-          spec: { controllerName: CONTROLLER_NAME },
-        },
-        {
-          apiVersion: 'v1',
-          kind: 'Secret',
-          metadata: { name: 'users', namespace: 'shop' },
-          stringData: { auth: 'ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' },
-        },
-        object('Gateway', 'edge', {
-          gatewayClassName: 'lab',
-          listeners: [
-            { name: 'any', port, protocol: 'HTTP' },
-            listener('filtered', authFilter('auth'), authFilter('second', 'x-other')),
-            listener('missing', authFilter('nobody')),
-            listener('extension', extension),
-            listener('staff'),
-            listener('exact'),
-          ],
-        }),
-        route('app', undefined, {}),
-        route('admins', 'filtered', {
-          matches: [{ headers: [{ name: 'x-role', value: 'admin' }] }],
-          ...toOther,
-        }),
-        passwordPolicy('staff', { kind: 'Gateway', name: 'edge', sectionName: 'staff' }),
-        route('solver', 'staff', { ...path(CHALLENGE, 'Exact'), ...toOther }),
-        route('prefix', 'staff', path(`${CHALLENGE}2`)),
-        route('rewritten', 'staff', { ...path(`${CHALLENGE}3`, 'Exact'), filters: [rewrite] }),
-        route('typo', 'any', path('/typo')),
-        passwordPolicy('typo', { kind: 'HTTPRoute', name: 'typo', sectionName: 'no-such-rule' }),
-        route('group', 'any', path('/group')),
-        passwordPolicy('group', { group: 'example.com', kind: 'HttpRoute', name: 'group' }),
-        route('wildcard', 'exact', { ...path('/a/b'), ...toOther }, ['*.test']),
-        route('specific', 'exact', path('/a'), ['exact.test']),
-      ];
-      return objects.map((one) => stringify(one)).join('---\n');
-    }, {});
+    gateway = await startGateway({
+      objects: async ({ http: port }) => {
+        const listener = (name: string, ...requests: readonly object[]): object => ({
+          name,
+          port,
+          protocol: 'HTTP',
+          hostname: `${name}.test`,
+          ...(requests.length > 0 && { filters: { requests } }),
+        });
+        const extension = {
+          type: 'ExtensionRef',
+          extensionRef: { group: 'example.com', kind: 'Firewall', name: 'a' },
+        };
+        const rewrite = {
+          type: 'URLRewrite',
+          urlRewrite: { path: { type: 'ReplaceFullPath', replaceFullPath: '/' } },
+        };
+        return [
+          ...(await Promise.all(services.map((service) => service.start()))),
+          {
+            apiVersion: 'trickstercache.org/v1alpha1',
+            kind: 'AddressPool',
+            metadata: { name: 'a' },
+            spec: { addresses: ['127.0.0.1'] },
+          },
+          {
+            apiVersion: API,
+            kind: 'GatewayClass',
+            metadata: { name: 'lab' },
+            spec: { controllerName: CONTROLLER_NAME },
+          },
+          {
+            apiVersion: 'v1',
+            kind: 'Secret',
+            metadata: { name: 'users', namespace: 'shop' },
+            stringData: { auth: 'ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' },
+          },
+          object('Gateway', 'edge', {
+            gatewayClassName: 'lab',
+            listeners: [
+              { name: 'any', port, protocol: 'HTTP' },
+              listener('filtered', authFilter('auth'), authFilter('second', 'x-other')),
+              listener('missing', authFilter('nobody')),
+              listener('extension', extension),
+              listener('staff'),
+              listener('exact'),
+            ],
+          }),
+          route('app', undefined, {}),
+          route('admins', 'filtered', {
+            matches: [{ headers: [{ name: 'x-role', value: 'admin' }] }],
+            ...toOther,
+          }),
+          passwordPolicy('staff', { kind: 'Gateway', name: 'edge', sectionName: 'staff' }),
+          route('solver', 'staff', { ...path(CHALLENGE, 'Exact'), ...toOther }),
+          route('prefix', 'staff', path(`${CHALLENGE}2`)),
+          route('rewritten', 'staff', { ...path(`${CHALLENGE}3`, 'Exact'), filters: [rewrite] }),
+          route('typo', 'any', path('/typo')),
+          passwordPolicy('typo', { kind: 'HTTPRoute', name: 'typo', sectionName: 'no-such-rule' }),
+          route('group', 'any', path('/group')),
+          passwordPolicy('group', { group: 'example.com', kind: 'HttpRoute', name: 'group' }),
+          route('wildcard', 'exact', { ...path('/a/b'), ...toOther }, ['*.test']),
+          route('specific', 'exact', path('/a'), ['exact.test']),
+        ];
+      },
+    });
   });
 
   after(async () => {

@@ -9,10 +9,11 @@ import type { Server } from 'node:net';
 
 import { expect } from 'chai';
 
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { portOf } from '../../support/engine/http2-bench.js';
 import { freePort } from '../../support/free-port.js';
+import { sendRequest } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 
 const GRPC = {
@@ -37,7 +38,7 @@ describe('protocol behavior of a running gateway', function () {
     }),
   );
   const servers: readonly Server[] = [grpcBackend, ...pods];
-  let gateway: StandaloneGateway | undefined;
+  let gateway: TestGateway | undefined;
   let client: ClientHttp2Session | undefined;
   let port = 0;
 
@@ -80,7 +81,7 @@ kind: Service
 metadata: {name: grpc, annotations: {trickstercache.org/endpoint: "${endpoints([grpcBackend])}"}}
 spec: {ports: [{port: 80, appProtocol: kubernetes.io/h2c}]}
 `;
-    gateway = await startStandalone(objects, options);
+    gateway = await startGateway({ objects, config: options });
   }
 
   const WEB = '{backendRefs: [{name: web, port: 80}]}';
@@ -171,12 +172,8 @@ spec: {ports: [{port: 80, appProtocol: kubernetes.io/h2c}]}
       const cookie = headers.get('set-cookie')?.split(';')[0] ?? '';
       const added =
         '{matches: [{path: {value: /new}}], filters: [{type: RequestRedirect, requestRedirect: {}}]}';
-      gateway?.edit((objects) => objects.replace('rules: [', `rules: [${added}, `));
-      await until(
-        async () =>
-          (await fetch(`http://127.0.0.1:${port}/new`, { redirect: 'manual', headers: { cookie } }))
-            .status === 302,
-      );
+      await gateway?.edit((objects) => objects.replace('rules: [', `rules: [${added}, `));
+      expect((await sendRequest(port, { path: '/new', headers: { cookie } })).status).to.equal(302);
       for (let count = 0; count < 4; count++)
         expect((await send({ headers: { cookie } })).headers.get('x-pod')).to.equal(headers.get('x-pod'));
     });

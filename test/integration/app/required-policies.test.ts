@@ -3,9 +3,9 @@ import type { AddressInfo } from 'node:net';
 
 import { expect } from 'chai';
 
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { yamlOf } from '../../support/diff.js';
 import { freePort } from '../../support/free-port.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import {
   gatewayManifest,
   manifest,
@@ -17,7 +17,7 @@ import { once, until } from '../../support/until.js';
 
 describe('a rule that requires a policy', () => {
   const backend = createServer((_request, response) => response.end());
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let [port, objects] = [0, ''];
 
   before(async () => {
@@ -47,7 +47,7 @@ describe('a rule that requires a policy', () => {
       ),
       routeManifest('shop/shop', '', ['shop/edge'], { hostnames: [], rules }),
     ]);
-    gateway = await startStandalone(objects);
+    gateway = await startGateway({ objects });
   });
 
   after(async () => {
@@ -74,7 +74,7 @@ describe('a rule that requires a policy', () => {
       ['', 500, 200],
       [policy('admin', { allow: ['127.0.0.0/8'] }), 200, 200],
     ] as const) {
-      gateway.edit(() => `${objects}\n---\n${more}`);
+      gateway.write(`${objects}\n---\n${more}`);
       await until(async () => {
         const status = await statusOf('/admin');
         if (admin !== 200) expect(status).to.not.equal(200);

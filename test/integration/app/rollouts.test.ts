@@ -10,11 +10,11 @@ import {
   shopObject,
   versionSliceOf,
 } from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { Backend } from '../../support/policy-fields/backend.js';
 import { resultOf, Visitor } from '../../support/policy-fields/visitor.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -31,7 +31,7 @@ const mostlyCanary = (weight: number): object => ({
 describe('a cache that follows rollouts', function () {
   this.timeout(60_000);
   let folder: TemporaryDirectory;
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let port: number;
   let pods: Record<'v1' | 'v2', Backend>;
   let visitor: Visitor;
@@ -90,7 +90,6 @@ describe('a cache that follows rollouts', function () {
       ),
       routeOf(site, 'app', rule),
       policyOf('HTTPRoute', site, { handler: 'proxycache', invalidation: { onRollout: true } }, 'Cache'),
-      routeOf(`revision-${++serial}`, 'app'),
       ...slices,
     ]);
   }
@@ -98,16 +97,14 @@ describe('a cache that follows rollouts', function () {
   async function start(slices: readonly object[]): Promise<void> {
     const filesystem = { cache_path: folder.at('cache'), read_timeout: '30s' };
     const caches = { default: { provider: 'filesystem', filesystem } };
-    gateway = await startStandalone(objectsWith(slices), { caches, engine: { workers: 2 } });
+    gateway = await startGateway({
+      objects: objectsWith(slices),
+      config: { caches, engine: { workers: 2 } },
+    });
   }
 
-  const report = async (name: string): Promise<string> =>
-    (await fetch(`${gateway.mgmt}/trickster/${name}`)).text();
-
-  async function deploy(slices: readonly object[], rule?: object): Promise<void> {
-    gateway.edit(() => objectsWith(slices, rule));
-    await until(async () => (await report('config')).includes(`revision-${serial}.test`), 20, 50_000);
-  }
+  const deploy = (slices: readonly object[], rule?: object): Promise<void> =>
+    gateway.edit(objectsWith(slices, rule));
 
   async function get(path: string, headers = {}): Promise<string> {
     const seen = await visitor.sendRequest(path, { headers });
@@ -129,7 +126,7 @@ describe('a cache that follows rollouts', function () {
   });
 
   beforeEach(async () => {
-    site = `site-${serial}`;
+    site = `site-${++serial}`;
     visitor = new Visitor({ http: port, mgmt: 0 }, `${site}.test`, Object.values(pods));
     await deploy([pod('v1')]);
     expect([await get('/page'), await get('/v1/main')]).to.deep.equal(['v1 kmiss', 'v1 kmiss']);

@@ -1,18 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
-import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { until } from '../../support/until.js';
-import { createGateway, startUntilReady, testOptions } from '../../support/app/standalone-gateway.js';
 
 const authority = new TestAuthority();
 const behind = authority.server(['through.example.test']);
@@ -22,14 +17,12 @@ const CLIENTS = 64;
 describe('GatewayProcess on files with TCPRoute, TLSRoute and UDPRoute, two workers', function () {
   this.timeout(30_000);
 
-  let directory: string;
-  let gatewayProcess: GatewayProcess;
+  let gateway: TestGateway;
   let ports: { readonly stream: number; readonly tls: number };
   const origins: { stop?: () => Promise<void>; close?: () => Promise<void> }[] = [];
   const clients: StreamPeer[] = [];
 
   before(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'gateway-'));
     const [plain, secret] = [
       await StreamOrigin.echo('plain '),
       await StreamOrigin.startTls(behind, echo('secret ')),
@@ -38,16 +31,13 @@ describe('GatewayProcess on files with TCPRoute, TLSRoute and UDPRoute, two work
     origins.push(plain, secret, udp);
     ports = { stream: await freePort(), tls: await freePort() };
     const endpoints = { plain: plain.port, secret: secret.port, udp: udp.port };
-    writeFileSync(join(directory, 'all.yaml'), objects(ports, endpoints));
-    gatewayProcess = await createGateway(directory, testOptions({ engine: { workers: 2 } }));
-    await startUntilReady(gatewayProcess);
+    gateway = await startGateway({ objects: objects(ports, endpoints), config: { engine: { workers: 2 } } });
   });
 
   after(async () => {
     for (const { socket } of clients) socket.destroy();
-    await gatewayProcess.stop(AbortSignal.abort());
+    await gateway.stop();
     for (const origin of origins) await (origin.stop?.() ?? origin.close?.());
-    rmSync(directory, { recursive: true });
   });
 
   const kept = (peer: StreamPeer): StreamPeer => {

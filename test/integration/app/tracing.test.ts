@@ -1,20 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
-import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { listAt, textAt } from '../../../src/control-plane/kube/client/json.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { sendRequest } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
-import { createGateway, startUntilReady, testOptions } from '../../support/app/standalone-gateway.js';
 
 const TRACE = '4bf92f3577b34da6a3ce929d0e0e4736';
 const PARENT = '00f067aa0ba902b7';
@@ -29,9 +25,8 @@ interface ReceivedSpan {
 describeOverProtocols('tracing', function (protocol) {
   this.timeout(30_000);
 
-  let directory: string;
   let port: number;
-  let gatewayProcess: GatewayProcess;
+  let gateway: TestGateway;
   let origin: Server;
   let collector: Server;
   let requests: IncomingHttpHeaders[];
@@ -78,20 +73,16 @@ describeOverProtocols('tracing', function (protocol) {
       readSpans(body);
     });
     port = await freePort();
-    directory = mkdtempSync(join(tmpdir(), 'tracing-'));
-    writeFileSync(join(directory, 'all.yaml'), siteOn(port, portOf(origin), protocol));
-    const options = testOptions({
-      kubernetes: { defaults: { addressing: 'pool', tracing_name: 'otel' } },
+    const config = {
+      kubernetes: { defaults: { tracing_name: 'otel' } },
       tracing: { otel: { provider: 'otlp', endpoint: `127.0.0.1:${String(portOf(collector))}` } },
-    });
-    gatewayProcess = await createGateway(directory, options);
-    await startUntilReady(gatewayProcess);
+    };
+    gateway = await startGateway({ objects: siteOn(port, portOf(origin), protocol), config });
   });
 
   after(async () => {
-    await gatewayProcess.stop(AbortSignal.abort());
+    await gateway.stop();
     for (const server of [origin, collector]) server.close();
-    rmSync(directory, { recursive: true });
   });
 
   it('goes on with the trace of a client: its span, ours, then that of the backend', async () => {

@@ -3,8 +3,9 @@ import { expect } from 'chai';
 
 import { parseOptions } from '../../../src/options/parse-options.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
-import { startStandalone } from '../../support/app/standalone-gateway.js';
 import { freePort } from '../../support/free-port.js';
+
+import { startGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 import { type AddressInfo, createServer } from 'node:net';
 
@@ -82,16 +83,16 @@ describe('The differences from Trickster', () => {
     const backend = createServer((socket) => socket.end(String(++probes)).on('error', () => undefined));
     await once(backend.listen(0, '127.0.0.1'), 'listening');
     const endpoint = `127.0.0.1:${(backend.address() as AddressInfo).port}`;
-    const gateway = await startStandalone(
-      `{apiVersion: ${API}, kind: GatewayClass, metadata: {name: c}, spec: {controllerName: trickstercache.org/gateway-controller}}
+    const gateway = await startGateway({
+      objects: `{apiVersion: ${API}, kind: GatewayClass, metadata: {name: c}, spec: {controllerName: trickstercache.org/gateway-controller}}
 ---
 {apiVersion: ${API}, kind: Gateway, metadata: {name: g}, spec: {gatewayClassName: c, listeners: [{name: tcp, port: ${await freePort()}, protocol: TCP}]}}
 ---
 {apiVersion: ${API}, kind: TCPRoute, metadata: {name: r}, spec: {parentRefs: [{name: g}], rules: [{backendRefs: [{name: s, port: 80}]}]}}
 ---
 {apiVersion: v1, kind: Service, metadata: {name: s, annotations: {trickstercache.org/endpoint: '${endpoint}'}}, spec: {ports: [{port: 80}]}}`,
-      { kubernetes: { defaults: { health_mode: 'probe' } } },
-    );
+      config: { kubernetes: { defaults: { addressing: 'shared', health_mode: 'probe' } } },
+    });
     try {
       await until(() => probes > 0, 20, 30_000);
     } finally {

@@ -11,15 +11,14 @@ import { expect } from 'chai';
 import {
   type Endpoint,
   gatewayOf,
-  manifestsOf,
   policyOf,
   requestSite,
   routeOf,
   serviceOf,
 } from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 
 const BACKENDS = {
@@ -41,7 +40,7 @@ describe('a route changes its backend while a request waits', () => {
   const servers: Server[] = [];
   /** By path. Each sends the response that was held back. */
   const held = new Map<string, () => void>();
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let port: number;
 
   /** The first call for a path gets `status` once the test releases it. */
@@ -83,7 +82,7 @@ describe('a route changes its backend while a request waits', () => {
         ...(cache ? [policyOf('HTTPRoute', name, cache, 'Cache')] : []),
       ]),
     ];
-    gateway = await startStandalone(manifestsOf(objects));
+    gateway = await startGateway({ objects });
   });
 
   after(async () => {
@@ -97,7 +96,7 @@ describe('a route changes its backend while a request waits', () => {
       const waiting = requestSite({ port, name, path });
       await until(() => held.has(path));
       const [before, after] = [name, 'green'].map((service) => JSON.stringify(routeOf(name, service, rule)));
-      gateway.edit((objects) => objects.replace(before!, after!));
+      await gateway.edit((objects) => objects.replace(before!, after!));
       // A request without a body would be collapsed with the waiting one.
       await until(async () => (await requestSite({ port, name, path, body: 'new' })).body === 'green');
       held.get(path)!();

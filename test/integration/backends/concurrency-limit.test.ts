@@ -7,10 +7,10 @@ import { expect } from 'chai';
 
 import type { QueueView, TrafficReport } from '../../../src/operations/management/api/traffic.js';
 import { gatewayOf, manifestsOf, policyOf, routeOf, serviceOf } from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { sendRequest, type TestResponse } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until, waitFor } from '../../support/until.js';
 
 const LIMITS = {
@@ -26,8 +26,8 @@ type Site = keyof typeof LIMITS;
 describe('The concurrency limit of a backend, with two workers', function () {
   this.timeout(60_000);
 
-  let gateway: StandaloneGateway;
-  let [port, metricsPort, active, peak] = [0, 0, 0, 0];
+  let gateway: TestGateway;
+  let [port, active, peak] = [0, 0, 0];
   /** Responses to `/hold…`, which the tests end. */
   const held: ServerResponse[] = [];
   const seen: string[] = [];
@@ -91,11 +91,8 @@ describe('The concurrency limit of a backend, with two workers', function () {
 
   before(async () => {
     await once(origin.listen(0, '127.0.0.1'), 'listening');
-    [port, metricsPort] = [await freePort(), await freePort()];
-    gateway = await startStandalone(objects(), {
-      engine: { workers: 2 },
-      metrics: { listen_address: '127.0.0.1', listen_port: metricsPort },
-    });
+    port = await freePort();
+    gateway = await startGateway({ objects: objects(), config: { engine: { workers: 2 } } });
   });
 
   after(async () => {
@@ -107,7 +104,7 @@ describe('The concurrency limit of a backend, with two workers', function () {
   it('serves 200 simultaneous misses with no more than 20 at the backend', async () => {
     const responses = Array.from({ length: 200 }, (_, i) => get('crowd', `/hold/${i}`));
     await queueIs('crowd', { limit: 20, active: 20, waiting: 180 });
-    const metrics = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
+    const metrics = await (await fetch(`${gateway.metrics}/metrics`)).text();
     expect(metrics).to.include('trickster_backend_queue_length{backend="Service/shop/crowd/80"} 180');
     await until(() => {
       for (const response of held.splice(0)) response.end();
@@ -225,9 +222,9 @@ describe('The concurrency limit of a backend, with two workers', function () {
     const release = await occupy('single');
     const waiting = ['/hold/a', '/hold/b'].map((path) => get('single', path));
     await queueIs('single', { waiting: 2 });
-    gateway.edit(() => objects({ ...LIMITS, single: { maxRequests: 2 } }));
+    await gateway.edit(objects({ ...LIMITS, single: { maxRequests: 2 } }));
     await queueIs('single', { limit: 2, active: 2, waiting: 1 });
-    gateway.edit(() => objects({ ...LIMITS, single: {} }));
+    await gateway.edit(objects({ ...LIMITS, single: {} }));
     await until(() => held.length === 2);
     for (const response of held.splice(0)) response.end();
     expect(await statusesOf(waiting)).to.deep.equal([200, 200]);
@@ -237,7 +234,7 @@ describe('The concurrency limit of a backend, with two workers', function () {
   it('waits for the first endpoint of a Service', async () => {
     const waiting = ['/a', '/b'].map((path) => get('asleep', path));
     await queueIs('asleep', { waiting: 2 });
-    gateway.edit(() => objects(LIMITS, true));
+    await gateway.edit(objects(LIMITS, true));
     expect(await statusesOf(waiting)).to.deep.equal([200, 200]);
   });
 });

@@ -3,19 +3,11 @@ import type { AddressInfo } from 'node:net';
 
 import { expect } from 'chai';
 
-import {
-  gatewayOf,
-  manifestsOf,
-  policyOf,
-  requestSite,
-  routeOf,
-  serviceOf,
-} from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
+import { gatewayOf, policyOf, requestSite, routeOf, serviceOf } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { modelPrometheus } from '../../support/engine/model-prometheus.js';
 import { freePort } from '../../support/free-port.js';
-import { NO_LOAD_SHEDDING } from '../../support/no-load-shedding.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once } from '../../support/until.js';
 
 const THEN = 1_700_000_000;
@@ -25,7 +17,7 @@ describe('range queries to a Service with two replicas', function () {
   this.timeout(120_000);
   const replicas = [modelPrometheus(), modelPrometheus()];
   const servers = replicas.map(({ listener }) => createServer(listener));
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let port = 0;
   let end = THEN;
 
@@ -51,7 +43,7 @@ describe('range queries to a Service with two replicas', function () {
       policyOf('Service', 'ejecting', { backends: { ejection: { consecutiveErrors: 5 } } }),
       policyOf('Service', 'rr', { backends: { balancing: { algorithm: 'rr' } } }),
     ];
-    gateway = await startStandalone(manifestsOf(objects), { engine: { workers: 2, ...NO_LOAD_SHEDDING } });
+    gateway = await startGateway({ objects, config: { engine: { workers: 2 } } });
   });
 
   after(async () => {

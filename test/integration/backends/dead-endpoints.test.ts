@@ -13,7 +13,6 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import {
   type Endpoint,
   gatewayOf,
-  manifestsOf,
   policyOf,
   requestSite,
   routeOf,
@@ -21,11 +20,11 @@ import {
   shopObject,
   type SiteRequest,
 } from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { encodeVerdict } from '../../support/engine/ext-authz.js';
 import { freePort } from '../../support/free-port.js';
 import { freePorts } from '../../support/free-ports.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 
 const PODS = [0, 1, 2, 3];
@@ -159,7 +158,7 @@ describe('every subset of four endpoints refuses connections', () => {
   const relayPorts = new Map<string, number>();
   /** The pod of each call that has arrived whole. */
   let calls: number[] = [];
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let port: number;
 
   function respondAs(pod: number) {
@@ -237,7 +236,7 @@ describe('every subset of four endpoints refuses connections', () => {
         ...caller.objects(name),
       );
     }
-    gateway = await startStandalone(manifestsOf(objects));
+    gateway = await startGateway({ objects });
   });
 
   after(async () => {

@@ -10,18 +10,17 @@ import { expect } from 'chai';
 import {
   type Endpoint,
   gatewayOf,
-  manifestsOf,
   policyOf,
   requestSite,
   routeOf,
   serviceOf,
   shopObject,
 } from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { type IssuedCertificate, selfSigned } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { silentPort } from '../../support/silent-port.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 
 const PROTOCOLS = { http1: undefined, h2c: 'kubernetes.io/h2c' };
@@ -40,7 +39,7 @@ const pemOf = ({ certificate, privateKey }: IssuedCertificate) => ({ cert: certi
 describe('failover of a route without retries', () => {
   const servers: Server[] = [];
   let silent: Awaited<ReturnType<typeof silentPort>>;
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let port: number;
   const uploads: ServerHttp2Stream[] = [];
   const held: ServerResponse[] = [];
@@ -181,7 +180,7 @@ describe('failover of a route without retries', () => {
       }),
       ...site('hang', [await listen(createServer(() => undefined)), good], brief),
     ];
-    gateway = await startStandalone(manifestsOf(objects), { engine: { workers: 1 } });
+    gateway = await startGateway({ objects });
   });
 
   after(async () => {

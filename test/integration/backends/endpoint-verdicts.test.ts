@@ -8,7 +8,6 @@ import { expect } from 'chai';
 import {
   type Endpoint,
   gatewayOf,
-  manifestsOf,
   policyOf,
   requestSite,
   routeOf,
@@ -16,10 +15,10 @@ import {
   shopObject,
   type SiteRequest,
 } from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { silentPort } from '../../support/silent-port.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 
 const ROUTES = Array.from({ length: 10 }, (_, index) => `budget-${index}`);
@@ -30,7 +29,7 @@ describe('verdicts on endpoints, with two workers', () => {
   /** The relayed connections to the HTTP/2 backend. */
   const links: Socket[] = [];
   let silent: Awaited<ReturnType<typeof silentPort>>;
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let port: number;
 
   async function listen(server: Server, address = '127.0.0.1'): Promise<Endpoint> {
@@ -158,7 +157,7 @@ describe('verdicts on endpoints, with two workers', () => {
       ...(await http2Objects()),
       ...(await invalidResponseObjects()),
     ];
-    gateway = await startStandalone(manifestsOf(objects), { engine: { workers: 2 } });
+    gateway = await startGateway({ objects, config: { engine: { workers: 2 } } });
   });
 
   after(async () => {
@@ -222,7 +221,7 @@ describe('verdicts on endpoints, with two workers', () => {
   it('keeps an unhealthy endpoint out through an edit of its policy, and probes IPv6 with a valid Host', async () => {
     await until(async () => seen.hosts.size > 0 && (await isOut('checked')));
     expect([...seen.hosts].join()).to.match(/^\[::1\]:\d+$/);
-    gateway.edit((objects) => objects.replace('"7s"', '"8s"').replace('"before"', '"after"'));
+    await gateway.edit((objects) => objects.replace('"7s"', '"8s"').replace('"before"', '"after"'));
     await until(async () => (await send('checked')).body === 'after');
     await Promise.all(Array.from({ length: 10 }, () => send('checked')));
     expect(seen.sick).to.equal(0);

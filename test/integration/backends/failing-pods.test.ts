@@ -14,10 +14,9 @@ import {
   serviceOf,
   type SiteRequest,
 } from '../../support/app/endpoint-sites.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
-import { NO_LOAD_SHEDDING } from '../../support/no-load-shedding.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until, waitFor } from '../../support/until.js';
 import { describeWithLoopbackRange } from '../../support/loopback.js';
 
@@ -63,7 +62,7 @@ describeWithLoopbackRange('The settings of a Service whose pods fail, with two w
   const [bad, good] = [new Pod(), new Pod()];
   const pods = [bad, good, new Pod(), new Pod()];
   const ALGORITHMS = ['rr', 'p2c', 'lc', 'lt'];
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let port = 0;
 
   function objects({ isListed = true, hasEjection = false } = {}): string {
@@ -171,7 +170,7 @@ describeWithLoopbackRange('The settings of a Service whose pods fail, with two w
   before(async () => {
     for (const pod of pods) await pod.start();
     port = await freePort();
-    gateway = await startStandalone(objects(), { engine: { workers: 2, ...NO_LOAD_SHEDDING } });
+    gateway = await startGateway({ objects: objects(), config: { engine: { workers: 2 } } });
   });
 
   afterEach(() => {
@@ -295,12 +294,12 @@ describeWithLoopbackRange('The settings of a Service whose pods fail, with two w
     bad.status = 'hang';
     const retried = [sendMany(1, 'waiting-retry'), sendMany(3, 'retrying')];
     await until(() => bad.held.length === 5);
-    gateway.edit(() => objects({ isListed: false }));
+    await gateway.edit(objects({ isListed: false }));
     await queueIs('waiting', { active: 1 });
     bad.crash();
     await queueIs('waiting', { active: 0, waiting: 1 });
     await bad.start();
-    gateway.edit(() => objects());
+    await gateway.edit(objects());
     expect((await Promise.all(retried)).flat()).to.deep.equal(Array(4).fill(200));
   });
 
@@ -321,7 +320,7 @@ describeWithLoopbackRange('The settings of a Service whose pods fail, with two w
   it('ejects a pod of an authentication service once its Service has that setting', async () => {
     bad.status = 503;
     expect((await failedChecks('ejecting')).length).to.be.above(5);
-    gateway.edit(() => objects({ hasEjection: true }));
+    await gateway.edit(objects({ hasEjection: true }));
     await until(async () => (await send('edited')).status === 200, 20);
     expect(await failedChecks('ejecting')).to.have.length(2);
   });

@@ -38,7 +38,7 @@ describe('HTTP/2 backends of the built gateway', function () {
     }
     const one = endpoints.slice(0, 1);
     const sites = { app: one, two: one, single: one, stopping: endpoints.slice(1) };
-    await gateway.start([
+    await gateway.serve([
       gatewayOf(port),
       ...Object.entries(sites).flatMap(([name, listed]) => [
         ...serviceOf(name, listed, 'kubernetes.io/h2c'),

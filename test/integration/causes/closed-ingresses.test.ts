@@ -60,7 +60,7 @@ describe('an Ingress with a problem', function () {
       },
     }));
     const ingress = { controllers: ['k8s.io/ingress-nginx'], http_port: http, https_port: https };
-    await gateway.start(
+    await gateway.serve(
       [
         classOf('nginx', 'k8s.io/ingress-nginx'),
         classOf('own', 'trickstercache.org/gateway-controller'),

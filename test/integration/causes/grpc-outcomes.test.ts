@@ -116,7 +116,7 @@ describe('the outcome of a gRPC call', function () {
     port = http;
     await once(origin.listen(backend, '127.0.0.1'), 'listening');
     await once(caseOrigin.listen(caseBackend, '127.0.0.1'), 'listening');
-    await gateway.start([
+    await gateway.serve([
       objectOf(GATEWAY_API, 'Gateway', 'gw', {
         gatewayClassName: 'trickster',
         listeners: [{ name: 'http', port, protocol: 'HTTP' }],

@@ -271,7 +271,7 @@ describe('the cause of a failed request', function () {
       type,
       stringData,
     });
-    await gateway.start(
+    await gateway.serve(
       [
         objectOf(GATEWAY_API, 'Gateway', 'gw', { gatewayClassName: 'trickster', listeners }),
         secret('certificate', { 'tls.crt': certificate, 'tls.key': privateKey }, 'kubernetes.io/tls'),

@@ -5,10 +5,11 @@ import { adviseCommand } from '../../../src/tools/cli/advise-command.js';
 import type { AdviceState, RouteAdvice } from '../../../src/operations/management/api/advice.js';
 import { type GeneratedRequest, seeded, type Workload, WORKLOADS } from '../../support/advice-workloads.js';
 import { yamlOf } from '../../support/diff.js';
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { until } from '../../support/until.js';
 import { describeWithLoopbackRange } from '../../support/loopback.js';
+import { ingressConfig } from '../../support/ingress/ingress-config.js';
 
 type Name = keyof typeof WORKLOADS;
 const NAMES = Object.keys(WORKLOADS) as Name[];
@@ -83,7 +84,7 @@ function hostOf(name: Name): string {
 
 /** Sends a workload, and checks that each client gets the response that the backend has for it. */
 async function replay(
-  { ports }: FixtureGateway,
+  { ports }: TestGateway,
   name: Name,
   seed: number,
   change = (request: GeneratedRequest) => request,
@@ -118,10 +119,9 @@ describeWithLoopbackRange('advise', function () {
       ]),
     ]),
   );
-  const settings = { engine: { workers: 2 } };
-  const gateways: FixtureGateway[] = [];
+  const gateways: TestGateway[] = [];
   const advice = new Map<string, RouteAdvice>();
-  const management = (index: number): string => `http://127.0.0.1:${gateways[index]!.ports.mgmt!}`;
+  const management = (index: number): string => gateways[index]!.mgmt;
   const state = async (): Promise<AdviceState> =>
     (await (await fetch(`${management(0)}/trickster/advice`)).json()) as AdviceState;
 
@@ -129,10 +129,10 @@ describeWithLoopbackRange('advise', function () {
     const backends = await Promise.all([...services.values()].map((service) => service.start()));
     const start = async (policies: readonly string[]): Promise<void> => {
       gateways.push(
-        await FixtureGateway.start(
-          ({ http }) => [yamlOf([...objects(http), ...backends]), ...policies].join('---\n'),
-          settings,
-        ),
+        await startGateway({
+          objects: ({ http }) => [yamlOf([...objects(http), ...backends]), ...policies].join('---\n'),
+          config: ingressConfig({ engine: { workers: 2 } }),
+        }),
       );
     };
     await start([]);

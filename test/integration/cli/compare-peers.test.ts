@@ -9,12 +9,12 @@ import { stringify } from 'yaml';
 import type { CompareReport } from '../../../src/tools/cli/compare/report.js';
 import { runCommand } from '../../support/app/command.js';
 import { secretManifest } from '../../support/app/migrated-site.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { selfSigned } from '../../support/certificates.js';
 import { yamlOf } from '../../support/diff.js';
 import { freePort } from '../../support/free-port.js';
 import { describeNeeding } from '../../support/prerequisites.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import {
   gatewayManifest,
@@ -34,7 +34,7 @@ describeNeeding('nginx', () => spawnSync('nginx', ['-v']).status === 0)(
     this.timeout(120_000);
     let directory: TemporaryDirectory;
     const peers: ChildProcess[] = [];
-    let gateway: StandaloneGateway;
+    let gateway: TestGateway;
     let gatewayAddress: string;
     let backendPort: number;
     let requests = 0;
@@ -93,7 +93,7 @@ describeNeeding('nginx', () => spawnSync('nginx', ['-v']).status === 0)(
         ),
       ]);
       directory.write('objects.yaml', objects);
-      gateway = await startStandalone(objects);
+      gateway = await startGateway({ objects });
     });
 
     after(async () => {

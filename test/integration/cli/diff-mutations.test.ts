@@ -4,9 +4,9 @@ import fc from 'fast-check';
 
 import type { Diff } from '../../../src/tools/diff/finding.js';
 import { diffOf, yamlOf } from '../../support/diff.js';
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { sendRequest } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
 const CASES = 60;
 const GROUP = 'gateway.networking.k8s.io';
@@ -153,12 +153,12 @@ describe('diff of mutated manifests, compared with the running engine', function
     ),
     new FixtureService('denier', [(_request, response) => response.writeHead(403).end()]),
   ];
-  const gateways: FixtureGateway[] = [];
+  const gateways: TestGateway[] = [];
   /** By case, side and path: the responses to two requests, which reach both backends of a rule. */
   const observed: string[][][] = [];
   let diff: Diff;
 
-  async function observe({ ports }: FixtureGateway, host: string): Promise<string[]> {
+  async function observe({ ports }: TestGateway, host: string): Promise<string[]> {
     const results = [];
     for (const path of PATHS) {
       const responses = [await sendRequest(ports, { host, path }), await sendRequest(ports, { host, path })];
@@ -175,7 +175,7 @@ describe('diff of mutated manifests, compared with the running engine', function
   before(async () => {
     const backends = await Promise.all(services.map((service) => service.start()));
     for (const side of [0, 1])
-      gateways.push(await FixtureGateway.start(({ http }) => manifestsOf(side, http, backends), {}));
+      gateways.push(await startGateway({ objects: ({ http }) => manifestsOf(side, http, backends) }));
     for (const number of cases.keys())
       observed.push(await Promise.all(gateways.map((gateway) => observe(gateway, `c${number}.test`))));
     diff = diffOf(manifestsOf(0, 80, backends), manifestsOf(1, 80, backends));

@@ -4,9 +4,9 @@ import fc from 'fast-check';
 
 import type { Diff, Finding } from '../../../src/tools/diff/finding.js';
 import { diffOf, yamlOf } from '../../support/diff.js';
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { sendRequest } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
 const CASES = 40;
 const GROUP = 'gateway.networking.k8s.io';
@@ -135,12 +135,12 @@ describe('diff, compared with the running engine', function () {
   const services = ['one', 'two'].map(
     (name) => new FixtureService(name, [({ url = '' }, response) => response.end(`${name} ${url}`)]),
   );
-  const gateways: FixtureGateway[] = [];
+  const gateways: TestGateway[] = [];
   let diff: Diff;
 
   /** The client at 127.0.0.1 is refused by the ACL; behind the trusted proxy it may claim an allowed address. */
   async function observe(
-    gateway: FixtureGateway,
+    gateway: TestGateway,
     host: string,
     path: string,
     options: { method: string; headers: object },
@@ -184,7 +184,9 @@ describe('diff, compared with the running engine', function () {
       ]);
     const configuration = { listeners: { default: { trusted_proxies: ['127.0.0.1'] } } };
     for (const side of [0, 1])
-      gateways.push(await FixtureGateway.start(({ http }) => manifests(side, http), configuration));
+      gateways.push(
+        await startGateway({ objects: ({ http }) => manifests(side, http), config: configuration }),
+      );
     diff = diffOf(manifests(0, 80), manifests(1, 80));
   });
 

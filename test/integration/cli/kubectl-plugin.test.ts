@@ -14,14 +14,10 @@ import type { Overview } from '../../../src/operations/management/api/overview.j
 import type { RouteDetail } from '../../../src/operations/management/api/routes.js';
 import type { TrafficReport } from '../../../src/operations/management/api/traffic.js';
 import type { ManagementServer } from '../../../src/operations/management/management-server.js';
-import {
-  MANAGEMENT_TOKEN,
-  type StandaloneGateway,
-  startStandalone,
-} from '../../support/app/standalone-gateway.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { sendRequest } from '../../support/send-request.js';
+import { MANAGEMENT_TOKEN, startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until } from '../../support/until.js';
 
@@ -54,10 +50,10 @@ describe('kubectl trickster', function () {
   const path = process.env['PATH'];
   let origin: Server;
   /** `a` and `b` are healthy. The backend of `c` refuses connections. */
-  const replicas = new Map<string, StandaloneGateway & { readonly port: number }>();
+  const replicas = new Map<string, TestGateway>();
 
   const request = (name: string, target: string) =>
-    sendRequest(replicas.get(name)!.port, { host: 'shop.test', path: target });
+    sendRequest(replicas.get(name)!.ports.http, { host: 'shop.test', path: target });
 
   function setPods(...names: readonly string[]): void {
     const items = names.map((name) => ({
@@ -99,11 +95,8 @@ describe('kubectl trickster', function () {
     );
     await once(origin.listen(originPort, '127.0.0.1'), 'listening');
     for (const name of ['a', 'b', 'c']) {
-      const port = await freePort();
-      replicas.set(name, {
-        ...(await startStandalone(siteOn(port, name === 'c' ? closedPort : originPort) + POLICY)),
-        port,
-      });
+      const backend = name === 'c' ? closedPort : originPort;
+      replicas.set(name, await startGateway({ objects: ({ http }) => siteOn(http, backend) + POLICY }));
     }
     for (const name of ['a', 'a', 'b', 'b', 'b', 'c']) await request(name, '/page');
   });
@@ -200,7 +193,7 @@ describe('kubectl trickster', function () {
 
   it('explain lists both outcomes if replicas differ', async () => {
     setPods('a', 'b');
-    const { stdout } = await run('explain', `http://shop.test:${replicas.get('a')!.port}/`);
+    const { stdout } = await run('explain', `http://shop.test:${replicas.get('a')!.ports.http}/`);
     expect(stdout)
       .to.include('On a: The request matches rule 0 of HTTPRoute shop/web')
       .and.include('On b: No HTTP listener');

@@ -7,9 +7,9 @@ import { cacheCommand } from '../../../src/tools/cli/cache-command.js';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { until } from '../../support/until.js';
 
 const object = (
@@ -54,7 +54,7 @@ const POLICIES = [
 
 describe('the problem of an object', () => {
   const backend = createServer((_request, response) => response.end('{}'));
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let [objects, origin, endpoint] = ['', '', ''];
 
   const about = (text: string, subject: string): string =>
@@ -97,7 +97,7 @@ describe('the problem of an object', () => {
         ),
       ]),
     ].join('');
-    gateway = await startStandalone(objects);
+    gateway = await startGateway({ objects });
   });
   after(async () => {
     await gateway.stop();
@@ -175,8 +175,8 @@ describe('the problem of an object', () => {
   });
 
   it('leaves the last valid endpoint in service', async () => {
-    gateway.edit((text) => text.replace(endpoint, `http://${endpoint}`) + route('later'));
-    await until(async () => (await get('/later')) !== 404);
+    await gateway.edit((text) => text.replace(endpoint, `http://${endpoint}`) + route('later'));
+    expect(await get('/later')).to.not.equal(404);
     expect(await get('/plain')).to.equal(200);
     expect(await statusOf('Service default/web')).to.match(
       /^BAD .*must be "IP:port".*this version is not applied/s,
@@ -185,7 +185,7 @@ describe('the problem of an object', () => {
 
   it("is a misspelled controllerName, but not another installation's", async () => {
     const misspell = (text: string): string => text.replace('gateway-controller', 'gateway-controler');
-    gateway.edit(misspell);
+    await gateway.edit(misspell);
     await until(async () => /^BAD .*gateway-controler/s.test(await statusOf('GatewayClass trickster')));
     expect(validate(misspell(BASICS)).exitCode).to.equal(1);
     for (const name of ['gateway-controller-2', 'internal-controller'])

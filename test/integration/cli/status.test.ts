@@ -3,9 +3,8 @@ import { createServer } from 'node:http';
 import { expect } from 'chai';
 
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
-import { yamlOf } from '../../support/diff.js';
 import { freePort } from '../../support/free-port.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import {
   FROM_ALL,
   OUR_CLASS,
@@ -30,7 +29,7 @@ const STABLE_ENDPOINTS = {
 };
 
 describe('the status command', () => {
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let text: string;
   /** An entry with its indented lines. */
   const entry = (title: string): string => text.split(/^(?=\S)/m).find((one) => one.includes(title)) ?? '';
@@ -49,7 +48,10 @@ describe('the status command', () => {
       routeManifest('infra/wildcard', '*.wild.test', ['infra/edge']),
       routeManifest('shop/below', 'shop.wild.test', ['infra/edge']),
     ];
-    gateway = await startStandalone(yamlOf(objects), { kubernetes: { defaults: { addressing: 'shared' } } });
+    gateway = await startGateway({
+      objects,
+      config: { kubernetes: { defaults: { addressing: 'shared' } } },
+    });
     text = await statusCommand(undefined, { mgmt: gateway.mgmt });
   });
   after(() => gateway.stop());

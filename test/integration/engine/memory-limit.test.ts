@@ -6,12 +6,14 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
+import type { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
 import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.js';
 import { cgroupDirectory, readContainerMemory } from '../../../src/shared/util/process/container-memory.js';
 import { BASICS } from '../../support/basic-objects.js';
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { sendRequest } from '../../support/send-request.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
+import { moveToThisThread } from '../../support/engine/move-to-this-thread.js';
 
 const MIB = 1024 * 1024;
 
@@ -22,7 +24,8 @@ describe('a container close to its memory limit', () => {
     else response.end();
   });
   let directory: string;
-  let gateway: FixtureGateway;
+  let gateway: TestGateway;
+  let dataPlane: DataPlane;
   const counters = new TrafficCounters();
   let reads = 0;
 
@@ -61,15 +64,14 @@ spec: {ports: [{port: 80}]}`;
     directory = mkdtempSync(join(tmpdir(), 'cgroup-'));
     setUsage(800, 0);
     await once(origin.listen(0, '127.0.0.1'), 'listening');
-    gateway = await FixtureGateway.start(
-      ({ http }) => `${BASICS}---
+    gateway = await startGateway({
+      objects: ({ http }) => `${BASICS}---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: gw, namespace: infra}
 spec: {gatewayClassName: trickster, listeners: [{name: http, port: ${http}, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}]}${site('files')}${site('shop')}`,
-      {},
-    );
-    await gateway.moveToThisThread({
+    });
+    dataPlane = await moveToThisThread(gateway, {
       counters,
       readMemory: () => {
         reads++;
@@ -79,6 +81,7 @@ spec: {gatewayClassName: trickster, listeners: [{name: http, port: ${http}, prot
   });
 
   after(async () => {
+    await dataPlane.close();
     await gateway.stop();
     origin.close();
     rmSync(directory, { recursive: true });

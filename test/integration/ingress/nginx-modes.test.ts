@@ -276,9 +276,9 @@ for (const isStrict of [false, true])
     it('get a warning in status when a backend sends X-Accel-Redirect', async () => {
       await download.sendRequest();
       await until(async () =>
-        (
-          await (await fetch(`http://127.0.0.1:${fixture.ports.mgmt ?? 0}/trickster/problems`)).text()
-        ).includes('X-Accel-Redirect'),
+        (await (await fetch(`http://127.0.0.1:${fixture.ports.mgmt}/trickster/problems`)).text()).includes(
+          'X-Accel-Redirect',
+        ),
       );
     });
   });

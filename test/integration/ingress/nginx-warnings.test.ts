@@ -44,7 +44,7 @@ spec:
       defaults: { ip_acl_name: 'office' },
       ip_acls: { office: { allow: ['192.0.2.0/24'] } },
     });
-    text = (await statusCommand(undefined, { mgmt: `http://127.0.0.1:${fixture.ports.mgmt ?? 0}` })).replace(
+    text = (await statusCommand(undefined, { mgmt: `http://127.0.0.1:${fixture.ports.mgmt}` })).replace(
       /\s+/g,
       ' ',
     );

@@ -3,11 +3,11 @@ import { expect } from 'chai';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { objectProblems } from '../../../src/operations/diagnostics/object-problems.js';
-import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { selfSigned } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { EMPTY_CLUSTER } from '../../../src/control-plane/apis/cluster-snapshot.js';
+import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
 const ingress = (name: string, secret: string): string => `---
 apiVersion: networking.k8s.io/v1
@@ -21,7 +21,7 @@ spec:
 
 describe('the status of Ingresses', function () {
   this.timeout(60_000);
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   let http: number;
 
   before(async () => {
@@ -42,10 +42,9 @@ describe('the status of Ingresses', function () {
 ${JSON.stringify(secret)}
 ${ingress('good', 'until-tomorrow')}${ingress('bad', 'absent')}`;
     const kubernetes = {
-      defaults: { addressing: 'pool' },
       ingress: { nginx_annotations: true, http_port: http, https_port: await freePort() },
     };
-    gateway = await startStandalone(objects, { kubernetes });
+    gateway = await startGateway({ objects, config: { kubernetes } });
   });
   after(() => gateway.stop());
 

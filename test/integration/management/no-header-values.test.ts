@@ -1,8 +1,9 @@
 import { expect } from 'chai';
 
-import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
+import { startGateway } from '../../support/start-gateway.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 import { describeWithLoopbackRange } from '../../support/loopback.js';
+import { ingressConfig } from '../../support/ingress/ingress-config.js';
 
 const CANARY = 'canary';
 
@@ -89,16 +90,14 @@ describeWithLoopbackRange('configured header values on the management port', fun
   this.timeout(60_000);
 
   it('are on no page', async () => {
-    const gateway = await FixtureGateway.start(({ http }) => manifests(http), {});
+    const gateway = await startGateway({ objects: ({ http }) => manifests(http), config: ingressConfig() });
     try {
       const explained = ['shop.test', 'ingress.test'].map(
         (host) => `explain?url=http://${host}:${gateway.ports.http}/`,
       );
       const pages = ['config', 'overview', 'problems', 'routes', 'status', 'traffic', ...explained];
       const texts = await Promise.all(
-        pages.map(async (page) =>
-          (await fetch(`http://127.0.0.1:${String(gateway.ports.mgmt)}/trickster/${page}`)).text(),
-        ),
+        pages.map(async (page) => (await fetch(`${gateway.mgmt}/trickster/${page}`)).text()),
       );
       for (const name of ['x-set', 'x-cache', 'x-rewritten', 'x-page'])
         expect(texts[0]?.toLowerCase()).to.contain(name);

@@ -8,14 +8,10 @@ import { cacheCommand } from '../../../src/tools/cli/cache-command.js';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { tailCommand, type TailOptions } from '../../../src/tools/cli/tail-command.js';
-import {
-  MANAGEMENT_TOKEN,
-  type StandaloneGateway,
-  startStandalone,
-} from '../../support/app/standalone-gateway.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { sendRequest } from '../../support/send-request.js';
+import { MANAGEMENT_TOKEN, startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 
 const PORT_NAMES = ['http', 'tcp', 'origin', 'late', 'closed'] as const;
@@ -101,7 +97,7 @@ const objectsOn = ({ http, tcp, origin, late, closed }: Ports): string =>
 describe('what an operator sees of a running gateway', function () {
   this.timeout(60_000);
   let ports: Ports;
-  let gateway: StandaloneGateway;
+  let gateway: TestGateway;
   const servers: Server[] = [];
 
   async function startOrigin(port: number): Promise<void> {
@@ -131,7 +127,7 @@ describe('what an operator sees of a running gateway', function () {
     for (const name of PORT_NAMES) ports[name] = await freePort();
     await startOrigin(ports.origin);
     const caches = { default: { provider: 'redis', redis: { endpoint: `127.0.0.1:${ports.closed}` } } };
-    gateway = await startStandalone(objectsOn(ports), { engine: { workers: 2 }, caches });
+    gateway = await startGateway({ objects: objectsOn(ports), config: { engine: { workers: 2 }, caches } });
   });
 
   after(async () => {
@@ -244,7 +240,7 @@ describe('what an operator sees of a running gateway', function () {
       expect(await cacheCommand(undefined, { ...gateway, most: '5' })).to.match(
         / 6 {2}private: The response has/,
       );
-      expect((await manage('cache')).body)
+      expect(Buffer.from((await manage('cache')).body, 'latin1').toString())
         .to.include('/web/private?session=…')
         .and.not.include('abc');
     });

@@ -1,16 +1,16 @@
 import { createHash, generateKeyPairSync } from 'node:crypto';
 
 import { CompactSign } from 'jose';
-import { stringify } from 'yaml';
 
 import type { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../certificates.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
-import { FixtureGateway } from '../ingress/fixture-gateway.js';
 import { FixtureService } from '../ingress/fixture-service.js';
-import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 import { sendRequest, type TestResponse } from '../send-request.js';
+import { type GatewayPorts, startGateway, type TestGateway } from '../start-gateway.js';
+import { ingressConfig } from '../ingress/ingress-config.js';
+import { moveToThisThread } from '../engine/move-to-this-thread.js';
 
 export interface FixtureRequest {
   readonly host: string;
@@ -58,9 +58,10 @@ export class AccessFixture {
   readonly #listenerSets = new Map<string, object | undefined>();
   readonly #services: FixtureService[] = [];
   readonly #protocol: ClientProtocol;
-  #gateway: FixtureGateway | undefined;
+  #gateway: TestGateway | undefined;
   #served: readonly object[] = [];
   #http3: Http3Agent | undefined;
+  #dataPlane: DataPlane | undefined;
 
   constructor(protocol: ClientProtocol = 'TCP') {
     this.#protocol = protocol;
@@ -128,7 +129,7 @@ export class AccessFixture {
     return this.#gateway?.ports.http ?? 0;
   }
 
-  /** `configuration` has further keys for {@link FixtureGateway.start}. */
+  /** `configuration` has further keys for {@link ingressConfig}. */
   async start(workers = 1, configuration: object = {}): Promise<void> {
     const services = await Promise.all(this.#services.map((service) => service.start()));
     const { certificate, privateKey } = selfSigned(['*.test']);
@@ -153,36 +154,33 @@ export class AccessFixture {
         spec: { addresses: ['127.0.0.1'] },
       },
     ];
-    this.#gateway = await FixtureGateway.start(
-      (ports) => {
+    const listeners = { default: { trusted_proxies: ['127.0.0.1'] } };
+    this.#gateway = await startGateway({
+      objects: (ports) => {
         this.#addGateway(ports);
-        this.#served = [...clusterWide, ...this.#objects, ...services];
-        return toYaml(this.#served);
+        return (this.#served = [...clusterWide, ...this.#objects, ...services]);
       },
-      {
-        listeners: { default: { trusted_proxies: ['127.0.0.1'] } },
-        engine: { workers, ...NO_LOAD_SHEDDING },
-        ...configuration,
-      },
-    );
+      config: ingressConfig({ listeners, engine: { workers }, ...configuration }),
+    });
     if (this.#protocol === 'HTTP/3') this.#http3 = new Http3Agent(this.#gateway.ports.https);
   }
 
-  /** Serves the objects of the start again, except those of these kinds. The change applies a little later. */
-  serveWithout(kinds: readonly string[]): void {
-    this.#gateway?.replace(
-      toYaml(this.#served.filter((one) => 'kind' in one && !kinds.includes(String(one.kind)))),
+  /** Serves the objects of the start again, except those of these kinds. */
+  async serveWithout(kinds: readonly string[]): Promise<void> {
+    await this.#gateway?.edit(
+      this.#served.filter((one) => 'kind' in one && !kinds.includes(String(one.kind))),
     );
   }
 
-  /** See {@link FixtureGateway.moveToThisThread}. Call it before the first request. */
-  moveToThisThread(): Promise<DataPlane> {
+  /** See {@link moveToThisThread}. Call it before the first request. */
+  async moveToThisThread(): Promise<DataPlane> {
     if (!this.#gateway) throw new Error('the fixture is not started');
-    return this.#gateway.moveToThisThread();
+    return (this.#dataPlane = await moveToThisThread(this.#gateway));
   }
 
   async stop(): Promise<void> {
     await this.#http3?.close();
+    await this.#dataPlane?.close();
     await this.#gateway?.stop();
     for (const service of this.#services) service.stop();
   }
@@ -202,7 +200,7 @@ export class AccessFixture {
     return sendRequest(ports, isHttp2 ? { ...sent, protocol: 'HTTP/2' } : sent);
   }
 
-  #addGateway({ http, https }: FixtureGateway['ports']): void {
+  #addGateway({ http, https }: GatewayPorts): void {
     for (const [name, filters] of this.#listenerSets) {
       const listeners = [{ name: 'http', port: http, protocol: 'HTTP', hostname: `${name}.test`, filters }];
       this.#add(`${GATEWAY_API}/v1`, 'ListenerSet', name, {
@@ -244,5 +242,3 @@ export class AccessFixture {
     this.#objects.push({ apiVersion, kind, metadata: { name, namespace: 'shop' }, ...content });
   }
 }
-
-const toYaml = (objects: readonly object[]): string => objects.map((one) => stringify(one)).join('---\n');

@@ -14,10 +14,10 @@ import { selfSigned } from '../certificates.js';
 import { yamlOf } from '../diff.js';
 import { freePort } from '../free-port.js';
 import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
+import { startGateway, type TestGateway } from '../start-gateway.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
 import { FROM_ALL, manifest } from '../translation/manifests.js';
 import { CONTROLLER_NAME } from '../translation/settings.js';
-import { type StandaloneGateway, startStandalone } from './standalone-gateway.js';
 import { once } from '../until.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -70,7 +70,7 @@ export class MigratedSite {
   report = '';
   echoPort = 0;
   readonly #servers: Server[] = [];
-  #gateway: StandaloneGateway | undefined;
+  #gateway: TestGateway | undefined;
 
   /** The Gateway `infra/edge` of the old implementation, and the Service `shop/echo`. */
   async base(): Promise<readonly Fields[]> {
@@ -120,7 +120,10 @@ export class MigratedSite {
       manifest('GatewayClass', 'trickster-dedicated', { controllerName: CONTROLLER_NAME }),
       manifest('AddressPool trickstercache.org/v1alpha1', 'loopback', { addresses: ['127.0.0.1'] }),
     ];
-    this.#gateway = await startStandalone(`${yamlOf([...installed, ...objects])}\n---\n${more}`, config);
+    this.#gateway = await startGateway({
+      objects: `${yamlOf([...installed, ...objects])}\n---\n${more}`,
+      config,
+    });
   }
 
   get mgmt(): string {

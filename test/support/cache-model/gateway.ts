@@ -1,20 +1,14 @@
 /** The built gateway as a process of its own, with two workers and the routes of a plan. */
 import { hash } from 'node:crypto';
-import { renameSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 
-import { freePort } from '../free-port.js';
-import { GatewayProcess } from '../launch-gateway.js';
-import { TemporaryDirectory } from '../temporary-directory.js';
-import { until } from '../until.js';
+import { MANAGEMENT_TOKEN, TestGateway } from '../start-gateway.js';
 import { API_KEY, PASSWORD, TOKEN_KEYS } from './clients.js';
 import { SITE_HEADER, TENANT_HEADER } from './origin.js';
 import { edited, LONG, MIB, type Route, type Step, USERS } from './plan.js';
-import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 
 export const GATEWAY_API = 'gateway.networking.k8s.io/v1';
 export const OWN_API = 'trickstercache.org/v1alpha1';
-
-const TOKEN = 'a-token-for-the-model-of-the-cache';
 
 const onRequest = (body: string): string =>
   `export function onRequest(r) { const tenant = r.headers.get('${TENANT_HEADER}'); ${body} }`;
@@ -77,53 +71,40 @@ export interface GatewaySetup {
 }
 
 export class Gateway {
-  readonly port: number;
-  readonly #managementPort: number;
-  readonly #directory = new TemporaryDirectory();
-  #process: GatewayProcess | undefined;
+  readonly #gateway = new TestGateway();
+  readonly #directory = this.#gateway.directory;
+  #setup: GatewaySetup;
   #earlierErrors: readonly string[] = [];
   #clockFile: string | undefined;
 
-  private constructor(port: number, managementPort: number) {
-    this.port = port;
-    this.#managementPort = managementPort;
+  private constructor(setup: GatewaySetup) {
+    this.#setup = setup;
   }
 
   static async create(setup: GatewaySetup): Promise<Gateway> {
-    const gateway = new Gateway(await freePort(), await freePort());
-    gateway.#directory.write('token', TOKEN);
-    gateway.#directory.write('objects/all.yaml', gateway.#manifests(setup));
-    gateway.#directory.write('config.yaml', JSON.stringify(gateway.#configuration(setup.redisPort)));
+    const gateway = new Gateway(setup);
+    await gateway.#gateway.reservePorts();
     return gateway;
   }
 
-  /** Applies the edits of all routes, and waits until both workers serve them. */
-  async edit(setup: GatewaySetup): Promise<void> {
-    const rules = [
-      {
-        matches: [{ path: { value: '/edited' } }],
-        filters: [{ type: 'RequestRedirect', requestRedirect: { hostname: 'edited.test' } }],
-      },
-    ];
-    const objects = [object(GATEWAY_API, 'HTTPRoute', 'edited', { parentRefs: [{ name: 'model' }], rules })];
-    const text = this.#manifests({ ...setup, routes: setup.routes.map(edited), objects });
-    renameSync(this.#directory.write('edited.yaml', text), this.#directory.at('objects/all.yaml'));
-    const probe = (): Promise<Response> =>
-      fetch(`http://127.0.0.1:${this.port}/edited`, { method: 'HEAD', redirect: 'manual' });
-    // Each of the connections reaches either worker.
-    const isEdited = async (): Promise<boolean> =>
-      (await Promise.all(Array.from({ length: 24 }, probe))).every(({ status }) => status === 302);
-    await until(isEdited, 200, 120_000);
+  get port(): number {
+    return this.#gateway.ports.http;
   }
 
-  #manifests({ originPort, routes, objects = [] }: GatewaySetup): string {
-    const all = [...commonObjects(this.port, originPort), ...routes.flatMap(routeObjects), ...objects];
-    return all.map((one) => JSON.stringify(one)).join('\n---\n');
+  /** Applies the edits of all routes. */
+  edit(): Promise<void> {
+    this.#setup = { ...this.#setup, routes: this.#setup.routes.map(edited) };
+    return this.#gateway.edit(this.#objects());
+  }
+
+  #objects(): readonly object[] {
+    const { originPort, routes, objects = [] } = this.#setup;
+    return [...commonObjects(this.port, originPort), ...routes.flatMap(routeObjects), ...objects];
   }
 
   /** The errors in the log. */
   get faults(): readonly string[] {
-    return [...this.#earlierErrors, ...(this.#process?.errors ?? [])];
+    return [...this.#earlierErrors, ...(this.#gateway.child?.errors ?? [])];
   }
 
   /** Shifts the wall clock of all threads. The first call must precede `start`. */
@@ -134,9 +115,9 @@ export class Gateway {
 
   /** Purges through the management port, and resolves with the status. */
   async purge(parameters: Record<string, string>): Promise<number> {
-    const response = await fetch(`http://127.0.0.1:${this.#managementPort}/trickster/purge`, {
+    const response = await fetch(`${this.#gateway.mgmt}/trickster/purge`, {
       method: 'POST',
-      headers: { authorization: `Bearer ${TOKEN}`, connection: 'close' },
+      headers: { authorization: `Bearer ${MANAGEMENT_TOKEN}`, connection: 'close' },
       body: new URLSearchParams(parameters),
     });
     await response.arrayBuffer();
@@ -145,21 +126,22 @@ export class Gateway {
 
   /** `CACHE_MODEL_DIST` names the `dist` directory of another build. */
   async start(dist = process.env['CACHE_MODEL_DIST'] ?? 'dist'): Promise<void> {
-    const files = ['--config', this.#directory.at('config.yaml'), '--source', this.#directory.at('objects')];
     // The ownership checks of the tests would turn off the reuse of response heads.
     const env = { TRICKSTER_DEBUG_BUFFERS: '0', ...this.#clockEnvironment() };
     this.#earlierErrors = this.faults;
-    this.#process = new GatewayProcess(['run', ...files], { dist, env });
-    await this.#process.ready(this.#managementPort);
+    await this.#gateway.start({
+      objects: this.#objects(),
+      config: this.#configuration(),
+      child: { dist, env },
+    });
   }
 
-  async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    await this.#process?.stop(signal);
+  stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    return this.#gateway.halt(signal);
   }
 
-  async remove(): Promise<void> {
-    await this.stop('SIGKILL');
-    this.#directory.remove();
+  remove(): Promise<void> {
+    return this.#gateway.stop();
   }
 
   #clockEnvironment(): object {
@@ -171,7 +153,8 @@ export class Gateway {
   }
 
   /** Only `small` ever evicts, and a slow read of a second tier is not a miss. */
-  #configuration(redisPort: number | undefined): object {
+  #configuration(): object {
+    const { redisPort } = this.#setup;
     const memory = { max_size_bytes: 192 * MIB };
     const sliced = { memory, max_object_size_bytes: 1.5 * MIB };
     const disk = (name: string): object => ({
@@ -180,16 +163,10 @@ export class Gateway {
     });
     const redis = { endpoint: `127.0.0.1:${redisPort}`, read_timeout: '30s', write_timeout: '30s' };
     return {
-      kubernetes: { defaults: { addressing: 'pool', filters: true } },
-      mgmt: {
-        listen_address: '127.0.0.1',
-        listen_port: this.#managementPort,
-        shutdown_delay: '0s',
-        token_file: this.#directory.at('token'),
-      },
-      metrics: { listen_address: '127.0.0.1', listen_port: 0 },
+      kubernetes: { defaults: { filters: true } },
+      mgmt: { shutdown_delay: '0s' },
       logging: { log_level: 'warn' },
-      engine: { workers: 2, ...NO_LOAD_SHEDDING },
+      engine: { workers: 2 },
       caches: {
         memory: sliced,
         small: { memory: { max_size_bytes: MIB } },

@@ -52,7 +52,7 @@ export async function runRound(seed: number, only: readonly number[]): Promise<R
   try {
     await gateway.start();
     await playPhase(0);
-    await gateway.edit(setup);
+    await gateway.edit();
     for (const { history } of plays) history.editedAt = performance.now();
     await playPhase(1);
     clients.disconnect();

@@ -1,40 +1,16 @@
 /** The built gateway, with everything in which an operator looks for a cause: `tail`, the access log and the metrics. */
-import { stringify } from 'yaml';
 
 import type { TailEntry } from '../../../src/shared/ir/tail.js';
 import { tailLines } from '../../../src/operations/management/api/tail.js';
 import { BASIC_OBJECTS } from '../basic-objects.js';
-import { freePorts } from '../free-ports.js';
-import { type GatewayProcess, launchGateway } from '../launch-gateway.js';
-import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
-import { TemporaryDirectory } from '../temporary-directory.js';
+import { TestGateway } from '../start-gateway.js';
 
-export class ObservedGateway {
-  readonly directory = new TemporaryDirectory();
+export class ObservedGateway extends TestGateway {
   readonly tail: TailEntry[] = [];
-  /** The file with the objects, and the configuration file. */
-  files = { source: '', config: '' };
-  mgmt = '';
-  #metrics = '';
-  #process: GatewayProcess | undefined;
 
-  async start(objects: readonly object[], sections: object = {}): Promise<void> {
-    const [management = 0, metrics] = await freePorts(2);
-    const yaml = [...BASIC_OBJECTS, ...objects].map((object) => stringify(object)).join('---\n');
-    const options = {
-      kubernetes: { defaults: { addressing: 'pool' } },
-      engine: { workers: 1, ...NO_LOAD_SHEDDING },
-      mgmt: { listen_port: management },
-      metrics: { listen_address: '127.0.0.1', listen_port: metrics },
-      access_log: { enabled: true, format: 'json' },
-      ...sections,
-    };
-    const source = this.directory.write('objects.yaml', yaml);
-    const config = this.directory.write('config.yaml', stringify(options));
-    this.files = { source, config };
-    this.mgmt = `http://127.0.0.1:${management}`;
-    this.#metrics = `http://127.0.0.1:${metrics}/metrics`;
-    this.#process = await launchGateway(['run', '--config', config, '--source', source], management);
+  async serve(objects: readonly object[], sections: object = {}): Promise<void> {
+    const config = { access_log: { enabled: true, format: 'json' }, ...sections };
+    await this.start({ objects: [...BASIC_OBJECTS, ...objects], config, child: {} });
     const { body } = await fetch(`${this.mgmt}/trickster/tail`);
     // The stream fails when the gateway is stopped.
     void this.#follow(body!).catch(() => undefined);
@@ -46,7 +22,7 @@ export class ObservedGateway {
 
   /** The complete lines of the access log and the process log. */
   get log(): readonly Readonly<Record<string, unknown>>[] {
-    const lines = (this.#process?.output ?? '').split('\n').slice(0, -1);
+    const lines = (this.child?.output ?? '').split('\n').slice(0, -1);
     return lines
       .filter((line) => line.startsWith('{'))
       .map((line) => JSON.parse(line) as Record<string, unknown>);
@@ -57,7 +33,7 @@ export class ObservedGateway {
   }
 
   async scrape(): Promise<string> {
-    return (await fetch(this.#metrics)).text();
+    return (await fetch(`${this.metrics}/metrics`)).text();
   }
 
   /** The sum of the series of a metric that have all these labels. */
@@ -67,11 +43,6 @@ export class ObservedGateway {
       .split('\n')
       .filter((line) => line.startsWith(`${metric}{`) && wanted.every((label) => line.includes(label)))
       .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
-  }
-
-  async stop(): Promise<void> {
-    await this.#process?.stop();
-    this.directory.remove();
   }
 }
 

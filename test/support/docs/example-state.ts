@@ -3,6 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { parse, parseAllDocuments, stringify, type Document } from 'yaml';
 
 import { TestAuthority } from '../certificates.js';
+import { merged } from '../merged.js';
 import type { TemporaryDirectory } from '../temporary-directory.js';
 import { type CodeBlock, codeBlocks, proseOf } from './pages.js';
 
@@ -87,16 +88,6 @@ export class ExampleState {
 
 export function manifestOf(objects: readonly Document[]): string {
   return objects.map((object) => stringify(object.toJS())).join('---\n');
-}
-
-export function merged(base: unknown, changes: unknown): unknown {
-  if (!isMapping(base) || !isMapping(changes)) return changes;
-  const entries = Object.entries(changes).map(([key, value]) => [key, merged(base[key], value)]);
-  return { ...base, ...Object.fromEntries(entries) };
-}
-
-function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Yields each block of a page together with the state that a reader has reached there. */

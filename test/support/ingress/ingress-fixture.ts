@@ -1,12 +1,13 @@
 import { parse, stringify } from 'yaml';
 
 import type { ClientProtocol } from '../client-protocols.js';
+import { ingressConfig, type IngressOptions } from './ingress-config.js';
 import { expectSameResponse } from './same-response.js';
-import { FixtureGateway, type GatewayPorts } from './fixture-gateway.js';
 import { type Response, FixtureService } from './fixture-service.js';
 import { migrated } from './migrated.js';
 import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 import { releaseGateway, takeIdleGateway } from '../shared-gateways.js';
+import { type GatewayPorts, startGateway, type TestGateway } from '../start-gateway.js';
 
 const BASICS = `
 apiVersion: networking.k8s.io/v1
@@ -59,8 +60,8 @@ export class IngressFixture {
   readonly #services: FixtureService[] = [];
   readonly #twins: FixtureService[] = [];
   readonly #manifests: string[] = [BASICS];
-  #gateway: FixtureGateway | undefined;
-  #migrated: FixtureGateway | undefined;
+  #gateway: TestGateway | undefined;
+  #migrated: TestGateway | undefined;
   readonly #protocol: ClientProtocol;
   #isShared = false;
   #served = '';
@@ -130,7 +131,7 @@ export class IngressFixture {
     };
   }
 
-  get ports(): FixtureGateway['ports'] {
+  get ports(): GatewayPorts {
     if (!this.#gateway) throw new Error('the lab is not started');
     return this.#gateway.ports;
   }
@@ -154,7 +155,7 @@ export class IngressFixture {
   }
 
   problemsOf(name: string, kind = 'Ingress'): readonly string[] {
-    return (this.#gateway?.events ?? [])
+    return (this.#gateway?.outcome?.events ?? [])
       .filter(({ object }) => object.kind === kind && object.name === name)
       .map(({ message }) => message);
   }
@@ -180,7 +181,7 @@ export class IngressFixture {
   /** Serves changed manifests. The migrated gateway keeps its own. */
   async edit(change: (manifests: string) => string): Promise<void> {
     this.#served = change(this.#served);
-    await this.#gateway?.serve(this.#served);
+    await this.#gateway?.edit(this.#served);
   }
 
   async stop(): Promise<void> {
@@ -193,11 +194,11 @@ export class IngressFixture {
   async #startGateway(
     manifests: (ports: GatewayPorts) => Promise<string>,
     configuration: FixtureOptions,
-  ): Promise<FixtureGateway> {
+  ): Promise<TestGateway> {
     const gateway = this.#isShared && takeIdleGateway();
-    if (!gateway) return FixtureGateway.start(manifests, configuration);
+    if (!gateway) return startGateway({ objects: manifests, config: ingressConfig(configuration) });
     try {
-      await gateway.serve(await manifests(gateway.ports));
+      await gateway.edit(await manifests(gateway.ports));
       return gateway;
     } catch (error) {
       await gateway.stop();
@@ -211,13 +212,7 @@ export class IngressFixture {
   }
 }
 
-/** Further keys are those of a configuration file. */
-interface FixtureOptions {
+interface FixtureOptions extends IngressOptions {
   /** Whether the output of `migrate` for the Ingresses is tested too. Default: true. Never over HTTP/3. */
   readonly isMigrated?: boolean;
-  /** Further keys of `kubernetes.ingress`. */
-  readonly ingress?: object;
-  /** Further keys of `kubernetes.defaults`. */
-  readonly defaults?: object;
-  readonly [key: string]: unknown;
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseAllDocuments, stringify } from 'yaml';
 
 import { migrateCommand } from '../../../src/tools/cli/migrate-command.js';
-import { type GatewayPorts } from './fixture-gateway.js';
+import type { GatewayPorts } from '../start-gateway.js';
 
 const CLASS = `
 apiVersion: gateway.networking.k8s.io/v1
@@ -17,7 +17,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
 /** The same objects after `trickster-gateway migrate`: no Ingress is left among them. */
 export async function migrated(
   manifests: string,
-  { http, https }: GatewayPorts,
+  { http, https }: Pick<GatewayPorts, 'http' | 'https'>,
   {
     tls,
     listeners,

@@ -1,20 +1,17 @@
 /** The built gateway as a process of its own, with a route for every feature that touches a body. */
-import { renameSync } from 'node:fs';
 
-import { freePort } from '../free-port.js';
-import { GatewayProcess } from '../launch-gateway.js';
-import { TemporaryDirectory } from '../temporary-directory.js';
+import { freePorts } from '../free-ports.js';
+import { TestGateway } from '../start-gateway.js';
 import type { ServiceName } from './backends.js';
 import { HOSTNAME } from './clients.js';
 import { BACKENDS, isCached, type RouteName, ROUTES } from './plan.js';
 import { REPLACEMENT, SEARCH_TEXT } from './transfer.js';
-import { NO_LOAD_SHEDDING } from '../no-load-shedding.js';
 
 const GATEWAY_API = 'gateway.networking.k8s.io/v1';
 const OWN_API = 'trickstercache.org/v1alpha1';
 const MIB = 1024 * 1024;
 
-export type Ports = Readonly<Record<'http' | 'https' | 'tcp' | 'passthrough' | 'terminate' | 'mgmt', number>>;
+export type Ports = Readonly<Record<'http' | 'https' | 'tcp' | 'passthrough' | 'terminate', number>>;
 
 export interface ProductOptions {
   readonly transport: string;
@@ -28,37 +25,26 @@ export interface ProductOptions {
 export class Product {
   readonly ports: Ports;
   readonly #options: ProductOptions;
-  readonly #directory = new TemporaryDirectory();
-  readonly #process: GatewayProcess;
+  readonly #gateway = new TestGateway();
   #revision = 0;
 
   private constructor(options: ProductOptions, ports: Ports) {
     this.#options = options;
     this.ports = ports;
-    this.#directory.write('objects/all.yaml', this.#manifests());
-    const file = this.#directory.write('config.yaml', JSON.stringify(this.#configuration()));
-    this.#process = new GatewayProcess(['run', '--config', file, '--source', this.#directory.at('objects')], {
-      dist: process.env['INTEGRITY_DIST'],
-      env: { TRICKSTER_DEBUG_BUFFERS: options.checksOwnership ? '1' : '0' },
-    });
   }
 
   static async start(options: ProductOptions): Promise<Product> {
-    const product = new Product(options, {
-      http: await freePort(),
-      https: await freePort(),
-      tcp: await freePort(),
-      passthrough: await freePort(),
-      terminate: await freePort(),
-      mgmt: await freePort(),
-    });
-    await product.#process.ready(product.ports.mgmt);
+    const [http = 0, https = 0, tcp = 0, passthrough = 0, terminate = 0] = await freePorts(5);
+    const product = new Product(options, { http, https, tcp, passthrough, terminate });
+    const env = { TRICKSTER_DEBUG_BUFFERS: options.checksOwnership ? '1' : '0' };
+    const child = { dist: process.env['INTEGRITY_DIST'], env };
+    await product.#gateway.start({ objects: product.#objects(), config: product.#configuration(), child });
     return product;
   }
 
   /** Errors in the log, and an unexpected exit. */
   get faults(): readonly string[] {
-    const { output, errors, isRunning } = this.#process;
+    const { output, errors, isRunning } = this.#gateway.child!;
     const misuses = output.split('\n').filter((line) => /OwnershipError|FetchStateError/.test(line));
     return [...new Set([...errors, ...misuses]), ...(isRunning ? [] : ['exited'])].map(
       (line) => `gateway: ${line.slice(0, 1500)}`,
@@ -68,19 +54,18 @@ export class Product {
   /** Changes every route that is not cached. */
   reload(): void {
     this.#revision++;
-    renameSync(this.#directory.write('next.yaml', this.#manifests()), this.#directory.at('objects/all.yaml'));
+    this.#gateway.write(this.#objects());
   }
 
-  async stop(): Promise<void> {
-    await this.#process.stop();
-    this.#directory.remove();
+  stop(): Promise<void> {
+    return this.#gateway.stop();
   }
 
   /** The caches are small, so that objects are evicted, read from disk or Redis, and stored in slices. */
   #configuration(): object {
     const sizes = { memory: { max_size_bytes: 12 * MIB }, max_object_size_bytes: 2 * MIB };
     const filesystem = {
-      cache_path: this.#directory.at('cache'),
+      cache_path: this.#gateway.directory.at('cache'),
       max_size_bytes: 32 * MIB,
       read_timeout: '20s',
     };
@@ -90,11 +75,8 @@ export class Product {
       redis: { endpoint: `127.0.0.1:${redisPort}`, read_timeout: '20s' },
     };
     return {
-      kubernetes: { defaults: { addressing: 'pool' } },
-      mgmt: { listen_address: '127.0.0.1', listen_port: this.ports.mgmt },
-      metrics: { listen_address: '127.0.0.1', listen_port: 0 },
       logging: { log_level: 'warn' },
-      engine: { workers: 2, transport: this.#options.transport, ...NO_LOAD_SHEDDING },
+      engine: { workers: 2, transport: this.#options.transport },
       caches: {
         default: sizes,
         disk: { memory: { max_size_bytes: MIB }, provider: 'filesystem', filesystem },
@@ -103,15 +85,13 @@ export class Product {
     };
   }
 
-  #manifests(): string {
+  #objects(): readonly object[] {
     return [
       ...gatewayObjects(this.ports, this.#options.identity),
       ...serviceObjects(this.#options.services),
       ...ROUTES.flatMap((route) => [httpRoute(route, this.#revision), ...policies(route)]),
       ...seriesObjects(),
-    ]
-      .map((one) => JSON.stringify(one))
-      .join('\n---\n');
+    ];
   }
 }
 

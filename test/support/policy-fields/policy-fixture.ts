@@ -1,22 +1,17 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 
-import { parse, stringify } from 'yaml';
+import { parse } from 'yaml';
 
-import type { GatewayProcess } from '../../../src/app/gateway-process.js';
 import type { PlannedStatus } from '../../../src/control-plane/planning/status-plan.js';
 import { PASSWORD } from '../access/access-fixture.js';
 import { versionSliceOf } from '../app/endpoint-sites.js';
-import { BASICS, gatewayOn } from '../basic-objects.js';
+import { BASIC_OBJECTS, gatewayOn } from '../basic-objects.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
-import { freePort } from '../free-port.js';
 import { Backend } from './backend.js';
 import type { FieldRow } from './field-row.js';
-import { type FixturePorts, TOKEN, Visitor } from './visitor.js';
-import { createGateway, startUntilReady, testOptions } from '../app/standalone-gateway.js';
+import { type FixturePorts, Visitor } from './visitor.js';
+import { TestGateway } from '../start-gateway.js';
 
 /** What rows may name. */
 const CONFIGURATION = {
@@ -35,35 +30,25 @@ interface Side {
  * host, a Service and backends of its own.
  */
 export class PolicyFixture {
-  readonly #directory = mkdtempSync(join(tmpdir(), 'policy-lab-'));
+  readonly #gateway = new TestGateway();
   readonly #sides = new Map<FieldRow, readonly [Side, Side]>();
-  /** Why policies of the table are not in force. */
-  faults: readonly string[] = [];
   #ports: FixturePorts = { http: 0, mgmt: 0 };
-  #process: GatewayProcess | undefined;
+
+  /** Why policies of the table are not in force. */
+  get faults(): readonly string[] {
+    return this.#gateway.outcome!.statuses.flatMap(faultsOf);
+  }
 
   /** Resolves when everything is served. To be stopped also when it fails. */
   async start(rows: readonly FieldRow[], protocol: ClientProtocol): Promise<void> {
-    const [http, mgmt, metrics] = [await freePort(), await freePort(), await freePort()];
+    const { http, mgmt } = (await this.#gateway.reservePorts()).ports;
     this.#ports = { http, mgmt, ...(protocol === 'HTTP/3' && { http3: new Http3Agent(http) }) };
-    const tokens = join(this.#directory, 'tokens');
-    writeFileSync(tokens, TOKEN);
-    const objects: object[] = gatewayOn(http, protocol);
+    const objects: object[] = [...BASIC_OBJECTS, ...gatewayOn(http, protocol)];
     for (const [index, row] of rows.entries())
       objects.push(...(await this.#add(row, `row-${String(index)}`)));
     for (const [row, sides] of this.#sides)
       if (row.isAuthenticated) objects.push(...sides.flatMap(passwordsFor));
-    writeFileSync(join(this.#directory, 'basics.yaml'), BASICS);
-    writeFileSync(join(this.#directory, 'rows.yaml'), objects.map((one) => stringify(one)).join('---\n'));
-    const options = testOptions({
-      mgmt: { listen_port: mgmt, token_file: tokens },
-      metrics: { listen_address: '127.0.0.1', listen_port: metrics },
-      ...CONFIGURATION,
-    });
-    this.#process = await createGateway(this.#directory, options, ({ statuses }) => {
-      this.faults = statuses.flatMap(faultsOf);
-    });
-    await startUntilReady(this.#process);
+    await this.#gateway.start({ objects, config: CONFIGURATION });
   }
 
   /** A visitor under the row's policy, and one under the other. */
@@ -77,10 +62,9 @@ export class PolicyFixture {
 
   async stop(): Promise<void> {
     await this.#ports.http3?.close();
-    await this.#process?.stop(AbortSignal.abort());
+    await this.#gateway.stop();
     for (const { backends } of [...this.#sides.values()].flat())
       for (const backend of backends) backend.stop();
-    rmSync(this.#directory, { recursive: true });
   }
 
   async #add(row: FieldRow, name: string): Promise<readonly object[]> {

@@ -3,6 +3,7 @@ import type { OutgoingHttpHeaders } from 'node:http';
 import type { Http3Agent } from '../engine/http3-agent.js';
 import type { Backend } from './backend.js';
 import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
+import { MANAGEMENT_TOKEN } from '../start-gateway.js';
 
 export interface FixturePorts {
   readonly http: number;
@@ -10,9 +11,6 @@ export interface FixturePorts {
   /** If present, it sends the requests. */
   readonly http3?: Http3Agent;
 }
-
-/** What may purge in the fixture. */
-export const TOKEN = 'token-of-the-lab';
 
 /** A client of one host that can also inspect the requests that its backends received. */
 export class Visitor {
@@ -38,7 +36,10 @@ export class Visitor {
 
   async purgeTag(tag: string): Promise<void> {
     const url = `http://127.0.0.1:${String(this.#ports.mgmt)}/trickster/purge?tag=${tag}`;
-    const reply = await fetch(url, { method: 'POST', headers: { authorization: `Bearer ${TOKEN}` } });
+    const reply = await fetch(url, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${MANAGEMENT_TOKEN}` },
+    });
     if (!reply.ok) throw new Error(await reply.text());
   }
 
