@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { stringify } from 'yaml';
 
 import { issueCertificate } from '../src/shared/formats/tls/issue-certificate.js';
+import * as k8s from '../test/support/manifests.js';
 
 const FILE = 'examples/standalone/tls/localhost.yaml';
 const YEAR_MS = 365 * 24 * 3_600_000;
@@ -21,16 +22,7 @@ if (!existsSync(FILE)) {
   mkdirSync(dirname(FILE), { recursive: true });
   writeFileSync(
     FILE,
-    stringify({
-      apiVersion: 'v1',
-      kind: 'Secret',
-      type: 'kubernetes.io/tls',
-      metadata: { name: 'localhost', namespace: 'default' },
-      data: {
-        'tls.crt': Buffer.from(certificate).toString('base64'),
-        'tls.key': Buffer.from(privateKey).toString('base64'),
-      },
-    }),
+    stringify(k8s.encoded(k8s.tlsSecret('default/localhost', { certificate, privateKey }))),
     { mode: 0o600 },
   );
   console.log(`wrote ${FILE}`);

@@ -1,6 +1,7 @@
 /** The Next.js recipe of the manual, while one build replaces another under traffic. */
 import assert from 'node:assert/strict';
 
+import * as k8s from '../../test/support/manifests.js';
 import { until } from '../../test/support/until.js';
 import { type Page, signIn, Visitor } from './support/cached-proxy.js';
 import { Gateway } from './support/gateway.js';
@@ -18,15 +19,12 @@ const TERMINATING = { ready: false, serving: true, terminating: true };
 
 /** What Kubernetes publishes for a pod of a Deployment. */
 function sliceOf(pod: string, { port }: Pick<Build, 'port'>, conditions: object = { ready: true }): Manifest {
-  const metadata = { name: pod, namespace: 'shop', labels: { 'kubernetes.io/service-name': 'nextjs' } };
-  return {
-    apiVersion: 'discovery.k8s.io/v1',
-    kind: 'EndpointSlice',
-    metadata,
-    addressType: 'IPv4',
-    ports: [{ name: 'http', port }],
-    endpoints: [{ addresses: ['127.0.0.1'], conditions, targetRef: { kind: 'Pod', name: pod } }],
-  };
+  return k8s.endpointSlice(
+    `shop/${pod}`,
+    'nextjs',
+    [{ name: 'http', port }],
+    [{ addresses: ['127.0.0.1'], conditions, targetRef: { kind: 'Pod', name: pod } }],
+  );
 }
 
 /** The recipe takes `localhost` from the sample's route. */

@@ -8,6 +8,7 @@
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import * as k8s from '../../test/support/manifests.js';
 import { ROOT, startProduct, type Backend } from '../h2spec/product.js';
 import {
   differences,
@@ -22,36 +23,23 @@ import { Suite } from './suite.js';
 const BUILD = path.join(ROOT, 'build/cache-tests');
 
 /** What the suite does around its tests is not cached: its many PUTs would only cost others their room in the store. */
-const TESTS = {
-  apiVersion: 'gateway.networking.k8s.io/v1',
-  kind: 'HTTPRoute',
-  metadata: { name: 'tests', namespace: 'default' },
-  spec: {
-    parentRefs: [{ name: 'suite' }],
-    rules: [
-      {
-        matches: [{ path: { type: 'PathPrefix', value: '/test' } }],
-        backendRefs: [{ name: 'origin', port: 80 }],
-      },
-    ],
+const TESTS = k8s.httpRoute('default/tests', 'suite', [
+  {
+    matches: [{ path: { type: 'PathPrefix', value: '/test' } }],
+    backendRefs: [{ name: 'origin', port: 80 }],
   },
-};
+]);
 
 /** The default policy, unless `heuristics` says for what share of its age a response without a lifetime is fresh. */
-const policy = (heuristics: string | undefined) => ({
-  apiVersion: 'trickstercache.org/v1alpha1',
-  kind: 'TricksterCachePolicy',
-  metadata: { name: 'suite', namespace: 'default' },
-  spec: {
-    targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'tests' }],
+const policy = (heuristics: string | undefined) =>
+  k8s.cachePolicy('default/suite', k8s.routeRef('tests'), {
     handler: 'proxycache',
     // The suite's bookkeeping would make every request personal.
     ...(process.env['PERSONAL'] === undefined && {
       key: { ignoreHeaders: ['Test-ID', 'Test-Name', 'Req-Num'] },
     }),
     ...(heuristics !== undefined && { freshness: { heuristicPercent: Number(heuristics) } }),
-  },
-});
+  });
 
 async function main(): Promise<boolean> {
   const { DIR, ID, WORKERS = '1,2' } = process.env;

@@ -6,10 +6,11 @@ import type { Page } from 'playwright-core';
 
 import { serveMerged } from '../../src/tools/cli/plugin/merged-server.js';
 import { freePort } from '../../test/support/free-port.js';
+import * as k8s from '../../test/support/manifests.js';
 import { sendRequest } from '../../test/support/send-request.js';
 import { until } from '../../test/support/until.js';
 import type { DemoGateway } from '../demo/demo-gateway.js';
-import { httpRoute, object, rule, toYaml } from '../demo/shop-objects.js';
+import { httpRoute, rule } from '../demo/shop-objects.js';
 
 export interface Session {
   readonly page: Page;
@@ -60,9 +61,9 @@ export async function checkFirewall({ page, gateway, check, open, screenshot }: 
     const spec = { targetRefs: [{ kind: 'HTTPRoute', name: 'guarded' }], waf: {} };
     gateway.writeObjects(
       'firewall.yaml',
-      toYaml([
+      k8s.yamlOf([
         httpRoute('guarded', 'guarded.localhost', [rule('all', '/', ['web'])]),
-        object('trickstercache.org/v1alpha1', 'TricksterTrafficPolicy', 'firewall', { spec }),
+        k8s.manifest('TricksterTrafficPolicy', 'default/firewall', spec),
       ]),
     );
     const path = "/search?q=canary'+or+'1'='1";
@@ -90,8 +91,8 @@ export async function checkFirewallTuning({ page, gateway, check, screenshot }: 
   await check('the findings of detect mode become a policy that blocks', async () => {
     const spec = { targetRefs: [{ kind: 'HTTPRoute', name: 'guarded' }], waf: { mode: 'detect' } };
     const route = httpRoute('guarded', 'guarded.localhost', [rule('all', '/', ['web'])]);
-    const policy = object('trickstercache.org/v1alpha1', 'TricksterTrafficPolicy', 'firewall', { spec });
-    gateway.writeObjects('firewall.yaml', toYaml([route, policy]));
+    const policy = k8s.manifest('TricksterTrafficPolicy', 'default/firewall', spec);
+    gateway.writeObjects('firewall.yaml', k8s.yamlOf([route, policy]));
     await page.getByLabel('Clients that must trigger a rule').fill('1');
     const path = "/pages/17?text=canary'+or+'1'='1";
     await until(
@@ -297,7 +298,7 @@ export async function checkLargeConfiguration({
     const routes = Array.from({ length: 4_995 }, (_, i) =>
       httpRoute(`team-${i}`, `team-${i}.localhost`, [rule('all', '/', [i === 7 ? 'absent' : 'web'])]),
     );
-    gateway.writeObjects('many.yaml', toYaml(routes));
+    gateway.writeObjects('many.yaml', k8s.yamlOf(routes));
     await page.getByText('5,000 routes').waitFor({ timeout: 120_000 });
     assert.equal(await page.locator('tbody tr').count(), 50);
     await screenshot('routes-5000');

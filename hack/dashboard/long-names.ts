@@ -1,7 +1,8 @@
 /** The lists with 500 routes whose names are long, on a laptop and on a phone. */
 import assert from 'node:assert/strict';
 
-import { httpRoute, object, rule, toYaml } from '../demo/shop-objects.js';
+import * as k8s from '../../test/support/manifests.js';
+import { httpRoute, rule } from '../demo/shop-objects.js';
 import { type Session, shows } from './checks.js';
 
 const NAME = 'customer-notification-preferences-service';
@@ -23,17 +24,12 @@ function objects(): readonly object[] {
       },
     ]),
   );
-  const services = Array.from({ length: BROKEN }, (_, i) =>
-    object('v1', 'Service', `${NAME}-${i}`, { spec: { ports: [{ port: 80 }] } }),
-  );
+  const services = Array.from({ length: BROKEN }, (_, i) => k8s.service(`default/${NAME}-${i}`));
   const policy = (name: string): object =>
-    object('trickstercache.org/v1alpha1', 'TricksterCachePolicy', name, {
-      spec: {
-        targetRefs: [{ kind: 'HTTPRoute', name: `${NAME}-0` }],
-        handler: 'proxycache',
-        freshness: { maxTTL: '5m' },
-        requestHeaders: { 'X-Api-Key': SECRET },
-      },
+    k8s.cachePolicy(`default/${name}`, `${NAME}-0`, {
+      handler: 'proxycache',
+      freshness: { maxTTL: '5m' },
+      requestHeaders: { 'X-Api-Key': SECRET },
     });
   return [
     ...routes,
@@ -44,7 +40,7 @@ function objects(): readonly object[] {
 }
 
 export async function checkLongNames({ page, gateway, check, open, screenshot }: Session): Promise<void> {
-  gateway.writeObjects('many.yaml', toYaml(objects()));
+  gateway.writeObjects('many.yaml', k8s.yamlOf(objects()));
   await check('problems with one cause share a row, and link to their objects', async () => {
     await open('');
     await shows(page, '.problems li', 'no ready endpoints', 'trickstercache.org/endpoint', 'and 9 more');

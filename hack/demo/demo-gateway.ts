@@ -6,8 +6,9 @@ import { parse, stringify } from 'yaml';
 
 import { freePort } from '../../test/support/free-port.js';
 import { GatewayProcess } from '../../test/support/launch-gateway.js';
+import * as k8s from '../../test/support/manifests.js';
 import { TemporaryDirectory } from '../../test/support/temporary-directory.js';
-import { shopObjects, toYaml } from './shop-objects.js';
+import { shopObjects } from './shop-objects.js';
 import { shopOrigin } from './shop-origin.js';
 
 /** The ports of the standalone sample. */
@@ -36,7 +37,7 @@ export class DemoGateway {
     const port = await freePort();
     this.#origin = shopOrigin().listen(port, '127.0.0.1');
     await once(this.#origin, 'listening');
-    this.writeObjects('shop.yaml', toYaml(shopObjects(port, await freePort())));
+    this.writeObjects('shop.yaml', k8s.yamlOf(shopObjects(port, await freePort())));
   }
 
   /** The gateway never sees a file that is half written. */

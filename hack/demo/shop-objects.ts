@@ -1,16 +1,11 @@
 /** The objects that `make demo` adds to the standalone sample: a shop with four routes, served by `shop-origin.ts`. */
-import { stringify } from 'yaml';
+
+import * as k8s from '../../test/support/manifests.js';
 
 const PARENT = [{ name: 'demo', namespace: 'default' }];
 
-export function object(apiVersion: string, kind: string, name: string, rest: object): object {
-  return { apiVersion, kind, metadata: { name, namespace: 'default' }, ...rest };
-}
-
 export function httpRoute(name: string, host: string, rules: readonly object[]): object {
-  return object('gateway.networking.k8s.io/v1', 'HTTPRoute', name, {
-    spec: { parentRefs: PARENT, hostnames: [host], rules },
-  });
+  return k8s.manifest('HTTPRoute', `default/${name}`, { parentRefs: PARENT, hostnames: [host], rules });
 }
 
 export function rule(
@@ -25,18 +20,9 @@ export function rule(
   };
 }
 
-export function service(name: string, port: number): object {
-  const metadata = {
-    name,
-    namespace: 'default',
-    annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${port}` },
-  };
-  return { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } };
-}
-
 function policy(kind: string, name: string, routes: readonly string[], spec: object): object {
   const targetRefs = routes.map((route) => ({ kind: 'HTTPRoute', name: route }));
-  return object('trickstercache.org/v1alpha1', kind, name, { spec: { targetRefs, ...spec } });
+  return k8s.manifest(kind, `default/${name}`, { targetRefs, ...spec });
 }
 
 /** `closedPort` has no listener, so that the dashboard has a problem to show. */
@@ -59,11 +45,9 @@ export function shopObjects(originPort: number, closedPort: number): readonly ob
     policy('TricksterTrafficPolicy', 'order-limit', ['checkout'], {
       rateLimits: [{ limit: 4, window: '1s' }],
     }),
-    ...['web', 'web-canary', 'assets', 'catalog', 'checkout'].map((name) => service(name, originPort)),
-    service('down-on-purpose', closedPort),
+    ...['web', 'web-canary', 'assets', 'catalog', 'checkout'].map((name) =>
+      k8s.serviceAt(`default/${name}`, originPort),
+    ),
+    k8s.serviceAt('default/down-on-purpose', closedPort),
   ];
-}
-
-export function toYaml(objects: readonly object[]): string {
-  return objects.map((each) => stringify(each, { aliasDuplicateObjects: false })).join('---\n');
 }

@@ -10,9 +10,9 @@ import { BASIC_OBJECTS } from '../../test/support/basic-objects.js';
 import { freePorts } from '../../test/support/free-ports.js';
 import { type GatewayProcess, launchGateway } from '../../test/support/launch-gateway.js';
 import { issueCertificate } from '../../src/shared/formats/tls/issue-certificate.js';
+import * as k8s from '../../test/support/manifests.js';
 
 export const ROOT = path.resolve(import.meta.dirname, '../..');
-const NAMESPACE = 'default';
 const DAY_MS = 86_400_000;
 
 export interface Backend {
@@ -77,10 +77,7 @@ export async function startProduct(
     ...backends.flatMap(objectsOf),
     ...(extras.objects ?? []),
   ];
-  await writeFile(
-    path.join(source, 'objects.yaml'),
-    objects.map((object) => stringify(object)).join('---\n'),
-  );
+  await writeFile(path.join(source, 'objects.yaml'), k8s.yamlOf(objects));
   const child = await launchGateway(['run', '--config', configFile, '--source', source], management, {
     cwd: directory,
     dist: extras.dist,
@@ -104,64 +101,39 @@ function certificates(hostnames: readonly string[]): { ca: string; secret: objec
     { ...validity, commonName: 'localhost', dnsNames, usage: 'server' },
     authority,
   );
-  const secret = {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: 'certificate', namespace: NAMESPACE },
-    type: 'kubernetes.io/tls',
-    data: {
-      'tls.crt': Buffer.from(leaf.certificate).toString('base64'),
-      'tls.key': Buffer.from(leaf.privateKey).toString('base64'),
-    },
-  };
+  const secret = k8s.encoded(k8s.tlsSecret('default/certificate', leaf));
   return { ca: authority.certificate, secret };
 }
 
 function gateway(http: number, https: number): object[] {
   return [
     ...BASIC_OBJECTS,
-    {
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'Gateway',
-      metadata: { name: 'suite', namespace: NAMESPACE },
-      spec: {
-        gatewayClassName: 'trickster',
-        listeners: [
-          { name: 'http', port: http, protocol: 'HTTP' },
-          {
-            name: 'https',
-            port: https,
-            protocol: 'HTTPS',
-            tls: { certificateRefs: [{ name: 'certificate' }] },
-          },
-        ],
+    k8s.gateway('default/suite', [
+      { name: 'http', port: http, protocol: 'HTTP' },
+      {
+        name: 'https',
+        port: https,
+        protocol: 'HTTPS',
+        tls: { certificateRefs: [{ name: 'certificate' }] },
       },
-    },
+    ]),
   ];
 }
 
 function objectsOf({ name, hostnames, port, kind, appProtocol }: Backend): object[] {
-  const metadata = { name, namespace: NAMESPACE };
   const protocol = appProtocol ? { appProtocol } : {};
   return [
-    {
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind,
-      metadata,
-      spec: {
-        parentRefs: [{ name: 'suite' }],
-        ...(hostnames.length > 0 && { hostnames }),
-        rules: [{ backendRefs: [{ name, port: 80 }] }],
-      },
-    },
-    { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80, ...protocol }] } },
-    {
-      apiVersion: 'discovery.k8s.io/v1',
-      kind: 'EndpointSlice',
-      metadata: { ...metadata, labels: { 'kubernetes.io/service-name': name } },
-      addressType: 'IPv4',
-      ports: [{ port, protocol: 'TCP', ...protocol }],
-      endpoints: [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
-    },
+    k8s.manifest(kind, `default/${name}`, {
+      parentRefs: [{ name: 'suite' }],
+      ...(hostnames.length > 0 && { hostnames }),
+      rules: [{ backendRefs: [{ name, port: 80 }] }],
+    }),
+    k8s.service(`default/${name}`, [{ port: 80, ...protocol }]),
+    k8s.endpointSlice(
+      `default/${name}`,
+      name,
+      [{ port, protocol: 'TCP', ...protocol }],
+      [{ addresses: ['127.0.0.1'], conditions: { ready: true } }],
+    ),
   ];
 }

@@ -13,6 +13,7 @@ import { stringify } from 'yaml';
 import { digestOf, Http3Origin, patterned } from '../../test/support/engine/http3-fixture.js';
 import { freePorts } from '../../test/support/free-ports.js';
 import { GatewayProcess } from '../../test/support/launch-gateway.js';
+import * as k8s from '../../test/support/manifests.js';
 import { until } from '../../test/support/until.js';
 import { makeCertificate } from '../bench/bench-certificate.js';
 import { gatewayObjects, httpRoutes } from '../bench/contenders/bench-objects.js';
@@ -35,7 +36,7 @@ const objects = [
   ...httpRoutes(),
 ];
 mkdirSync(within('source'));
-writeFileSync(within('source/all.yaml'), objects.map((object) => stringify(object)).join('---\n'));
+writeFileSync(within('source/all.yaml'), k8s.yamlOf(objects));
 writeFileSync(
   within('config.yaml'),
   stringify({

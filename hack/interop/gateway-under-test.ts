@@ -5,19 +5,13 @@ import { createServer } from 'node:http';
 
 import { CAUSE_IDS, CAUSES } from '../../src/shared/causes/causes.js';
 import { freePort } from '../../test/support/free-port.js';
+import * as k8s from '../../test/support/manifests.js';
 import { NO_LOAD_SHEDDING } from '../../test/support/no-load-shedding.js';
 import { Gateway } from '../apps/support/gateway.js';
 import { type Manifest, service } from '../apps/support/manifests.js';
 import type { TestRun } from '../apps/support/test-run.js';
 import type { Backend } from './backend.js';
-import {
-  AUTHENTICATION_SERVICE,
-  featureObjects,
-  GATEWAY_API,
-  inShop,
-  plainObjects,
-  route,
-} from './route-objects.js';
+import { AUTHENTICATION_SERVICE, featureObjects, plainObjects, route } from './route-objects.js';
 import type { Scenario } from './scenarios.js';
 import { startSlowLink } from './slow-link.js';
 import { type Endpoint, type Transport, transportOf } from './stacks.js';
@@ -36,18 +30,8 @@ const INGRESS_ADDRESS = '127.0.0.9';
 const RELAY_BYTES_PER_SECOND = 1e10;
 const INGRESS_CONTROLLER = 'k8s.io/ingress-nginx';
 const FOR_INGRESSES: readonly Manifest[] = [
-  {
-    apiVersion: 'trickstercache.org/v1alpha1',
-    kind: 'AddressPool',
-    metadata: { name: 'loopback' },
-    spec: { addresses: ['127.0.0.1', INGRESS_ADDRESS] },
-  },
-  {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'IngressClass',
-    metadata: { name: 'nginx' },
-    spec: { controller: INGRESS_CONTROLLER },
-  },
+  k8s.addressPool('loopback', ['127.0.0.1', INGRESS_ADDRESS]),
+  k8s.ingressClass(),
 ];
 
 type Ports = Readonly<Record<'http' | 'https' | 'grpc' | 'grpcs', number>>;
@@ -88,7 +72,7 @@ export class GatewayUnderTest {
     const authority = readFileSync(gateway.caFile, 'utf8');
     const objects = [
       listeners(ports),
-      { apiVersion: 'v1', kind: 'ConfigMap', metadata: inShop('backend-ca'), data: { 'ca.crt': authority } },
+      k8s.configMap('shop/backend-ca', { 'ca.crt': authority }),
       // Replaces the sample's route, which would claim the hostnames on the gRPC listeners too.
       route('HTTPRoute', 'shop', {}),
       ...backends.flatMap(plainObjects),
@@ -163,18 +147,14 @@ async function startAuthentication(run: TestRun): Promise<number> {
 
 function listeners(ports: Ports): Manifest {
   const secure = { protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'shop-tls' }] } };
-  return {
-    apiVersion: GATEWAY_API,
-    kind: 'Gateway',
-    metadata: { ...inShop('shop'), annotations: { 'trickstercache.org/http3': 'true' } },
-    spec: {
-      gatewayClassName: 'trickster',
-      addresses: [{ value: '127.0.0.1' }],
-      listeners: Object.entries(ports).map(([name, port]) => ({
-        name,
-        port,
-        ...(name.endsWith('s') ? secure : { protocol: 'HTTP' }),
-      })),
-    },
-  };
+  return k8s.gateway(
+    'shop/shop',
+    Object.entries(ports).map(([name, port]) => ({
+      name,
+      port,
+      ...(name.endsWith('s') ? secure : { protocol: 'HTTP' }),
+    })),
+    { addresses: [{ value: '127.0.0.1' }] },
+    { annotations: { 'trickstercache.org/http3': 'true' } },
+  );
 }

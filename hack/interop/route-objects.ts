@@ -1,9 +1,9 @@
 /** The Kubernetes objects that lead to a backend: plainly, and with the features that a scenario has drawn. */
+import * as k8s from '../../test/support/manifests.js';
 import { type Manifest, service } from '../apps/support/manifests.js';
 import type { Backend } from './backend.js';
 import type { Feature, Scenario } from './scenarios.js';
 
-export const GATEWAY_API = 'gateway.networking.k8s.io/v1';
 export const AUTHENTICATION_SERVICE = 'authentication';
 const HOSTNAMES = ['localhost', 'shop.example.com'];
 
@@ -23,13 +23,11 @@ const AUTHENTICATION = {
   },
 };
 
-export const inShop = (name: string): Manifest['metadata'] => ({ name, namespace: 'shop' });
-
 export function route(kind: 'HTTPRoute' | 'GRPCRoute', name: string, rule: object): Manifest {
   const sections = kind === 'HTTPRoute' ? ['http', 'https'] : ['grpc', 'grpcs'];
   const parentRefs = sections.map((sectionName) => ({ name: 'shop', sectionName }));
   const spec = { parentRefs, hostnames: HOSTNAMES, rules: [rule] };
-  return { apiVersion: GATEWAY_API, kind, metadata: inShop(name), spec };
+  return k8s.manifest(kind, `shop/${name}`, spec);
 }
 
 /** The path of a call. Every gRPC backend has the same method, so the metadata `x-backend` selects one. */
@@ -96,26 +94,21 @@ function ingress(path: string, name: string, buffering: 'on' | 'off'): Manifest 
     'nginx.ingress.kubernetes.io/proxy-body-size': '0',
     'nginx.ingress.kubernetes.io/ssl-redirect': 'false',
   };
-  const paths = [{ path, pathType: 'Prefix', backend: { service: { name, port: { number: 80 } } } }];
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { ...inShop(path.slice(1)), annotations },
-    spec: {
-      ingressClassName: 'nginx',
+  return k8s.ingress(
+    `shop/${path.slice(1)}`,
+    {
       tls: [{ hosts: HOSTNAMES, secretName: 'shop-tls' }],
-      rules: HOSTNAMES.map((host) => ({ host, http: { paths } })),
+      rules: HOSTNAMES.map((host) => k8s.ingressRule(host, name, path)),
     },
-  };
+    { annotations },
+  );
 }
 
 function policy(type: 'Traffic' | 'Cache', { kind, metadata: { name } }: Manifest, spec: object): Manifest {
-  return {
-    apiVersion: 'trickstercache.org/v1alpha1',
-    kind: `Trickster${type}Policy`,
-    metadata: inShop(`${name}-${kind.toLowerCase()}`),
-    spec: { targetRefs: [{ kind, name }], ...spec },
-  };
+  return k8s.manifest(`Trickster${type}Policy`, `shop/${name}-${kind.toLowerCase()}`, {
+    targetRefs: [{ kind, name }],
+    ...spec,
+  });
 }
 
 function serviceObjects(name: string, { endpoint }: Backend, settings: object = {}): readonly Manifest[] {
@@ -132,13 +125,8 @@ function serviceObjects(name: string, { endpoint }: Backend, settings: object = 
 
 function backendTls(name: string): Manifest {
   const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'backend-ca' }];
-  return {
-    apiVersion: GATEWAY_API,
-    kind: 'BackendTLSPolicy',
-    metadata: inShop(name),
-    spec: {
-      targetRefs: [{ group: '', kind: 'Service', name }],
-      validation: { hostname: 'backend.example.com', caCertificateRefs },
-    },
-  };
+  return k8s.manifest('BackendTLSPolicy', `shop/${name}`, {
+    targetRefs: [{ group: '', kind: 'Service', name }],
+    validation: { hostname: 'backend.example.com', caCertificateRefs },
+  });
 }

@@ -16,6 +16,7 @@ import { METRICS } from '../../src/shared/telemetry/metrics-catalog.js';
 import { FakeApiServer } from '../../test/support/fake-api-server.js';
 import { freePort } from '../../test/support/free-port.js';
 import { configFor } from '../../test/support/kube/connect.js';
+import * as k8s from '../../test/support/manifests.js';
 import { until } from '../../test/support/until.js';
 import { DemoGateway } from '../demo/demo-gateway.js';
 import { httpRoute, rule } from '../demo/shop-objects.js';
@@ -36,14 +37,15 @@ function put(api: FakeApiServer, object: unknown): void {
   const [address, port] =
     textAt(object, 'metadata', 'annotations', 'trickstercache.org/endpoint')?.split(':') ?? [];
   if (port === undefined) return;
-  put(api, {
-    apiVersion: 'discovery.k8s.io/v1',
-    kind: 'EndpointSlice',
-    metadata: { name, namespace, labels: { 'kubernetes.io/service-name': name } },
-    addressType: 'IPv4',
-    ports: [{ name: '', port: Number(port) }],
-    endpoints: [{ addresses: [address] }],
-  });
+  put(
+    api,
+    k8s.endpointSlice(
+      `${namespace}/${name}`,
+      name,
+      [{ name: '', port: Number(port) }],
+      [{ addresses: [address] }],
+    ),
+  );
 }
 
 async function startGateway(gateway: DemoGateway, api: FakeApiServer): Promise<void> {
@@ -53,7 +55,7 @@ async function startGateway(gateway: DemoGateway, api: FakeApiServer): Promise<v
     const apiVersion = apiVersionOf({ group, version: versions[0] ?? '' });
     api.served.set(apiVersion, [...(api.served.get(apiVersion) ?? []), plural]);
   }
-  put(api, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } });
+  put(api, k8s.manifest('Namespace', 'default'));
   for (const file of globSync(gateway.directory.at('objects/**/*.yaml')))
     for (const document of parseAllDocuments(readFileSync(file, 'utf8'))) put(api, document.toJS());
   const kubeconfig = gateway.directory.write('kubeconfig', configFor(api.url).exportConfig());

@@ -6,6 +6,7 @@ import {
   rangeQueriesOf,
   type SeriesReport,
 } from '../../src/operations/management/api/cache.js';
+import * as k8s from '../../test/support/manifests.js';
 import { type Product, startProduct } from '../h2spec/product.js';
 
 interface Route {
@@ -54,16 +55,7 @@ export async function printShares(product: Product): Promise<void> {
 }
 
 export function policyFor({ name, provider, settings }: Route): object {
-  return {
-    apiVersion: 'trickstercache.org/v1alpha1',
-    kind: 'TricksterCachePolicy',
-    metadata: { name, namespace: 'default' },
-    spec: {
-      targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name }],
-      provider,
-      ...settings,
-    },
-  };
+  return k8s.cachePolicy(`default/${name}`, k8s.routeRef(name), { provider, ...settings });
 }
 
 /** Every thread of a process with this environment reads its time from a file. */

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 
 import { codeBlocks } from '../support/docs/pages.js';
 import { freePort } from '../support/free-port.js';
+import * as k8s from '../support/manifests.js';
 import { useSite } from './site.js';
 import { sendRequest } from '../support/send-request.js';
 
@@ -15,43 +16,17 @@ const listener = (name: string, port: number): string =>
   `    - { name: ${name}, protocol: HTTPS, port: ${port}, hostname: ${name}.test, tls: { options: { trickstercache.org/acme: 'true' } } }\n`;
 
 /** The HTTP listener denies every client, and a cached route takes the path of the challenges. */
-const others = (backend: string): string => `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: { name: trickster }
-spec: { controllerName: trickstercache.org/gateway-controller }
----
-apiVersion: v1
-kind: Service
-metadata: { name: app, annotations: { trickstercache.org/endpoint: '${backend}' } }
-spec: { ports: [{ port: 80 }] }
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata: { name: app }
-spec:
-  parentRefs: [{ name: public, sectionName: shop }]
-  rules: [{ backendRefs: [{ name: app, port: 80 }] }]
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata: { name: guarded }
-spec:
-  parentRefs: [{ name: public, sectionName: http }]
-  rules: [{ matches: [{ path: { value: /.well-known } }], backendRefs: [{ name: app, port: 80 }] }]
----
-apiVersion: trickstercache.org/v1alpha1
-kind: TricksterCachePolicy
-metadata: { name: guarded }
-spec: { targetRefs: [{ kind: HTTPRoute, name: guarded }], handler: proxycache }
----
-apiVersion: trickstercache.org/v1alpha1
-kind: TricksterTrafficPolicy
-metadata: { name: guarded }
-spec:
-  targetRefs: [{ kind: HTTPRoute, name: guarded }]
-  ipACL: { allow: [192.0.2.0/24] }
-`;
+const others = (backend: string): string =>
+  k8s.yamlOf([
+    k8s.gatewayClass(),
+    k8s.serviceAt('app', backend),
+    k8s.httpRoute('app', { name: 'public', sectionName: 'shop' }, [k8s.ruleTo('app')]),
+    k8s.httpRoute('guarded', { name: 'public', sectionName: 'http' }, [
+      { matches: [{ path: { value: '/.well-known' } }], backendRefs: [{ name: 'app', port: 80 }] },
+    ]),
+    k8s.cachePolicy('guarded', 'guarded', { handler: 'proxycache' }),
+    k8s.trafficPolicy('guarded', 'guarded', { ipACL: { allow: ['192.0.2.0/24'] } }),
+  ]);
 
 describe('automatic certificates in different setups', function () {
   this.timeout(180_000);

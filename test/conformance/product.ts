@@ -2,11 +2,12 @@ import { createWriteStream } from 'node:fs';
 import { glob, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { parseAllDocuments, stringify } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 
 import { repository, type Cluster } from '../e2e/runner/cluster.js';
 import { eventually, launch } from '../e2e/runner/command.js';
 import { gatewayCommand } from '../support/launch-gateway.js';
+import * as k8s from '../support/manifests.js';
 
 export const gatewayClass = 'trickster';
 
@@ -59,10 +60,7 @@ function objects(text: string): KubernetesObject[] {
 }
 
 function withoutWorkloads(text: string): string {
-  return objects(text)
-    .filter(({ kind }) => kind !== undefined && !workloads.includes(kind))
-    .map((object) => stringify(object))
-    .join('---\n');
+  return k8s.yamlOf(objects(text).filter(({ kind }) => kind !== undefined && !workloads.includes(kind)));
 }
 
 async function launchLocally(cluster: Cluster, text: string, folder: string): Promise<void> {

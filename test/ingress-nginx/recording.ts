@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { selfSigned, TestAuthority } from '../support/certificates.js';
+import * as k8s from '../support/manifests.js';
 
 export type Texts = Readonly<Record<string, string>>;
 /** `status`, `services`, `header NAME` of the response, and `ROLE NAME` for what a backend or service received. */
@@ -183,47 +184,30 @@ export function objectsOf(setup: Setup, clients: Clients): readonly object[] {
 
 function referencedObjects(setup: Setup, namespace: string, clients: Clients): readonly object[] {
   const { appProtocol, secrets = {}, configMaps = {}, externalNames = {}, more = [] } = setup;
-  const core = (kind: string, name: string) => ({ apiVersion: 'v1', kind, metadata: { namespace, name } });
+  const id = (name: string): string => `${namespace}/${name}`;
+  const portOf = (name: string): number => (/^(auth|copy)$/.test(name) ? POD_PORT : 80);
   return [
-    ...Object.entries(externalNames).map(([name, spec]) => ({
-      ...core('Service', name),
-      spec: { type: 'ExternalName', ...spec },
-    })),
+    ...Object.entries(externalNames).map(([name, spec]) =>
+      k8s.manifest('Service', id(name), { type: 'ExternalName', ...spec }),
+    ),
     ...[...setup.services, ...more].flatMap((name) => [
-      {
-        ...core('Service', name),
-        spec: {
-          clusterIP: setup.clusterIPs?.[name],
-          ports: [
-            {
-              name: 'web',
-              port: /^(auth|copy)$/.test(name) ? POD_PORT : 80,
-              targetPort: POD_PORT,
-              appProtocol,
-            },
-          ],
-        },
-      },
-      {
-        apiVersion: 'discovery.k8s.io/v1',
-        kind: 'EndpointSlice',
-        metadata: { namespace, name, labels: { 'kubernetes.io/service-name': name } },
-        addressType: 'IPv4',
-        ports: [{ name: 'web', port: POD_PORT }],
-        endpoints: (PODS.get(name) ?? []).map((address) => ({ addresses: [address] })),
-      },
-    ]),
-    ...Object.entries(secrets).map(([name, secret]) => ({
-      ...core('Secret', name),
-      type: secret.names ? 'kubernetes.io/tls' : 'Opaque',
-      data: Object.fromEntries(
-        Object.entries(contentOf(name, secret, clients)).map(([key, text]) => [
-          key,
-          Buffer.from(text).toString('base64'),
-        ]),
+      k8s.manifest('Service', id(name), {
+        clusterIP: setup.clusterIPs?.[name],
+        ports: [{ name: 'web', port: portOf(name), targetPort: POD_PORT, appProtocol }],
+      }),
+      k8s.endpointSlice(
+        id(name),
+        name,
+        [{ name: 'web', port: POD_PORT }],
+        (PODS.get(name) ?? []).map((address) => ({ addresses: [address] })),
       ),
-    })),
-    ...Object.entries(configMaps).map(([name, data]) => ({ ...core('ConfigMap', name), data })),
+    ]),
+    ...Object.entries(secrets).map(([name, secret]) =>
+      k8s.encoded(
+        k8s.secret(id(name), contentOf(name, secret, clients), secret.names ? 'kubernetes.io/tls' : 'Opaque'),
+      ),
+    ),
+    ...Object.entries(configMaps).map(([name, data]) => k8s.configMap(id(name), data)),
   ];
 }
 
@@ -255,23 +239,16 @@ function toIngress(
     })),
   };
   const rules = hosts.map((host) => ({ ...(host !== '' && { host }), ...(paths.length > 0 && { http }) }));
-  const named = Object.entries(annotations).map(
-    ([key, value]) => [key.replace(/^[^/]+$/, 'nginx.ingress.kubernetes.io/$&'), value] as const,
-  );
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: {
-      namespace,
-      name: `i${index}`,
-      creationTimestamp: `${2000 + (sameTime ? 0 : index)}-01-01T00:00:00Z`,
-      annotations: Object.fromEntries(named),
-    },
-    spec: {
-      ingressClassName: 'nginx',
+  return k8s.ingress(
+    `${namespace}/i${index}`,
+    {
       tls,
       ...(rules.length > 0 && { rules }),
       ...(defaultBackend !== undefined && { defaultBackend: backendOf(defaultBackend) }),
     },
-  };
+    {
+      creationTimestamp: `${2000 + (sameTime ? 0 : index)}-01-01T00:00:00Z`,
+      annotations: k8s.nginxAnnotations(annotations),
+    },
+  );
 }

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 
 import { migrateCommand } from '../../src/tools/cli/migrate-command.js';
 import { type GatewayProcess, launchGateway } from '../support/launch-gateway.js';
+import * as k8s from '../support/manifests.js';
 import { harmlessKindOf } from './harmless-differences.js';
 import { differencesOf, missingRows, PAGE, rowOf } from './listed-differences.js';
 import { requireIsolation, simulateNetwork } from './network.js';
@@ -46,24 +47,9 @@ let passed = 0;
 function serve(setups: readonly Setup[], profile: Profile): Promise<GatewayProcess> {
   const { default_backend_service, tcp_services_configmap, ...kubernetes } = profile.gateway ?? {};
   const objects = [
-    {
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'IngressClass',
-      metadata: { name: 'nginx' },
-      spec: { controller: 'k8s.io/ingress-nginx' },
-    },
-    {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'AddressPool',
-      metadata: { name: 'loopback' },
-      spec: { addresses: [GATEWAY_ADDRESS] },
-    },
-    {
-      apiVersion: 'v1',
-      kind: 'ConfigMap',
-      metadata: { namespace: 'default', name: 'nginx' },
-      data: profile.settings,
-    },
+    k8s.ingressClass(),
+    k8s.addressPool('loopback', [GATEWAY_ADDRESS]),
+    k8s.configMap('default/nginx', profile.settings),
     ...[sharedSetupOf(profile), ...setups].flatMap((setup) => objectsOf(setup, clients)),
   ];
   const configuration = {
@@ -85,7 +71,7 @@ function serve(setups: readonly Setup[], profile: Profile): Promise<GatewayProce
     engine: { workers: 1, warm_up: '0s', max_queue_delay: '0s' },
   };
   mkdirSync(source, { recursive: true });
-  writeFileSync(join(source, 'all.yaml'), objects.map((one) => JSON.stringify(one)).join('\n---\n'));
+  writeFileSync(join(source, 'all.yaml'), k8s.jsonOf(objects));
   writeFileSync(file, JSON.stringify(configuration));
   return launchGateway(['run', '--config', file, '--source', source], MANAGEMENT_PORT, {
     dist: process.env['DIST'],

@@ -1,63 +1,26 @@
-import { stringify } from 'yaml';
-
 import { selfSigned } from './certificates.js';
 import type { ClientProtocol } from './client-protocols.js';
+import * as k8s from './manifests.js';
 
 /** What a gateway on the loopback address begins with: a class, and the addresses of its Gateways. */
-export const BASIC_OBJECTS: readonly object[] = [
-  {
-    apiVersion: 'gateway.networking.k8s.io/v1',
-    kind: 'GatewayClass',
-    metadata: { name: 'trickster' },
-    spec: { controllerName: 'trickstercache.org/gateway-controller' },
-  },
-  {
-    apiVersion: 'trickstercache.org/v1alpha1',
-    kind: 'AddressPool',
-    metadata: { name: 'loopback' },
-    spec: { addresses: ['127.0.0.1'] },
-  },
-];
+export const BASIC_OBJECTS: readonly object[] = [k8s.gatewayClass(), k8s.addressPool()];
 
 /** The same as documents of a file. */
-export const BASICS = BASIC_OBJECTS.map((object) => stringify(object)).join('---\n');
+export const BASICS = k8s.yamlOf(BASIC_OBJECTS);
 
 /** The Gateway `shop/gw` with one listener: HTTP, or HTTPS with HTTP/3 and its Secret. */
 export function gatewayOn(port: number, protocol: ClientProtocol): object[] {
-  const gateway = { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'Gateway' };
-  const metadata = { name: 'gw', namespace: 'shop' };
-  const specWith = (listener: object) => ({
-    gatewayClassName: 'trickster',
-    listeners: [{ ...listener, port }],
-  });
-  if (protocol === 'TCP')
-    return [{ ...gateway, metadata, spec: specWith({ name: 'http', protocol: 'HTTP' }) }];
-  const { certificate, privateKey } = selfSigned(['*.test']);
-  const stringData = { 'tls.crt': certificate, 'tls.key': privateKey };
+  if (protocol === 'TCP') return [k8s.gateway('shop/gw', [{ name: 'http', protocol: 'HTTP', port }])];
+  const listener = { name: 'https', protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'gw' }] }, port };
+  const annotations = { 'trickstercache.org/http3': 'true' };
   return [
-    {
-      ...gateway,
-      metadata: { ...metadata, annotations: { 'trickstercache.org/http3': 'true' } },
-      spec: specWith({ name: 'https', protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'gw' }] } }),
-    },
-    { apiVersion: 'v1', kind: 'Secret', metadata, type: 'kubernetes.io/tls', stringData },
+    k8s.gateway('shop/gw', [listener], {}, { annotations }),
+    k8s.tlsSecret('shop/gw', selfSigned(['*.test'])),
   ];
 }
 
 /** With them a whole site in namespace `shop`: one listener, and everything to the origin at a port of the loopback address. */
 export function siteOn(port: number, origin: number, protocol: ClientProtocol = 'TCP'): string {
-  return `${BASICS}---
-${gatewayOn(port, protocol)
-  .map((object) => stringify(object))
-  .join('---\n')}---
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata: {name: web, namespace: shop}
-spec: {parentRefs: [{name: gw}], rules: [{backendRefs: [{name: web, port: 80}]}]}
----
-apiVersion: v1
-kind: Service
-metadata: {name: web, namespace: shop, annotations: {trickstercache.org/endpoint: "127.0.0.1:${String(origin)}"}}
-spec: {ports: [{port: 80}]}
-`;
+  const site = [k8s.httpRoute('shop/web', 'gw', [k8s.ruleTo('web')]), k8s.serviceAt('shop/web', origin)];
+  return k8s.yamlOf([...BASIC_OBJECTS, ...gatewayOn(port, protocol), ...site]);
 }

@@ -2,14 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { stringify } from 'yaml';
-
 import { diffCommand, type DiffOptions, type DiffReport } from '../../src/tools/cli/diff-command.js';
 import type { Diff } from '../../src/tools/diff/finding.js';
-
-export function yamlOf(objects: readonly object[]): string {
-  return objects.map((object) => stringify(JSON.parse(JSON.stringify(object)))).join('---\n');
-}
 
 export function runDiff(before: string, after: string, options: DiffOptions = {}): DiffReport {
   const directory = mkdtempSync(join(tmpdir(), 'diff-'));

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 
 import { type Fields, HTPASSWD, ANN } from '../support/app/migrated-site.js';
 import type { TestRequest } from '../support/send-request.js';
-import { manifest } from '../support/translation/manifests.js';
+import * as k8s from '../support/manifests.js';
 
 export const NODE_ADDRESS = '10.244.0.1';
 export const INGRESS_PORT = 9000;
@@ -181,7 +181,7 @@ function routeSite(
         backendRefs: [{ name: `backend-${String(routeIndex * 3 + index)}`, port: 80 }],
       })),
     };
-    return [manifest('HTTPRoute', `apps/${route}`, spec), ...chains.flat().map(({ object }) => object)];
+    return [k8s.dated('HTTPRoute', `apps/${route}`, spec), ...chains.flat().map(({ object }) => object)];
   });
   return {
     name,
@@ -197,9 +197,8 @@ function routeSite(
 function ingressSite(name: string, specs: typeof ingresses extends fc.Arbitrary<infer T> ? T : never): Site {
   const objects = specs.flatMap(({ host, path, chain }, index) => {
     const middlewares = middlewaresOf(`${name}-${String(index)}`, chain);
-    const backend = { service: { name: `backend-${String(index)}`, port: { number: 80 } } };
     const rules = [
-      { host: `${host}.${name}.test`, http: { paths: [{ path: path.value, pathType: path.type, backend }] } },
+      k8s.ingressRule(`${host}.${name}.test`, `backend-${String(index)}`, path.value, path.type),
     ];
     const annotations = {
       'traefik.ingress.kubernetes.io/router.middlewares': middlewares
@@ -207,8 +206,8 @@ function ingressSite(name: string, specs: typeof ingresses extends fc.Arbitrary<
         .join(','),
     };
     return [
-      manifest(
-        'Ingress networking.k8s.io/v1',
+      k8s.dated(
+        'Ingress',
         `apps/${name}-${String(index)}`,
         { ingressClassName: 'traefik', rules },
         chain.length > 0 ? { annotations } : {},
@@ -230,7 +229,7 @@ function ingressSite(name: string, specs: typeof ingresses extends fc.Arbitrary<
 function middlewaresOf(owner: string, chain: readonly Fields[]) {
   return chain.map((spec, index) => {
     const name = `${owner}-m${String(index)}`;
-    return { name, object: manifest('Middleware traefik.io/v1alpha1', `apps/${name}`, spec) };
+    return { name, object: k8s.manifest('Middleware traefik.io/v1alpha1', `apps/${name}`, spec) };
   });
 }
 
@@ -253,41 +252,27 @@ function probesOf(name: string, hasOtherHosts: boolean): readonly Probe[] {
 
 /** What all sites share. The annotation of a Service is its endpoint in standalone mode. */
 export const BACKENDS: readonly Fields[] = [
-  {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: 'users', namespace: 'apps' },
-    stringData: { users: HTPASSWD },
-  },
+  k8s.secret('apps/users', { users: HTPASSWD }),
   ...BACKEND_PORTS.map((port, index) =>
-    manifest(
-      'Service v1',
-      `apps/backend-${String(index)}`,
-      { ports: [{ name: 'http', port: 80 }] },
-      { annotations: { 'trickstercache.org/endpoint': `${NODE_ADDRESS}:${String(port)}` } },
-    ),
+    k8s.serviceAt(`apps/backend-${String(index)}`, `${NODE_ADDRESS}:${String(port)}`, { name: 'http' }),
   ),
 ];
 
 export function infrastructureOf(sites: readonly Site[]): readonly Fields[] {
   const ports = [...new Set(sites.map(({ port }) => port))].filter((port) => port !== INGRESS_PORT);
   return [
-    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'apps' } },
-    ...BACKEND_PORTS.map((port, index) => ({
-      apiVersion: 'discovery.k8s.io/v1',
-      kind: 'EndpointSlice',
-      metadata: {
-        name: `backend-${String(index)}`,
-        namespace: 'apps',
-        labels: { 'kubernetes.io/service-name': `backend-${String(index)}` },
-      },
-      addressType: 'IPv4',
-      ports: [{ name: 'http', port }],
-      endpoints: [{ addresses: [NODE_ADDRESS], conditions: { ready: true, serving: true } }],
-    })),
-    manifest('IngressClass networking.k8s.io/v1', 'traefik', { controller: 'traefik.io/ingress-controller' }),
-    manifest('GatewayClass', 'traefik', { controllerName: 'traefik.io/gateway-controller' }),
-    manifest('Gateway', 'apps/edge', {
+    k8s.manifest('Namespace', 'apps'),
+    ...BACKEND_PORTS.map((port, index) =>
+      k8s.endpointSlice(
+        `apps/backend-${String(index)}`,
+        `backend-${String(index)}`,
+        [{ name: 'http', port }],
+        [{ addresses: [NODE_ADDRESS], conditions: { ready: true, serving: true } }],
+      ),
+    ),
+    k8s.ingressClass('traefik', 'traefik.io/ingress-controller'),
+    k8s.manifest('GatewayClass', 'traefik', { controllerName: 'traefik.io/gateway-controller' }),
+    k8s.dated('Gateway', 'apps/edge', {
       gatewayClassName: 'traefik',
       listeners: ports.map((port) => ({ name: `port-${String(port)}`, port, protocol: 'HTTP' })),
     }),
@@ -301,7 +286,7 @@ export const TRAEFIK_CRDS: readonly Fields[] =
     .map((kind) => {
       const plural = `${kind.toLowerCase()}s`;
       const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-      return manifest('CustomResourceDefinition apiextensions.k8s.io/v1', `${plural}.traefik.io`, {
+      return k8s.manifest('CustomResourceDefinition apiextensions.k8s.io/v1', `${plural}.traefik.io`, {
         group: 'traefik.io',
         scope: 'Namespaced',
         names: { kind, plural },

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 
 import { BASIC, PASSWORD, passwordOf } from '../support/access/access-fixture.js';
 import { type Feature, FEATURES, filterSource } from '../support/access/pairwise-features.js';
+import * as k8s from '../support/manifests.js';
 import { Dice } from '../support/seeded-random.js';
 import {
   BACKEND_PORT,
@@ -18,16 +19,9 @@ type Table<T> = Readonly<Record<string, T>>;
 type Request = Omit<Probe, 'host'>;
 type Part = Feature & { readonly cache?: object };
 
-const TRICKSTER_API = 'trickstercache.org/v1alpha1';
 const NGINX = 'nginx.ingress.kubernetes.io';
 const SITES_PER_SCENARIO = 200;
 
-const object = (apiVersion: string, kind: string, name: string, spec?: object): Manifest => ({
-  apiVersion,
-  kind,
-  metadata: kind.endsWith('Class') ? { name } : { name, namespace: 'shop' },
-  spec,
-});
 const idOf = (name: string): string => `s${createHash('sha256').update(name).digest('hex').slice(0, 12)}`;
 const modifier = (requestHeaderModifier: object): Part => ({
   filter: { type: 'RequestHeaderModifier', requestHeaderModifier },
@@ -134,23 +128,20 @@ const ANNOTATIONS: Table<Table<string>> = {
 };
 
 const COMMON: readonly Manifest[] = [
-  object(`${GATEWAY_API}/v1`, 'GatewayClass', 'edge', { controllerName: CONTROLLER }),
-  object('networking.k8s.io/v1', 'IngressClass', 'own', { controller: CONTROLLER }),
-  object('networking.k8s.io/v1', 'IngressClass', 'nginx', { controller: 'k8s.io/ingress-nginx' }),
-  object(`${GATEWAY_API}/v1`, 'Gateway', 'edge', {
+  k8s.gatewayClass('edge'),
+  k8s.ingressClass('own', CONTROLLER),
+  k8s.ingressClass(),
+  k8s.gateway('shop/edge', [{ name: 'http', port: 8080, protocol: 'HTTP' }], {
     gatewayClassName: 'edge',
     allowedListeners: { namespaces: { from: 'Same' } },
-    listeners: [{ name: 'http', port: 8080, protocol: 'HTTP' }],
   }),
-  { ...object('v1', 'Secret', 'users'), stringData: { ann: PASSWORD } },
-  ...['app', 'other', 'mirror', 'login', 'prometheus'].map((name) =>
-    object('v1', 'Service', name, { ports: [{ port: 80 }] }),
-  ),
+  k8s.secret('shop/users', { ann: PASSWORD }),
+  ...['app', 'other', 'mirror', 'login', 'prometheus'].map((name) => k8s.service(`shop/${name}`)),
   ...['filter', 'listed'].map((name) =>
-    object(TRICKSTER_API, 'TricksterFilter', name, { source: filterSource(name) }),
+    k8s.manifest('TricksterFilter', `shop/${name}`, { source: filterSource(name) }),
   ),
   ...Object.entries(SCRIPTS).map(([name, body]) =>
-    object(TRICKSTER_API, 'TricksterFilter', name, {
+    k8s.manifest('TricksterFilter', `shop/${name}`, {
       source: `export function onRequest({ url, headers }) { ${body} }`,
     }),
   ),
@@ -175,12 +166,12 @@ function routeSite(name: string, features: readonly string[], requests: readonly
     filters: all('backendFilter'),
   };
   const rule = { filters: all('filter'), backendRefs: features.includes('redirect') ? [] : [backend] };
-  const route = object(`${GATEWAY_API}/v1`, 'HTTPRoute', id, {
+  const route = k8s.manifest('HTTPRoute', `shop/${id}`, {
     parentRefs: [hasListener ? { kind: 'ListenerSet', name: id } : { name: 'edge' }],
     hostnames: [host],
     rules: ['/admin', '/'].map((value) => ({ matches: [{ path: { value } }], ...rule })),
   });
-  const listenerSet = object(`${GATEWAY_API}/v1`, 'ListenerSet', id, {
+  const listenerSet = k8s.manifest('ListenerSet', `shop/${id}`, {
     parentRef: { name: 'edge' },
     listeners: [{ name: 'http', port: 8080, protocol: 'HTTP', hostname: host }],
   });
@@ -190,13 +181,13 @@ function routeSite(name: string, features: readonly string[], requests: readonly
       { group: GATEWAY_API, kind: feature.startsWith('listener:') ? 'ListenerSet' : 'HTTPRoute', name: id },
     ];
     if (cache)
-      return object(TRICKSTER_API, 'TricksterCachePolicy', `${id}-${index}`, {
+      return k8s.manifest('TricksterCachePolicy', `shop/${id}-${index}`, {
         targetRefs,
         handler: 'proxycache',
         ...cache,
       });
     return policy
-      ? object(TRICKSTER_API, 'TricksterTrafficPolicy', `${id}-${index}`, { targetRefs, ...policy })
+      ? k8s.manifest('TricksterTrafficPolicy', `shop/${id}-${index}`, { targetRefs, ...policy })
       : [];
   });
   return {
@@ -301,7 +292,7 @@ function* ingressSites(): Generator<Site> {
         const rules = [
           { host, http: { paths: ['/docs/', '/api'].map((path) => ({ path, pathType, backend })) } },
         ];
-        const ingress = object('networking.k8s.io/v1', 'Ingress', idOf(name), { ingressClassName, rules });
+        const ingress = k8s.manifest('Ingress', `shop/${idOf(name)}`, { ingressClassName, rules });
         const paths = ['/docs', '/docs/', '/api', '/apis', '/api/a%2Fb?q=1'];
         const headers = { 'x-forwarded-for': '10.0.0.1', 'x-forwarded-prefix': '/shop' };
         yield {

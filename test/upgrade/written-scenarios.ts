@@ -7,6 +7,7 @@ import { parseAllDocuments } from 'yaml';
 import { KINDS } from '../../src/control-plane/apis/kinds.js';
 import { AUTHORITY, ExampleState } from '../support/docs/example-state.js';
 import { codeBlocks, proseOf } from '../support/docs/pages.js';
+import * as k8s from '../support/manifests.js';
 import { merged } from '../support/merged.js';
 import type { TemporaryDirectory } from '../support/temporary-directory.js';
 import { BACKEND_PORT, type Manifest, type Probe, type Scenario } from './scenario.js';
@@ -84,10 +85,7 @@ function withBackend(route: Manifest): readonly Manifest[] {
   const name = `${namespace}-${route.metadata.name}`;
   const spec = route['spec'] as { readonly rules?: readonly object[] };
   const rules = (spec.rules ?? [{}]).map((rule) => ({ ...rule, backendRefs: [{ name, port: 80 }] }));
-  return [
-    { ...route, spec: { ...spec, rules } },
-    { apiVersion: 'v1', kind: 'Service', metadata: { name, namespace }, spec: { ports: [{ port: 80 }] } },
-  ];
+  return [{ ...route, spec: { ...spec, rules } }, k8s.service(`${namespace}/${name}`)];
 }
 
 const REPLACEMENTS = new Map<string, unknown>([

@@ -8,6 +8,7 @@ import { stringify } from 'yaml';
 import { TestAuthority } from '../../../test/support/certificates.js';
 import { freePort } from '../../../test/support/free-port.js';
 import { gatewayCommand } from '../../../test/support/launch-gateway.js';
+import * as k8s from '../../../test/support/manifests.js';
 import { merged } from '../../../test/support/merged.js';
 import { until } from '../../../test/support/until.js';
 import { fromManual, type Manifest, sampleManifests, service } from './manifests.js';
@@ -148,13 +149,7 @@ export class Gateway {
         'port: 80,': `port: ${this.ports.http},`,
         'port: 443': `port: ${this.ports.https}`,
       }),
-      {
-        apiVersion: 'v1',
-        kind: 'Secret',
-        metadata: { name: 'shop-tls', namespace: 'shop' },
-        type: 'kubernetes.io/tls',
-        stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
-      },
+      k8s.tlsSecret('shop/shop-tls', { certificate, privateKey }),
       ...(backendPort === undefined ? [] : [service('shop', backendPort)]),
       ...objects,
     ];

@@ -4,14 +4,10 @@ import path from 'node:path';
 
 import { parseAllDocuments } from 'yaml';
 
+import * as k8s from '../../../test/support/manifests.js';
 import { ROOT } from './packages.js';
 
-export interface Manifest {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string; readonly annotations?: object };
-  readonly [field: string]: unknown;
-}
+export type Manifest = k8s.Manifest;
 
 /** Parses YAML with any number of objects. */
 export function parseManifests(yaml: string): Manifest[] {
@@ -69,11 +65,5 @@ export interface ServiceOptions {
 
 /** A Service in the sample's namespace whose endpoint is a loopback port. */
 export function service(name: string, endpointPort: number, options: ServiceOptions = {}): Manifest {
-  const annotations = { 'trickstercache.org/endpoint': `127.0.0.1:${endpointPort}` };
-  return {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: { name, namespace: 'shop', annotations },
-    spec: { ports: [{ name: 'http', port: 80, ...options }] },
-  };
+  return k8s.serviceAt(`shop/${name}`, endpointPort, { name: 'http', ...options });
 }

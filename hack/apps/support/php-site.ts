@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { freePort } from '../../../test/support/free-port.js';
+import * as k8s from '../../../test/support/manifests.js';
 import { startApache } from './apache.js';
 import { type Manifest, service } from './manifests.js';
 import { installDebian } from './packages.js';
@@ -41,12 +42,7 @@ ${directives}`;
 }
 
 /** The sample's route would compete with that of a recipe for `localhost`. */
-const DETACHED_SAMPLE_ROUTE: Manifest = {
-  apiVersion: 'gateway.networking.k8s.io/v1',
-  kind: 'HTTPRoute',
-  metadata: { name: 'shop', namespace: 'shop' },
-  spec: {},
-};
+const DETACHED_SAMPLE_ROUTE: Manifest = k8s.manifest('HTTPRoute', 'shop/shop', {});
 
 /** Points the Services of a recipe at loopback ports. */
 export function withEndpoints(

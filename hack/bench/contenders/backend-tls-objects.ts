@@ -1,3 +1,4 @@
+import * as k8s from '../../../test/support/manifests.js';
 import { httpRoutes } from './bench-objects.js';
 import type { Setup } from './contender.js';
 
@@ -7,15 +8,10 @@ export function backendTlsRoutes({ certificate }: Setup): object[] {
   const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: metadata.name }];
   return [
     ...httpRoutes(),
-    { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'ca.crt': certificate.authority } },
-    {
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'BackendTLSPolicy',
-      metadata,
-      spec: {
-        targetRefs: [{ group: '', kind: 'Service', name: metadata.name, sectionName: 'tcp' }],
-        validation: { hostname: 'bench.test', caCertificateRefs },
-      },
-    },
+    k8s.configMap('bench/origin', { 'ca.crt': certificate.authority }),
+    k8s.manifest('BackendTLSPolicy', 'bench/origin', {
+      targetRefs: [{ group: '', kind: 'Service', name: metadata.name, sectionName: 'tcp' }],
+      validation: { hostname: 'bench.test', caCertificateRefs },
+    }),
   ];
 }

@@ -1,6 +1,6 @@
+import * as k8s from '../../../test/support/manifests.js';
 import { backendAddress, HSTS, hostName, type Setup } from './contender.js';
 
-const NAMESPACE = 'bench';
 const SET_HSTS = { type: 'ResponseHeaderModifier', responseHeaderModifier: { set: [HSTS] } };
 
 /** Each host has its own route, backend and cache policy. `/image` is cached, and other responses get a header. */
@@ -10,7 +10,6 @@ export function productionRoutes({ hosts, origin }: Setup): object[] {
 
 function objectsOfHost(index: number, port: number): object[] {
   const name = `host-${index}`;
-  const metadata = { name, namespace: NAMESPACE };
   const backendRefs = [{ name, port: 80 }];
   const rules = [
     { name: 'images', matches: [{ path: { type: 'PathPrefix', value: '/image' } }], backendRefs },
@@ -18,26 +17,16 @@ function objectsOfHost(index: number, port: number): object[] {
   ];
   const target = { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name, sectionName: 'images' };
   return [
-    { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ name: 'http', port: 80 }] } },
-    {
-      apiVersion: 'discovery.k8s.io/v1',
-      kind: 'EndpointSlice',
-      metadata: { ...metadata, labels: { 'kubernetes.io/service-name': name } },
-      addressType: 'IPv4',
-      ports: [{ name: 'http', port, protocol: 'TCP' }],
-      endpoints: [{ addresses: [backendAddress(index)], conditions: { ready: true } }],
-    },
-    {
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'HTTPRoute',
-      metadata,
-      spec: { parentRefs: [{ name: 'bench', sectionName: 'https' }], hostnames: [hostName(index)], rules },
-    },
-    {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'TricksterCachePolicy',
-      metadata,
-      spec: { targetRefs: [target], handler: 'proxycache' },
-    },
+    k8s.service(`bench/${name}`, [{ name: 'http', port: 80 }]),
+    k8s.endpointSlice(
+      `bench/${name}`,
+      name,
+      [{ name: 'http', port, protocol: 'TCP' }],
+      [{ addresses: [backendAddress(index)], conditions: { ready: true } }],
+    ),
+    k8s.httpRoute(`bench/${name}`, { name: 'bench', sectionName: 'https' }, rules, {
+      hostnames: [hostName(index)],
+    }),
+    k8s.cachePolicy(`bench/${name}`, target, { handler: 'proxycache' }),
   ];
 }

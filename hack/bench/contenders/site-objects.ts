@@ -1,6 +1,5 @@
-const GATEWAY_API = 'gateway.networking.k8s.io/v1';
-const OWN_API = 'trickstercache.org/v1alpha1';
-const METADATA = { name: 'site', namespace: 'bench' };
+import * as k8s from '../../../test/support/manifests.js';
+
 const ROUTE = { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'site' };
 const BACKEND = [{ name: 'origin', port: 80 }];
 
@@ -11,23 +10,8 @@ export function siteRoutes(): object[] {
     { name: 'cached', backendRefs: BACKEND },
   ];
   return [
-    {
-      apiVersion: GATEWAY_API,
-      kind: 'HTTPRoute',
-      metadata: METADATA,
-      spec: { parentRefs: [{ name: 'bench' }], rules },
-    },
-    {
-      apiVersion: OWN_API,
-      kind: 'TricksterCachePolicy',
-      metadata: METADATA,
-      spec: { targetRefs: [{ ...ROUTE, sectionName: 'cached' }], handler: 'proxycache' },
-    },
-    {
-      apiVersion: OWN_API,
-      kind: 'TricksterTrafficPolicy',
-      metadata: METADATA,
-      spec: { targetRefs: [ROUTE], compression: { codings: ['gzip'] } },
-    },
+    k8s.httpRoute('bench/site', 'bench', rules),
+    k8s.cachePolicy('bench/site', { ...ROUTE, sectionName: 'cached' }, { handler: 'proxycache' }),
+    k8s.trafficPolicy('bench/site', ROUTE, { compression: { codings: ['gzip'] } }),
   ];
 }

@@ -4,6 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { gatewayCommand } from '../../../test/support/launch-gateway.js';
+import * as k8s from '../../../test/support/manifests.js';
 import { ROOT } from '../paths.js';
 import { LOAD_CORE, PinnedProcess, POLL_MS, proxyCores } from '../pinned-process.js';
 import { SITE_CACHE_MIB } from '../site-origin.js';
@@ -163,6 +164,6 @@ function profiling(): readonly string[] {
 
 function write(directory: string, name: string, objects: readonly object[]): void {
   const file = path.join(directory, name);
-  writeFileSync(`${file}.part`, objects.map((object) => stringify(object)).join('---\n'));
+  writeFileSync(`${file}.part`, k8s.yamlOf(objects));
   renameSync(`${file}.part`, file);
 }

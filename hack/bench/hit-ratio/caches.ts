@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../../test/support/free-port.js';
+import * as k8s from '../../../test/support/manifests.js';
 import { NO_LOAD_SHEDDING } from '../../../test/support/no-load-shedding.js';
 import { until } from '../../../test/support/until.js';
 import { Gateway } from '../../apps/support/gateway.js';
@@ -18,12 +19,7 @@ export type StartCache = (run: TestRun, backendPort: number) => Promise<number>;
 
 const RELEASE = { commit: 'b01d2ba5', directory: 'build/release-0.4.2' };
 
-const POLICY = {
-  apiVersion: 'trickstercache.org/v1alpha1',
-  kind: 'TricksterCachePolicy',
-  metadata: { name: 'shop', namespace: 'shop' },
-  spec: { targetRefs: [{ kind: 'HTTPRoute', name: 'shop' }], handler: 'proxycache' },
-};
+const POLICY = k8s.cachePolicy('shop/shop', 'shop', { handler: 'proxycache' });
 const CACHES = { default: { memory: { max_size_bytes: CACHE_MIB * 2 ** 20 } } };
 
 export const startGateway: StartCache = async (run, backendPort) => {

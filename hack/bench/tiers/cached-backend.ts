@@ -8,6 +8,7 @@ import {
 } from 'node:http';
 
 import { freePort } from '../../../test/support/free-port.js';
+import * as k8s from '../../../test/support/manifests.js';
 import type { Gateway, GatewaySetup } from '../../apps/support/gateway.js';
 import type { TestRun } from '../../apps/support/test-run.js';
 
@@ -23,16 +24,7 @@ export async function cachedBackend(
   run.onClose(() => {
     server.close().closeAllConnections();
   });
-  const policy = {
-    apiVersion: 'trickstercache.org/v1alpha1',
-    kind: 'TricksterCachePolicy',
-    metadata: { name: 'shop', namespace: 'shop' },
-    spec: {
-      targetRefs: [{ kind: 'HTTPRoute', name: 'shop' }],
-      handler: 'proxycache',
-      provider: 'prometheus',
-    },
-  };
+  const policy = k8s.cachePolicy('shop/shop', 'shop', { handler: 'proxycache', provider: 'prometheus' });
   return { backendPort, objects: [policy], configuration: { caches: { default: cache } } };
 }
 

@@ -8,6 +8,7 @@ import { createServer } from 'node:http';
 import path from 'node:path';
 
 import { freePort } from '../../../test/support/free-port.js';
+import * as k8s from '../../../test/support/manifests.js';
 import { startProduct } from '../../h2spec/product.js';
 import { LANGUAGES, messagesOf } from './prose.js';
 
@@ -15,12 +16,7 @@ const half = process.env['HALF'] === 'tuning' ? 'tuning' : 'test';
 const port = await freePort();
 const backend = createServer((request, response) => request.resume().on('end', () => response.end()));
 await once(backend.listen(port, '127.0.0.1'), 'listening');
-const policy = {
-  apiVersion: 'trickstercache.org/v1alpha1',
-  kind: 'TricksterTrafficPolicy',
-  metadata: { name: 'firewall' },
-  spec: { targetRefs: [{ kind: 'HTTPRoute', name: 'app' }], waf: {} },
-};
+const policy = k8s.trafficPolicy('firewall', 'app', { waf: {} });
 const gateway = await startProduct(
   path.resolve('build/waf/product'),
   [{ name: 'app', hostnames: [], port, kind: 'HTTPRoute' }],

@@ -1,5 +1,6 @@
 /** Settings and faults of a backend, and the same settings for the gateway and for HAProxy. */
-import { policyOf, routeOf, serviceOf, shopObject } from '../../../test/support/app/endpoint-sites.js';
+import { policyOf, routeOf, serviceOf } from '../../../test/support/app/endpoint-sites.js';
+import * as k8s from '../../../test/support/manifests.js';
 import type { Dice } from '../../../test/support/seeded-random.js';
 import { type Fault, POD_PORT } from './pod.js';
 
@@ -100,7 +101,7 @@ export function objectsOf(name: string, scenario: Scenario, { hostname, addresse
   const { pods, protections, isNamed, retries: attempts } = scenario;
   const spec = { type: 'ExternalName', externalName: hostname, ports: [{ port: 80, targetPort: POD_PORT }] };
   const service = isNamed
-    ? [shopObject('v1', 'Service', name, { spec })]
+    ? [k8s.manifest('Service', `shop/${name}`, spec)]
     : serviceOf(
         name,
         addresses.map((address) => ({ address, port: POD_PORT })),
@@ -124,8 +125,10 @@ export function objectsOf(name: string, scenario: Scenario, { hostname, addresse
     return [...service, policyOf('Service', name, { backends }), routeOf(name, name, rule)];
   const group = 'gateway.networking.x-k8s.io';
   return [
-    shopObject(`${group}/v1alpha1`, 'XBackend', name, {
-      spec: { type: 'ExternalHostname', externalHostname: { hostname }, port: { number: POD_PORT } },
+    k8s.manifest('XBackend gateway.networking.x-k8s.io/v1alpha1', `shop/${name}`, {
+      type: 'ExternalHostname',
+      externalHostname: { hostname },
+      port: { number: POD_PORT },
     }),
     routeOf(name, name, { ...rule, backendRefs: [{ group, kind: 'XBackend', name }] }),
     policyOf('HTTPRoute', name, { backends }),

@@ -1,5 +1,6 @@
 import { hashSync } from 'bcryptjs';
 import { selfSigned } from '../../../test/support/certificates.js';
+import * as k8s from '../../../test/support/manifests.js';
 
 export interface Ports {
   readonly gateway: number;
@@ -16,8 +17,6 @@ export interface Ports {
 }
 
 export const VICTIM_USERS = 200;
-const GROUP = 'gateway.networking.k8s.io';
-const OURS = 'trickstercache.org/v1alpha1';
 const to = (name: string): object[] => [{ name, port: 80 }];
 const mirrorTo = (name: string): object => ({
   type: 'RequestMirror',
@@ -26,39 +25,26 @@ const mirrorTo = (name: string): object => ({
 
 /** Makes the objects of one namespace. Each route `NAME` serves the host `NAME.NAMESPACE.test`. */
 function team(namespace: string) {
-  const object = (apiVersion: string, kind: string, name: string, rest: object): object => ({
-    apiVersion,
-    kind,
-    metadata: { namespace, name },
-    ...rest,
-  });
-  const policy = (kind: string) => (name: string, spec: object) =>
-    object(OURS, kind, name, { spec: { targetRefs: [{ group: GROUP, kind: 'HTTPRoute', name }], ...spec } });
+  const traffic = (name: string, spec: object) =>
+    k8s.trafficPolicy(`${namespace}/${name}`, k8s.routeRef(name), spec);
   return {
-    service: (name: string, port: number) =>
-      object('v1', 'Service', name, {
-        metadata: { namespace, name, annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${port}` } },
-        spec: { ports: [{ port: 80 }] },
-      }),
+    service: (name: string, port: number) => k8s.serviceAt(`${namespace}/${name}`, port),
     route: (name: string, ...rules: object[]) =>
-      object(`${GROUP}/v1`, 'HTTPRoute', name, {
-        spec: {
-          parentRefs: [{ namespace: 'infra', name: 'edge' }],
-          hostnames: [`${name}.${namespace}.test`],
-          rules: (rules.length > 0 ? rules : [{}]).map((rule) => ({ backendRefs: to('app'), ...rule })),
-        },
+      k8s.manifest('HTTPRoute', `${namespace}/${name}`, {
+        parentRefs: [{ namespace: 'infra', name: 'edge' }],
+        hostnames: [`${name}.${namespace}.test`],
+        rules: (rules.length > 0 ? rules : [{}]).map((rule) => ({ backendRefs: to('app'), ...rule })),
       }),
-    users: (auth: string) =>
-      object('v1', 'Secret', 'users', { data: { auth: Buffer.from(auth).toString('base64') } }),
+    users: (auth: string) => k8s.encoded(k8s.secret(`${namespace}/users`, { auth })),
     /** Attaches a filter with this `onRequest` to the route of the same name. */
     filter: (name: string, body: string) => [
-      object(OURS, 'TricksterFilter', name, {
-        spec: { source: `export function onRequest(request) { ${body} }` },
+      k8s.manifest('TricksterFilter', `${namespace}/${name}`, {
+        source: `export function onRequest(request) { ${body} }`,
       }),
-      policy('TricksterTrafficPolicy')(name, { filters: [{ name }] }),
+      traffic(name, { filters: [{ name }] }),
     ],
-    cache: policy('TricksterCachePolicy'),
-    traffic: policy('TricksterTrafficPolicy'),
+    cache: (name: string, spec: object) => k8s.cachePolicy(`${namespace}/${name}`, k8s.routeRef(name), spec),
+    traffic,
   };
 }
 
@@ -141,35 +127,15 @@ export function manifests(ports: Ports): string {
     protocol: 'HTTPS',
     tls: { certificateRefs: [{ name: 'tls' }] },
   };
-  const { certificate, privateKey } = selfSigned(['*.hostile.test']);
-  const secret = {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    type: 'kubernetes.io/tls',
-    metadata: { namespace: 'infra', name: 'tls' },
-    stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
-  };
-  const shared = [
-    {
-      kind: 'GatewayClass',
-      metadata: { name: 'edge' },
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    },
-    {
-      kind: 'Gateway',
-      metadata: { namespace: 'infra', name: 'edge', annotations: { 'trickstercache.org/http3': 'true' } },
-      spec: { gatewayClassName: 'edge', listeners: [listener, secure] },
-    },
-  ].map((object) => ({ apiVersion: `${GROUP}/v1`, ...object }));
-  const pool = {
-    apiVersion: OURS,
-    kind: 'AddressPool',
-    metadata: { name: 'loopback' },
-    spec: { addresses: ['127.0.0.1'] },
-  };
-  return [pool, secret, ...shared, ...victimObjects(ports), ...hostileObjects(ports)]
-    .map((object) => JSON.stringify(object))
-    .join('\n---\n');
+  const annotations = { 'trickstercache.org/http3': 'true' };
+  return k8s.jsonOf([
+    k8s.addressPool(),
+    k8s.tlsSecret('infra/tls', selfSigned(['*.hostile.test'])),
+    k8s.gatewayClass('edge'),
+    k8s.gateway('infra/edge', [listener, secure], { gatewayClassName: 'edge' }, { annotations }),
+    ...victimObjects(ports),
+    ...hostileObjects(ports),
+  ]);
 }
 
 /** Every size is the default. */

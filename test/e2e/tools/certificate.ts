@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 
 import { issueCertificate } from '../../../src/shared/formats/tls/issue-certificate.js';
+import * as k8s from '../../support/manifests.js';
 
 const [name = '', commonName = '', dnsName = '', namespace] = process.argv.slice(2);
 const day = 86_400_000;
@@ -12,14 +13,7 @@ const { certificate, privateKey } = issueCertificate({
   notBefore: new Date(Date.now() - day),
   notAfter: new Date(Date.now() + day),
 });
-const base64 = (text: string): string => Buffer.from(text).toString('base64');
-const secret = {
-  apiVersion: 'v1',
-  kind: 'Secret',
-  metadata: { name, namespace },
-  type: 'kubernetes.io/tls',
-  data: { 'tls.crt': base64(certificate), 'tls.key': base64(privateKey) },
-};
+const secret = k8s.encoded(k8s.tlsSecret(`${namespace}/${name}`, { certificate, privateKey }));
 execFileSync('kubectl', ['apply', '-f', '-'], {
   input: JSON.stringify(secret),
   stdio: ['pipe', 'inherit', 'inherit'],

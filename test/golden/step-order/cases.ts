@@ -1,5 +1,6 @@
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import { readCase, runCase } from '../golden-case.js';
+import * as k8s from '../../support/manifests.js';
 
 /** One rule, with the policies of its Gateway and of its route. */
 export interface OrderCase {
@@ -106,6 +107,6 @@ export function translateOrderCase({
     ...policies('Gateway', 'gateway', gateway),
     ...policies('HTTPRoute', 'route', route),
   ];
-  const one = readCase(documents.map((document) => JSON.stringify(document)).join('\n---\n'));
+  const one = readCase(k8s.jsonOf(documents));
   return runCase(one, one.objects).configuration;
 }

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { BASIC_OBJECTS, gatewayOn } from '../../support/basic-objects.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
@@ -24,18 +25,12 @@ describe('the controls that a class references', () => {
           parametersRef: { group: '', kind: 'ConfigMap', ...PARAMETERS },
         },
       },
-      {
-        apiVersion: 'v1',
-        kind: 'ConfigMap',
-        metadata: PARAMETERS,
-        data: { ip_acl_name: 'office', rate_limiter_name: 'fair', error_pages_name: 'friendly' },
-      },
-      {
-        apiVersion: 'gateway.networking.k8s.io/v1',
-        kind: 'HTTPRoute',
-        metadata: { name: 'app', namespace: 'shop' },
-        spec: { parentRefs: [{ name: 'gw' }], rules: [{ backendRefs: [{ name: 'app', port: 80 }] }] },
-      },
+      k8s.configMap('trickster-gateway/controls', {
+        ip_acl_name: 'office',
+        rate_limiter_name: 'fair',
+        error_pages_name: 'friendly',
+      }),
+      k8s.httpRoute('shop/app', 'gw', [k8s.ruleTo('app')]),
       await app.start(),
     ];
     gateway = await startGateway({

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 
 import type { Explanation } from '../../../src/operations/management/api/routes.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { until } from '../../support/until.js';
 
 const ref = (name: string) => ({ backendRef: { name, port: 80 } });
@@ -147,20 +148,14 @@ describe('three features on one rule', function () {
     });
     fixture.listenerSet('set', { requests: [AUTH] });
     fixture.traffic('set', filters('check'));
-    fixture.object({
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'HTTPRoute',
-      metadata: { name: 'by-key', namespace: 'shop' },
-      spec: {
-        parentRefs: [{ kind: 'ListenerSet', name: 'set' }],
-        rules: [
-          {
-            matches: [{ path: { value: '/key' }, headers: [{ name: 'X-Key', value: 'secret' }] }],
-            backendRefs: [{ name: 'mirror', port: 80 }],
-          },
-        ],
-      },
-    });
+    fixture.object(
+      k8s.httpRoute('shop/by-key', { kind: 'ListenerSet', name: 'set' }, [
+        {
+          matches: [{ path: { value: '/key' }, headers: [{ name: 'X-Key', value: 'secret' }] }],
+          backendRefs: [{ name: 'mirror', port: 80 }],
+        },
+      ]),
+    );
     fixture.gatewayTraffic(filters('key'));
     await fixture.start(1, { defaults: { filters: true } });
     for (const name of ['set', 'ref-other', 'hidden']) explained.set(name, await stepsOf(name));

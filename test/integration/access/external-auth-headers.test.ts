@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 const filter = (allowedResponseHeaders?: readonly string[]): object => ({
   type: 'ExternalAuth',
@@ -62,9 +63,7 @@ describe('validate, for ExternalAuth filters', () => {
       GatewayClass: { controllerName: 'trickstercache.org/gateway-controller' },
       Gateway: { gatewayClassName: 'edge', listeners },
       HTTPRoute: { parentRefs: [{ name: 'edge' }], rules: [rule] },
-    }).map(([kind, spec]) =>
-      JSON.stringify({ apiVersion: 'gateway.networking.k8s.io/v1', kind, metadata: { name: 'edge' }, spec }),
-    );
+    }).map(([kind, spec]) => JSON.stringify(k8s.manifest(kind, 'edge', spec)));
     return validateCommand(['-'], { standardInput: Buffer.from(documents.join('\n---\n')) });
   }
 

@@ -19,7 +19,6 @@ import {
   generateRule,
   GUARDS,
   IDLE_STEPS,
-  manifestOf,
   manifestsOf,
   OWNERS,
   SERVICES,
@@ -30,6 +29,7 @@ import { RunningCommand } from '../../support/app/command.js';
 import { decodeCheck, encodeVerdict, headerOf } from '../../support/engine/ext-authz.js';
 import { freePorts } from '../../support/free-ports.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { NO_LOAD_SHEDDING } from '../../support/no-load-shedding.js';
 import { Dice } from '../../support/seeded-random.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
@@ -192,10 +192,7 @@ describe('generated rules with three to five features', function () {
 
   function serve(rules: readonly Rule[]): void {
     const objects = [...common, ...rules.flatMap((rule, index) => manifestsOf(`r${index}`, rule, port))];
-    renameSync(
-      directory.write('next', objects.map((one) => JSON.stringify(one)).join('\n---\n')),
-      directory.at('objects/all.yaml'),
-    );
+    renameSync(directory.write('next', k8s.jsonOf(objects)), directory.at('objects/all.yaml'));
   }
 
   before(async () => {
@@ -203,14 +200,11 @@ describe('generated rules with three to five features', function () {
     const [http = 0, mgmt = 0] = await freePorts(2);
     [port, management] = [http, `http://127.0.0.1:${mgmt}`];
     common = [
-      manifestOf('GatewayClass', 'edge', { controllerName: 'trickstercache.org/gateway-controller' }),
-      {
-        apiVersion: 'v1',
-        kind: 'Secret',
-        metadata: { name: 'users', namespace: 'shop' },
-        stringData: { ann: PASSWORD, bob: PASSWORD },
-      },
-      ...Object.entries(SOURCES).map(([name, source]) => manifestOf('TricksterFilter', name, { source })),
+      k8s.gatewayClass('edge'),
+      k8s.secret('shop/users', { ann: PASSWORD, bob: PASSWORD }),
+      ...Object.entries(SOURCES).map(([name, source]) =>
+        k8s.manifest('TricksterFilter', `shop/${name}`, { source }),
+      ),
       ...(await Promise.all(services.map((service) => service.start()))),
     ];
     directory.write('objects/all.yaml', '');

@@ -10,6 +10,7 @@ import {
   FEATURES,
   filterSource,
 } from '../../support/access/pairwise-features.js';
+import * as k8s from '../../support/manifests.js';
 import { hasModSecurity } from '../../support/modsecurity.js';
 import { reportSkipped } from '../../support/prerequisites.js';
 
@@ -50,12 +51,7 @@ function addPairs(fixture: AccessFixture): void {
   for (const { names, host } of ON_ONE_ROUTE) fixture.route(host, [ruleOf(names)]);
   const parentRefs = ON_LISTENER_SET.map((name) => ({ kind: 'ListenerSet', name }));
   for (const name of ON_ROUTE)
-    fixture.object({
-      apiVersion: `${GROUP}/v1`,
-      kind: 'HTTPRoute',
-      metadata: { name: `with-${name}`, namespace: 'shop' },
-      spec: { parentRefs, rules: [ruleOf([name])] },
-    });
+    fixture.object(k8s.manifest('HTTPRoute', `shop/with-${name}`, { parentRefs, rules: [ruleOf([name])] }));
   for (const name of ON_LISTENER_SET) {
     const { policy, listenerFilter } = FEATURES[name];
     fixture.listenerSet(name, listenerFilter && { requests: [listenerFilter] });

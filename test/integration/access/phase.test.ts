@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { AccessFixture, BASIC, passwordOf } from '../../support/access/access-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { Dice } from '../../support/seeded-random.js';
 import { until } from '../../support/until.js';
 
@@ -239,15 +240,11 @@ describe('The phase of a policy', function () {
       });
     }
     fixture.listenerSet('moved', undefined, { matches: [{ path: { value: '/old' } }] });
-    fixture.object({
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'HTTPRoute',
-      metadata: { name: 'new', namespace: 'shop' },
-      spec: {
-        parentRefs: [{ kind: 'ListenerSet', name: 'moved' }],
-        rules: [{ filters: [AUTH], backendRefs: [{ name: 'app', port: 80 }] }],
-      },
-    });
+    fixture.object(
+      k8s.httpRoute('shop/new', { kind: 'ListenerSet', name: 'moved' }, [
+        { filters: [AUTH], backendRefs: [{ name: 'app', port: 80 }] },
+      ]),
+    );
     fixture.traffic('moved', {
       ...onSet('moved'),
       phase: 'Early',

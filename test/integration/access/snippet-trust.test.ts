@@ -3,10 +3,11 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { expect } from 'chai';
 
 import { AccessFixture } from '../../support/access/access-fixture.js';
-import { manifest, trafficPolicyManifest } from '../../support/translation/manifests.js';
+import * as k8s from '../../support/manifests.js';
+import { trafficPolicyManifest } from '../../support/translation/manifests.js';
 
 const SESSION = { 'x-session': 'valid' };
-const GRANT = manifest('ReferenceGrant gateway.networking.k8s.io/v1beta1', 'shop/team', {
+const GRANT = k8s.manifest('ReferenceGrant gateway.networking.k8s.io/v1beta1', 'shop/team', {
   from: [
     { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', namespace: 'team' },
     { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', namespace: 'team' },
@@ -52,7 +53,7 @@ describe("auth_request and proxy_pass in a Gateway's snippet", function () {
     for (const [name, { server = '', location = '' }] of Object.entries(SNIPPETS)) {
       const backendRefs = [{ namespace: 'shop', name: 'app', port: 80 }];
       fixture.object(
-        manifest('HTTPRoute', `team/${name}`, {
+        k8s.dated('HTTPRoute', `team/${name}`, {
           parentRefs: [{ namespace: 'shop', name: 'edge' }],
           hostnames: [`${name}.test`],
           rules: [{ matches: [{ path: { value: '/b' } }], backendRefs }, { backendRefs }],

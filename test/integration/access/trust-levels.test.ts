@@ -11,6 +11,7 @@ import {
   passwordOf,
   TestIssuer,
 } from '../../support/access/access-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 const GROUP = 'gateway.networking.k8s.io';
 const SECRET = btoa('ann:secret');
@@ -213,25 +214,20 @@ describe('the owners of ListenerSets and routes', () => {
     fixture.traffic('shared', {
       nginx: { locationSnippet: 'set $known 1; set $remote_addr 192.0.2.1; rewrite ^ /b last;' },
     });
-    const metadata = { name: 'guarded', namespace: 'other' };
     const parentRefs = [{ name: 'edge', namespace: 'shop' }];
-    fixture.object({
-      apiVersion: `${GROUP}/v1`,
-      kind: 'HTTPRoute',
-      metadata,
-      spec: { parentRefs, hostnames: ['shared.test'], rules: matching('/b') },
-    });
+    fixture.object(
+      k8s.manifest('HTTPRoute', 'other/guarded', {
+        parentRefs,
+        hostnames: ['shared.test'],
+        rules: matching('/b'),
+      }),
+    );
     const nginx = {
       httpSnippet: 'map $http_x_key $known { default 0; open 1; }',
       locationSnippet:
         'if ($known = 1) { return 204; } if ($remote_addr = 192.0.2.1) { return 204; } return 403;',
     };
-    fixture.object({
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'TricksterTrafficPolicy',
-      metadata,
-      spec: { targetRefs: [{ group: GROUP, kind: 'HTTPRoute', name: 'guarded' }], nginx },
-    });
+    fixture.object(k8s.trafficPolicy('other/guarded', k8s.routeRef('guarded'), { nginx }));
     await fixture.start(1, { defaults: { cross_namespace_paths: true } });
   });
   after(() => fixture.stop());

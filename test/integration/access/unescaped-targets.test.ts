@@ -5,6 +5,7 @@ import { expect } from 'chai';
 
 import { AccessFixture, BASIC } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import * as k8s from '../../support/manifests.js';
 import { once } from '../../support/until.js';
 
 /** `ü` in UTF-8, one character for each byte. */
@@ -37,15 +38,11 @@ describeOverProtocols('a backslash or a raw byte in a target', function (protoco
 
   before(async () => {
     await once(backend.listen(0, '127.0.0.1'), 'listening');
-    const annotations = {
-      'trickstercache.org/endpoint': `127.0.0.1:${(backend.address() as AddressInfo).port}`,
-    };
-    fixture.object({
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { name: 'app', namespace: 'shop', annotations },
-      spec: { ports: [{ port: 80, appProtocol: 'kubernetes.io/h2c' }] },
-    });
+    fixture.object(
+      k8s.serviceAt('shop/app', (backend.address() as AddressInfo).port, {
+        appProtocol: 'kubernetes.io/h2c',
+      }),
+    );
     await fixture.start(1, { defaults: { filters: true } });
   });
   after(async () => {

@@ -17,6 +17,7 @@ import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { firewallVersions } from '../../../src/app/translation/firewall-rules.js';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
@@ -101,11 +102,11 @@ describeWithModSecurity('mistakes in the rules of the firewall', () => {
       const route = { parentRefs: [{ name: 'edge' }], hostnames: [`${metadata.name}.test`], rules: [{}] };
       const spec = { targetRefs: [{ kind: 'HTTPRoute', name: metadata.name }], waf: { rules: text } };
       return [
-        { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', metadata, spec: route },
-        { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterTrafficPolicy', metadata, spec },
+        k8s.manifest('HTTPRoute', `shop/app-${index}`, route),
+        k8s.manifest('TricksterTrafficPolicy', `shop/app-${index}`, spec),
       ];
     });
-    const file = directory.write('objects.yaml', objects.map((one) => stringify(one)).join('---\n'));
+    const file = directory.write('objects.yaml', k8s.yamlOf(objects));
     return validateCommand([file], { config: directory.write('config.yaml', stringify(configuration)) });
   }
 

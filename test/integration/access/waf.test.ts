@@ -16,6 +16,7 @@ import {
   passwordOf,
 } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import * as k8s from '../../support/manifests.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
 import { once, until } from '../../support/until.js';
 import { needLoopbackRange } from '../../support/loopback.js';
@@ -105,14 +106,11 @@ describeWithModSecurity('the web application firewall', () => {
         fixture.route(name);
         fixture.traffic(name, { waf });
       }
-      fixture.object({
-        apiVersion: 'v1',
-        kind: 'ConfigMap',
-        metadata: { name: 'rules', namespace: 'shop' },
-        data: {
+      fixture.object(
+        k8s.configMap('shop/rules', {
           'rules.conf': '\uFEFFSecRule ARGS:go "@streq away" \\\r\n "id:1,phase:1,redirect:/elsewhere"\r\n',
-        },
-      });
+        }),
+      );
       for (const name of ['cached', 'every-hit'])
         fixture.cache(name, { freshness: { statusTTLs: { 403: '1m' } } });
       fixture.traffic('limited', { rateLimits: [{ limit: 1, window: '24h', count: 'Backend' }] });
@@ -354,15 +352,7 @@ describeWithModSecurity('the web application firewall', () => {
       const rules = `SecRule ARGS:grow "@eq 1" "id:1,phase:1,pass,setvar:tx.a=ab,${doublings}"`;
       fixture.route('tunnel', [{ backendRefs: [{ name: 'tunnel', port: 80 }] }]);
       await once(tunnels.listen(0, '127.0.0.1'), 'listening');
-      const annotations = {
-        'trickstercache.org/endpoint': `127.0.0.1:${(tunnels.address() as AddressInfo).port}`,
-      };
-      fixture.object({
-        apiVersion: 'v1',
-        kind: 'Service',
-        metadata: { name: 'tunnel', namespace: 'shop', annotations },
-        spec: { ports: [{ port: 80 }] },
-      });
+      fixture.object(k8s.serviceAt('shop/tunnel', (tunnels.address() as AddressInfo).port));
       fixture.route('growing');
       fixture.traffic('growing', { waf: { coreRuleSet: false, rules } });
       await fixture.start(1, {

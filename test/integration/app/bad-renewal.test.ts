@@ -1,21 +1,16 @@
 import { connect as connectTls } from 'node:tls';
 
 import { expect } from 'chai';
+import { stringify } from 'yaml';
 
 import { ClusterGateway } from '../../support/app/cluster-gateway.js';
 import { selfSigned, type IssuedCertificate } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { waitFor } from '../../support/until.js';
 
-const encoded = (text: string): string => Buffer.from(text).toString('base64');
-
-const secret = ({ certificate }: IssuedCertificate, { privateKey }: IssuedCertificate): string => `
-apiVersion: v1
-kind: Secret
-metadata: {name: wild}
-type: kubernetes.io/tls
-data: {tls.crt: ${encoded(certificate)}, tls.key: ${encoded(privateKey)}}
-`;
+const secret = ({ certificate }: IssuedCertificate, { privateKey }: IssuedCertificate): string =>
+  k8s.yamlOf([k8s.encoded(k8s.tlsSecret('wild', { certificate, privateKey }))]);
 
 describe('a certificate that is renewed with a wrong key', function () {
   this.timeout(90_000);
@@ -26,16 +21,10 @@ describe('a certificate that is renewed with a wrong key', function () {
 
   before(async () => {
     port = await freePort();
-    gateway = await ClusterGateway.start(`
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: {name: gw}
-spec:
-  gatewayClassName: trickster
-  listeners: [{name: https, port: ${String(port)}, protocol: HTTPS, tls: {certificateRefs: [{name: wild}]}}]
----
-${secret(first, first)}`);
+    const listener = { name: 'https', port, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'wild' }] } };
+    gateway = await ClusterGateway.start(
+      `---\n${stringify(k8s.gateway('gw', [listener]))}---\n${secret(first, first)}`,
+    );
   });
 
   after(() => gateway.stop());

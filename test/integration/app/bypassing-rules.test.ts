@@ -3,18 +3,11 @@ import type { AddressInfo } from 'node:net';
 
 import { expect } from 'chai';
 
-import {
-  gatewayOf,
-  manifestsOf,
-  policyOf,
-  requestSite,
-  routeOf,
-  serviceOf,
-  shopObject,
-} from '../../support/app/endpoint-sites.js';
+import { gatewayOf, policyOf, requestSite, routeOf, serviceOf } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { runDiff } from '../../support/diff.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once } from '../../support/until.js';
 
@@ -64,12 +57,8 @@ function siteOf(
     );
   const original = wasLast ? [cached, added] : [cached];
   return [
-    shopObject('gateway.networking.k8s.io/v1', 'HTTPRoute', name, {
-      spec: {
-        parentRefs: [{ name: 'gw' }],
-        hostnames: [`${name}.test`],
-        rules: isEdited ? [added, cached] : original,
-      },
+    k8s.httpRoute(`shop/${name}`, 'gw', isEdited ? [added, cached] : original, {
+      hostnames: [`${name}.test`],
     }),
     cacheOf('pages'),
     ...(policy && isEdited ? [cacheOf('members', policy)] : []),
@@ -84,7 +73,7 @@ describe('a rule is inserted beside a cached rule', () => {
   let port: number;
   let common: object[];
 
-  const manifests = (sites: readonly object[]) => manifestsOf([...common, ...sites]);
+  const manifests = (sites: readonly object[]) => k8s.jsonOf([...common, ...sites]);
   const pageOf = async (name: string, headers = {}) =>
     (await requestSite({ port, name, path: '/pages/a', headers: { 'x-tenant': 'a', ...headers } })).body;
 
@@ -114,12 +103,10 @@ describe('a rule is inserted beside a cached rule', () => {
 
   it('in another route keeps the cache, and diff prints the purge', () => {
     const site = siteOf({ name: 'site', isEmptied: false }, false);
-    const members = shopObject('gateway.networking.k8s.io/v1', 'HTTPRoute', 'members', {
-      spec: {
-        parentRefs: [{ name: 'gw' }],
-        hostnames: ['site.test'],
-        rules: [{ matches: [{ path: PATH, headers: SESSION }], backendRefs: [{ name: 'site', port: 80 }] }],
-      },
+    const members = k8s.manifest('HTTPRoute', 'shop/members', {
+      parentRefs: [{ name: 'gw' }],
+      hostnames: ['site.test'],
+      rules: [{ matches: [{ path: PATH, headers: SESSION }], backendRefs: [{ name: 'site', port: 80 }] }],
     });
     const purgesOf = (...added: readonly object[]) =>
       runDiff(manifests(site), manifests([...site, members, ...added])).text.match(

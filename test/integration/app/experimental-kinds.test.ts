@@ -4,30 +4,24 @@ import { readMessage } from '../../../src/shared/formats/protobuf.js';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
 import { freePorts } from '../../support/free-ports.js';
 import { CERTIFICATE, FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
-import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 import { until } from '../../support/until.js';
 import { describeWithLoopbackRange } from '../../support/loopback.js';
 import { moveToThisThread } from '../../support/engine/move-to-this-thread.js';
 
-const API = 'gateway.networking.k8s.io/v1';
 const EXPERIMENTAL = 'gateway.networking.x-k8s.io';
-
-function object(kind: string, name: string, spec: object, apiVersion = API): object {
-  return { apiVersion, kind, metadata: { name, namespace: 'shop' }, spec };
-}
 
 const SITES = ['external', 'healthy', 'down', 'probed', 'json', 'grpc'];
 const addressOf = (name: string): string => `127.0.0.${SITES.indexOf(name) + 1}`;
 
 function site(name: string, port: number, backendRef: object): readonly object[] {
   return [
-    object('Gateway', name, {
+    k8s.gateway(`shop/${name}`, [{ name: 'http', port, protocol: 'HTTP' }], {
       gatewayClassName: 'lab',
       addresses: [{ value: addressOf(name) }],
-      listeners: [{ name: 'http', port, protocol: 'HTTP' }],
     }),
-    object('HTTPRoute', name, { parentRefs: [{ name }], rules: [{ backendRefs: [backendRef] }] }),
+    k8s.httpRoute(`shop/${name}`, name, [{ backendRefs: [backendRef] }]),
   ];
 }
 
@@ -49,21 +43,24 @@ function telemetry(gateway: string, port: number, more: object = {}): object {
     ...more,
   };
   const targetRefs = [{ group: 'gateway.networking.k8s.io', kind: 'Gateway', name: gateway }];
-  return object('XTelemetryPolicy', gateway, { targetRefs, tracing }, `${EXPERIMENTAL}/v1alpha1`);
+  return k8s.manifest('XTelemetryPolicy gateway.networking.x-k8s.io/v1alpha1', `shop/${gateway}`, {
+    targetRefs,
+    tracing,
+  });
 }
 
 /** A Service whose first endpoint is in the gateway's zone. */
 function zoned(name: string, ports: readonly number[]): readonly object[] {
-  const slices = ports.map((port, index) => ({
-    apiVersion: 'discovery.k8s.io/v1',
-    kind: 'EndpointSlice',
-    metadata: { name: `${name}-${index}`, namespace: 'shop', labels: { 'kubernetes.io/service-name': name } },
-    addressType: 'IPv4',
-    ports: [{ port }],
-    endpoints: [{ addresses: ['127.0.0.1'], zone: index === 0 ? 'here' : 'there' }],
-  }));
+  const slices = ports.map((port, index) =>
+    k8s.endpointSlice(
+      `shop/${name}-${index}`,
+      name,
+      [{ port }],
+      [{ addresses: ['127.0.0.1'], zone: index === 0 ? 'here' : 'there' }],
+    ),
+  );
   return [
-    object('Service', name, { ports: [{ port: 80 }], trafficDistribution: 'PreferSameZone' }, 'v1'),
+    k8s.manifest('Service', `shop/${name}`, { ports: [{ port: 80 }], trafficDistribution: 'PreferSameZone' }),
     ...slices,
   ];
 }
@@ -124,31 +121,18 @@ describeWithLoopbackRange('XBackend, XTelemetryPolicy and zones', function () {
     gateway = await startGateway({
       objects: async ({ http }) => [
         await collector.start(),
-        {
-          apiVersion: 'trickstercache.org/v1alpha1',
-          kind: 'AddressPool',
-          metadata: { name: 'lab' },
-          spec: { addresses: SITES.map(addressOf) },
-        },
-        {
-          apiVersion: API,
-          kind: 'GatewayClass',
-          metadata: { name: 'lab' },
-          spec: { controllerName: CONTROLLER_NAME },
-        },
-        {
-          apiVersion: 'certificates.k8s.io/v1',
-          kind: 'ClusterTrustBundle',
-          metadata: { name: 'lab' },
-          spec: { trustBundle: CERTIFICATE.certificate },
-        },
-        object('XBackend', 'external', external, `${EXPERIMENTAL}/v1alpha1`),
+        k8s.addressPool('lab', SITES.map(addressOf)),
+        k8s.gatewayClass('lab'),
+        k8s.manifest('ClusterTrustBundle certificates.k8s.io/v1', 'lab', {
+          trustBundle: CERTIFICATE.certificate,
+        }),
+        k8s.manifest('XBackend gateway.networking.x-k8s.io/v1alpha1', 'shop/external', external),
         ...site('external', http, { group: EXPERIMENTAL, kind: 'XBackend', name: 'external' }),
         ...['healthy', 'down', 'probed'].flatMap((name) => [
           ...zoned(name, [name === 'healthy' ? near : closed, far]),
           ...site(name, http, { name, port: 80 }),
         ]),
-        object('TricksterTrafficPolicy', 'probed', probed, 'trickstercache.org/v1alpha1'),
+        k8s.manifest('TricksterTrafficPolicy', 'shop/probed', probed),
         ...site('json', http, { name: 'healthy', port: 80 }),
         telemetry('json', 4318),
         ...site('grpc', http, { name: 'healthy', port: 80 }),

@@ -1,13 +1,11 @@
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { until } from '../../support/until.js';
 import { ingressConfig } from '../../support/ingress/ingress-config.js';
 
-const OURS = 'trickstercache.org/v1alpha1';
-const metadata = { name: 'web', namespace: 'shop' };
 const targetRefs = [{ group: 'networking.k8s.io', kind: 'Ingress', name: 'web' }];
 
 const sourceOf = (version: string): string => `export function onRequest({ url }: FilterRequest): void {
@@ -29,44 +27,17 @@ describe('a TricksterFilter on an Ingress', function () {
   const manifests = (source: string, key: string): string => {
     const backend = { service: { name: 'web', port: { number: 80 } } };
     const secrets = { key: { name: 'web', key: 'key' } };
-    return [
+    return k8s.yamlOf([
       serviceObject,
-      {
-        apiVersion: OURS,
-        kind: 'AddressPool',
-        metadata: { name: 'pool' },
-        spec: { addresses: ['127.0.0.1'] },
-      },
-      {
-        apiVersion: 'networking.k8s.io/v1',
-        kind: 'IngressClass',
-        metadata: { name: 'nginx' },
-        spec: { controller: 'k8s.io/ingress-nginx' },
-      },
-      {
-        apiVersion: 'networking.k8s.io/v1',
-        kind: 'Ingress',
-        metadata,
-        spec: { ingressClassName: 'nginx', defaultBackend: backend },
-      },
-      { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'filter.ts': source } },
-      { apiVersion: 'v1', kind: 'Secret', metadata, stringData: { key } },
-      { apiVersion: OURS, kind: 'TricksterFilter', metadata, spec: { sourceFrom: { name: 'web' }, secrets } },
-      {
-        apiVersion: OURS,
-        kind: 'TricksterTrafficPolicy',
-        metadata,
-        spec: { targetRefs, filters: [{ name: 'web' }] },
-      },
-      {
-        apiVersion: OURS,
-        kind: 'TricksterCachePolicy',
-        metadata,
-        spec: { targetRefs, handler: 'proxycache' },
-      },
-    ]
-      .map((one) => stringify(one))
-      .join('---\n');
+      k8s.addressPool('pool'),
+      k8s.ingressClass(),
+      k8s.ingress('shop/web', { defaultBackend: backend }),
+      k8s.configMap('shop/web', { 'filter.ts': source }),
+      k8s.secret('shop/web', { key }),
+      k8s.manifest('TricksterFilter', 'shop/web', { sourceFrom: { name: 'web' }, secrets }),
+      k8s.manifest('TricksterTrafficPolicy', 'shop/web', { targetRefs, filters: [{ name: 'web' }] }),
+      k8s.manifest('TricksterCachePolicy', 'shop/web', { targetRefs, handler: 'proxycache' }),
+    ]);
   };
   const get = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${gateway.ports.http}${path}`);
   const body = async (): Promise<string> => (await get('/')).text();

@@ -8,21 +8,13 @@ import {
   type Fields,
   HTPASSWD,
   MigratedSite,
-  secretManifest,
   siteRoute,
   TO_ECHO,
 } from '../../support/app/migrated-site.js';
-import { yamlOf } from '../../support/diff.js';
-import {
-  FROM_ALL,
-  gatewayManifest,
-  manifest,
-  trafficPolicyManifest,
-} from '../../support/translation/manifests.js';
-import { CONTROLLER_NAME } from '../../support/translation/settings.js';
+import * as k8s from '../../support/manifests.js';
+import { FROM_ALL, gatewayManifest, trafficPolicyManifest } from '../../support/translation/manifests.js';
 
 const ENVOY = 'SecurityPolicy gateway.envoyproxy.io/v1alpha1';
-const ISTIO = 'AuthorizationPolicy security.istio.io/v1';
 const DENY = { authorization: { defaultAction: 'Deny' } };
 const ref = (kind: string, name: string) => ({
   targetRefs: [{ group: 'gateway.networking.k8s.io', kind, name }],
@@ -33,48 +25,48 @@ function withOldParent(name: string, gatewayClassName: string, labels: Fields = 
   const parentRefs = [{ name }, { namespace: 'infra', name: 'edge' }];
   return [
     gatewayManifest(`shop/${name}`, { gatewayClassName }, { labels }),
-    manifest('HTTPRoute', `shop/${name}`, { parentRefs, hostnames: [`${name}.test`], rules: [TO_ECHO] }),
+    k8s.dated('HTTPRoute', `shop/${name}`, { parentRefs, hostnames: [`${name}.test`], rules: [TO_ECHO] }),
   ];
 }
 
 const GUARDED: Readonly<Record<string, readonly Fields[]>> = {
-  named: [siteRoute('named'), manifest(ENVOY, 'shop/named', { ...ref('HTTPRoute', 'named'), ...DENY })],
+  named: [siteRoute('named'), k8s.dated(ENVOY, 'shop/named', { ...ref('HTTPRoute', 'named'), ...DENY })],
   selected: [
     siteRoute('selected', undefined, { labels: { access: 'staff' } }),
-    manifest(ENVOY, 'shop/selected', {
+    k8s.dated(ENVOY, 'shop/selected', {
       targetSelectors: [{ kind: 'HTTPRoute', matchExpressions: [{ key: 'access', operator: 'Exists' }] }],
       ...DENY,
     }),
   ],
   parent: [
     ...withOldParent('parent', 'eg'),
-    manifest(ENVOY, 'shop/parent', { ...ref('Gateway', 'parent'), ...DENY }),
+    k8s.dated(ENVOY, 'shop/parent', { ...ref('Gateway', 'parent'), ...DENY }),
   ],
   'selected-parent': [
     ...withOldParent('selected-parent', 'eg', { zone: 'private' }),
-    manifest(ENVOY, 'infra/private', {
+    k8s.dated(ENVOY, 'infra/private', {
       targetSelectors: [{ kind: 'Gateway', matchLabels: { zone: 'private' }, namespaces: { from: 'All' } }],
       ...DENY,
     }),
-    manifest('ReferenceGrant gateway.networking.k8s.io/v1beta1', 'shop/policies', {
+    k8s.manifest('ReferenceGrant gateway.networking.k8s.io/v1beta1', 'shop/policies', {
       from: [{ group: 'gateway.envoyproxy.io', kind: 'SecurityPolicy', namespace: 'infra' }],
       to: [{ group: 'gateway.networking.k8s.io', kind: 'Gateway' }],
     }),
   ],
   certificates: [
     ...withOldParent('certificates', 'eg'),
-    manifest('ClientTrafficPolicy gateway.envoyproxy.io/v1alpha1', 'shop/certificates', {
+    k8s.dated('ClientTrafficPolicy gateway.envoyproxy.io/v1alpha1', 'shop/certificates', {
       ...ref('Gateway', 'certificates'),
       tls: { clientValidation: { optional: true, mode: 'RequireAndVerify' } },
     }),
   ],
   'istio-parent': [
     ...withOldParent('istio-parent', 'istio'),
-    manifest(ISTIO, 'shop/parent', ref('Gateway', 'istio-parent')),
+    k8s.dated('AuthorizationPolicy security.istio.io/v1', 'shop/parent', ref('Gateway', 'istio-parent')),
   ],
   'istio-pods': [
     ...withOldParent('istio-pods', 'istio'),
-    manifest(ISTIO, 'shop/pods', {
+    k8s.dated('AuthorizationPolicy security.istio.io/v1', 'shop/pods', {
       selector: { matchLabels: { 'gateway.networking.k8s.io/gateway-name': 'istio-pods' } },
       action: 'CUSTOM',
       provider: { name: 'oauth2-proxy' },
@@ -102,12 +94,12 @@ describe('requests under an access policy of another implementation', () => {
         gatewayClassName: 'trickster-dedicated',
         listeners: [{ ...listener, ...FROM_ALL }],
       }),
-      manifest('GatewayClass', 'eg', { controllerName: 'gateway.envoyproxy.io/gatewayclass-controller' }),
-      manifest('GatewayClass', 'istio', { controllerName: 'istio.io/gateway-controller' }),
+      k8s.manifest('GatewayClass', 'eg', { controllerName: 'gateway.envoyproxy.io/gatewayclass-controller' }),
+      k8s.manifest('GatewayClass', 'istio', { controllerName: 'istio.io/gateway-controller' }),
       ...Object.values(GUARDED).flat(),
       siteRoute('public'),
       siteRoute('replaced', undefined, { labels: { access: 'password' } }),
-      secretManifest('shop/users', { auth: HTPASSWD }),
+      k8s.secret('shop/users', { auth: HTPASSWD }),
       trafficPolicyManifest('shop/password', {
         targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { access: 'password' } }],
         authentication: { basic: { usersFrom: { name: 'users' } } },
@@ -136,8 +128,10 @@ describe('requests under an access policy of another implementation', () => {
 
   it('are reported by status and validate', async () => {
     const printed = await statusCommand(undefined, { mgmt: site.mgmt, allNamespaces: true });
-    const ours = manifest('GatewayClass', 'trickster-dedicated', { controllerName: CONTROLLER_NAME });
-    const validate = validateCommand(['-'], { standardInput: Buffer.from(yamlOf([ours, ...objects])) }).text;
+    const ours = k8s.gatewayClass('trickster-dedicated');
+    const validate = validateCommand(['-'], {
+      standardInput: Buffer.from(k8s.yamlOf([ours, ...objects])),
+    }).text;
     for (const route of Object.keys(GUARDED))
       for (const output of [printed, validate])
         expect(output).to.match(new RegExp(`shop/${route}\\b.*(?:\\n +.*)?restricts access`));

@@ -1,16 +1,11 @@
 import { expect } from 'chai';
 
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest, type TestRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
-import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 
-const API = 'gateway.networking.k8s.io/v1';
 const CHALLENGE = '/.well-known/acme-challenge/token';
-
-function object(kind: string, name: string, spec: object, apiVersion = API): object {
-  return { apiVersion, kind, metadata: { name, namespace: 'shop' }, spec };
-}
 
 function route(
   name: string,
@@ -19,12 +14,12 @@ function route(
   hostnames?: readonly string[],
 ): object {
   const rules = [{ backendRefs: [{ name: 'app', port: 80 }], ...rule }];
-  return object('HTTPRoute', name, { parentRefs: [{ name: 'edge', sectionName }], hostnames, rules });
+  return k8s.httpRoute(`shop/${name}`, { name: 'edge', sectionName }, rules, { hostnames });
 }
 
 function passwordPolicy(name: string, target: object): object {
   const spec = { targetRefs: [target], authentication: { basic: { usersFrom: { name: 'users' } } } };
-  return object('TricksterTrafficPolicy', name, spec, 'trickstercache.org/v1alpha1');
+  return k8s.manifest('TricksterTrafficPolicy', `shop/${name}`, spec);
 }
 
 function authFilter(name: string, header = 'x-role'): object {
@@ -69,27 +64,12 @@ describe('access control on listeners', function () {
         };
         return [
           ...(await Promise.all(services.map((service) => service.start()))),
-          {
-            apiVersion: 'trickstercache.org/v1alpha1',
-            kind: 'AddressPool',
-            metadata: { name: 'a' },
-            spec: { addresses: ['127.0.0.1'] },
-          },
-          {
-            apiVersion: API,
-            kind: 'GatewayClass',
-            metadata: { name: 'lab' },
-            spec: { controllerName: CONTROLLER_NAME },
-          },
-          {
-            apiVersion: 'v1',
-            kind: 'Secret',
-            metadata: { name: 'users', namespace: 'shop' },
-            stringData: { auth: 'ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' },
-          },
-          object('Gateway', 'edge', {
-            gatewayClassName: 'lab',
-            listeners: [
+          k8s.addressPool('a'),
+          k8s.gatewayClass('lab'),
+          k8s.secret('shop/users', { auth: 'ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' }),
+          k8s.gateway(
+            'shop/edge',
+            [
               { name: 'any', port, protocol: 'HTTP' },
               listener('filtered', authFilter('auth'), authFilter('second', 'x-other')),
               listener('missing', authFilter('nobody')),
@@ -97,7 +77,8 @@ describe('access control on listeners', function () {
               listener('staff'),
               listener('exact'),
             ],
-          }),
+            { gatewayClassName: 'lab' },
+          ),
           route('app', undefined, {}),
           route('admins', 'filtered', {
             matches: [{ headers: [{ name: 'x-role', value: 'admin' }] }],

@@ -9,6 +9,7 @@ import { stringify } from 'yaml';
 import { TestAuthority } from '../../support/certificates.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { once, until } from '../../support/until.js';
 import { MAIN } from '../../support/app/command.js';
 
@@ -48,68 +49,36 @@ describe('invariant 9: no secret appears', function () {
   }
 
   function objects(port: number, tlsPort: number, origin: number): readonly object[] {
-    const metadata = (name: string) => ({ name, namespace: 'shop' });
-    const policy = (name: string, spec: object) => ({
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'TricksterTrafficPolicy',
-      metadata: metadata(name),
-      spec: { targetRefs: [{ kind: 'HTTPRoute', name: 'web', sectionName: name }], authentication: spec },
-    });
+    const policy = (name: string, spec: object) =>
+      k8s.trafficPolicy(
+        `shop/${name}`,
+        { kind: 'HTTPRoute', name: 'web', sectionName: name },
+        { authentication: spec },
+      );
     const rule = (name: string) => ({
       name,
       matches: [{ path: { value: `/${name}` } }],
       backendRefs: [{ name: 'web', port: 80 }],
     });
-    const base64 = (text: string): string => Buffer.from(text).toString('base64');
     return [
       ...BASIC_OBJECTS,
-      {
-        apiVersion: 'gateway.networking.k8s.io/v1',
-        kind: 'Gateway',
-        metadata: metadata('edge'),
-        spec: {
-          gatewayClassName: 'trickster',
-          listeners: [
-            { name: 'http', port, protocol: 'HTTP' },
-            {
-              name: 'https',
-              port: tlsPort,
-              protocol: 'HTTPS',
-              tls: { certificateRefs: [{ name: 'certificate' }] },
-            },
-          ],
+      k8s.gateway('shop/edge', [
+        { name: 'http', port, protocol: 'HTTP' },
+        {
+          name: 'https',
+          port: tlsPort,
+          protocol: 'HTTPS',
+          tls: { certificateRefs: [{ name: 'certificate' }] },
         },
-      },
-      {
-        apiVersion: 'gateway.networking.k8s.io/v1',
-        kind: 'HTTPRoute',
-        metadata: metadata('web'),
-        spec: { parentRefs: [{ name: 'edge' }], rules: ['users', 'tokens', 'service'].map(rule) },
-      },
-      {
-        apiVersion: 'v1',
-        kind: 'Service',
-        metadata: {
-          ...metadata('web'),
-          annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${String(origin)}` },
-        },
-        spec: { ports: [{ port: 80 }] },
-      },
-      {
-        apiVersion: 'v1',
-        kind: 'Secret',
-        metadata: metadata('certificate'),
-        type: 'kubernetes.io/tls',
-        data: { 'tls.crt': base64(certificate.certificate), 'tls.key': base64(certificate.privateKey) },
-      },
-      {
-        apiVersion: 'v1',
-        kind: 'Secret',
-        metadata: metadata('users'),
-        data: {
-          auth: base64(`alice:${SECRETS['a hash in a Secret']}\nbob:${SECRETS['a hash in a Secret']}x\n`),
-        },
-      },
+      ]),
+      k8s.httpRoute('shop/web', 'edge', ['users', 'tokens', 'service'].map(rule)),
+      k8s.serviceAt('shop/web', origin),
+      k8s.encoded(k8s.tlsSecret('shop/certificate', certificate)),
+      k8s.encoded(
+        k8s.secret('shop/users', {
+          auth: `alice:${SECRETS['a hash in a Secret']}\nbob:${SECRETS['a hash in a Secret']}x\n`,
+        }),
+      ),
       policy('users', { basic: { usersFrom: { name: 'users' } } }),
       policy('tokens', {
         jwt: {

@@ -6,24 +6,17 @@ import { ClusterGateway } from '../../support/app/cluster-gateway.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { StreamOrigin } from '../../support/engine/stream-peer.js';
 import { freePorts } from '../../support/free-ports.js';
+import * as k8s from '../../support/manifests.js';
 import { until } from '../../support/until.js';
 
 const RESPONSE = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi';
 
-const service = (name: string, port: number, appProtocol?: string): string => `
----
-apiVersion: v1
-kind: Service
-metadata: {name: ${name}}
-spec: {clusterIP: None, ports: [{name: web, port: 80${appProtocol === undefined ? '' : `, appProtocol: ${appProtocol}`}}]}
----
-apiVersion: discovery.k8s.io/v1
-kind: EndpointSlice
-metadata: {name: ${name}, labels: {kubernetes.io/service-name: ${name}}}
-addressType: IPv4
-ports: [{name: web, port: ${String(port)}}]
-endpoints: [{addresses: [127.0.0.1]}]
-`;
+const service = (name: string, port: number, appProtocol?: string): string =>
+  '\n---\n' +
+  k8s.yamlOf([
+    k8s.manifest('Service', name, { clusterIP: 'None', ports: [{ name: 'web', port: 80, appProtocol }] }),
+    k8s.endpointSlice(name, name, [{ name: 'web', port }]),
+  ]);
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64');
 

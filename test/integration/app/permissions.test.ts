@@ -8,6 +8,7 @@ import { parseAllDocuments } from 'yaml';
 import { KINDS, type Kind } from '../../../src/control-plane/apis/kinds.js';
 import { ClusterGateway } from '../../support/app/cluster-gateway.js';
 import type { SeenRequest } from '../../support/fake-api-server.js';
+import * as k8s from '../../support/manifests.js';
 import { until } from '../../support/until.js';
 import { freePort } from '../../support/free-port.js';
 
@@ -55,24 +56,14 @@ function permissionFor({ method, path, query }: SeenRequest): string | undefined
 
 const fixture = readFileSync(new URL('../../e2e/fixtures/every-kind.yaml', import.meta.url), 'utf8');
 
-const others = (port: number): string => `
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: {name: edge}
-spec: {gatewayClassName: trickster, listeners: [{name: http, port: ${port}, protocol: HTTP}]}
----
-apiVersion: trickstercache.org/v1alpha1
-kind: TricksterCachePolicy
-metadata: {name: cache}
-spec: {targetRefs: [{kind: HTTPRoute, name: more}], handler: proxycache}
----
-apiVersion: trickstercache.org/v1alpha1
-kind: TricksterTrafficPolicy
-metadata: {name: access}
-spec: {targetRefs: [{kind: HTTPRoute, name: more}], ipACL: {allow: [127.0.0.0/8]}}
----
-`;
+function others(port: number): string {
+  const objects = k8s.yamlOf([
+    k8s.gateway('edge', [{ name: 'http', port, protocol: 'HTTP' }]),
+    k8s.cachePolicy('cache', 'more', { handler: 'proxycache' }),
+    k8s.trafficPolicy('access', 'more', { ipACL: { allow: ['127.0.0.0/8'] } }),
+  ]);
+  return `\n---\n${objects}---\n`;
+}
 
 const WITH_STATUS: readonly (readonly [Kind, string])[] = [
   ['GatewayClass', 'trickster'],

@@ -3,12 +3,11 @@ import type { AddressInfo } from 'node:net';
 
 import { expect } from 'chai';
 
-import { yamlOf } from '../../support/diff.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import {
   gatewayManifest,
-  manifest,
   OUR_CLASS,
   routeManifest,
   trafficPolicyManifest,
@@ -35,16 +34,11 @@ describe('a rule that requires a policy', () => {
       },
       { name: 'public', backendRefs },
     ];
-    objects = yamlOf([
+    objects = k8s.yamlOf([
       OUR_CLASS,
-      manifest('AddressPool trickstercache.org/v1alpha1', 'loopback', { addresses: ['127.0.0.1'] }),
+      k8s.addressPool(),
       gatewayManifest('shop/edge', { listeners: [{ name: 'http', port, protocol: 'HTTP' }] }),
-      manifest(
-        'Service v1',
-        'shop/web',
-        { ports: [{ port: 80 }] },
-        { annotations: { 'trickstercache.org/endpoint': endpoint } },
-      ),
+      k8s.serviceAt('shop/web', endpoint),
       routeManifest('shop/shop', '', ['shop/edge'], { hostnames: [], rules }),
     ]);
     gateway = await startGateway({ objects });
@@ -60,7 +54,7 @@ describe('a rule that requires a policy', () => {
 
   it('is served with that policy, or responds with 500', async () => {
     const policy = (sectionName: string, ipACL: object): string =>
-      yamlOf([
+      k8s.yamlOf([
         trafficPolicyManifest('shop/admin', {
           targetRefs: [{ kind: 'HTTPRoute', name: 'shop', sectionName }],
           ipACL,

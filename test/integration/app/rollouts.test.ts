@@ -2,16 +2,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { expect } from 'chai';
 
-import {
-  gatewayOf,
-  manifestsOf,
-  policyOf,
-  routeOf,
-  shopObject,
-  versionSliceOf,
-} from '../../support/app/endpoint-sites.js';
+import { gatewayOf, policyOf, routeOf, versionSliceOf } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { Backend } from '../../support/policy-fields/backend.js';
 import { resultOf, Visitor } from '../../support/policy-fields/visitor.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
@@ -82,12 +76,10 @@ describe('a cache that follows rollouts', function () {
     versionSliceOf(service, version, pods[version].port, conditions);
 
   function objectsWith(slices: readonly object[], rule: object = {}): string {
-    return manifestsOf([
+    return k8s.jsonOf([
       ...BASIC_OBJECTS,
       gatewayOf(port),
-      ...['app', 'canary'].map((name) =>
-        shopObject('v1', 'Service', name, { spec: { ports: [{ port: 80 }] } }),
-      ),
+      ...['app', 'canary'].map((name) => k8s.service(`shop/${name}`)),
       routeOf(site, 'app', rule),
       policyOf('HTTPRoute', site, { handler: 'proxycache', invalidation: { onRollout: true } }, 'Cache'),
       ...slices,

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { TestAuthority } from '../../support/certificates.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { until } from '../../support/until.js';
 
@@ -108,73 +108,43 @@ function objects(
   endpoints: { readonly plain: number; readonly secret: number; readonly udp: number },
 ): string {
   const gateway = 'gateway.networking.k8s.io';
-  const service = (name: string, port: number, protocol: string): object => ({
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: {
-      name,
-      namespace: 'shop',
-      annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${String(port)}` },
-    },
-    spec: { ports: [{ port: 80, protocol }] },
-  });
-  const route = (kind: string, name: string, spec: object): object => ({
-    apiVersion: `${gateway}/${kind === 'TLSRoute' ? 'v1' : 'v1alpha2'}`,
-    kind,
-    metadata: { name, namespace: 'shop' },
-    spec,
-  });
+  const route = (kind: string, name: string, spec: object): object =>
+    k8s.manifest(`${kind} ${gateway}/${kind === 'TLSRoute' ? 'v1' : 'v1alpha2'}`, `shop/${name}`, spec);
   const to = (name: string, sectionName: string): object => ({
     parentRefs: [{ name: 'gw', sectionName }],
     rules: [{ backendRefs: [{ name, port: 80 }] }],
   });
-  return [
+  return k8s.yamlOf([
     ...BASIC_OBJECTS,
-    {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name: 'listener', namespace: 'shop' },
-      type: 'kubernetes.io/tls',
-      stringData: { 'tls.crt': atGateway.certificate, 'tls.key': atGateway.privateKey },
-    },
-    {
-      apiVersion: `${gateway}/v1`,
-      kind: 'Gateway',
-      metadata: { name: 'gw', namespace: 'shop' },
-      spec: {
-        gatewayClassName: 'trickster',
-        listeners: [
-          { name: 'tcp', port: ports.stream, protocol: 'TCP' },
-          { name: 'udp', port: ports.stream, protocol: 'UDP' },
-          {
-            name: 'through',
-            port: ports.tls,
-            protocol: 'TLS',
-            hostname: 'through.example.test',
-            tls: { mode: 'Passthrough' },
-          },
-          {
-            name: 'ended',
-            port: ports.tls,
-            protocol: 'TLS',
-            hostname: 'ended.example.test',
-            tls: {
-              mode: 'Terminate',
-              certificateRefs: [{ name: 'listener' }],
-              options: { 'trickstercache.org/alpn': 'postgresql, h2' },
-            },
-          },
-        ],
+    k8s.tlsSecret('shop/listener', atGateway),
+    k8s.gateway('shop/gw', [
+      { name: 'tcp', port: ports.stream, protocol: 'TCP' },
+      { name: 'udp', port: ports.stream, protocol: 'UDP' },
+      {
+        name: 'through',
+        port: ports.tls,
+        protocol: 'TLS',
+        hostname: 'through.example.test',
+        tls: { mode: 'Passthrough' },
       },
-    },
+      {
+        name: 'ended',
+        port: ports.tls,
+        protocol: 'TLS',
+        hostname: 'ended.example.test',
+        tls: {
+          mode: 'Terminate',
+          certificateRefs: [{ name: 'listener' }],
+          options: { 'trickstercache.org/alpn': 'postgresql, h2' },
+        },
+      },
+    ]),
     route('TCPRoute', 'tcp', to('plain', 'tcp')),
     route('UDPRoute', 'udp', to('udp', 'udp')),
     route('TLSRoute', 'through', { ...to('secret', 'through'), hostnames: ['through.example.test'] }),
     route('TLSRoute', 'ended', { ...to('plain', 'ended'), hostnames: ['ended.example.test'] }),
-    service('plain', endpoints.plain, 'TCP'),
-    service('secret', endpoints.secret, 'TCP'),
-    service('udp', endpoints.udp, 'UDP'),
-  ]
-    .map((object) => stringify(object))
-    .join('---\n');
+    k8s.serviceAt('shop/plain', endpoints.plain, { protocol: 'TCP' }),
+    k8s.serviceAt('shop/secret', endpoints.secret, { protocol: 'TCP' }),
+    k8s.serviceAt('shop/udp', endpoints.udp, { protocol: 'UDP' }),
+  ]);
 }

@@ -5,6 +5,7 @@ import { parseOptions } from '../../../src/options/parse-options.js';
 import { AccessFixture } from '../../support/access/access-fixture.js';
 import { freePort } from '../../support/free-port.js';
 
+import * as k8s from '../../support/manifests.js';
 import { startGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 import { type AddressInfo, createServer } from 'node:net';
@@ -26,27 +27,21 @@ describe('The differences from Trickster', () => {
     fixture.route('wildcard', [at('/everywhere')], ['*.wild.test']);
     fixture.route('exact', [at('/own')], ['a.wild.test']);
     fixture.route('shared');
-    fixture.object({
-      apiVersion: API,
-      kind: 'HTTPRoute',
-      metadata: { name: 'shared', namespace: 'zoo' },
-      spec: {
+    fixture.object(
+      k8s.manifest('HTTPRoute', 'zoo/shared', {
         parentRefs: [{ name: 'edge', namespace: 'shop' }],
         hostnames: ['shared.test'],
         rules: [{ ...at('/zoo'), filters: [{ type: 'RequestRedirect', requestRedirect: {} }] }],
-      },
-    });
+      }),
+    );
     fixture.route('options', [to('tls')]);
-    fixture.object({
-      apiVersion: API,
-      kind: 'BackendTLSPolicy',
-      metadata: { name: 'tls', namespace: 'shop' },
-      spec: {
+    fixture.object(
+      k8s.manifest('BackendTLSPolicy', 'shop/tls', {
         targetRefs: [{ group: '', kind: 'Service', name: 'tls' }],
         validation: { hostname: 'tls.test', wellKnownCACertificates: 'System' },
         options: { 'example.com/unknown': 'yes' },
-      },
-    });
+      }),
+    );
     const redirect = { type: 'RequestRedirect', requestRedirect: { scheme: 'https' } };
     fixture.route('redirect', [{ backendRefs: undefined, filters: [redirect] }]);
     return fixture.start(1, {

@@ -5,7 +5,8 @@ import { expect } from 'chai';
 
 import { echoOf, MigratedSite, siteRoute } from '../../support/app/migrated-site.js';
 import { freePort } from '../../support/free-port.js';
-import { FROM_ALL, manifest, trafficPolicyManifest } from '../../support/translation/manifests.js';
+import * as k8s from '../../support/manifests.js';
+import { FROM_ALL, trafficPolicyManifest } from '../../support/translation/manifests.js';
 import { needLoopbackRange } from '../../support/loopback.js';
 
 const SETTINGS = {
@@ -52,7 +53,7 @@ describe('trusted_hops', () => {
     await site.serve(
       [
         ...base,
-        manifest('Gateway', 'infra/edge', { gatewayClassName: 'trickster-dedicated', listeners }),
+        k8s.dated('Gateway', 'infra/edge', { gatewayClassName: 'trickster-dedicated', listeners }),
         ...withPolicy('office', { ipACL: { allow: ['10.0.0.0/8', '2001:db8::/32'] } }),
         ...withPolicy('peer', { ipACL: { allow: ['10.0.0.0/8'], source: 'peer' } }),
         ...withPolicy('limited', { rateLimits: [{ limit: 1, window: '1h' }] }),

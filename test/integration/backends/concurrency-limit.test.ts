@@ -6,9 +6,10 @@ import { text } from 'node:stream/consumers';
 import { expect } from 'chai';
 
 import type { QueueView, TrafficReport } from '../../../src/operations/management/api/traffic.js';
-import { gatewayOf, manifestsOf, policyOf, routeOf, serviceOf } from '../../support/app/endpoint-sites.js';
+import { gatewayOf, policyOf, routeOf, serviceOf } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest, type TestResponse } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until, waitFor } from '../../support/until.js';
@@ -61,7 +62,7 @@ describe('The concurrency limit of a backend, with two workers', function () {
         'Cache',
       ),
     ]);
-    return manifestsOf([...BASIC_OBJECTS, gatewayOf(port), ...sites]);
+    return k8s.jsonOf([...BASIC_OBJECTS, gatewayOf(port), ...sites]);
   }
 
   const get = (site: Site, path: string, signal?: AbortSignal): Promise<TestResponse> =>

@@ -17,13 +17,13 @@ import {
   requestSite,
   routeOf,
   serviceOf,
-  shopObject,
   type SiteRequest,
 } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { encodeVerdict } from '../../support/engine/ext-authz.js';
 import { freePort } from '../../support/free-port.js';
 import { freePorts } from '../../support/free-ports.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
 
@@ -84,8 +84,9 @@ const CALLERS: Readonly<Record<string, Caller>> = {
   },
   relay: {
     objects: (name) => [
-      shopObject('gateway.networking.k8s.io/v1alpha2', 'TCPRoute', name, {
-        spec: { parentRefs: [{ kind: 'ListenerSet', name }], rules: [{ backendRefs: [{ name, port: 80 }] }] },
+      k8s.manifest('TCPRoute gateway.networking.k8s.io/v1alpha2', `shop/${name}`, {
+        parentRefs: [{ kind: 'ListenerSet', name }],
+        rules: [{ backendRefs: [{ name, port: 80 }] }],
       }),
     ],
     request: { headers: { connection: 'close' } },
@@ -218,7 +219,7 @@ describe('every subset of four endpoints refuses connections', () => {
         const listener = { name, port: await freePort(), protocol: 'TCP' };
         relayPorts.set(name, listener.port);
         const spec = { parentRef: { name: 'gw' }, listeners: [listener] };
-        objects.push(shopObject('gateway.networking.k8s.io/v1', 'ListenerSet', name, { spec }));
+        objects.push(k8s.manifest('ListenerSet', `shop/${name}`, spec));
       }
     }
     const resetting = [];

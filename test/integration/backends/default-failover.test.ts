@@ -14,11 +14,11 @@ import {
   requestSite,
   routeOf,
   serviceOf,
-  shopObject,
 } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { type IssuedCertificate, selfSigned } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { silentPort } from '../../support/silent-port.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
@@ -88,13 +88,11 @@ describe('failover of a route without retries', () => {
     const secure = await listen(createHttpsServer(pemOf(trusted), countBytes));
     const verified = (name: string, bad: Endpoint): object[] => [
       ...site(name, [bad, secure]),
-      shopObject('gateway.networking.k8s.io/v1', 'BackendTLSPolicy', name, {
-        spec: {
-          targetRefs: [{ group: '', kind: 'Service', name }],
-          validation: {
-            hostname: 'app.test',
-            caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }],
-          },
+      k8s.manifest('BackendTLSPolicy', `shop/${name}`, {
+        targetRefs: [{ group: '', kind: 'Service', name }],
+        validation: {
+          hostname: 'app.test',
+          caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }],
         },
       }),
     ];
@@ -150,7 +148,7 @@ describe('failover of a route without retries', () => {
         ];
       }),
       ...site('reset', [await listen(createServer(({ socket }) => socket.resetAndDestroy())), good]),
-      shopObject('v1', 'ConfigMap', 'ca', { data: { 'ca.crt': pemOf(trusted).cert } }),
+      k8s.configMap('shop/ca', { 'ca.crt': pemOf(trusted).cert }),
       ...verified('plain', good),
       ...verified('untrusted', await listen(createHttpsServer(pemOf(selfSigned(['app.test']))))),
       ...site('cut', [await sending(BROKEN_HEADS.cut), good]),

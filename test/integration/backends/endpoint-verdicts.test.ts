@@ -12,11 +12,11 @@ import {
   requestSite,
   routeOf,
   serviceOf,
-  shopObject,
   type SiteRequest,
 } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { silentPort } from '../../support/silent-port.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
@@ -89,8 +89,9 @@ describe('verdicts on endpoints, with two workers', () => {
       ...ROUTES.map((name) =>
         routeOf(name, 'budget', { retry: { attempts: 3, codes: [503], backoff: '1ms' } }),
       ),
-      shopObject('gateway.networking.x-k8s.io/v1alpha1', 'XBackendTrafficPolicy', 'budget', {
-        spec: { targetRefs: [{ group: '', kind: 'Service', name: 'budget' }], retryConstraint },
+      k8s.manifest('XBackendTrafficPolicy gateway.networking.x-k8s.io/v1alpha1', 'shop/budget', {
+        targetRefs: [{ group: '', kind: 'Service', name: 'budget' }],
+        retryConstraint,
       }),
     ];
   }

@@ -7,7 +7,6 @@ import { expect } from 'chai';
 import type { QueueView, TrafficReport } from '../../../src/operations/management/api/traffic.js';
 import {
   gatewayOf,
-  manifestsOf,
   policyOf,
   requestSite,
   routeOf,
@@ -16,6 +15,7 @@ import {
 } from '../../support/app/endpoint-sites.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until, waitFor } from '../../support/until.js';
 import { describeWithLoopbackRange } from '../../support/loopback.js';
@@ -83,7 +83,7 @@ describeWithLoopbackRange('The settings of a Service whose pods fail, with two w
     };
     const concurrency = { maxRequests: 8 };
     const retry = { attempts: 10, backoff: '1s' };
-    return manifestsOf([
+    return k8s.jsonOf([
       ...BASIC_OBJECTS,
       gatewayOf(port),
       ...serviceOf('app', [good]),

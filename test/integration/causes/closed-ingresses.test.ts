@@ -5,8 +5,9 @@ import { expect } from 'chai';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { countBad, statusCommand } from '../../../src/tools/cli/status-command.js';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
-import { objectOf, ObservedGateway, serviceOf } from '../../support/causes/observed-gateway.js';
+import { ObservedGateway, serviceOf } from '../../support/causes/observed-gateway.js';
 import { freePorts } from '../../support/free-ports.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 import { once, until } from '../../support/until.js';
 
@@ -38,32 +39,15 @@ describe('an Ingress with a problem', function () {
     const [http = 0, https, backend = 0] = await freePorts(3);
     port = http;
     await once(origin.listen(backend, '127.0.0.1'), 'listening');
-    const api = 'networking.k8s.io/v1';
-    const classOf = (name: string, controller: string) => ({
-      apiVersion: api,
-      kind: 'IngressClass',
-      metadata: { name },
-      spec: { controller },
+    const ingresses = Object.entries(INGRESSES).map(([name, [given, , ingressClassName = 'nginx']]) => {
+      const spec = { ingressClassName, rules: [k8s.ingressRule(`${name}.test`, 'web')] };
+      return k8s.ingress(`shop/${name}`, spec, { annotations: k8s.nginxAnnotations(given) });
     });
-    const paths = [
-      { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
-    ];
-    const ingresses = Object.entries(INGRESSES).map(([name, [given, , ingressClassName = 'nginx']]) => ({
-      ...objectOf(api, 'Ingress', name, {
-        ingressClassName,
-        rules: [{ host: `${name}.test`, http: { paths } }],
-      }),
-      metadata: {
-        name,
-        namespace: 'shop',
-        annotations: Object.fromEntries(Object.entries(given).map(([key, value]) => [NGINX + key, value])),
-      },
-    }));
     const ingress = { controllers: ['k8s.io/ingress-nginx'], http_port: http, https_port: https };
     await gateway.serve(
       [
-        classOf('nginx', 'k8s.io/ingress-nginx'),
-        classOf('own', 'trickstercache.org/gateway-controller'),
+        k8s.ingressClass(),
+        k8s.ingressClass('own', 'trickstercache.org/gateway-controller'),
         serviceOf('web', backend),
         ...ingresses,
       ],

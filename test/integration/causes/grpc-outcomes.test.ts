@@ -5,8 +5,9 @@ import { resolve } from 'node:path';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
+import * as k8s from '../../support/manifests.js';
 import { skipWithout } from '../../support/prerequisites.js';
-import { GATEWAY_API, objectOf, ObservedGateway, serviceOf } from '../../support/causes/observed-gateway.js';
+import { ObservedGateway, serviceOf } from '../../support/causes/observed-gateway.js';
 import { freePorts } from '../../support/free-ports.js';
 import { once, until } from '../../support/until.js';
 
@@ -117,13 +118,10 @@ describe('the outcome of a gRPC call', function () {
     await once(origin.listen(backend, '127.0.0.1'), 'listening');
     await once(caseOrigin.listen(caseBackend, '127.0.0.1'), 'listening');
     await gateway.serve([
-      objectOf(GATEWAY_API, 'Gateway', 'gw', {
-        gatewayClassName: 'trickster',
-        listeners: [{ name: 'http', port, protocol: 'HTTP' }],
-      }),
+      k8s.gateway('shop/gw', [{ name: 'http', port, protocol: 'HTTP' }]),
       serviceOf('cases', caseBackend, 'kubernetes.io/h2c'),
       ...Object.entries(CASES).map(([name, { timeout }]) =>
-        objectOf(GATEWAY_API, 'HTTPRoute', name, {
+        k8s.manifest('HTTPRoute', `shop/${name}`, {
           parentRefs: [{ name: 'gw' }],
           hostnames: ['cases.test'],
           rules: [
@@ -137,7 +135,7 @@ describe('the outcome of a gRPC call', function () {
       ),
       ...Object.keys(ROUTES).flatMap((name) => [
         serviceOf(name, name === 'down' ? closed : backend, 'kubernetes.io/h2c'),
-        objectOf(GATEWAY_API, 'GRPCRoute', name, {
+        k8s.manifest('GRPCRoute', `shop/${name}`, {
           hostnames: ['calls.test'],
           parentRefs: [{ name: 'gw' }],
           rules: [

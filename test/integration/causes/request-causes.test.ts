@@ -8,15 +8,10 @@ import { expect } from 'chai';
 
 import { CAUSES, type CauseId, proxyErrorOf } from '../../../src/shared/causes/causes.js';
 import { tailCommand } from '../../../src/tools/cli/tail-command.js';
-import {
-  GATEWAY_API,
-  objectOf,
-  ObservedGateway,
-  serviceOf,
-  TRICKSTER_API,
-} from '../../support/causes/observed-gateway.js';
+import { ObservedGateway, serviceOf } from '../../support/causes/observed-gateway.js';
 import { selfSigned } from '../../support/certificates.js';
 import { freePorts } from '../../support/free-ports.js';
+import * as k8s from '../../support/manifests.js';
 import { hasModSecurity } from '../../support/modsecurity.js';
 import { openResponse } from '../../support/send-request.js';
 import { silentPort } from '../../support/silent-port.js';
@@ -216,18 +211,18 @@ describe('the cause of a failed request', function () {
     const source = `export function onRequest({ headers }: FilterRequest) { ${filter} }`;
     const validation = { hostname: 'a.test', wellKnownCACertificates: 'System' };
     return [
-      objectOf(GATEWAY_API, 'HTTPRoute', name, {
+      k8s.manifest('HTTPRoute', `shop/${name}`, {
         parentRefs: [{ name: 'gw', sectionName: one.listener === 'idle' ? 'idle' : 'http' }],
         hostnames: [`${name}.test`],
         rules: [{ backendRefs: [{ name, port: 80 }], ...rule }],
       }),
       serviceOf(name, endpoints[backend]),
       traffic &&
-        objectOf(TRICKSTER_API, 'TricksterTrafficPolicy', name, { ...target('HTTPRoute'), ...traffic }),
-      backends && objectOf(TRICKSTER_API, 'TricksterTrafficPolicy', name, { ...target('Service'), backends }),
-      cache && objectOf(TRICKSTER_API, 'TricksterCachePolicy', name, { ...target('HTTPRoute'), ...cache }),
-      filter !== undefined && objectOf(TRICKSTER_API, 'TricksterFilter', name, { source }),
-      expectsTls && objectOf(GATEWAY_API, 'BackendTLSPolicy', name, { ...target('Service'), validation }),
+        k8s.manifest('TricksterTrafficPolicy', `shop/${name}`, { ...target('HTTPRoute'), ...traffic }),
+      backends && k8s.manifest('TricksterTrafficPolicy', `shop/${name}`, { ...target('Service'), backends }),
+      cache && k8s.manifest('TricksterCachePolicy', `shop/${name}`, { ...target('HTTPRoute'), ...cache }),
+      filter !== undefined && k8s.manifest('TricksterFilter', `shop/${name}`, { source }),
+      expectsTls && k8s.manifest('BackendTLSPolicy', `shop/${name}`, { ...target('Service'), validation }),
     ].filter((object) => typeof object === 'object');
   }
 
@@ -264,18 +259,11 @@ describe('the cause of a failed request', function () {
       { name: 'secure', hostname: 'secure.test', ...secure },
       { name: 'other', hostname: 'misdirected-request.test', ...secure },
     ];
-    const secret = (name: string, stringData: object, type = 'Opaque') => ({
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name, namespace: 'shop' },
-      type,
-      stringData,
-    });
     await gateway.serve(
       [
-        objectOf(GATEWAY_API, 'Gateway', 'gw', { gatewayClassName: 'trickster', listeners }),
-        secret('certificate', { 'tls.crt': certificate, 'tls.key': privateKey }, 'kubernetes.io/tls'),
-        secret('keys', { ann: 'secret-key' }),
+        k8s.gateway('shop/gw', listeners),
+        k8s.tlsSecret('shop/certificate', { certificate, privateKey }),
+        k8s.secret('shop/keys', { ann: 'secret-key' }, 'Opaque'),
         serviceOf('web', endpoints.web),
         ...Object.entries(CASES).flatMap(([name, one]) => objectsOf(name, one, endpoints)),
       ],

@@ -4,8 +4,8 @@ import { Pool } from 'undici';
 import { adviseCommand } from '../../../src/tools/cli/advise-command.js';
 import type { AdviceState, RouteAdvice } from '../../../src/operations/management/api/advice.js';
 import { type GeneratedRequest, seeded, type Workload, WORKLOADS } from '../../support/advice-workloads.js';
-import { yamlOf } from '../../support/diff.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { until } from '../../support/until.js';
 import { describeWithLoopbackRange } from '../../support/loopback.js';
@@ -23,58 +23,22 @@ const REQUESTS: Readonly<Record<Name, number>> = {
   metrics: 300,
   quiet: 20,
 };
-const API = 'gateway.networking.k8s.io/v1';
 
 function objects(port: number): object[] {
-  const backend = { service: { name: 'assets', port: { number: 80 } } };
   return [
-    {
-      apiVersion: API,
-      kind: 'GatewayClass',
-      metadata: { name: 'trickster' },
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    },
-    {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'AddressPool',
-      metadata: { name: 'loopback' },
-      spec: { addresses: ['127.0.0.1', '127.0.0.2'] },
-    },
-    {
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'IngressClass',
-      metadata: { name: 'ours' },
-      spec: { controller: 'trickstercache.org/gateway-controller' },
-    },
-    {
-      apiVersion: API,
-      kind: 'Gateway',
-      metadata: { name: 'edge', namespace: 'shop' },
-      spec: {
-        gatewayClassName: 'trickster',
-        addresses: [{ value: '127.0.0.2' }],
-        listeners: [{ name: 'http', hostname: '*.route.test', port, protocol: 'HTTP' }],
-      },
-    },
-    {
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'Ingress',
-      metadata: { name: 'assets', namespace: 'shop' },
-      spec: {
-        ingressClassName: 'ours',
-        rules: [{ host: hostOf('assets'), http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }],
-      },
-    },
-    ...NAMES.filter((name) => name !== 'assets').map((name) => ({
-      apiVersion: API,
-      kind: 'HTTPRoute',
-      metadata: { name, namespace: 'shop' },
-      spec: {
-        parentRefs: [{ name: 'edge' }],
-        hostnames: [hostOf(name)],
-        rules: [{ backendRefs: [{ name, port: 80 }] }],
-      },
-    })),
+    k8s.gatewayClass(),
+    k8s.addressPool('loopback', ['127.0.0.1', '127.0.0.2']),
+    k8s.ingressClass('ours', 'trickstercache.org/gateway-controller'),
+    k8s.gateway('shop/edge', [{ name: 'http', hostname: '*.route.test', port, protocol: 'HTTP' }], {
+      addresses: [{ value: '127.0.0.2' }],
+    }),
+    k8s.manifest('Ingress', 'shop/assets', {
+      ingressClassName: 'ours',
+      rules: [k8s.ingressRule(hostOf('assets'), 'assets')],
+    }),
+    ...NAMES.filter((name) => name !== 'assets').map((name) =>
+      k8s.httpRoute(`shop/${name}`, 'edge', [k8s.ruleTo(name)], { hostnames: [hostOf(name)] }),
+    ),
   ];
 }
 
@@ -130,7 +94,7 @@ describeWithLoopbackRange('advise', function () {
     const start = async (policies: readonly string[]): Promise<void> => {
       gateways.push(
         await startGateway({
-          objects: ({ http }) => [yamlOf([...objects(http), ...backends]), ...policies].join('---\n'),
+          objects: ({ http }) => [k8s.yamlOf([...objects(http), ...backends]), ...policies].join('---\n'),
           config: ingressConfig({ engine: { workers: 2 } }),
         }),
       );

@@ -8,17 +8,15 @@ import { stringify } from 'yaml';
 
 import type { CompareReport } from '../../../src/tools/cli/compare/report.js';
 import { runCommand } from '../../support/app/command.js';
-import { secretManifest } from '../../support/app/migrated-site.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { selfSigned } from '../../support/certificates.js';
-import { yamlOf } from '../../support/diff.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { describeNeeding } from '../../support/prerequisites.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import {
   gatewayManifest,
-  manifest,
   routeManifest,
   trafficPolicyManifest,
 } from '../../support/translation/manifests.js';
@@ -59,24 +57,16 @@ describeNeeding('nginx', () => spawnSync('nginx', ['-v']).status === 0)(
       await once(backend.listen(backendPort, '127.0.0.1'), 'listening');
       const { certificate, privateKey } = selfSigned([hostOf('*')]);
       directory.write('tls.pem', `${certificate}\n${privateKey}`);
-      const objects = yamlOf([
+      const objects = k8s.yamlOf([
         ...BASIC_OBJECTS,
-        {
-          ...secretManifest('shop/tls', { 'tls.crt': certificate, 'tls.key': privateKey }),
-          type: 'kubernetes.io/tls',
-        },
+        k8s.tlsSecret('shop/tls', { certificate, privateKey }),
         gatewayManifest('shop/edge', {
           listeners: [
             { name: 'http', port: http, protocol: 'HTTP' },
             { name: 'https', port: https, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } },
           ],
         }),
-        manifest(
-          'Service v1',
-          'shop/web',
-          { ports: [{ port: 80 }] },
-          { annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${backendPort}` } },
-        ),
+        k8s.serviceAt('shop/web', backendPort),
         trafficPolicyManifest('shop/limit', {
           targetRefs: [{ kind: 'HTTPRoute', name: 'limited' }],
           rateLimits: [{ limit: 4, window: '1s' }],

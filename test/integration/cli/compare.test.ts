@@ -7,22 +7,19 @@ import { expect } from 'chai';
 
 import type { CompareReport } from '../../../src/tools/cli/compare/report.js';
 import { MAIN, runCommand, RunningCommand } from '../../support/app/command.js';
-import { yamlOf } from '../../support/diff.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { freePort } from '../../support/free-port.js';
 import { configFor } from '../../support/kube/connect.js';
+import * as k8s from '../../support/manifests.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
-import { gatewayManifest, HTTP_LISTENER, manifest } from '../../support/translation/manifests.js';
+import { gatewayManifest, HTTP_LISTENER } from '../../support/translation/manifests.js';
 import { once } from '../../support/until.js';
 
-const BACKEND = { service: { name: 'web', port: { number: 80 } } };
-const INGRESS = manifest(
-  'Ingress networking.k8s.io/v1',
+const INGRESS = k8s.dated(
+  'Ingress',
   'shop/web',
   {
-    rules: [
-      { host: 'shop.test', http: { paths: [{ path: '/admin', pathType: 'Prefix', backend: BACKEND }] } },
-    ],
+    rules: [k8s.ingressRule('shop.test', 'web', '/admin')],
   },
   { annotations: { 'nginx.ingress.kubernetes.io/server-alias': 'alias.test' } },
 );
@@ -57,7 +54,7 @@ describe('trickster-gateway compare', () => {
         gatewayClassName: 'kong',
         listeners: [{ ...HTTP_LISTENER, hostname: '*.api.test' }],
       }),
-      manifest('HTTPRoute', 'shop/api', {
+      k8s.dated('HTTPRoute', 'shop/api', {
         parentRefs: [{ name: 'old' }],
         rules: [{ matches: [{ path: { type: 'RegularExpression', value: '/(v[0-9]+|admin)' } }] }],
       }),
@@ -67,7 +64,7 @@ describe('trickster-gateway compare', () => {
       'localhost',
       '::1',
       '--list',
-      directory.write('a.yaml', yamlOf(objects)),
+      directory.write('a.yaml', k8s.yamlOf(objects)),
     ]);
     expect(stdout.split('\n')).to.include.members([
       'GET https://shop.test/other',

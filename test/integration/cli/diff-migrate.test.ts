@@ -4,16 +4,12 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { diffOf, yamlOf } from '../../support/diff.js';
+import { diffOf } from '../../support/diff.js';
 import { environmentOf } from '../../support/ingress/manifest-environment.js';
 import { migrated } from '../../support/ingress/migrated.js';
+import * as k8s from '../../support/manifests.js';
 
-const CLASS = {
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'IngressClass',
-  metadata: { name: 'nginx' },
-  spec: { controller: 'k8s.io/ingress-nginx' },
-};
+const CLASS = k8s.ingressClass();
 
 describe('diff of Ingresses and their migrate output', () => {
   it('is empty for all sample manifests', async () => {
@@ -31,7 +27,7 @@ describe('diff of Ingresses and their migrate output', () => {
           'listeners: { default: { max_request_body_size_bytes: -1 } }',
       );
       const backends = await Promise.all(services.map((service) => service.start()));
-      const before = `${manifests}\n---\n${yamlOf([CLASS, ...backends, ...secrets])}`;
+      const before = `${manifests}\n---\n${k8s.yamlOf([CLASS, ...backends, ...secrets])}`;
       const after = await migrated(before, { http: 80, https: 443 });
       expect(diffOf(before, after, { config })).to.deep.equal({ findings: [], inconclusive: [] });
       expect(diffOf(before, '', { config }).findings.length, 'the Ingresses are served').to.be.above(40);

@@ -3,14 +3,14 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import type { Diff } from '../../../src/tools/diff/finding.js';
-import { diffOf, yamlOf } from '../../support/diff.js';
+import { diffOf } from '../../support/diff.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
 const CASES = 60;
 const GROUP = 'gateway.networking.k8s.io';
-const OURS = 'trickstercache.org/v1alpha1';
 const PATHS = ['/', '/a.php', '/admin/x', '/admin/x.php'];
 
 const authorize = (name: string) => ({
@@ -73,15 +73,10 @@ function objectsOf(chosen: Version, number: number): object[] {
     type: string,
     value: string,
     rule: object = { backendRefs: [{ name: 'one', port: 80 }] },
-  ) => ({
-    apiVersion: `${GROUP}/v1`,
-    kind: 'HTTPRoute',
-    metadata: { name: `${name}${number}`, namespace: 'shop' },
-    spec: {
-      parentRefs: [{ name: 'edge', sectionName: `c${number}` }],
-      rules: [{ matches: [{ path: { type, value } }], ...rule }],
-    },
-  });
+  ) =>
+    k8s.httpRoute(`shop/${name}${number}`, { name: 'edge', sectionName: `c${number}` }, [
+      { matches: [{ path: { type, value } }], ...rule },
+    ]);
   const [pattern, policy] = [pick('pattern'), pick('adminPolicy')];
   const targetRefs = [{ group: GROUP, kind: 'HTTPRoute', name: `admin${number}` }];
   return [
@@ -95,14 +90,7 @@ function objectsOf(chosen: Version, number: number): object[] {
     route('admin', 'PathPrefix', '/admin'),
     ...(pattern === undefined ? [] : [route('pattern', 'RegularExpression', pattern)]),
     ...(policy
-      ? [
-          {
-            apiVersion: OURS,
-            kind: 'TricksterTrafficPolicy',
-            metadata: { name: `admin${number}`, namespace: 'shop' },
-            spec: { targetRefs, ...policy },
-          },
-        ]
+      ? [k8s.manifest('TricksterTrafficPolicy', `shop/admin${number}`, { targetRefs, ...policy })]
       : []),
   ];
 }
@@ -118,25 +106,10 @@ function manifestsOf(side: number, port: number, backends: readonly object[]): s
       ...(requests.length > 0 && { filters: { requests } }),
     };
   });
-  return yamlOf([
-    {
-      apiVersion: `${GROUP}/v1`,
-      kind: 'GatewayClass',
-      metadata: { name: 'trickster' },
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    },
-    {
-      apiVersion: OURS,
-      kind: 'AddressPool',
-      metadata: { name: 'loopback' },
-      spec: { addresses: ['127.0.0.1'] },
-    },
-    {
-      apiVersion: `${GROUP}/v1`,
-      kind: 'Gateway',
-      metadata: { name: 'edge', namespace: 'shop' },
-      spec: { gatewayClassName: 'trickster', listeners },
-    },
+  return k8s.yamlOf([
+    k8s.gatewayClass(),
+    k8s.addressPool(),
+    k8s.gateway('shop/edge', listeners),
     ...backends,
     ...cases.flatMap((sides, number) => objectsOf(sides[side]!, number)),
   ]);

@@ -3,8 +3,9 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import type { Diff, Finding } from '../../../src/tools/diff/finding.js';
-import { diffOf, yamlOf } from '../../support/diff.js';
+import { diffOf } from '../../support/diff.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
@@ -50,7 +51,7 @@ const request = fc.record({
 
 function objectsOf({ host, isGuarded, rules }: Route, number: number, index: number): object[] {
   const name = `c${number}-${index}`;
-  const metadata = { name, namespace: 'shop', creationTimestamp: `2020-01-0${index + 1}T00:00:00Z` };
+  const metadata = { creationTimestamp: `2020-01-0${index + 1}T00:00:00Z` };
   const spec = {
     parentRefs: [{ name: 'edge', sectionName: `c${number}` }],
     ...(host !== '' && { hostnames: [`${host}.c${number}.test`] }),
@@ -75,17 +76,8 @@ function objectsOf({ host, isGuarded, rules }: Route, number: number, index: num
     ipACL: { allow: ['192.0.2.0/24'] },
   };
   return [
-    { apiVersion: `${GROUP}/v1`, kind: 'HTTPRoute', metadata, spec },
-    ...(isGuarded
-      ? [
-          {
-            apiVersion: 'trickstercache.org/v1alpha1',
-            kind: 'TricksterTrafficPolicy',
-            metadata,
-            spec: policy,
-          },
-        ]
-      : []),
+    k8s.manifest('HTTPRoute', `shop/${name}`, spec, metadata),
+    ...(isGuarded ? [k8s.manifest('TricksterTrafficPolicy', `shop/${name}`, policy, metadata)] : []),
   ];
 }
 
@@ -96,26 +88,7 @@ function gatewayOf(port: number): object[] {
     port,
     protocol: 'HTTP',
   }));
-  return [
-    {
-      apiVersion: `${GROUP}/v1`,
-      kind: 'GatewayClass',
-      metadata: { name: 'trickster' },
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    },
-    {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'AddressPool',
-      metadata: { name: 'loopback' },
-      spec: { addresses: ['127.0.0.1'] },
-    },
-    {
-      apiVersion: `${GROUP}/v1`,
-      kind: 'Gateway',
-      metadata: { name: 'edge', namespace: 'shop' },
-      spec: { gatewayClassName: 'trickster', listeners },
-    },
-  ];
+  return [k8s.gatewayClass(), k8s.addressPool(), k8s.gateway('shop/edge', listeners)];
 }
 
 function covers({ subject, paths }: Finding, host: string, path: string): boolean {
@@ -175,7 +148,7 @@ describe('diff, compared with the running engine', function () {
   before(async () => {
     const backends = await Promise.all(services.map((service) => service.start()));
     const manifests = (side: number, port: number): string =>
-      yamlOf([
+      k8s.yamlOf([
         ...gatewayOf(port),
         ...backends,
         ...cases.flatMap((sides, number) =>

@@ -2,17 +2,16 @@ import { expect } from 'chai';
 
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { type Fields, migrate, siteRoute } from '../../support/app/migrated-site.js';
-import { yamlOf } from '../../support/diff.js';
-import { gatewayManifest, manifest } from '../../support/translation/manifests.js';
+import * as k8s from '../../support/manifests.js';
+import { gatewayManifest } from '../../support/translation/manifests.js';
 
 const SITE = [gatewayManifest('infra/edge', { gatewayClassName: 'eg' }), siteRoute('web')];
-const beside = (text: string) => ({ standardInput: Buffer.from(`${yamlOf(SITE)}\n---\n${text}\n`) });
+const beside = (text: string) => ({ standardInput: Buffer.from(`${k8s.yamlOf(SITE)}\n---\n${text}\n`) });
 const document = (apiVersion: string, kind: string, rest: string): string =>
   `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: { name: &app wiki }\n${rest}`;
 const release = (spec: string): string =>
   document('helm.toolkit.fluxcd.io/v2', 'HelmRelease', `spec:\n  ${spec}`);
-const ingress = (host: string): Fields =>
-  manifest('Ingress networking.k8s.io/v1', 'shop/wiki', { rules: [{ host }] });
+const ingress = (host: string): Fields => k8s.dated('Ingress', 'shop/wiki', { rules: [{ host }] });
 
 describe('the files of a Flux repository', () => {
   const accepted = {
@@ -64,7 +63,7 @@ describe('the files of a Flux repository', () => {
   });
 
   it("are not converted while an access policy's target is a placeholder", async () => {
-    const login = manifest('SecurityPolicy gateway.envoyproxy.io/v1alpha1', 'shop/login', {
+    const login = k8s.dated('SecurityPolicy gateway.envoyproxy.io/v1alpha1', 'shop/login', {
       targetRefs: [{ kind: 'HTTPRoute', name: '${APP}' }],
       basicAuth: {},
     });
@@ -74,7 +73,7 @@ describe('the files of a Flux repository', () => {
   });
 
   it('are converted beside the unnamed Namespace of a kustomize component', async () => {
-    const { report } = await migrate([...SITE, manifest('Namespace v1', '_', {})], undefined, {
+    const { report } = await migrate([...SITE, k8s.manifest('Namespace', '_', {})], undefined, {
       gateways: true,
     });
     expect(report).to.include('Namespace _').and.include('1 route became');

@@ -8,16 +8,15 @@ import {
   type Fields,
   HTPASSWD,
   MigratedSite,
-  secretManifest,
   siteRoute,
   TO_ECHO,
 } from '../../support/app/migrated-site.js';
 import { TestAuthority } from '../../support/certificates.js';
-import { manifest } from '../../support/translation/manifests.js';
+import * as k8s from '../../support/manifests.js';
 
 const GROUP = 'gateway.envoyproxy.io';
 const envoy = (kind: string, id: string, spec: Fields): Fields =>
-  manifest(`${kind} ${GROUP}/v1alpha1`, id, spec);
+  k8s.dated(`${kind} ${GROUP}/v1alpha1`, id, spec);
 const on = (kind: string, name: string, sectionName?: string) => ({
   targetRefs: [{ group: 'gateway.networking.k8s.io', kind, name, sectionName }],
 });
@@ -99,14 +98,9 @@ describe('the converted objects of Envoy Gateway', () => {
         [
           ...base,
           hopPolicy(),
-          secretManifest('shop/users', { '.htpasswd': HTPASSWD }),
-          secretManifest('shop/client', { 'client-id': 'shop\n', 'client-secret': 'abc' }),
-          {
-            apiVersion: 'v1',
-            kind: 'ConfigMap',
-            metadata: { name: 'page', namespace: 'shop' },
-            data: { 'response.body': 'Tea' },
-          },
+          k8s.secret('shop/users', { '.htpasswd': HTPASSWD }),
+          k8s.secret('shop/client', { 'client-id': 'shop\n', 'client-secret': 'abc' }),
+          k8s.configMap('shop/page', { 'response.body': 'Tea' }),
           await site.service('shop/keys', (_request, response) => response.end(jwks)),
           await site.service('shop/login', (request, response) => void login(request, response)),
           await site.service('shop/flaky', (_request, response) =>
@@ -117,7 +111,7 @@ describe('the converted objects of Envoy Gateway', () => {
               .writeHead(headers.cookie === 'session=1' ? 200 : 401, { 'x-user': `ann at ${url}` })
               .end(),
           ),
-          manifest('ReferenceGrant gateway.networking.k8s.io/v1beta1', 'auth/policies', {
+          k8s.manifest('ReferenceGrant gateway.networking.k8s.io/v1beta1', 'auth/policies', {
             from: [{ group: GROUP, kind: 'SecurityPolicy', namespace: 'shop' }],
             to: [{ group: '', kind: 'Service' }],
           }),
@@ -177,12 +171,7 @@ describe('the converted objects of Envoy Gateway', () => {
           ...secured('guarded-rewrite', { extAuth }, [{ ...TO_ECHO, filters: [filterRef('regex')] }]),
           ...secured('guarded-literal', { extAuth }, [{ ...TO_ECHO, filters: [filterRef('literal')] }]),
           ...secured('csrf', { ...OFFICE, csrf: { additionalOrigins: ['a.test'] } }),
-          {
-            apiVersion: 'v1',
-            kind: 'Secret',
-            metadata: { name: 'keys', namespace: 'shop' },
-            stringData: { ann: 'k1' },
-          },
+          k8s.secret('shop/keys', { ann: 'k1' }),
           ...secured('api-key', {
             apiKeyAuth: {
               credentialRefs: [{ group: '', kind: 'Secret', name: 'keys' }],
@@ -199,7 +188,7 @@ describe('the converted objects of Envoy Gateway', () => {
           ...secured('mistyped', { authorization: { defaultAction: 'Allow', rules: { action: 'Deny' } } }),
           ...withPolicy('EnvoyExtensionPolicy', 'lua', { lua: [{ type: 'Inline', inline: '' }] }),
           siteRoute('istio'),
-          manifest('AuthorizationPolicy security.istio.io/v1', 'shop/istio', on('HTTPRoute', 'istio')),
+          k8s.dated('AuthorizationPolicy security.istio.io/v1', 'shop/istio', on('HTTPRoute', 'istio')),
           siteRoute('labeled', undefined, { labels: { access: 'staff' } }),
           envoy('SecurityPolicy', 'shop/staff', {
             targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { access: 'staff' } }],
@@ -414,14 +403,14 @@ describe('the converted objects of Envoy Gateway', () => {
     let site: MigratedSite;
     const ofGateway = (spec: Fields, listener?: string) =>
       envoy('SecurityPolicy', 'infra/all', { ...on('Gateway', 'edge', listener), ...spec });
-    const users = secretManifest('shop/users', { '.htpasswd': HTPASSWD });
+    const users = k8s.secret('shop/users', { '.htpasswd': HTPASSWD });
     const [inside, outside] = [from('10.0.0.1'), from('192.0.2.1')];
 
     beforeEach(() => (site = new MigratedSite()));
     afterEach(() => site.stop());
 
     it('also cover routes that are added later', async () => {
-      const later = manifest('HTTPRoute', 'shop/later', {
+      const later = k8s.dated('HTTPRoute', 'shop/later', {
         parentRefs: [{ namespace: 'infra', name: 'edge-trickster' }],
         hostnames: ['later.test'],
         rules: [TO_ECHO],
@@ -484,7 +473,7 @@ describe('the converted objects of Envoy Gateway', () => {
           lateResponseHeaders: { remove: ['X-Powered-By'] },
         },
       });
-      const ca = secretManifest('infra/ca', { 'ca.crt': authority.certificate });
+      const ca = k8s.secret('infra/ca', { 'ca.crt': authority.certificate });
       await site.start([...(await site.base()), policy, ca, siteRoute('app')], ONE_HOP);
       const { certificate: cert, privateKey: key } = authority.client('ann');
       const outcome = (tls: object) => site.status('app', {}, { isSecure: true, tls }).catch(() => 'refused');

@@ -1,26 +1,23 @@
 import { expect } from 'chai';
 
 import { type Fields, migrate } from '../../support/app/migrated-site.js';
-import { manifest } from '../../support/translation/manifests.js';
+import * as k8s from '../../support/manifests.js';
 
-const OFFICE = manifest('Middleware traefik.io/v1alpha1', 'shop/office', {
+const OFFICE = k8s.manifest('Middleware traefik.io/v1alpha1', 'shop/office', {
   ipAllowList: { sourceRange: ['192.0.2.0/24'] },
 });
 
 describe('the converted Ingresses of other controllers', () => {
   const TRAEFIK = 'traefik.ingress.kubernetes.io/';
   const objectsOf = (name: string, annotations: object, service: object = {}): readonly Fields[] => {
-    const paths = [
-      { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
-    ];
     return [
       OFFICE,
-      manifest('IngressClass networking.k8s.io/v1', 'exotic', { controller: 'example.com/exotic' }),
-      manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }, { annotations: service }),
-      manifest(
-        'Ingress networking.k8s.io/v1',
+      k8s.ingressClass('exotic', 'example.com/exotic'),
+      k8s.service('shop/web', [{ port: 80 }], { annotations: service }),
+      k8s.dated(
+        'Ingress',
         'shop/web',
-        { ingressClassName: name, rules: [{ host: 'shop.test', http: { paths } }] },
+        { ingressClassName: name, rules: [k8s.ingressRule('shop.test', 'web')] },
         { annotations },
       ),
     ];
@@ -115,14 +112,11 @@ describe('the converted Ingresses of other controllers', () => {
   describe('beside a router of Traefik that is not converted', () => {
     const office = { [`${TRAEFIK}router.middlewares`]: 'shop-office@kubernetescrd' };
     const admin = (ingressClassName?: string, annotations: object = office) => {
-      const paths = [
-        { path: '/admin', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
-      ];
-      const spec = { ingressClassName, rules: [{ host: 'shop.test', http: { paths } }] };
-      return manifest('Ingress networking.k8s.io/v1', 'shop/admin', spec, { annotations });
+      const spec = { ingressClassName, rules: [k8s.ingressRule('shop.test', 'web', '/admin')] };
+      return k8s.dated('Ingress', 'shop/admin', spec, { annotations });
     };
     const route = (match: string, priority?: number, entryPoints = ['web']) =>
-      manifest('IngressRoute traefik.io/v1alpha1', 'shop/admin', {
+      k8s.dated('IngressRoute traefik.io/v1alpha1', 'shop/admin', {
         entryPoints,
         routes: [{ match, priority, middlewares: [{ name: 'office' }] }],
       });
@@ -165,40 +159,31 @@ describe('the converted Ingresses of other controllers', () => {
           ? { ...one, spec: { ...(one['spec'] as Fields), ingressClassName: undefined } }
           : one,
     );
-    const other = manifest('Ingress networking.k8s.io/v1', 'blog/web', {
+    const other = k8s.dated('Ingress', 'blog/web', {
       ingressClassName: 'nginx',
       defaultBackend: { service: { name: 'web', port: { number: 80 } } },
     });
     const ingresses = [...objects.filter((one) => one['kind'] !== 'IngressClass'), other];
-    const nginx = manifest('IngressClass networking.k8s.io/v1', 'nginx', {
-      controller: 'k8s.io/ingress-nginx',
-    });
+    const nginx = k8s.ingressClass();
     for (const input of [ingresses, [...ingresses, nginx]])
       expect((await migrate(input, undefined, { check: true })).text).to.include('50 %  are not served');
   });
 
   it('stay open with an annotation that ingress-nginx ignores, if the IngressClass names that controller', async () => {
     const objects = objectsOf('nginx', { 'konghq.com/plugins': 'cors' });
-    const nginx = manifest('IngressClass networking.k8s.io/v1', 'nginx', {
-      controller: 'k8s.io/ingress-nginx',
-    });
+    const nginx = k8s.ingressClass();
     const check = async (input: readonly Fields[]) => (await migrate(input, undefined, { check: true })).text;
     expect(await check([...objects, nginx])).to.include('100 %  behave as before');
     expect(await check(objects)).to.include('100 %  are not served');
   });
 
   it('keep their matching in a class of this gateway', async () => {
-    const paths = [
-      { path: '/api', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
-    ];
-    const spec = { ingressClassName: 'own', rules: [{ host: 'shop.test', http: { paths } }] };
+    const spec = { ingressClassName: 'own', rules: [k8s.ingressRule('shop.test', 'web', '/api')] };
     const annotations = { 'konghq.com/plugins': 'key-auth' };
     const { text } = await migrate(
       [
-        manifest('IngressClass networking.k8s.io/v1', 'own', {
-          controller: 'trickstercache.org/gateway-controller',
-        }),
-        manifest('Ingress networking.k8s.io/v1', 'shop/web', spec, { annotations }),
+        k8s.ingressClass('own', 'trickstercache.org/gateway-controller'),
+        k8s.dated('Ingress', 'shop/web', spec, { annotations }),
       ],
       undefined,
       { class: 'own' },

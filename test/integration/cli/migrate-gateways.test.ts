@@ -5,22 +5,21 @@ import { expect } from 'chai';
 import { parseAllDocuments } from 'yaml';
 
 import { type Fields, migrate, siteRoute } from '../../support/app/migrated-site.js';
-import { yamlOf } from '../../support/diff.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { MAIN } from '../../support/app/command.js';
 import { configFor } from '../../support/kube/connect.js';
+import * as k8s from '../../support/manifests.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import {
   FROM_ALL,
   gatewayManifest,
   HTTP_LISTENER,
-  manifest,
   trafficPolicyManifest,
 } from '../../support/translation/manifests.js';
 
 const GROUP = 'gateway.envoyproxy.io';
 const envoy = (kind: string, id: string, spec: Fields): Fields =>
-  manifest(`${kind} ${GROUP}/v1alpha1`, id, spec);
+  k8s.dated(`${kind} ${GROUP}/v1alpha1`, id, spec);
 const edge = (spec: Fields = {}): Fields =>
   gatewayManifest('infra/edge', { gatewayClassName: 'eg', ...spec });
 const ON_EDGE = { targetRefs: [{ kind: 'Gateway', name: 'edge' }] };
@@ -55,7 +54,7 @@ describe('migrate --gateways', () => {
   });
 
   it('is not implied if the files have Ingresses', async () => {
-    const ingress = manifest('Ingress networking.k8s.io/v1', 'shop/web', {
+    const ingress = k8s.dated('Ingress', 'shop/web', {
       defaultBackend: { service: { name: 'web', port: { number: 80 } } },
     });
     const { text, report } = await migrate([edge(), DENY, ingress]);
@@ -114,7 +113,7 @@ describe('migrate --gateways', () => {
 
   it('does not copy a TCPRoute with an address list', async () => {
     const listeners = [HTTP_LISTENER, { name: 'db', port: 5432, protocol: 'TCP' }];
-    const route = manifest('TCPRoute', 'infra/db', {
+    const route = k8s.dated('TCPRoute', 'infra/db', {
       parentRefs: [{ name: 'edge' }],
       rules: [{ backendRefs: [{ name: 'db', port: 5432 }] }],
     });
@@ -194,12 +193,12 @@ describe('migrate --gateways', () => {
 
   it('prints nothing if a document that may be an access policy is broken or ambiguous', async () => {
     const others = [
-      yamlOf([{ ...DENY, spec: { ...ON_EDGE, cors: {} } }]),
+      k8s.yamlOf([{ ...DENY, spec: { ...ON_EDGE, cors: {} } }]),
       'kind: SecurityPolicy\nspec: [',
       'kind: SecurityPolicy\n{{ if .a }}\nspec: {}',
     ];
     for (const other of others) {
-      const standardInput = Buffer.from(`${yamlOf([edge(), siteRoute('app'), DENY])}\n---\n${other}`);
+      const standardInput = Buffer.from(`${k8s.yamlOf([edge(), siteRoute('app'), DENY])}\n---\n${other}`);
       const { text, report, exitCode } = await migrate([], undefined, { standardInput });
       expect([text, exitCode === 0], other).to.deep.equal(['', false]);
       expect(report).to.include('Nothing was converted');

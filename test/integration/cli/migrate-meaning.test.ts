@@ -9,14 +9,14 @@ import {
   HTPASSWD,
   migrate,
   MigratedSite,
-  secretManifest,
   siteRoute,
   TO_ECHO,
 } from '../../support/app/migrated-site.js';
-import { gatewayManifest, manifest } from '../../support/translation/manifests.js';
+import * as k8s from '../../support/manifests.js';
+import { gatewayManifest } from '../../support/translation/manifests.js';
 
 const middleware = (name: string, spec: Fields): Fields =>
-  manifest('Middleware traefik.io/v1alpha1', `shop/${name}`, spec);
+  k8s.manifest('Middleware traefik.io/v1alpha1', `shop/${name}`, spec);
 const uses = (...names: readonly string[]) =>
   names.map((name) => ({
     type: 'ExtensionRef',
@@ -33,7 +33,7 @@ const onHost = (route: Fields, host: string): Fields => ({
   spec: { ...(route['spec'] as Fields), hostnames: [host] },
 });
 const envoy = (kind: string, route: string, spec: Fields): Fields =>
-  manifest(`${kind} gateway.envoyproxy.io/v1alpha1`, `shop/${route}`, {
+  k8s.dated(`${kind} gateway.envoyproxy.io/v1alpha1`, `shop/${route}`, {
     targetRefs: [{ kind: 'HTTPRoute', name: route }],
     ...spec,
   });
@@ -49,7 +49,7 @@ describe('the meaning of routes converted from Traefik', () => {
     };
     await site.start([
       ...(await site.base()),
-      secretManifest('shop/users', { users: HTPASSWD }),
+      k8s.secret('shop/users', { users: HTPASSWD }),
       await site.service('shop/authorizer', ({ headers }, response) =>
         response
           .writeHead(headers['x-role'] === 'guest' ? 403 : 204, {
@@ -57,12 +57,10 @@ describe('the meaning of routes converted from Traefik', () => {
           })
           .end(),
       ),
-      manifest('Service v1', 'shop/secure', {
-        ports: [
-          { name: 'https', port: 8443 },
-          { name: 'other', port: 9443, appProtocol: 'https' },
-        ],
-      }),
+      k8s.service('shop/secure', [
+        { name: 'https', port: 8443 },
+        { name: 'other', port: 9443, appProtocol: 'https' },
+      ]),
       OFFICE,
       middleware('password', { basicAuth: { secret: 'users', headerField: 'X-User' } }),
       middleware('sso', {

@@ -6,13 +6,13 @@ import {
   type Fields,
   HTPASSWD,
   MigratedSite,
-  secretManifest,
   siteRoute,
   TO_ECHO,
 } from '../../support/app/migrated-site.js';
-import { manifest } from '../../support/translation/manifests.js';
+import * as k8s from '../../support/manifests.js';
 
-const middleware = (id: string, spec: Fields): Fields => manifest('Middleware traefik.io/v1alpha1', id, spec);
+const middleware = (id: string, spec: Fields): Fields =>
+  k8s.manifest('Middleware traefik.io/v1alpha1', id, spec);
 const filtersOf = (...names: readonly string[]) =>
   names.map((name) => ({
     type: 'ExtensionRef',
@@ -55,7 +55,7 @@ describe('the converted Middlewares of Traefik', () => {
     await site.start(
       [
         ...(await site.base()),
-        secretManifest('shop/users', { users: HTPASSWD }),
+        k8s.secret('shop/users', { users: HTPASSWD }),
         await site.service('shop/flaky', (_request, response) =>
           response.writeHead(++attempts < 3 ? 502 : 200).end(),
         ),

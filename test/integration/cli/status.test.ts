@@ -4,29 +4,16 @@ import { expect } from 'chai';
 
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { freePort } from '../../support/free-port.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
-import {
-  FROM_ALL,
-  OUR_CLASS,
-  gatewayManifest,
-  manifest,
-  routeManifest,
-} from '../../support/translation/manifests.js';
+import { FROM_ALL, OUR_CLASS, gatewayManifest, routeManifest } from '../../support/translation/manifests.js';
 import { once } from '../../support/until.js';
 
-const service = (name: string) =>
-  manifest('Service v1', `shop/${name}`, { ports: [{ name: 'http', port: 80 }] });
+const service = (name: string) => k8s.service(`shop/${name}`, [{ name: 'http', port: 80 }]);
 const to = (weights: Readonly<Record<string, number>>) => ({
   rules: [{ backendRefs: Object.entries(weights).map(([name, weight]) => ({ name, port: 80, weight })) }],
 });
-const STABLE_ENDPOINTS = {
-  apiVersion: 'discovery.k8s.io/v1',
-  kind: 'EndpointSlice',
-  metadata: { namespace: 'shop', name: 'stable', labels: { 'kubernetes.io/service-name': 'stable' } },
-  addressType: 'IPv4',
-  ports: [{ name: 'http', port: 9 }],
-  endpoints: [{ addresses: ['127.0.0.1'] }],
-};
+const STABLE_ENDPOINTS = k8s.endpointSlice('shop/stable', 'stable', [{ name: 'http', port: 9 }]);
 
 describe('the status command', () => {
   let gateway: TestGateway;

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 import { migrateCommand } from '../../../src/tools/cli/migrate-command.js';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
+import * as k8s from '../../support/manifests.js';
 
 const CLASS =
   '{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}\n';
@@ -13,20 +14,8 @@ function ingress(
   annotations: Readonly<Record<string, string>> = {},
   host = `${key.replace('/', '.')}.test`,
 ): string {
-  const [namespace, name] = key.split('/');
-  const paths = [
-    { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
-  ];
-  const prefixed = Object.entries(annotations).map(([short, value]): [string, string] => [
-    `nginx.ingress.kubernetes.io/${short}`,
-    value,
-  ]);
-  return stringify({
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: { namespace, name, annotations: Object.fromEntries(prefixed) },
-    spec: { ingressClassName: 'nginx', rules: [{ host, http: { paths } }] },
-  });
+  const metadata = { annotations: k8s.nginxAnnotations(annotations) };
+  return stringify(k8s.ingress(key, { rules: [k8s.ingressRule(host, 'web')] }, metadata));
 }
 
 const input = (...documents: readonly string[]) => ({ standardInput: Buffer.from(documents.join('---\n')) });

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 
 import { expect } from 'chai';
+import { stringify } from 'yaml';
 import { Redis } from 'ioredis';
 
 import { commandsOf, runCommands } from '../../support/docs/console-session.js';
@@ -10,9 +11,10 @@ import { ExampleState } from '../../support/docs/example-state.js';
 import { type CodeBlock, codeBlocks, MANUAL, proseOf } from '../../support/docs/pages.js';
 import { RecipeSite } from '../../support/docs/recipe-site.js';
 import { MEMBERS } from '../../support/docs/recipe-visitors.js';
-import { objectOf, type Recipe, RECIPES } from '../../support/docs/recipes.js';
+import { type Recipe, RECIPES } from '../../support/docs/recipes.js';
 import { freePort } from '../../support/free-port.js';
 import { launchGateway } from '../../support/launch-gateway.js';
+import * as k8s from '../../support/manifests.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
 import { NO_LOAD_SHEDDING } from '../../support/no-load-shedding.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
@@ -200,7 +202,9 @@ function yamlOf({ language, text }: CodeBlock, filter: object = {}): readonly st
   if (language !== 'ts') return language === 'yaml' ? [text] : [];
   const targetRefs = [{ kind: 'HTTPRoute', name: 'shop' }];
   return [
-    objectOf('TricksterFilter', 'recipe', { spec: { source: text, ...filter } }),
-    objectOf('TricksterTrafficPolicy', 'recipe', { spec: { targetRefs, filters: [{ name: 'recipe' }] } }),
+    stringify(k8s.manifest('TricksterFilter', 'shop/recipe', { source: text, ...filter })),
+    stringify(
+      k8s.manifest('TricksterTrafficPolicy', 'shop/recipe', { targetRefs, filters: [{ name: 'recipe' }] }),
+    ),
   ];
 }

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import * as k8s from '../../support/manifests.js';
 
 /** Of alice with the password wonderland: `openssl passwd -apr1 -salt trickste wonderland`. */
 const HASH = '$apr1$trickste$G1fFFuLTzE6T8Kl/b.mL9.';
@@ -11,17 +12,7 @@ const mallory = { headers: { authorization: `Basic ${btoa('alice:guess')}` } };
 describeOverProtocols('passwords and satisfy of ingress-nginx', function (protocol) {
   this.timeout(60_000);
   const fixture = new IngressFixture(protocol);
-  fixture.add(`
-apiVersion: v1
-kind: Secret
-metadata: {name: file, namespace: shop}
-stringData: {auth: 'alice:${HASH}'}
----
-apiVersion: v1
-kind: Secret
-metadata: {name: map, namespace: shop}
-stringData: {alice: '${HASH}'}
-`);
+  fixture.add(k8s.secret('shop/file', { auth: `alice:${HASH}` }), k8s.secret('shop/map', { alice: HASH }));
   const file = fixture.ingress('file', '{auth-type: basic, auth-secret: file, auth-realm: Staff only}');
   const map = fixture.ingress('map', '{auth-type: basic, auth-secret: shop/map, auth-secret-type: auth-map}');
   const away = fixture.ingress('away', '{auth-type: basic, auth-secret: other/file}');
@@ -99,12 +90,7 @@ stringData: {alice: '${HASH}'}
 describeOverProtocols('passwords of ingress-nginx', function (protocol) {
   this.timeout(60_000);
   const fixture = new IngressFixture(protocol);
-  fixture.add(`
-apiVersion: v1
-kind: Secret
-metadata: {name: file, namespace: shop}
-stringData: {auth: 'alice:${HASH}'}
-`);
+  fixture.add(k8s.secret('shop/file', { auth: `alice:${HASH}` }));
   // As cert-manager edits an Ingress (`http01-edit-in-place`).
   const challenge = '/.well-known/acme-challenge/abc';
   const site = fixture.ingress('site', '{auth-type: basic, auth-secret: file}', {

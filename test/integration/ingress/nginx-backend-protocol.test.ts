@@ -1,12 +1,12 @@
 import type { TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { TestAuthority } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { type Response, CERTIFICATE } from '../../support/ingress/fixture-service.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
+import * as k8s from '../../support/manifests.js';
 
 /** What the backend was spoken to in, and by whom. */
 const describeRequest: Response = (request, response) => {
@@ -18,16 +18,11 @@ const describeRequest: Response = (request, response) => {
 describeOverProtocols('protocols of backends of ingress-nginx', function (protocol) {
   this.timeout(60_000);
   const fixture = new IngressFixture(protocol);
-  const secretOf = (name: string, stringData: object) => {
-    fixture.add(
-      stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),
-    );
-  };
   const gateway = new TestAuthority().client('gateway');
   const pair = { 'tls.crt': gateway.certificate, 'tls.key': gateway.privateKey };
-  secretOf('both', { 'ca.crt': CERTIFICATE.certificate, ...pair });
-  secretOf('trusted', { 'ca.crt': CERTIFICATE.certificate });
-  secretOf('stranger', { 'ca.crt': new TestAuthority().certificate });
+  fixture.add(k8s.secret('shop/both', { 'ca.crt': CERTIFICATE.certificate, ...pair }));
+  fixture.add(k8s.secret('shop/trusted', { 'ca.crt': CERTIFICATE.certificate }));
+  fixture.add(k8s.secret('shop/stranger', { 'ca.crt': new TestAuthority().certificate }));
   const served = (name: string, annotations: string) =>
     fixture.ingress(name, annotations, { service: fixture.service(name, describeRequest) });
   const plain = served('plain', 'backend-protocol: HTTP');

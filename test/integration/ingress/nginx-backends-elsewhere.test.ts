@@ -1,25 +1,18 @@
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { CERTIFICATE, FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 
 const SHA_OF_SECRET = '{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=';
 const ann = { headers: { authorization: `Basic ${btoa('ann:secret')}` } };
 
-const object = (kind: string, key: string, rest: object, apiVersion = 'v1'): string => {
-  const [namespace, name] = key.split('/');
-  return stringify({ apiVersion, kind, metadata: { namespace, name }, ...rest });
-};
-const users = (key: string): string =>
-  object('Secret', key, { stringData: { auth: `ann:${SHA_OF_SECRET}` } });
-const grant = (namespace: string, from: object, kind: string): string =>
-  object(
-    'ReferenceGrant',
-    `${namespace}/for-${kind.toLowerCase()}`,
-    { spec: { from: [{ namespace: 'shop', ...from }], to: [{ group: '', kind }] } },
-    'gateway.networking.k8s.io/v1',
-  );
+const users = (key: string) => k8s.secret(key, { auth: `ann:${SHA_OF_SECRET}` });
+const grant = (namespace: string, from: object, kind: string) =>
+  k8s.manifest('ReferenceGrant', `${namespace}/for-${kind.toLowerCase()}`, {
+    from: [{ namespace: 'shop', ...from }],
+    to: [{ group: '', kind }],
+  });
 const INGRESSES = { group: 'networking.k8s.io', kind: 'Ingress' };
 
 describe('references of an Ingress beyond its namespace', function () {
@@ -27,7 +20,7 @@ describe('references of an Ingress beyond its namespace', function () {
   const fixture = new IngressFixture();
   let outside: AnyProtocolServer;
   const external = (name: string, externalName: string, ports: readonly object[] = []) => {
-    fixture.add(object('Service', `shop/${name}`, { spec: { type: 'ExternalName', externalName, ports } }));
+    fixture.add(k8s.manifest('Service', `shop/${name}`, { type: 'ExternalName', externalName, ports }));
     return fixture.ingress(name, '{}', { service: new FixtureService(name) });
   };
   for (const namespace of ['open', 'closed']) {

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { selfSigned } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 const listeners = { default: { trusted_proxies: ['127.0.0.1'] } };
 
@@ -9,13 +10,7 @@ describe('Ingresses of ingress-nginx behind a trusted proxy', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const { certificate, privateKey } = selfSigned(['shop.test']);
-  fixture.add(`
-apiVersion: v1
-kind: Secret
-metadata: {name: cert, namespace: shop}
-type: kubernetes.io/tls
-data: {tls.crt: ${btoa(certificate)}, tls.key: ${btoa(privateKey)}}
-`);
+  fixture.add(k8s.encoded(k8s.tlsSecret('shop/cert', { certificate, privateKey })));
   const shop = fixture.ingress('shop', '', { spec: 'tls: [{hosts: [shop.test], secretName: cert}]' });
   const site = fixture.ingress('site', '', {
     paths: { '/': 'Prefix', '/admin-help': 'Prefix', '/admin/open': 'Prefix' },
@@ -58,12 +53,12 @@ data: {tls.crt: ${btoa(certificate)}, tls.key: ${btoa(privateKey)}}
 describe('forwarded-for-header in the ConfigMap of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  fixture.add(`
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: controller, namespace: ingress-nginx}
-data: {use-forwarded-headers: 'true', forwarded-for-header: CF-Connecting-IP}
-`);
+  fixture.add(
+    k8s.configMap('ingress-nginx/controller', {
+      'use-forwarded-headers': 'true',
+      'forwarded-for-header': 'CF-Connecting-IP',
+    }),
+  );
   const office = fixture.ingress('office', 'whitelist-source-range: 192.0.2.0/24');
 
   before(() =>

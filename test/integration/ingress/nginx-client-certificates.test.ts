@@ -1,8 +1,8 @@
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { selfSigned, TestAuthority } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import type { TestRequest } from '../../support/send-request.js';
 
 const partners = new TestAuthority('Partners');
@@ -21,7 +21,7 @@ describe('certificates of clients, as ingress-nginx requests them', function () 
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const addSecret = (name: string, stringData: object, namespace = 'shop'): void => {
-    fixture.add(stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, stringData }));
+    fixture.add(k8s.secret(`${namespace}/${name}`, stringData));
   };
   addSecret('ca', { 'ca.crt': partners.certificate });
   addSecret('other-ca', { 'ca.crt': outsiders.certificate });
@@ -204,9 +204,7 @@ describe('a CA of clients that is not there', function () {
     damaged: { 'ca.crt': 'nothing' },
   };
   for (const [name, stringData] of Object.entries(secrets))
-    fixture.add(
-      stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),
-    );
+    fixture.add(k8s.secret(`shop/${name}`, stringData));
   const ingress = (name: string, annotations: string) =>
     fixture.ingress(name, annotations, { spec: `tls: [{hosts: [${name}.test], secretName: cert}]` });
   const closed = [

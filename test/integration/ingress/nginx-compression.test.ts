@@ -7,6 +7,7 @@ import { brotliDecompressSync, createGunzip, gunzipSync, zstdDecompressSync } fr
 import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { openResponse } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
@@ -17,13 +18,14 @@ const DECODERS = { gzip: gunzipSync, br: brotliDecompressSync, zstd: zstdDecompr
 describe('compression of responses', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  fixture.add(`
-{apiVersion: v1, kind: ConfigMap, metadata: {name: controller, namespace: nginx}, data: {use-gzip: 'true', enable-brotli: 'true'}}
----
-apiVersion: trickstercache.org/v1alpha1
-kind: TricksterTrafficPolicy
-metadata: {name: all, namespace: shop}
-spec: {targetRefs: [{kind: Ingress, name: all}], compression: {codings: [zstd, br, gzip]}}`);
+  fixture.add(
+    k8s.configMap('nginx/controller', { 'use-gzip': 'true', 'enable-brotli': 'true' }),
+    k8s.trafficPolicy(
+      'shop/all',
+      { kind: 'Ingress', name: 'all' },
+      { compression: { codings: ['zstd', 'br', 'gzip'] } },
+    ),
+  );
   let open: ServerResponse;
   const service = fixture.service('site', ({ url = '' }, response) => {
     const { pathname, searchParams } = new URL(url, 'http://site');

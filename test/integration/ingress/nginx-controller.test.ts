@@ -1,14 +1,13 @@
 import { createSocket } from 'node:dgram';
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 import { freePorts } from '../../support/free-ports.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { FixtureService, CERTIFICATE } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
-const configMap = (name: string, data: object): string =>
-  stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'infra', name }, data });
+const configMap = (name: string, data: object) => k8s.configMap(`infra/${name}`, data);
 const withoutEndpoints = (fixture: IngressFixture, name: string): FixtureService => {
   fixture.add(
     `{apiVersion: v1, kind: Service, metadata: {name: ${name}, namespace: shop}, spec: {ports: [{port: 80}]}}`,
@@ -77,16 +76,7 @@ describe('the controller behaviour of ingress-nginx', function () {
   before(async () => {
     [tcpPort = 0, udpPort = 0] = await freePorts(2);
     await once(echo.bind(0, '127.0.0.1'), 'listening');
-    const annotations = { 'trickstercache.org/endpoint': `127.0.0.1:${String(echo.address().port)}` };
-    const spec = { ports: [{ name: 'dns', port: 53, protocol: 'UDP' }] };
-    fixture.add(
-      stringify({
-        apiVersion: 'v1',
-        kind: 'Service',
-        metadata: { namespace: 'shop', name: 'echo', annotations },
-        spec,
-      }),
-    );
+    fixture.add(k8s.serviceAt('shop/echo', echo.address().port, { name: 'dns', port: 53, protocol: 'UDP' }));
     fixture.add(configMap('tcp', { [tcpPort]: 'shop/plain:80', 1: 'shop/nowhere:80' }));
     fixture.add(configMap('udp', { [udpPort]: 'shop/echo:dns' }));
     const ingress = {
@@ -192,16 +182,7 @@ describe('the fallback certificate', function () {
     spec: 'tls: [{hosts: [backend.test], secretName: own}]',
   });
   fixture.ingress('others', '{}', { spec: 'defaultBackend: {service: {name: others, port: {number: 80}}}' });
-  const stringData = { 'tls.crt': CERTIFICATE.certificate, 'tls.key': CERTIFICATE.privateKey };
-  fixture.add(
-    stringify({
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { namespace: 'shop', name: 'own' },
-      type: 'kubernetes.io/tls',
-      stringData,
-    }),
-  );
+  fixture.add(k8s.tlsSecret('shop/own', CERTIFICATE));
 
   before(() => fixture.start({ isMigrated: false }));
   after(() => fixture.stop());

@@ -1,37 +1,27 @@
 import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 describe('the ConfigMap of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  fixture.add(`
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: controller, namespace: ingress-nginx}
-data:
-  whitelist-source-range: 10.0.0.0/8
-  global-auth-url: http://auth.shop.svc.cluster.local/check
-  proxy-redirect-from: http://inner.test
-  proxy-redirect-to: https://outer.test
-  add-headers: ingress-nginx/for-clients
-  proxy-set-headers: ingress-nginx/for-backends
-  hide-headers: X-Powered-By
-  limit-req-status-code: '429'
-  proxy-add-original-uri-header: 'true'
-  location-snippet: |
-    more_set_headers "X-Snippet: all";
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: for-clients, namespace: ingress-nginx}
-data: {X-Frame-Options: DENY}
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: for-backends, namespace: ingress-nginx}
-data: {X-Path: $request_uri}
-`);
+  fixture.add(
+    k8s.configMap('ingress-nginx/controller', {
+      'whitelist-source-range': '10.0.0.0/8',
+      'global-auth-url': 'http://auth.shop.svc.cluster.local/check',
+      'proxy-redirect-from': 'http://inner.test',
+      'proxy-redirect-to': 'https://outer.test',
+      'add-headers': 'ingress-nginx/for-clients',
+      'proxy-set-headers': 'ingress-nginx/for-backends',
+      'hide-headers': 'X-Powered-By',
+      'limit-req-status-code': '429',
+      'proxy-add-original-uri-header': 'true',
+      'location-snippet': 'more_set_headers "X-Snippet: all";\n',
+    }),
+    k8s.configMap('ingress-nginx/for-clients', { 'X-Frame-Options': 'DENY' }),
+    k8s.configMap('ingress-nginx/for-backends', { 'X-Path': '$request_uri' }),
+  );
   const service = fixture.service('open', (_request, response) => {
     response.writeHead(302, { location: 'http://inner.test/a', 'x-powered-by': 'magic' });
     response.end();
@@ -85,14 +75,12 @@ data: {X-Path: $request_uri}
 describe('what the ConfigMap of ingress-nginx keeps out', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  fixture.add(`
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: controller, namespace: ingress-nginx}
-data:
-  block-cidrs: '127.0.0.0/8'
-  http-snippet: 'map $uri $allow { default 1; } limit_req_zone $allow zone=a:1m rate=1r/s;'
-`);
+  fixture.add(
+    k8s.configMap('ingress-nginx/controller', {
+      'block-cidrs': '127.0.0.0/8',
+      'http-snippet': 'map $uri $allow { default 1; } limit_req_zone $allow zone=a:1m rate=1r/s;',
+    }),
+  );
   const blocked = fixture.ingress('blocked', 'whitelist-source-range: 127.0.0.1');
 
   before(() =>

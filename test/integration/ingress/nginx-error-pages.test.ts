@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { type Response, FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 import type { TestResponse } from '../../support/send-request.js';
 
 /** Echoes the request, with a status of its own. */
@@ -51,17 +52,10 @@ describe('error pages of ingress-nginx', function () {
   const errors = fixture.service('errors', pages);
   fixture.service('broken', (_request, response) => response.destroy());
   fixture.service('silent', () => undefined);
-  fixture.add(`
-apiVersion: v1
-kind: Service
-metadata: {name: idle, namespace: shop}
-spec: {ports: [{name: http, port: 80}]}
----
-apiVersion: v1
-kind: Secret
-metadata: {name: users, namespace: shop}
-stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
-`);
+  fixture.add(
+    k8s.service('shop/idle', [{ name: 'http', port: 80 }]),
+    k8s.secret('shop/users', { auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=' }),
+  );
   const named = 'custom-http-errors: "404, 413,503"';
   const shop = fixture.ingress('shop', `{${named}, default-backend: errors, proxy-body-size: 1k}`, {
     service: fixture.service('app', app),

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import type { Response } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 
 /** Knows alice by her cookie. */
 const evaluate: Response = (request, response) => {
@@ -15,12 +16,7 @@ describe('external authentication of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const auth = fixture.service('auth', evaluate);
-  fixture.add(`
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: told, namespace: shop}
-data: {X-Shop: toys}
-`);
+  fixture.add(k8s.configMap('shop/told', { 'X-Shop': 'toys' }));
   const url = 'auth-url: "http://auth.shop.svc.cluster.local/check?a=1"';
   const plain = fixture.ingress(
     'plain',

@@ -7,6 +7,7 @@ import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { needLoopbackRange } from '../../support/loopback.js';
+import * as k8s from '../../support/manifests.js';
 import type { TestRequest } from '../../support/send-request.js';
 
 describeOverProtocols('FastCGI applications behind Ingresses', function (protocol) {
@@ -40,28 +41,17 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
 
   before(async () => {
     application = await startApplication(response);
-    fixture.add(`
-apiVersion: v1
-kind: Service
-metadata: {name: php, namespace: shop, annotations: {trickstercache.org/endpoint: '127.0.0.1:${application.port}'}}
-spec: {ports: [{port: 80}]}
----
-apiVersion: v1
-kind: Service
-metadata: {name: two-pods, namespace: shop}
-spec: {ports: [{port: 80}]}
----
-apiVersion: discovery.k8s.io/v1
-kind: EndpointSlice
-metadata: {name: two-pods, namespace: shop, labels: {kubernetes.io/service-name: two-pods}}
-addressType: IPv4
-ports: [{port: ${application.port}}]
-endpoints: [{addresses: [127.0.0.1]}, {addresses: [127.0.0.2]}]
----
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: params, namespace: shop}
-data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
+    fixture.add(
+      k8s.serviceAt('shop/php', application.port),
+      k8s.service('shop/two-pods'),
+      k8s.endpointSlice(
+        'shop/two-pods',
+        'two-pods',
+        [{ port: application.port }],
+        [{ addresses: ['127.0.0.1'] }, { addresses: ['127.0.0.2'] }],
+      ),
+      k8s.configMap('shop/params', { SCRIPT_FILENAME: '/www$fastcgi_script_name' }),
+    );
     await fixture.start();
   });
   after(async () => {

@@ -1,21 +1,20 @@
 import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 describe('clients that the ConfigMap of ingress-nginx denies and allows', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  fixture.add(`
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: controller, namespace: nginx}
-data:
-  block-user-agents: '~*crawler, ~^Bot, Tool/1.0'
-  block-referers: '~spam\\.test'
-  no-auth-locations: /healthz
-  no-tls-redirect-locations: /healthz
----
-{apiVersion: v1, kind: Secret, metadata: {name: users, namespace: shop}, stringData: {alice: '{SHA}${'A'.repeat(27)}='}}`);
+  fixture.add(
+    k8s.configMap('nginx/controller', {
+      'block-user-agents': '~*crawler, ~^Bot, Tool/1.0',
+      'block-referers': '~spam\\.test',
+      'no-auth-locations': '/healthz',
+      'no-tls-redirect-locations': '/healthz',
+    }),
+    k8s.secret('shop/users', { alice: `{SHA}${'A'.repeat(27)}=` }),
+  );
   const paths = { '/': 'Prefix', '/healthz': 'Exact' } as const;
   const site = fixture.ingress('site', '');
   const guarded = fixture.ingress('guarded', '{auth-type: basic, auth-secret: users}', { paths });

@@ -1,10 +1,10 @@
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { revocationList } from '../../support/revocation-list.js';
 import { once } from '../../support/until.js';
 
@@ -15,18 +15,15 @@ for (const transport of ['handle', 'net'])
   describe(`handshakes of ingress-nginx on the ${transport} transport`, function () {
     this.timeout(60_000);
     const fixture = new IngressFixture();
-    const addSecret = (name: string, stringData: object) => {
-      fixture.add(
-        stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),
-      );
-    };
     const own = selfSigned(['*.shop.test']);
     const root = new TestAuthority('root');
     const branch = new TestAuthority('branch', {}, root);
     const [alice, gone] = [root.client('alice'), root.client('gone')];
-    addSecret('cert', { 'tls.crt': own.certificate, 'tls.key': own.privateKey });
-    addSecret('ca', { 'ca.crt': root.certificate });
-    addSecret('listed', { 'ca.crt': root.certificate, 'ca.crl': revocationList(root, gone) });
+    fixture.add(k8s.secret('shop/cert', { 'tls.crt': own.certificate, 'tls.key': own.privateKey }));
+    fixture.add(k8s.secret('shop/ca', { 'ca.crt': root.certificate }));
+    fixture.add(
+      k8s.secret('shop/listed', { 'ca.crt': root.certificate, 'ca.crl': revocationList(root, gone) }),
+    );
     const served = (name: string, annotations: string) =>
       fixture.ingress(name, annotations, {
         host: `${name}.shop.test`,

@@ -1,16 +1,12 @@
 import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 describe('headers of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  fixture.add(`
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: headers, namespace: shop}
-data: {X-Frame-Options: DENY, X-Price: '$5'}
-`);
+  fixture.add(k8s.configMap('shop/headers', { 'X-Frame-Options': 'DENY', 'X-Price': '$5' }));
   const open = fixture.ingress('open', 'enable-cors: true');
   const some = fixture.ingress(
     'some',

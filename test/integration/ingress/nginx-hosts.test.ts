@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
+import * as k8s from '../../support/manifests.js';
 
 describe('hosts that annotations of ingress-nginx add', function () {
   this.timeout(60_000);
@@ -48,16 +49,7 @@ describe('a host of an Ingress', function () {
   const ours = fixture.ingress('ours', '{}', { host: 'own.test', paths: { '/a': 'Prefix' } });
   fixture.addService(new FixtureService('theirs', [], { namespace: 'theirs' }));
   // Objects of one age are in the order of their namespaces.
-  fixture.add(`
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {name: guest, namespace: theirs}
-spec:
-  ingressClassName: nginx
-  rules:
-    - host: own.test
-      http: {paths: [{path: /b, pathType: Prefix, backend: {service: {name: theirs, port: {number: 80}}}}]}
-`);
+  fixture.add(k8s.ingress('theirs/guest', { rules: [k8s.ingressRule('own.test', 'theirs', '/b')] }));
 
   // Whoever has a Gateway says himself which namespaces may serve there.
   before(() => fixture.start({ isMigrated: false }));

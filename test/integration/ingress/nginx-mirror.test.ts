@@ -1,10 +1,10 @@
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { readFeatures } from '../../../src/control-plane/ingress/annotations/read-features.js';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
 import { selfSigned } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { testSettings } from '../../support/translation/settings.js';
 import { until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
@@ -93,22 +93,13 @@ describeOverProtocols('copies of requests', function (protocol) {
       response.end();
     }, issued);
     const address = `localhost:${String(outside.port)}`;
-    const configMap = { name: 'ca', namespace: 'shop' };
     fixture.add(
-      [
-        { apiVersion: 'v1', kind: 'ConfigMap', metadata: configMap, data: { 'ca.crt': issued.certificate } },
-        {
-          apiVersion: 'trickstercache.org/v1alpha1',
-          kind: 'TricksterTrafficPolicy',
-          metadata: { name: 'copies', namespace: 'shop' },
-          spec: {
-            targetRefs: [{ kind: 'Ingress', name: 'shop' }],
-            mirror: { url: `https://${address}/base/`, caFrom: { name: 'ca' } },
-          },
-        },
-      ]
-        .map((object) => stringify(object))
-        .join('---\n'),
+      k8s.configMap('shop/ca', { 'ca.crt': issued.certificate }),
+      k8s.trafficPolicy(
+        'shop/copies',
+        { kind: 'Ingress', name: 'shop' },
+        { mirror: { url: `https://${address}/base/`, caFrom: { name: 'ca' } } },
+      ),
     );
     await fixture.start({ isMigrated: false });
   });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { type FixtureIngress, IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { describeWithModSecurity } from '../../support/modsecurity.js';
 
 const SQL = "/?q=1'+or+'1'='1";
@@ -22,8 +22,7 @@ const json = (body: object) => ({
 
 function withConfigMap(data: object): IngressFixture {
   const fixture = new IngressFixture();
-  const metadata = { namespace: 'infra', name: 'nginx' };
-  fixture.add(stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }));
+  fixture.add(k8s.configMap('infra/nginx', data));
   before(() => fixture.start({ ingress: { nginx_configmap: 'infra/nginx' } }));
   after(() => fixture.stop());
   return fixture;

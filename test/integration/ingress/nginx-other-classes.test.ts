@@ -1,16 +1,12 @@
 import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 describe('annotations of ingress-nginx at an Ingress of another class', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  fixture.add(`
-apiVersion: networking.k8s.io/v1
-kind: IngressClass
-metadata: {name: trickster}
-spec: {controller: trickstercache.org/gateway-controller}
-`);
+  fixture.add(k8s.ingressClass('trickster', 'trickstercache.org/gateway-controller'));
   const ingress = (name: string, annotations: string) =>
     fixture.ingress(name, annotations, { spec: 'ingressClassName: trickster' });
   const guarded = [

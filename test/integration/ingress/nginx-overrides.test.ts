@@ -6,12 +6,12 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
 function configMapOf(snippet: string): string {
-  const metadata = { name: 'nginx', namespace: 'shop' };
-  return stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'http-snippet': snippet } });
+  return stringify(k8s.configMap('shop/nginx', { 'http-snippet': snippet }));
 }
 
 describe('annotations that another setting overrides', function () {

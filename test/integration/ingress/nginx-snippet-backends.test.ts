@@ -3,6 +3,7 @@ import { stringify } from 'yaml';
 
 import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 const passing = (origin: string, more: object = {}): string =>
   stringify({ 'server-snippet': `location /files { proxy_pass ${origin}; }`, ...more });
@@ -17,13 +18,12 @@ describe('proxy_pass and auth_request in snippets', function () {
   const [granted, shared, foreign] = ['granted', 'shared', 'foreign'].map((name) =>
     fixture.addService(new FixtureService(name, [], { namespace: 'team' })),
   );
-  fixture.add(`
-apiVersion: gateway.networking.k8s.io/v1
-kind: ReferenceGrant
-metadata: {name: shop, namespace: team}
-spec:
-  from: [{group: networking.k8s.io, kind: Ingress, namespace: shop}]
-  to: [{group: '', kind: Service, name: granted}]`);
+  fixture.add(
+    k8s.manifest('ReferenceGrant', 'team/shop', {
+      from: [{ group: 'networking.k8s.io', kind: 'Ingress', namespace: 'shop' }],
+      to: [{ group: '', kind: 'Service', name: 'granted' }],
+    }),
+  );
   const toGranted = fixture.ingress('to-granted', passing('http://granted.team.svc.cluster.local'));
   const toShared = fixture.ingress('to-shared', passing('http://shared.team'));
   const toForeign = fixture.ingress('to-foreign', passing('http://foreign.team.svc'));

@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
+import * as k8s from '../../support/manifests.js';
 
 const LARGE = '<p>old</p>'.repeat(300_000);
 
@@ -52,16 +53,16 @@ describeOverProtocols('snippets together with other features', function (protoco
     'configuration-snippet': 'rewrite ^/old(.*) /new$1 last; if ($uri = /own) { return 200 own; }',
   });
   const target = fixture.ingress('target', '{}', { host: 'rerouted.test', paths: { '/new': 'Prefix' } });
-  fixture.add(`
-{apiVersion: v1, kind: Secret, metadata: {name: users, namespace: shop}, stringData: {auth: "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ="}}
----
-apiVersion: trickstercache.org/v1alpha1
-kind: TricksterTrafficPolicy
-metadata: {name: staff, namespace: shop}
-spec:
-  targetRefs: [{kind: Ingress, name: rerouted}, {kind: Ingress, name: target}]
-  authentication: {basic: {usersFrom: {name: users}}}
-`);
+  fixture.add(
+    k8s.secret('shop/users', { auth: 'ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' }),
+    k8s.manifest('TricksterTrafficPolicy', 'shop/staff', {
+      targetRefs: [
+        { kind: 'Ingress', name: 'rerouted' },
+        { kind: 'Ingress', name: 'target' },
+      ],
+      authentication: { basic: { usersFrom: { name: 'users' } } },
+    }),
+  );
   const bucket = ingress('bucket', { 'rewrite-target': '/bucket$uri' });
   const moved = ingress('moved', { 'permanent-redirect': 'https://new.test/docs$request_uri' });
 

@@ -1,21 +1,14 @@
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { selfSigned } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 
 describe('hosts of ingress-nginx with a certificate', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
-  const encoded = (text: string): string => Buffer.from(text).toString('base64');
   const { certificate, privateKey } = selfSigned(['shop.test', 'store.test', 'www.shop.test']);
-  fixture.add(`
-apiVersion: v1
-kind: Secret
-metadata: {name: cert, namespace: shop}
-type: kubernetes.io/tls
-data: {tls.crt: ${encoded(certificate)}, tls.key: ${encoded(privateKey)}}
-`);
+  fixture.add(k8s.encoded(k8s.tlsSecret('shop/cert', { certificate, privateKey })));
   const tls = 'tls: [{hosts: [shop.test], secretName: cert}]';
   const shop = fixture.ingress('shop', '{server-alias: store.test, from-to-www-redirect: true}', {
     spec: tls,
@@ -47,15 +40,10 @@ data: {tls.crt: ${encoded(certificate)}, tls.key: ${encoded(privateKey)}}
 describe('hosts of ingress-nginx without a certificate of their own', function () {
   this.timeout(60_000);
   const { certificate, privateKey } = selfSigned(['*.test']);
-  const manifests = stringify({
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: 'usual', namespace: 'infra' },
-    stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
-  });
+  const secret = k8s.secret('infra/usual', { 'tls.crt': certificate, 'tls.key': privateKey });
   const fixtureOf = () => {
     const fixture = new IngressFixture();
-    fixture.add(manifests);
+    fixture.add(secret);
     return {
       fixture,
       listed: fixture.ingress('listed', '{}', { spec: 'tls: [{hosts: [listed.test]}]' }),

@@ -2,20 +2,16 @@ import { connect as connectHttp2 } from 'node:http2';
 import type { TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
-import { stringify } from 'yaml';
 
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../../support/certificates.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import * as k8s from '../../support/manifests.js';
 import { openResponse } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
-function secret(name: string, stringData: object): string {
-  return stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData });
-}
-
-function tlsSecret(name: string, hosts: readonly string[]): string {
+function tlsSecret(name: string, hosts: readonly string[]): object {
   const { certificate, privateKey } = selfSigned(hosts);
-  return secret(name, { 'tls.crt': certificate, 'tls.key': privateKey });
+  return k8s.secret(`shop/${name}`, { 'tls.crt': certificate, 'tls.key': privateKey });
 }
 
 /** The status, and the names in the gateway's certificate. An empty `servername` sends none. */
@@ -37,7 +33,7 @@ describe('the hosts of Ingresses over TLS', function () {
   const fixture = new IngressFixture();
   fixture.add(tlsSecret('wild', ['*.corp.test']));
   fixture.add(tlsSecret('other', ['other.test']));
-  fixture.add(secret('ca', { 'ca.crt': partners.certificate }));
+  fixture.add(k8s.secret('shop/ca', { 'ca.crt': partners.certificate }));
   const ingress = (name: string, annotations = '{}', listed = `${name}.corp.test`) =>
     fixture.ingress(name, annotations, {
       host: `${name}.corp.test`,

@@ -7,6 +7,7 @@ import { BASICS } from '../../support/basic-objects.js';
 import { selfSigned } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { EMPTY_CLUSTER } from '../../../src/control-plane/apis/cluster-snapshot.js';
+import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
 const ingress = (name: string, secret: string): string => `---
@@ -27,13 +28,7 @@ describe('the status of Ingresses', function () {
   before(async () => {
     http = await freePort();
     const { certificate, privateKey } = selfSigned(['good.test']);
-    const secret = {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      type: 'kubernetes.io/tls',
-      metadata: { name: 'until-tomorrow', namespace: 'shop' },
-      stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
-    };
+    const secret = k8s.tlsSecret('shop/until-tomorrow', { certificate, privateKey });
     const objects = `${BASICS}---
 {apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: edge}, spec: {controller: trickstercache.org/gateway-controller}}
 ---

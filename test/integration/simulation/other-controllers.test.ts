@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { listAt, valueAt } from '../../../src/control-plane/kube/client/json.js';
+import * as k8s from '../../support/manifests.js';
 import { pathOf } from '../../support/simulation/api-paths.js';
 import { scenario, type Stage } from '../../support/simulation/scenario.js';
 
@@ -27,16 +28,7 @@ const SPECS = {
   }),
   Ingress: (path: string) => ({
     tls: [{ hosts: ['secure.example'], secretName: 'theirs' }],
-    rules: [
-      {
-        host: 'ingress.example',
-        http: {
-          paths: [
-            { path, pathType: 'Prefix', backend: { service: { name: 'theirs', port: { number: 80 } } } },
-          ],
-        },
-      },
-    ],
+    rules: [k8s.ingressRule('ingress.example', 'theirs', path)],
   }),
 };
 

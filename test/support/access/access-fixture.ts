@@ -7,6 +7,7 @@ import { type IssuedCertificate, selfSigned, TestAuthority } from '../certificat
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
 import { FixtureService } from '../ingress/fixture-service.js';
+import * as k8s from '../manifests.js';
 import { sendRequest, type TestResponse } from '../send-request.js';
 import { type GatewayPorts, startGateway, type TestGateway } from '../start-gateway.js';
 import { ingressConfig } from '../ingress/ingress-config.js';
@@ -28,7 +29,6 @@ export interface FixtureRequest {
 }
 
 const GATEWAY_API = 'gateway.networking.k8s.io';
-const TRICKSTER_API = 'trickstercache.org/v1alpha1';
 /** The hash of `secret`. */
 export const PASSWORD = `{SHA}${createHash('sha1').update('secret').digest('base64')}`;
 
@@ -73,22 +73,20 @@ export class AccessFixture {
 
   /** Rules without `backendRefs` go to the Service `app`. */
   route(name: string, rules: readonly object[] = [{}], hostnames = [`${name}.test`]): void {
-    this.#add(`${GATEWAY_API}/v1`, 'HTTPRoute', name, {
-      spec: {
+    this.object(
+      k8s.manifest('HTTPRoute', `shop/${name}`, {
         parentRefs: [{ name: 'edge' }],
         hostnames,
         rules: rules.map((rule) => ({ backendRefs: [{ name: 'app', port: 80 }], ...rule })),
-      },
-    });
+      }),
+    );
   }
 
   /** A ListenerSet for the host `NAME.test`, and a route of the same name. */
   listenerSet(name: string, filters?: object, rule: object = {}): void {
     this.#listenerSets.set(name, filters);
     const rules = [{ backendRefs: [{ name: 'app', port: 80 }], ...rule }];
-    this.#add(`${GATEWAY_API}/v1`, 'HTTPRoute', name, {
-      spec: { parentRefs: [{ kind: 'ListenerSet', name }], rules },
-    });
+    this.object(k8s.httpRoute(`shop/${name}`, { kind: 'ListenerSet', name }, rules));
   }
 
   /** Any other object. The listeners accept the routes of every namespace. */
@@ -110,11 +108,11 @@ export class AccessFixture {
   }
 
   filter(name: string, source: string, spec: object = {}): void {
-    this.#add(TRICKSTER_API, 'TricksterFilter', name, { spec: { source, ...spec } });
+    this.object(k8s.manifest('TricksterFilter', `shop/${name}`, { source, ...spec }));
   }
 
   secret(name: string, stringData: Readonly<Record<string, string>>): void {
-    this.#add('v1', 'Secret', name, { stringData });
+    this.object(k8s.secret(`shop/${name}`, stringData));
   }
 
   get metricsPort(): number {
@@ -133,27 +131,10 @@ export class AccessFixture {
   async start(workers = 1, configuration: object = {}): Promise<void> {
     const services = await Promise.all(this.#services.map((service) => service.start()));
     const { certificate, privateKey } = selfSigned(['*.test']);
-    const controllerName = 'trickstercache.org/gateway-controller';
-    this.#add('v1', 'Secret', 'users', { stringData: { ann: PASSWORD, bob: PASSWORD } });
-    this.#add('v1', 'ConfigMap', 'clients', { data: { 'ca.crt': this.authority.certificate } });
-    this.#add('v1', 'Secret', 'server', {
-      type: 'kubernetes.io/tls',
-      stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
-    });
-    const clusterWide = [
-      {
-        apiVersion: `${GATEWAY_API}/v1`,
-        kind: 'GatewayClass',
-        metadata: { name: 'edge' },
-        spec: { controllerName },
-      },
-      {
-        apiVersion: TRICKSTER_API,
-        kind: 'AddressPool',
-        metadata: { name: 'pool' },
-        spec: { addresses: ['127.0.0.1'] },
-      },
-    ];
+    this.object(k8s.secret('shop/users', { ann: PASSWORD, bob: PASSWORD }));
+    this.object(k8s.configMap('shop/clients', { 'ca.crt': this.authority.certificate }));
+    this.object(k8s.tlsSecret('shop/server', { certificate, privateKey }));
+    const clusterWide = [k8s.gatewayClass('edge'), k8s.addressPool('pool')];
     const listeners = { default: { trusted_proxies: ['127.0.0.1'] } };
     this.#gateway = await startGateway({
       objects: (ports) => {
@@ -203,21 +184,13 @@ export class AccessFixture {
   #addGateway({ http, https }: GatewayPorts): void {
     for (const [name, filters] of this.#listenerSets) {
       const listeners = [{ name: 'http', port: http, protocol: 'HTTP', hostname: `${name}.test`, filters }];
-      this.#add(`${GATEWAY_API}/v1`, 'ListenerSet', name, {
-        spec: { parentRef: { name: 'edge' }, listeners },
-      });
+      this.object(k8s.manifest('ListenerSet', `shop/${name}`, { parentRef: { name: 'edge' }, listeners }));
     }
     const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'clients' }];
-    this.#add(`${GATEWAY_API}/v1`, 'Gateway', 'edge', {
-      metadata: {
-        name: 'edge',
-        namespace: 'shop',
-        annotations: { 'trickstercache.org/http3': String(this.#protocol === 'HTTP/3') },
-      },
-      spec: {
-        gatewayClassName: 'edge',
-        allowedListeners: { namespaces: { from: 'Same' } },
-        listeners: [
+    this.object(
+      k8s.gateway(
+        'shop/edge',
+        [
           { name: 'http', port: http, protocol: 'HTTP' },
           { name: 'https', port: https, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'server' }] } },
         ].map((listener) => ({
@@ -225,20 +198,26 @@ export class AccessFixture {
           filters: this.listenerFilters,
           allowedRoutes: { namespaces: { from: 'All' } },
         })),
-        tls: { frontend: { default: { validation: { caCertificateRefs, mode: 'AllowInsecureFallback' } } } },
-      },
-    });
+        {
+          gatewayClassName: 'edge',
+          allowedListeners: { namespaces: { from: 'Same' } },
+          tls: {
+            frontend: { default: { validation: { caCertificateRefs, mode: 'AllowInsecureFallback' } } },
+          },
+        },
+        { annotations: { 'trickstercache.org/http3': String(this.#protocol === 'HTTP/3') } },
+      ),
+    );
   }
 
   #policy(kind: string, target: string, spec: object): void {
     const [name, sectionName] = target.split('/');
     const targetRefs = [{ group: GATEWAY_API, kind: 'HTTPRoute', name, sectionName }];
-    this.#add(TRICKSTER_API, kind, `policy-${String(this.#objects.length).padStart(3, '0')}`, {
-      spec: { targetRefs, ...spec },
-    });
-  }
-
-  #add(apiVersion: string, kind: string, name: string, content: object): void {
-    this.#objects.push({ apiVersion, kind, metadata: { name, namespace: 'shop' }, ...content });
+    this.object(
+      k8s.manifest(kind, `shop/policy-${String(this.#objects.length).padStart(3, '0')}`, {
+        targetRefs,
+        ...spec,
+      }),
+    );
   }
 }

@@ -1,4 +1,5 @@
 /** Rules with several features at different owners. Each has its own Gateway, ListenerSet and host. */
+import * as k8s from '../manifests.js';
 import type { Dice } from '../seeded-random.js';
 import { BASIC } from './access-fixture.js';
 
@@ -160,48 +161,35 @@ export function generateRule(dice: Dice): readonly Attachment[] {
   return rule;
 }
 
-export function manifestOf(kind: string, name: string, spec: object): object {
-  const apiVersion = kind.startsWith('Trickster')
-    ? 'trickstercache.org/v1alpha1'
-    : 'gateway.networking.k8s.io/v1';
-  return {
-    apiVersion,
-    kind,
-    metadata: { name, ...(kind !== 'GatewayClass' && { namespace: 'shop' }) },
-    spec,
-  };
-}
-
 /** Serves the rule at `NAME.test`. */
 export function manifestsOf(name: string, rule: readonly Attachment[], port: number): readonly object[] {
   const listeners = (hostname: string) => [{ name: 'http', port, protocol: 'HTTP', hostname }];
   const filters = (part: 'filter' | 'backendFilter') => rule.flatMap((one) => featureOf(one)[part] ?? []);
   const targetRefs = (kind: string) => [{ group: 'gateway.networking.k8s.io', kind, name }];
   return [
-    manifestOf('Gateway', name, {
+    k8s.gateway(`shop/${name}`, listeners(`${name}.unused`), {
       gatewayClassName: 'edge',
       allowedListeners: { namespaces: { from: 'Same' } },
-      listeners: listeners(`${name}.unused`),
     }),
-    manifestOf('ListenerSet', name, { parentRef: { name }, listeners: listeners(`${name}.test`) }),
-    manifestOf('HTTPRoute', name, {
-      parentRefs: [{ kind: 'ListenerSet', name }],
-      rules: [
-        {
-          filters: filters('filter'),
-          backendRefs: [{ name: 'app', port: 80, filters: filters('backendFilter') }],
-        },
-      ],
+    k8s.manifest('ListenerSet', `shop/${name}`, {
+      parentRef: { name },
+      listeners: listeners(`${name}.test`),
     }),
+    k8s.httpRoute(`shop/${name}`, { kind: 'ListenerSet', name }, [
+      {
+        filters: filters('filter'),
+        backendRefs: [{ name: 'app', port: 80, filters: filters('backendFilter') }],
+      },
+    ]),
     ...rule.flatMap((one, index) => {
       const { policy, cachePolicy } = featureOf(one);
       if (cachePolicy)
-        return manifestOf('TricksterCachePolicy', name, {
+        return k8s.manifest('TricksterCachePolicy', `shop/${name}`, {
           targetRefs: targetRefs('HTTPRoute'),
           ...cachePolicy,
         });
       return policy
-        ? manifestOf('TricksterTrafficPolicy', `${name}-${index}`, {
+        ? k8s.manifest('TricksterTrafficPolicy', `shop/${name}-${index}`, {
             targetRefs: targetRefs(one.owner),
             ...policy,
           })

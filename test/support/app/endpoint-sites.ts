@@ -1,6 +1,7 @@
 /** Manifests of Services with several endpoints in the namespace `shop`, and a client for the routes to them. */
 import { globalAgent } from 'node:http';
 
+import * as k8s from '../manifests.js';
 import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 
 export interface Endpoint {
@@ -8,28 +9,18 @@ export interface Endpoint {
   readonly port: number;
 }
 
-const GATEWAY_API = 'gateway.networking.k8s.io';
-const PROJECT_API = 'trickstercache.org/v1alpha1';
-
-export function shopObject(apiVersion: string, kind: string, name: string, fields: object): object {
-  return { apiVersion, kind, metadata: { name, namespace: 'shop' }, ...fields };
-}
-
 /** Each endpoint has its own EndpointSlice, so the ports may differ. */
 export function serviceOf(name: string, endpoints: readonly Endpoint[], appProtocol?: string): object[] {
   return [
-    shopObject('v1', 'Service', name, { spec: { ports: [{ name: 'web', port: 80, appProtocol }] } }),
+    k8s.service(`shop/${name}`, [{ name: 'web', port: 80, appProtocol }]),
     ...endpoints.map(({ address, port }, index) => ({
-      apiVersion: 'discovery.k8s.io/v1',
-      kind: 'EndpointSlice',
-      metadata: {
-        name: `${name}-${index}`,
-        namespace: 'shop',
-        labels: { 'kubernetes.io/service-name': name },
-      },
+      ...k8s.endpointSlice(
+        `shop/${name}-${index}`,
+        name,
+        [{ name: 'web', port, appProtocol }],
+        [{ addresses: [address] }],
+      ),
       addressType: address.includes(':') ? 'IPv6' : 'IPv4',
-      ports: [{ name: 'web', port, appProtocol }],
-      endpoints: [{ addresses: [address] }],
     })),
   ];
 }
@@ -38,19 +29,15 @@ export function serviceOf(name: string, endpoints: readonly Endpoint[], appProto
 export function gatewayOf(port: number): object {
   const listeners = [{ name: 'http', port, protocol: 'HTTP' }];
   const allowedListeners = { namespaces: { from: 'Same' } };
-  return shopObject(`${GATEWAY_API}/v1`, 'Gateway', 'gw', {
-    spec: { gatewayClassName: 'trickster', listeners, allowedListeners },
-  });
+  return k8s.gateway('shop/gw', listeners, { allowedListeners });
 }
 
 /** Serves the host `NAME.test` from a Service. */
 export function routeOf(name: string, service = name, rule: object = {}): object {
-  return shopObject(`${GATEWAY_API}/v1`, 'HTTPRoute', name, {
-    spec: {
-      parentRefs: [{ name: 'gw', sectionName: 'http' }],
-      hostnames: [`${name}.test`],
-      rules: [{ backendRefs: [{ name: service, port: 80 }], ...rule }],
-    },
+  return k8s.manifest('HTTPRoute', `shop/${name}`, {
+    parentRefs: [{ name: 'gw', sectionName: 'http' }],
+    hostnames: [`${name}.test`],
+    rules: [{ backendRefs: [{ name: service, port: 80 }], ...rule }],
   });
 }
 
@@ -60,13 +47,10 @@ export function policyOf(
   spec: object,
   type = 'Traffic',
 ): object {
-  return shopObject(PROJECT_API, `Trickster${type}Policy`, `${name}-${kind.toLowerCase()}`, {
-    spec: { targetRefs: [{ kind, name }], ...spec },
+  return k8s.manifest(`Trickster${type}Policy`, `shop/${name}-${kind.toLowerCase()}`, {
+    targetRefs: [{ kind, name }],
+    ...spec,
   });
-}
-
-export function manifestsOf(objects: readonly object[]): string {
-  return objects.map((object) => JSON.stringify(object)).join('\n---\n');
 }
 
 export interface SiteRequest extends TestRequest {
@@ -93,17 +77,10 @@ export function requestSite({
 
 /** An EndpointSlice with one loopback endpoint of a named version. */
 export function versionSliceOf(service: string, version: string, port: number, conditions = {}): object {
+  const endpoints = [{ addresses: ['127.0.0.1'], conditions }];
+  const slice = k8s.endpointSlice(`shop/${service}-${port}`, service, [{ port }], endpoints);
   return {
-    apiVersion: 'discovery.k8s.io/v1',
-    kind: 'EndpointSlice',
-    metadata: {
-      name: `${service}-${port}`,
-      namespace: 'shop',
-      labels: { 'kubernetes.io/service-name': service },
-      annotations: { 'trickstercache.org/version': version },
-    },
-    addressType: 'IPv4',
-    ports: [{ port }],
-    endpoints: [{ addresses: ['127.0.0.1'], conditions }],
+    ...slice,
+    metadata: { ...slice.metadata, annotations: { 'trickstercache.org/version': version } },
   };
 }

@@ -11,13 +11,12 @@ import {
   type MigrateOutput,
 } from '../../../src/tools/cli/migrate-command.js';
 import { selfSigned } from '../certificates.js';
-import { yamlOf } from '../diff.js';
 import { freePort } from '../free-port.js';
+import * as k8s from '../manifests.js';
 import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 import { startGateway, type TestGateway } from '../start-gateway.js';
 import { TemporaryDirectory } from '../temporary-directory.js';
-import { FROM_ALL, manifest } from '../translation/manifests.js';
-import { CONTROLLER_NAME } from '../translation/settings.js';
+import { FROM_ALL } from '../translation/manifests.js';
 import { once } from '../until.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -38,7 +37,7 @@ export async function migrate(
       gatewayClass: 'trickster',
       gatewayNamespace: 'infra',
       output: 'yaml',
-      standardInput: Buffer.from(yamlOf(objects)),
+      standardInput: Buffer.from(k8s.yamlOf(objects)),
       ...(config && { config: directory.write('config.yaml', stringify(config)) }),
       ...flags,
     });
@@ -47,15 +46,10 @@ export async function migrate(
   }
 }
 
-export function secretManifest(id: string, stringData: Fields): Fields {
-  const [namespace, name] = id.split('/');
-  return { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, stringData };
-}
-
 /** The route `shop/NAME` for the host `NAME.test`, on the Gateway `infra/edge`. */
 export function siteRoute(name: string, rules: readonly object[] = [TO_ECHO], metadata: Fields = {}): Fields {
   const spec = { parentRefs: [{ namespace: 'infra', name: 'edge' }], hostnames: [`${name}.test`], rules };
-  return manifest('HTTPRoute', `shop/${name}`, spec, metadata);
+  return k8s.dated('HTTPRoute', `shop/${name}`, spec, metadata);
 }
 
 export function echoOf({ body }: TestResponse): {
@@ -75,7 +69,6 @@ export class MigratedSite {
   /** The Gateway `infra/edge` of the old implementation, and the Service `shop/echo`. */
   async base(): Promise<readonly Fields[]> {
     [this.ports.http, this.ports.https] = [await freePort(), await freePort()];
-    const { certificate, privateKey: key } = selfSigned(['*.test']);
     const echo = await this.service('shop/echo', ({ url, headers }, response) => {
       response.statusCode = Number(headers['x-status'] ?? 200);
       response.setHeader('content-type', 'application/json').setHeader('x-powered-by', 'echo');
@@ -89,11 +82,8 @@ export class MigratedSite {
     ];
     return [
       echo,
-      {
-        ...secretManifest('infra/tls', { 'tls.crt': certificate, 'tls.key': key }),
-        type: 'kubernetes.io/tls',
-      },
-      manifest('Gateway', 'infra/edge', { gatewayClassName: 'old', listeners }),
+      k8s.tlsSecret('infra/tls', selfSigned(['*.test'])),
+      k8s.dated('Gateway', 'infra/edge', { gatewayClassName: 'old', listeners }),
     ];
   }
 
@@ -101,10 +91,7 @@ export class MigratedSite {
     const server = createServer(listener).listen(0, '127.0.0.1');
     this.#servers.push(server);
     await once(server, 'listening');
-    const annotations = {
-      'trickstercache.org/endpoint': `127.0.0.1:${String((server.address() as AddressInfo).port)}`,
-    };
-    return manifest('Service v1', id, { ports: [{ port: 80 }] }, { annotations });
+    return k8s.serviceAt(id, (server.address() as AddressInfo).port);
   }
 
   async start(objects: readonly Fields[], config: object = {}): Promise<void> {
@@ -116,12 +103,9 @@ export class MigratedSite {
 
   /** Serves objects as they are, with the class `trickster-dedicated` on loopback. */
   async serve(objects: readonly Fields[], config: object = {}, more = ''): Promise<void> {
-    const installed = [
-      manifest('GatewayClass', 'trickster-dedicated', { controllerName: CONTROLLER_NAME }),
-      manifest('AddressPool trickstercache.org/v1alpha1', 'loopback', { addresses: ['127.0.0.1'] }),
-    ];
+    const installed = [k8s.gatewayClass('trickster-dedicated'), k8s.addressPool()];
     this.#gateway = await startGateway({
-      objects: `${yamlOf([...installed, ...objects])}\n---\n${more}`,
+      objects: `${k8s.yamlOf([...installed, ...objects])}\n---\n${more}`,
       config,
     });
   }

@@ -2,13 +2,11 @@
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 
+import * as k8s from '../manifests.js';
 import { MANAGEMENT_TOKEN, TestGateway } from '../start-gateway.js';
 import { API_KEY, PASSWORD, TOKEN_KEYS } from './clients.js';
 import { SITE_HEADER, TENANT_HEADER } from './origin.js';
 import { edited, LONG, MIB, type Route, type Step, USERS } from './plan.js';
-
-export const GATEWAY_API = 'gateway.networking.k8s.io/v1';
-export const OWN_API = 'trickstercache.org/v1alpha1';
 
 const onRequest = (body: string): string =>
   `export function onRequest(r) { const tenant = r.headers.get('${TENANT_HEADER}'); ${body} }`;
@@ -177,27 +175,20 @@ export class Gateway {
   }
 }
 
-export function object(apiVersion: string, kind: string, name: string, spec: object): object {
-  return { apiVersion, kind, metadata: { name }, spec };
-}
-
 function commonObjects(port: number, originPort: number): readonly object[] {
   const auth = USERS.map((user) => `${user}:{SHA}${hash('sha1', PASSWORD, 'base64')}\n`).join('');
-  const annotations = { 'trickstercache.org/endpoint': `127.0.0.1:${originPort}` };
   return [
-    object(GATEWAY_API, 'GatewayClass', 'model', { controllerName: 'trickstercache.org/gateway-controller' }),
-    object(OWN_API, 'AddressPool', 'loopback', { addresses: ['127.0.0.1'] }),
-    object(GATEWAY_API, 'Gateway', 'model', {
-      gatewayClassName: 'model',
-      listeners: [{ name: 'http', port, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } }],
-    }),
-    {
-      ...object('v1', 'Service', 'origin', { ports: [{ port: 80 }] }),
-      metadata: { name: 'origin', annotations },
-    },
-    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'users' }, stringData: { auth } },
-    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'keys' }, stringData: { application: API_KEY } },
-    ...Object.entries(FILTERS).map(([name, source]) => object(OWN_API, 'TricksterFilter', name, { source })),
+    k8s.gatewayClass('model'),
+    k8s.addressPool(),
+    k8s.gateway(
+      'model',
+      [{ name: 'http', port, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } }],
+      { gatewayClassName: 'model' },
+    ),
+    k8s.serviceAt('origin', originPort),
+    k8s.secret('users', { auth }),
+    k8s.secret('keys', { application: API_KEY }),
+    ...Object.entries(FILTERS).map(([name, source]) => k8s.manifest('TricksterFilter', name, { source })),
   ];
 }
 
@@ -219,10 +210,10 @@ function routeObjects(route: Route): readonly object[] {
   };
   const rules = rulesOf(route);
   return [
-    object(GATEWAY_API, 'HTTPRoute', name, { parentRefs: [{ name: 'model' }], rules }),
-    object(OWN_API, 'TricksterCachePolicy', name, { targetRefs, ...cachePolicyOf(route) }),
+    k8s.httpRoute(name, 'model', rules),
+    k8s.manifest('TricksterCachePolicy', name, { targetRefs, ...cachePolicyOf(route) }),
     ...(Object.keys(traffic).length > 0
-      ? [object(OWN_API, 'TricksterTrafficPolicy', name, { targetRefs, ...traffic })]
+      ? [k8s.manifest('TricksterTrafficPolicy', name, { targetRefs, ...traffic })]
       : []),
   ];
 }

@@ -1,5 +1,5 @@
 /** The pages of the purge model, and every way to purge them, each with the pages that it must select. */
-import { GATEWAY_API, object, OWN_API } from './gateway.js';
+import * as k8s from '../manifests.js';
 
 export interface Page {
   readonly cache: string;
@@ -55,23 +55,11 @@ export function purgeFormsOf({ namespace, host, folder, path, tag }: Page): read
 }
 
 export function siteObjects(originPort: number): readonly object[] {
-  const annotations = { 'trickstercache.org/endpoint': `127.0.0.1:${originPort}` };
-  return SITES.flatMap(({ cache: name, namespace, host }) => {
-    const metadata = { name, namespace };
-    const route = object(GATEWAY_API, 'HTTPRoute', name, {
-      parentRefs: [{ name: 'model', namespace: 'default' }],
-      hostnames: [host],
-      rules: [{ backendRefs: [{ name, port: 80 }] }],
-    });
-    const policy = object(OWN_API, 'TricksterCachePolicy', name, {
-      targetRefs: [{ kind: 'HTTPRoute', name }],
-      cacheName: name,
-      invalidation: { purgeRequests: { allowFrom: ['127.0.0.1/32'] } },
-    });
-    return [
-      { ...object('v1', 'Service', name, { ports: [{ port: 80 }] }), metadata: { ...metadata, annotations } },
-      { ...route, metadata },
-      { ...policy, metadata },
-    ];
-  });
+  const parent = { name: 'model', namespace: 'default' };
+  const invalidation = { purgeRequests: { allowFrom: ['127.0.0.1/32'] } };
+  return SITES.flatMap(({ cache: name, namespace, host }) => [
+    k8s.serviceAt(`${namespace}/${name}`, originPort),
+    k8s.httpRoute(`${namespace}/${name}`, parent, [k8s.ruleTo(name)], { hostnames: [host] }),
+    k8s.cachePolicy(`${namespace}/${name}`, name, { cacheName: name, invalidation }),
+  ]);
 }

@@ -3,6 +3,7 @@
 import type { TailEntry } from '../../../src/shared/ir/tail.js';
 import { tailLines } from '../../../src/operations/management/api/tail.js';
 import { BASIC_OBJECTS } from '../basic-objects.js';
+import * as k8s from '../manifests.js';
 import { TestGateway } from '../start-gateway.js';
 
 export class ObservedGateway extends TestGateway {
@@ -46,18 +47,8 @@ export class ObservedGateway extends TestGateway {
   }
 }
 
-export const GATEWAY_API = 'gateway.networking.k8s.io/v1';
-export const TRICKSTER_API = 'trickstercache.org/v1alpha1';
-
-export function objectOf(apiVersion: string, kind: string, name: string, spec: object): object {
-  return { apiVersion, kind, metadata: { name, namespace: 'shop' }, spec };
-}
-
 /** A Service with one endpoint on loopback, or with none. */
 export function serviceOf(name: string, port?: number, appProtocol?: string): object {
   const annotations = port === undefined ? {} : { 'trickstercache.org/endpoint': `127.0.0.1:${port}` };
-  return {
-    ...objectOf('v1', 'Service', name, { ports: [{ port: 80, appProtocol }] }),
-    metadata: { name, namespace: 'shop', annotations },
-  };
+  return k8s.service(`shop/${name}`, [{ port: 80, appProtocol }], { annotations });
 }

@@ -3,6 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { parse, parseAllDocuments, stringify, type Document } from 'yaml';
 
 import { TestAuthority } from '../certificates.js';
+import * as k8s from '../manifests.js';
 import { merged } from '../merged.js';
 import type { TemporaryDirectory } from '../temporary-directory.js';
 import { type CodeBlock, codeBlocks, proseOf } from './pages.js';
@@ -47,10 +48,8 @@ export class ExampleState {
   /** Stands in for the `kubectl create` commands that make certificates, which a manifest cannot contain. */
   addShell({ text }: CodeBlock): void {
     for (const [, name] of text.matchAll(/create secret tls (\S+)/g)) this.#addTlsSecret(name ?? '');
-    for (const [, name] of text.matchAll(/create configmap (\S+) --from-file=ca\.crt/g)) {
-      const [metadata, data] = [{ name, namespace: 'shop' }, { 'ca.crt': AUTHORITY.certificate }];
-      this.#apply(stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data }));
-    }
+    for (const [, name = ''] of text.matchAll(/create configmap (\S+) --from-file=ca\.crt/g))
+      this.#apply(stringify(k8s.configMap(`shop/${name}`, { 'ca.crt': AUTHORITY.certificate })));
   }
 
   /** Adds the Secret of the TLS guide, for pages that name it as a prerequisite. */
@@ -65,14 +64,7 @@ export class ExampleState {
   }
 
   #addTlsSecret(name: string): void {
-    const { certificate, privateKey } = AUTHORITY.server(['shop.example.com']);
-    const [metadata, stringData] = [
-      { name, namespace: 'shop' },
-      { 'tls.crt': certificate, 'tls.key': privateKey },
-    ];
-    this.#apply(
-      stringify({ apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, stringData }),
-    );
+    this.#apply(stringify(k8s.tlsSecret(`shop/${name}`, AUTHORITY.server(['shop.example.com']))));
   }
 
   /** Like `kubectl apply`, an object replaces an earlier one of the same name. */

@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
+import * as k8s from '../manifests.js';
 import { until } from '../until.js';
 import { AUTHORITY } from './example-state.js';
 import type { RecipeSite, Visits } from './recipe-site.js';
@@ -42,12 +43,6 @@ export interface Recipe extends Visits {
   readonly check?: (site: RecipeSite) => Promise<void>;
 }
 
-export function objectOf(kind: string, name: string, body: object): string {
-  const group = kind === 'HTTPRoute' ? 'gateway.networking.k8s.io/v1' : 'v1';
-  const apiVersion = kind.startsWith('Trickster') ? 'trickstercache.org/v1alpha1' : group;
-  return stringify({ apiVersion, kind, metadata: { name, namespace: 'shop' }, ...body });
-}
-
 const classDefault = (setting: string): string => `kubernetes: { defaults: { ${setting} } }`;
 const quoted = (page: string, pattern: RegExp): string =>
   pattern.exec(readFileSync(`docs/${page}`, 'utf8'))?.[0] ?? `${page} lacks ${pattern}`;
@@ -79,7 +74,7 @@ function keySets(...hosts: readonly string[]): Pick<Recipe, 'edits' | 'additions
         `backendRef: { name: auth, port: 80 }, path: /${host}`,
       ]),
     ),
-    additions: [objectOf('Service', 'auth', { spec: { ports: [{ port: 80 }] } })],
+    additions: [stringify(k8s.service('shop/auth'))],
   };
 }
 
@@ -178,7 +173,7 @@ const FILTERS: readonly Recipe[] = [
     sections: [BASIC_CACHE, 'guides/filters.md#Signed URLs'],
     edits: { 'handler: proxycache': 'handler: proxycache\n  strip: { query: [expires, signature] }' },
     filter: { secrets: { key: { name: 'url-signing', key: 'key' } } },
-    additions: [objectOf('Secret', 'url-signing', { stringData: { key: URL_KEY } })],
+    additions: [stringify(k8s.secret('shop/url-signing', { key: URL_KEY }))],
     visitors: [
       ...USERS.map((user) => link('&signature=SIGNATURE', user)),
       ...[
@@ -209,13 +204,12 @@ const FILTERS: readonly Recipe[] = [
     apartWith: ANY_LIFETIME,
     filter: { parameters: { percent: '0' } },
     additions: [
-      objectOf('Service', 'shop-next', { spec: { ports: [{ port: 80 }] } }),
-      objectOf('HTTPRoute', 'shop', {
-        spec: {
-          parentRefs: [{ name: 'shop' }],
-          rules: [{ backendRefs: ['shop', 'shop-next'].map((name) => ({ name, port: 80 })) }],
-        },
-      }),
+      stringify(k8s.service('shop/shop-next')),
+      stringify(
+        k8s.httpRoute('shop/shop', 'shop', [
+          { backendRefs: ['shop', 'shop-next'].map((name) => ({ name, port: 80 })) },
+        ]),
+      ),
     ],
     visitors: [
       gets('b', 'cookie: a=1', 'cookie: variant=b'),
@@ -290,11 +284,7 @@ const LOGINS: readonly Recipe[] = [
   {
     sections: ['guides/listener-access.md#Authorize before route matching'],
     host: 'staff.example.com',
-    additions: [
-      objectOf('HTTPRoute', 'shop', {
-        spec: { parentRefs: [{ name: 'shop' }], rules: [{ backendRefs: [{ name: 'shop', port: 80 }] }] },
-      }),
-    ],
+    additions: [stringify(k8s.httpRoute('shop/shop', 'shop', [k8s.ruleTo('shop')]))],
     visitors: [
       gets('alice', 'authorization: Token alice'),
       gets('bob', 'authorization: Token bob', 'x-role: alice', 'x_role: alice'),

@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 
 import { AnyProtocolServer } from '../any-protocol-server.js';
 import { selfSigned } from '../certificates.js';
+import * as k8s from '../manifests.js';
 
 export type Response = (request: IncomingMessage, response: ServerResponse) => void;
 
@@ -59,12 +60,9 @@ export class FixtureService {
       ),
     );
     const endpoint = this.#servers.map(({ port }) => `127.0.0.1:${String(port)}`).join(', ');
-    return {
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { name: this.name, namespace, annotations: { 'trickstercache.org/endpoint': endpoint } },
-      spec: { ports },
-    };
+    return k8s.service(`${namespace}/${this.name}`, ports, {
+      annotations: { 'trickstercache.org/endpoint': endpoint },
+    });
   }
 
   stop(): void {

@@ -5,21 +5,12 @@ import { ingressConfig, type IngressOptions } from './ingress-config.js';
 import { expectSameResponse } from './same-response.js';
 import { type Response, FixtureService } from './fixture-service.js';
 import { migrated } from './migrated.js';
+import * as k8s from '../manifests.js';
 import { sendRequest, type TestRequest, type TestResponse } from '../send-request.js';
 import { releaseGateway, takeIdleGateway } from '../shared-gateways.js';
 import { type GatewayPorts, startGateway, type TestGateway } from '../start-gateway.js';
 
-const BASICS = `
-apiVersion: networking.k8s.io/v1
-kind: IngressClass
-metadata: {name: nginx}
-spec: {controller: k8s.io/ingress-nginx}
----
-apiVersion: trickstercache.org/v1alpha1
-kind: AddressPool
-metadata: {name: loopback}
-spec: {addresses: [127.0.0.1]}
-`;
+const BASICS = k8s.yamlOf([k8s.ingressClass(), k8s.addressPool()]);
 
 const NGINX = 'nginx.ingress.kubernetes.io/';
 
@@ -80,9 +71,9 @@ export class IngressFixture {
     return service;
   }
 
-  /** Any objects, as YAML. */
-  add(manifests: string): void {
-    this.#manifests.push(manifests);
+  /** Any objects. A string is YAML. */
+  add(...objects: readonly (object | string)[]): void {
+    this.#manifests.push(...objects.map((one) => (typeof one === 'string' ? one : k8s.yamlOf([one]))));
   }
 
   /** An Ingress of the namespace `shop`; annotations as YAML without their prefix, such as `satisfy: any`. */
@@ -100,28 +91,12 @@ export class IngressFixture {
     const served = service ?? this.service(name);
     const backend = { service: { name: served.name, port: { number: 80 } } };
     const values = Object.entries((parse(annotations) ?? {}) as Readonly<Record<string, unknown>>);
+    const http = { paths: Object.entries(paths).map(([path, pathType]) => ({ path, pathType, backend })) };
+    const metadata = {
+      annotations: Object.fromEntries(values.map(([key, value]) => [prefix + key, String(value)])),
+    };
     this.add(
-      stringify({
-        apiVersion: 'networking.k8s.io/v1',
-        kind: 'Ingress',
-        metadata: {
-          name,
-          namespace: 'shop',
-          annotations: Object.fromEntries(values.map(([key, value]) => [prefix + key, String(value)])),
-        },
-        spec: {
-          ingressClassName: 'nginx',
-          rules: [
-            {
-              host,
-              http: {
-                paths: Object.entries(paths).map(([path, pathType]) => ({ path, pathType, backend })),
-              },
-            },
-          ],
-          ...(parse(`{${spec}}`) as object),
-        },
-      }),
+      k8s.ingress(`shop/${name}`, { rules: [{ host, http }], ...(parse(`{${spec}}`) as object) }, metadata),
     );
     return {
       name,

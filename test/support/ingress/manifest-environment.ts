@@ -5,6 +5,7 @@ import type { KubernetesObject } from '../../../src/control-plane/apis/meta.js';
 import { groupBy } from '../../../src/shared/util/collections/collections.js';
 import { selfSigned, TestAuthority } from '../certificates.js';
 import { type Response, FixtureService } from './fixture-service.js';
+import * as k8s from '../manifests.js';
 
 const ANNOTATION = 'nginx.ingress.kubernetes.io/';
 
@@ -74,7 +75,7 @@ function secretsOf({ metadata, spec }: Ingress): readonly object[] {
 
 function secret(namespace: string, name: string, stringData: Readonly<Record<string, string>>): object {
   const type = 'tls.key' in stringData ? 'kubernetes.io/tls' : 'Opaque';
-  return { apiVersion: 'v1', kind: 'Secret', type, metadata: { name, namespace }, stringData };
+  return k8s.secret(`${namespace}/${name}`, stringData, type);
 }
 
 /** Files of one namespace often leave it out. */

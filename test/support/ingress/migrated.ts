@@ -5,14 +5,10 @@ import { join } from 'node:path';
 import { parseAllDocuments, stringify } from 'yaml';
 
 import { migrateCommand } from '../../../src/tools/cli/migrate-command.js';
+import * as k8s from '../manifests.js';
 import type { GatewayPorts } from '../start-gateway.js';
 
-const CLASS = `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: {name: trickster}
-spec: {controllerName: trickstercache.org/gateway-controller}
-`;
+const CLASS = k8s.yamlOf([k8s.gatewayClass()]);
 
 /** The same objects after `trickster-gateway migrate`: no Ingress is left among them. */
 export async function migrated(
@@ -44,9 +40,10 @@ export async function migrated(
 }
 
 function withoutIngresses(manifests: string): string {
-  return parseAllDocuments(manifests)
-    .map((document) => document.toJS() as { readonly kind?: string } | null)
-    .filter((object) => object !== null && !(object.kind ?? '').startsWith('Ingress'))
-    .map((object) => stringify(object))
-    .join('---\n');
+  return k8s.yamlOf(
+    parseAllDocuments(manifests)
+      .map((document) => document.toJS() as { readonly kind?: string } | null)
+      .filter((object) => object !== null)
+      .filter((object) => !(object.kind ?? '').startsWith('Ingress')),
+  );
 }

@@ -1,14 +1,13 @@
 /** The built gateway as a process of its own, with a route for every feature that touches a body. */
 
 import { freePorts } from '../free-ports.js';
+import * as k8s from '../manifests.js';
 import { TestGateway } from '../start-gateway.js';
 import type { ServiceName } from './backends.js';
 import { HOSTNAME } from './clients.js';
 import { BACKENDS, isCached, type RouteName, ROUTES } from './plan.js';
 import { REPLACEMENT, SEARCH_TEXT } from './transfer.js';
 
-const GATEWAY_API = 'gateway.networking.k8s.io/v1';
-const OWN_API = 'trickstercache.org/v1alpha1';
 const MIB = 1024 * 1024;
 
 export type Ports = Readonly<Record<'http' | 'https' | 'tcp' | 'passthrough' | 'terminate', number>>;
@@ -95,10 +94,6 @@ export class Product {
   }
 }
 
-function object(apiVersion: string, kind: string, name: string, rest: object): object {
-  return { apiVersion, kind, metadata: { name }, ...rest };
-}
-
 const service = (name: ServiceName): object => ({ name, port: 80 });
 const listener = (sectionName: string): object => ({ name: 'integrity', sectionName });
 
@@ -117,19 +112,14 @@ function gatewayObjects(ports: Ports, { cert, key, ca }: ProductOptions['identit
     ...(name !== 'tcp' && { hostnames: [HOSTNAME] }),
   });
   return [
-    object(GATEWAY_API, 'GatewayClass', 'integrity', {
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    }),
-    object(OWN_API, 'AddressPool', 'loopback', { spec: { addresses: ['127.0.0.1'] } }),
-    object('v1', 'Secret', 'identity', {
-      type: 'kubernetes.io/tls',
-      data: { 'tls.crt': btoa(cert), 'tls.key': btoa(key) },
-    }),
-    object('v1', 'ConfigMap', 'ca', { data: { 'ca.crt': ca } }),
-    object(GATEWAY_API, 'Gateway', 'integrity', { spec: { gatewayClassName: 'integrity', listeners } }),
-    object(`${GATEWAY_API}alpha2`, 'TCPRoute', 'tcp', { spec: relay('tcp', 'tcp') }),
-    object(GATEWAY_API, 'TLSRoute', 'passthrough', { spec: relay('passthrough', 'tls') }),
-    object(GATEWAY_API, 'TLSRoute', 'terminate', { spec: relay('terminate', 'tcp') }),
+    k8s.gatewayClass('integrity'),
+    k8s.addressPool(),
+    k8s.encoded(k8s.tlsSecret('identity', { certificate: cert, privateKey: key })),
+    k8s.configMap('ca', { 'ca.crt': ca }),
+    k8s.gateway('integrity', listeners, { gatewayClassName: 'integrity' }),
+    k8s.manifest('TCPRoute gateway.networking.k8s.io/v1alpha2', 'tcp', relay('tcp', 'tcp')),
+    k8s.manifest('TLSRoute', 'passthrough', relay('passthrough', 'tls')),
+    k8s.manifest('TLSRoute', 'terminate', relay('terminate', 'tcp')),
   ];
 }
 
@@ -141,17 +131,12 @@ function serviceObjects(services: ProductOptions['services']): readonly object[]
   };
   return [
     ...[...services].map(([name, port]) =>
-      object('v1', 'Service', name, {
-        metadata: { name, annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${port}` } },
-        spec: { ports: [{ port: 80, ...(name.includes('h2') && { appProtocol: 'kubernetes.io/h2c' }) }] },
-      }),
+      k8s.serviceAt(name, port, name.includes('h2') ? { appProtocol: 'kubernetes.io/h2c' } : {}),
     ),
     ...['h1-tls', 'h2-tls'].map((name) =>
-      object(GATEWAY_API, 'BackendTLSPolicy', name, { spec: { targetRefs: targetRefs(name), validation } }),
+      k8s.manifest('BackendTLSPolicy', name, { targetRefs: targetRefs(name), validation }),
     ),
-    object(OWN_API, 'TricksterTrafficPolicy', 'fastcgi', {
-      spec: { targetRefs: [{ kind: 'Service', name: 'fastcgi' }], backends: { protocol: 'fastcgi' } },
-    }),
+    k8s.trafficPolicy('fastcgi', { kind: 'Service', name: 'fastcgi' }, { backends: { protocol: 'fastcgi' } }),
   ];
 }
 
@@ -176,20 +161,19 @@ function httpRoute(route: RouteName, revision: number): object {
       revision % 2 === 1 && !isCached(route) && { type: 'ResponseHeaderModifier', responseHeaderModifier },
     ].filter(Boolean),
   }));
-  return object(GATEWAY_API, 'HTTPRoute', route, {
-    spec: { parentRefs: ['http', 'https'].map(listener), rules },
-  });
+  return k8s.manifest('HTTPRoute', route, { parentRefs: ['http', 'https'].map(listener), rules });
 }
 
 function seriesObjects(): readonly object[] {
   const rules = [{ matches: [{ path: { value: '/series' } }], backendRefs: [service('prometheus')] }];
   const targetRefs = [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'series' }];
   return [
-    object(GATEWAY_API, 'HTTPRoute', 'series', {
-      spec: { parentRefs: ['http', 'https'].map(listener), rules },
-    }),
-    object(OWN_API, 'TricksterCachePolicy', 'series', {
-      spec: { targetRefs, handler: 'proxycache', provider: 'prometheus', cacheName: 'redis' },
+    k8s.manifest('HTTPRoute', 'series', { parentRefs: ['http', 'https'].map(listener), rules }),
+    k8s.manifest('TricksterCachePolicy', 'series', {
+      targetRefs,
+      handler: 'proxycache',
+      provider: 'prometheus',
+      cacheName: 'redis',
     }),
   ];
 }
@@ -208,14 +192,10 @@ function policies(route: RouteName): readonly object[] {
   const cache = cacheName === undefined ? { collapse: { mode: 'progressive' } } : { cacheName };
   return [
     ...(Object.keys(traffic).length > 0
-      ? [object(OWN_API, 'TricksterTrafficPolicy', route, { spec: { targetRefs, ...traffic } })]
+      ? [k8s.manifest('TricksterTrafficPolicy', route, { targetRefs, ...traffic })]
       : []),
     ...(isCached(route)
-      ? [
-          object(OWN_API, 'TricksterCachePolicy', route, {
-            spec: { targetRefs, handler: 'proxycache', ...cache },
-          }),
-        ]
+      ? [k8s.manifest('TricksterCachePolicy', route, { targetRefs, handler: 'proxycache', ...cache })]
       : []),
   ];
 }

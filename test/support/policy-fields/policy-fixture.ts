@@ -8,6 +8,7 @@ import { versionSliceOf } from '../app/endpoint-sites.js';
 import { BASIC_OBJECTS, gatewayOn } from '../basic-objects.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
+import * as k8s from '../manifests.js';
 import { Backend } from './backend.js';
 import type { FieldRow } from './field-row.js';
 import { type FixturePorts, Visitor } from './visitor.js';
@@ -95,48 +96,21 @@ function fresh(_request: IncomingMessage, response: ServerResponse): void {
 }
 
 function passwordsFor({ host }: Side): readonly object[] {
-  const metadata = { name: host.replace('.test', ''), namespace: 'shop' };
-  const { name } = metadata;
-  const spec = {
-    targetRefs: [{ kind: 'HTTPRoute', name }],
-    authentication: { basic: { usersFrom: { name } } },
-  };
+  const name = host.replace('.test', '');
   return [
-    { apiVersion: 'v1', kind: 'Secret', metadata, stringData: { ann: PASSWORD, bob: PASSWORD } },
-    { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterTrafficPolicy', metadata, spec },
+    k8s.secret(`shop/${name}`, { ann: PASSWORD, bob: PASSWORD }),
+    k8s.trafficPolicy(`shop/${name}`, name, { authentication: { basic: { usersFrom: { name } } } }),
   ];
 }
 
 function objectsOf({ host, backends }: Side, policy: string, { hasVersions }: FieldRow): readonly object[] {
-  const metadata = { name: host.replace('.test', ''), namespace: 'shop' };
-  const { name } = metadata;
+  const name = host.replace('.test', '');
   const endpoint = backends.map(({ port }) => `127.0.0.1:${String(port)}`).join(', ');
   const settings = parse(`{${policy}}`) as object;
   return [
     ...(hasVersions ? backends.map(({ port }) => versionSliceOf(name, String(port), port)) : []),
-    {
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: hasVersions
-        ? metadata
-        : { ...metadata, annotations: { 'trickstercache.org/endpoint': endpoint } },
-      spec: { ports: [{ port: 80 }] },
-    },
-    {
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'HTTPRoute',
-      metadata,
-      spec: {
-        parentRefs: [{ name: 'gw' }],
-        hostnames: [host],
-        rules: [{ backendRefs: [{ name, port: 80 }] }],
-      },
-    },
-    {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'TricksterCachePolicy',
-      metadata,
-      spec: { targetRefs: [{ kind: 'HTTPRoute', name }], handler: 'proxycache', ...settings },
-    },
+    hasVersions ? k8s.service(`shop/${name}`) : k8s.serviceAt(`shop/${name}`, endpoint),
+    k8s.httpRoute(`shop/${name}`, 'gw', [k8s.ruleTo(name)], { hostnames: [host] }),
+    k8s.cachePolicy(`shop/${name}`, name, { handler: 'proxycache', ...settings }),
   ];
 }

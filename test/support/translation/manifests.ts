@@ -1,4 +1,4 @@
-/** Builds small manifests, and tells how their translation handles a request. */
+/** A Gateway and its routes for tests of translation, and how that translation handles a request. */
 
 import { translateSnapshot } from '../../../src/app/translation/translate-files.js';
 import type { ClusterSnapshot } from '../../../src/control-plane/apis/cluster-snapshot.js';
@@ -14,33 +14,18 @@ import { explainRoute } from '../../../src/engine/pipeline/routing/explain-route
 import { RoutingCompiler, sectionsOf } from '../../../src/engine/pipeline/routing/routing-compiler.js';
 import { loadOptions } from '../../../src/options/load-options.js';
 import type { HttpRule } from '../../../src/shared/ir/http.js';
-import { yamlOf } from '../diff.js';
-import { CONTROLLER_NAME } from './settings.js';
 import { servingControllers } from '../../../src/app/translation/translation-settings.js';
+import * as k8s from '../manifests.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-let seconds = 0;
-
-/** `id` is `namespace/name` or `name`. Objects that are built later are younger. */
-export function manifest(type: string, id: string, spec: Fields, metadata: Fields = {}): Fields {
-  const [name, namespace] = id.split('/').reverse();
-  const [kind, apiVersion = 'gateway.networking.k8s.io/v1'] = type.split(' ');
-  const creationTimestamp = new Date(Date.UTC(2026, 0, 1, 0, 0, seconds++)).toISOString().replace('.000', '');
-  return { apiVersion, kind, metadata: { name, namespace, creationTimestamp, ...metadata }, spec };
-}
-
-export const OUR_CLASS = manifest('GatewayClass', 'trickster', { controllerName: CONTROLLER_NAME });
+export const OUR_CLASS = k8s.gatewayClass();
 export const FROM_ALL = { allowedRoutes: { namespaces: { from: 'All' } } };
 export const HTTP_LISTENER = { name: 'http', port: 80, protocol: 'HTTP', ...FROM_ALL };
 
 export function gatewayManifest(id: string, spec: Fields = {}, metadata: Fields = {}): Fields {
-  return manifest(
-    'Gateway',
-    id,
-    { gatewayClassName: 'trickster', listeners: [HTTP_LISTENER], ...spec },
-    metadata,
-  );
+  const defaults = { gatewayClassName: 'trickster', listeners: [HTTP_LISTENER] };
+  return k8s.dated('Gateway', id, { ...defaults, ...spec }, metadata);
 }
 
 export function routeManifest(
@@ -53,15 +38,15 @@ export function routeManifest(
     namespace: parent.split('/')[0],
     name: parent.split('/')[1],
   }));
-  return manifest('HTTPRoute', id, { parentRefs, hostnames: [host], ...spec }, metadata);
+  return k8s.dated('HTTPRoute', id, { parentRefs, hostnames: [host], ...spec }, metadata);
 }
 
 export function trafficPolicyManifest(id: string, spec: Fields): Fields {
-  return manifest('TricksterTrafficPolicy trickstercache.org/v1alpha1', id, spec);
+  return k8s.dated('TricksterTrafficPolicy', id, spec);
 }
 
 function readManifests(objects: readonly Fields[]): ClusterSnapshot {
-  const { cluster, problems } = readFiles(['-'], Buffer.from(yamlOf(objects)));
+  const { cluster, problems } = readFiles(['-'], Buffer.from(k8s.yamlOf(objects)));
   if (problems.length > 0) throw new Error(problems.map(formatProblem).join('\n'));
   return cluster;
 }

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { stringify } from 'yaml';
 import { IngressFixture } from '../ingress-fixture.js';
 import { SNIPPET_CASES } from './snippet-cases.js';
+import * as k8s from '../../manifests.js';
 import { sendRequest } from '../../send-request.js';
 
 /** What a client sees of each response, by case and request. */
@@ -90,9 +91,7 @@ export async function startSnippetFixture(): Promise<IngressFixture> {
   fixture.service('other', otherBackend);
   const cases = Object.entries(SNIPPET_CASES);
   const data = { 'http-snippet': cases.map(([, { http = '' }]) => http).join('') };
-  fixture.add(
-    stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'nginx', namespace: 'shop' }, data }),
-  );
+  fixture.add(k8s.configMap('shop/nginx', data));
   for (const [name, { server = '', location = '', path = '/' }] of cases) {
     const annotations = stringify({ 'server-snippet': server, 'configuration-snippet': location });
     fixture.ingress(name, annotations, { service, paths: { [path]: 'Prefix' } });

@@ -5,12 +5,12 @@ import type { ClusterSnapshot } from '../../../../src/control-plane/apis/cluster
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import type { SourceGap } from '../../../../src/control-plane/apis/source-gaps.js';
 import type { JsonObject } from '../../../../src/control-plane/kube/client/json.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import {
   FROM_ALL,
   gatewayManifest,
   HTTP_LISTENER,
-  manifest,
   OUR_CLASS,
   routeManifest,
   trafficPolicyManifest,
@@ -21,11 +21,7 @@ import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
 const GAP: readonly SourceGap[] = [{ kind: 'TricksterTrafficPolicy', state: 'stale', blocksChanges: true }];
 const ADMIN_URL = 'http://shop.test/admin';
 const EDGE = gatewayManifest('shop/edge');
-const BASE = [
-  OUR_CLASS,
-  manifest('IngressClass networking.k8s.io/v1', 'web', { controller: CONTROLLER_NAME }),
-  manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
-];
+const BASE = [OUR_CLASS, k8s.ingressClass('web', CONTROLLER_NAME), k8s.service('shop/web')];
 const backendRefs = [{ name: 'web', port: 80 }];
 
 const route = (id: string, value: string, uid = id) =>
@@ -34,9 +30,8 @@ const route = (id: string, value: string, uid = id) =>
     rules: [{ matches: [{ path: { value } }], backendRefs }],
   });
 const ingress = (id: string, path: string, uid = id) => {
-  const paths = [{ path, pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } }];
-  const spec = { ingressClassName: 'web', rules: [{ host: 'shop.test', http: { paths } }] };
-  return manifest('Ingress networking.k8s.io/v1', id, spec, { uid });
+  const spec = { ingressClassName: 'web', rules: [k8s.ingressRule('shop.test', 'web', path)] };
+  return k8s.dated('Ingress', id, spec, { uid });
 };
 
 describe('deletions while a source is not current', () => {
@@ -91,7 +86,7 @@ describe('deletions while a source is not current', () => {
       listeners: [{ name: 'tcp', port: 5432, protocol: 'TCP', ...FROM_ALL }],
     });
     const tcp = (id: string) =>
-      manifest('TCPRoute', id, { parentRefs: [{ name: 'edge' }], rules: [{ backendRefs }] });
+      k8s.dated('TCPRoute', id, { parentRefs: [{ name: 'edge' }], rules: [{ backendRefs }] });
     const [first, second] = [tcp('shop/first'), tcp('shop/second')];
     const upstreams = (...input: Parameters<typeof admit>): number =>
       new TranslatedManifests(admit(...input)).translation.configuration.upstreams.length;
@@ -116,7 +111,7 @@ describe('deletions while a source is not current', () => {
 
   it('revoke the grant of a backend, but not that of a certificate', () => {
     const grant = (kind: string) =>
-      manifest('ReferenceGrant', `shop/${kind.toLowerCase()}`, {
+      k8s.manifest('ReferenceGrant', `shop/${kind.toLowerCase()}`, {
         from: [{ group: 'gateway.networking.k8s.io', kind: 'Gateway', namespace: 'blog' }],
         to: [{ group: '', kind }],
       });
@@ -128,22 +123,19 @@ describe('deletions while a source is not current', () => {
 describe('new objects while a namespace is not current', () => {
   const INFRA: SourceGap = { kind: 'ConfigMap', namespace: 'infra', state: 'stale', blocksChanges: true };
   const parameters = { kind: 'ConfigMap', namespace: 'infra', name: 'class' };
-  const tuned = manifest('GatewayClass', 'tuned', {
-    controllerName: CONTROLLER_NAME,
-    parametersRef: { group: '', ...parameters },
-  });
+  const tuned = k8s.gatewayClass('tuned', { parametersRef: { group: '', ...parameters } });
   const set = (namespace: string) =>
-    manifest('ListenerSet', 'shop/set', {
+    k8s.dated('ListenerSet', 'shop/set', {
       parentRef: { namespace, name: 'edge' },
       listeners: [HTTP_LISTENER],
     });
-  const viaSet = manifest('HTTPRoute', 'shop/new', { parentRefs: [{ kind: 'ListenerSet', name: 'set' }] });
+  const viaSet = k8s.dated('HTTPRoute', 'shop/new', { parentRefs: [{ kind: 'ListenerSet', name: 'set' }] });
   const ofTuned = gatewayManifest('shop/edge', { gatewayClassName: 'tuned' });
   const tls = { certificateRefs: [{ namespace: 'infra', name: 'tls' }] };
   const secure = gatewayManifest('shop/edge', {
     listeners: [{ name: 'https', port: 443, protocol: 'HTTPS', tls }],
   });
-  const ingressClass = manifest('IngressClass networking.k8s.io/v1', 'web', {
+  const ingressClass = k8s.manifest('IngressClass', 'web', {
     controller: CONTROLLER_NAME,
     parameters,
   });
@@ -195,7 +187,7 @@ describe('restrictions while a change of their target waits', () => {
     },
   ];
   const SERVED = Object.entries({
-    class: manifest('GatewayClass', 'tuned', { controllerName: CONTROLLER_NAME, parametersRef }),
+    class: k8s.gatewayClass('tuned', { parametersRef }),
     gateway: gatewayManifest('infra/edge', { gatewayClassName: 'tuned' }),
     healthy: gatewayManifest('infra/other'),
     route: routeManifest('shop/admin', 'admin.test', ['infra/edge'], {
@@ -209,10 +201,10 @@ describe('restrictions while a change of their target waits', () => {
     ofRoute: policy('shop/a', on('HTTPRoute', 'admin')),
     ofSibling: policy('shop/b', on('HTTPRoute', 'web')),
     byLabel: policy('shop/c', { targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { tier: 'admin' } }] }),
-    filter: manifest('TricksterFilter trickstercache.org/v1alpha1', 'shop/check', {
+    filter: k8s.manifest('TricksterFilter', 'shop/check', {
       sourceFrom: { name: 'code' },
     }),
-    source: { ...manifest('ConfigMap v1', 'shop/code', {}), data: {} },
+    source: { ...k8s.manifest('ConfigMap', 'shop/code', {}), data: {} },
   }).map(([name, raw]) => [name, parse(raw)] as const);
   const RESTRICTIONS = ['ofGateway', 'ofHealthy', 'ofRoute', 'ofSibling', 'byLabel', 'filter', 'source'];
 

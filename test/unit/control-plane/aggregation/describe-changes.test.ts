@@ -2,15 +2,10 @@ import { expect } from 'chai';
 
 import { describeChanges } from '../../../../src/control-plane/aggregation/control-pass.js';
 import { EMPTY_CLUSTER } from '../../../../src/control-plane/apis/cluster-snapshot.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 
-const service = (name: string, port = 80) =>
-  objectFrom({
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: { name, namespace: 'ns' },
-    spec: { ports: [{ port }] },
-  });
+const service = (name: string, port = 80) => objectFrom(k8s.service(`ns/${name}`, [{ port }]));
 
 describe('describeChanges', () => {
   it('names what is new, other and gone', () => {

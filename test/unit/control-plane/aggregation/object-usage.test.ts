@@ -8,6 +8,7 @@ import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import { HOST_RECORD_NAME } from '../../../../src/control-plane/graph/conflicts/host-record.js';
 import { isRoute } from '../../../../src/control-plane/translation/foreign-routes.js';
 import { translate } from '../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { arbitraryChange, healthyCluster } from '../../../support/translation/random-cluster.js';
@@ -16,11 +17,7 @@ import { testInput, testSettings } from '../../../support/translation/settings.j
 const [settings, libraries] = [testSettings(), fakeLibraries()];
 const RUNS = Number(process.env['STRESS_CLUSTERS'] ?? '12');
 const hostRecord = 'version 2\n1 x a.test 80\n2 y b.a.test 80,443\n';
-const record = objectFrom({
-  kind: 'ConfigMap',
-  metadata: { namespace: 'infra', name: HOST_RECORD_NAME },
-  data: { hostnames: hostRecord },
-});
+const record = objectFrom(k8s.configMap(`infra/${HOST_RECORD_NAME}`, { hostnames: hostRecord }));
 
 function select(
   objects: Iterable<AnyObject>,
@@ -44,7 +41,7 @@ function outcomeOf(objects: Iterable<AnyObject>): object {
 }
 
 const foreignClass = (name: string): AnyObject =>
-  objectFrom({ kind: 'GatewayClass', metadata: { name }, spec: { controllerName: 'example.net/other' } });
+  objectFrom(k8s.manifest('GatewayClass', name, { controllerName: 'example.net/other' }));
 
 describe('a change beside another controller', function () {
   this.timeout(60_000 + RUNS * 1_000);
@@ -73,16 +70,14 @@ describe('a change beside another controller', function () {
   });
 
   const route = (rule: object, labels = {}): AnyObject =>
-    objectFrom({
-      kind: 'HTTPRoute',
-      metadata: { namespace: 'x', name: 'theirs', labels },
-      spec: { parentRefs: [{ name: 'n1' }], rules: [rule] },
-    });
-  const selecting = objectFrom({
-    kind: 'TricksterCachePolicy',
-    metadata: { namespace: 'x', name: 'selecting' },
-    spec: { targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { cached: 'yes' } }] },
-  });
+    objectFrom(
+      k8s.manifest('HTTPRoute', 'x/theirs', { parentRefs: [{ name: 'n1' }], rules: [rule] }, { labels }),
+    );
+  const selecting = objectFrom(
+    k8s.manifest('TricksterCachePolicy', 'x/selecting', {
+      targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { cached: 'yes' } }],
+    }),
+  );
   for (const [what, edited, matters] of [
     ['a path', route({ matches: [{ path: { value: '/a' } }] }), false],
     ['a Service of its own', route({ backendRefs: [{ name: 'theirs', port: 80 }] }), false],

@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { readDocument } from '../../../../src/control-plane/files/read-document.js';
+import * as k8s from '../../../support/manifests.js';
 
 const TOKENS = [
   ...[
@@ -105,11 +106,7 @@ describe('readDocument', () => {
   });
 
   it('takes JSON as it is, tabs and all', () => {
-    const json = JSON.stringify(
-      { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' }, data: { k: 'x\ty' } },
-      undefined,
-      '\t',
-    );
+    const json = JSON.stringify(k8s.configMap('a', { k: 'x\ty' }), undefined, '\t');
     const reading = readDocument(json);
     expect(reading.problems).to.deep.equal([]);
     expect(reading.objects[0]?.object).to.have.nested.property('data.k', 'x\ty');

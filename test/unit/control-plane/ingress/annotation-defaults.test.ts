@@ -3,12 +3,8 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 
 import { selfSigned, TestAuthority } from '../../../support/certificates.js';
-import {
-  manifest,
-  trafficPolicyManifest,
-  TranslatedManifests,
-} from '../../../support/translation/manifests.js';
-import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
+import * as k8s from '../../../support/manifests.js';
+import { trafficPolicyManifest, TranslatedManifests } from '../../../support/translation/manifests.js';
 import type { HttpRule } from '../../../../src/shared/ir/http.js';
 import { backendNameOf } from '../../../../src/shared/ir/upstream.js';
 
@@ -151,37 +147,21 @@ const WITHOUT_DEFAULT =
   temporal-redirect upstream-hash-by upstream-vhost whitelist-source-range x-forwarded-prefix`.split(/\s+/);
 
 const { certificate, privateKey } = selfSigned(['a.test']);
-const secret = (name: string, type: string, stringData: Annotations): Record<string, unknown> => ({
-  apiVersion: 'v1',
-  kind: 'Secret',
-  metadata: { name, namespace: 'shop' },
-  type,
-  stringData,
-});
+const secret = (name: string, type: string, stringData: Annotations): Record<string, unknown> =>
+  k8s.secret(`shop/${name}`, stringData, type);
 const OTHERS = [
-  manifest('IngressClass networking.k8s.io/v1', 'nginx', { controller: NGINX_CONTROLLER }),
-  manifest('Service v1', 'shop/app', { ports: [{ port: 80 }] }),
+  k8s.ingressClass(),
+  k8s.service('shop/app'),
   secret('site', 'kubernetes.io/tls', { 'tls.crt': certificate, 'tls.key': privateKey }),
   secret('clients', 'Opaque', { 'ca.crt': new TestAuthority().certificate }),
   secret('users', 'Opaque', { auth: 'ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=' }),
 ];
 
 function ingress(name: string, annotations: Annotations): Record<string, unknown> {
-  const paths = [
-    { path: '/', pathType: 'Prefix', backend: { service: { name: 'app', port: { number: 80 } } } },
-  ];
-  const entries = Object.entries(annotations).map(
-    ([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value] as const,
-  );
-  return manifest(
-    'Ingress networking.k8s.io/v1',
+  return k8s.ingress(
     `shop/${name}`,
-    {
-      ingressClassName: 'nginx',
-      tls: [{ hosts: ['a.test'], secretName: 'site' }],
-      rules: [{ host: 'a.test', http: { paths } }],
-    },
-    { annotations: Object.fromEntries(entries), creationTimestamp: '2026-01-01T00:00:00Z' },
+    { tls: [{ hosts: ['a.test'], secretName: 'site' }], rules: [k8s.ingressRule('a.test', 'app')] },
+    { annotations: k8s.nginxAnnotations(annotations), creationTimestamp: '2026-01-01T00:00:00Z' },
   );
 }
 

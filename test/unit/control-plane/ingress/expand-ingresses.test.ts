@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { IngressExpander } from '../../../../src/control-plane/ingress/expand-ingresses.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { CONTROLLER_NAME, testSettings } from '../../../support/translation/settings.js';
 
@@ -9,23 +10,17 @@ const OPTIONS = { controllerName: CONTROLLER_NAME, regexProblem: () => undefined
 describe('IngressExpander', () => {
   it('makes nothing anew for a Service that no Ingress refers to, and follows one that it does', () => {
     const service = (name: string, port: number) =>
-      objectFrom({
-        kind: 'Service',
-        metadata: { name, namespace: 'shop' },
-        spec: { ports: [{ name: 'http', port }] },
-      });
+      objectFrom(k8s.service(`shop/${name}`, [{ name: 'http', port }]));
     const web = service('web', 80);
     const cluster = clusterFrom([
       web,
-      objectFrom({ kind: 'IngressClass', metadata: { name: 'ours' }, spec: { controller: CONTROLLER_NAME } }),
-      objectFrom({
-        kind: 'Ingress',
-        metadata: { name: 'web', namespace: 'shop' },
-        spec: {
+      objectFrom(k8s.ingressClass('ours', CONTROLLER_NAME)),
+      objectFrom(
+        k8s.manifest('Ingress', 'shop/web', {
           ingressClassName: 'ours',
           defaultBackend: { service: { name: 'web', port: { name: 'http' } } },
-        },
-      }),
+        }),
+      ),
     ]);
     const expander = new IngressExpander(testSettings().ingress, OPTIONS);
     const among = (...services: readonly (typeof web)[]) =>
@@ -40,18 +35,19 @@ describe('IngressExpander', () => {
   it('honours annotations of ingress-nginx of a class that old manifests name and nobody has made', () => {
     const { ingress } = testSettings();
     const cluster = clusterFrom([
-      objectFrom({
-        kind: 'Ingress',
-        metadata: {
-          name: 'old',
-          namespace: 'shop',
-          annotations: {
-            'kubernetes.io/ingress.class': 'nginx',
-            'nginx.ingress.kubernetes.io/whitelist-source-range': '10.0.0.0/8',
+      objectFrom(
+        k8s.manifest(
+          'Ingress',
+          'shop/old',
+          { defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
+          {
+            annotations: {
+              'kubernetes.io/ingress.class': 'nginx',
+              'nginx.ingress.kubernetes.io/whitelist-source-range': '10.0.0.0/8',
+            },
           },
-        },
-        spec: { defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
-      }),
+        ),
+      ),
     ]);
     const expander = new IngressExpander({ ...ingress, className: 'nginx' }, OPTIONS);
     const [served] = expander.expand(cluster).ingresses;

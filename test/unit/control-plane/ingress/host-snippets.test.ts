@@ -1,39 +1,30 @@
 import { expect } from 'chai';
 
-import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
 import { createTranslator } from '../../../../src/control-plane/translation/translate.js';
 import { configurationDelta } from '../../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { printedConfiguration } from '../../../../src/shared/ir/printed-configuration.js';
 import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { testInput, testSettings } from '../../../support/translation/settings.js';
 
-const BASICS = [
-  objectFrom({ kind: 'IngressClass', metadata: { name: 'nginx' }, spec: { controller: NGINX_CONTROLLER } }),
-  objectFrom({
-    kind: 'Service',
-    metadata: { name: 'web', namespace: 'shop' },
-    spec: { ports: [{ port: 80 }] },
-  }),
-];
+const BASICS = [objectFrom(k8s.ingressClass()), objectFrom(k8s.service('shop/web'))];
 
 /** Each has statements, a location, a pattern, a variable and inherited headers of its own. */
 function ingressOf(id: number, extra = '') {
-  const backend = { service: { name: 'web', port: { number: 80 } } };
   const annotations = {
     'nginx.ingress.kubernetes.io/server-snippet': `set $v${id} 1; more_set_headers "X-${id}: $v${id}"; ${extra}
       location ~ ^/app-${id}/metrics { more_set_headers "X-Inner: 1"; deny all; }`,
     'nginx.ingress.kubernetes.io/configuration-snippet': `more_set_headers "X-Own: $v${id}";`,
   };
-  return objectFrom({
-    kind: 'Ingress',
-    metadata: { name: `app-${id}`, namespace: 'shop', annotations },
-    spec: {
-      ingressClassName: 'nginx',
-      rules: [{ host: 'shop.test', http: { paths: [{ path: `/app-${id}`, pathType: 'Prefix', backend }] } }],
-    },
-  });
+  return objectFrom(
+    k8s.ingress(
+      `shop/app-${id}`,
+      { rules: [k8s.ingressRule('shop.test', 'web', `/app-${id}`)] },
+      { annotations },
+    ),
+  );
 }
 
 function costOf(count: number, extra = '') {

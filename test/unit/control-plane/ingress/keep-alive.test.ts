@@ -1,27 +1,15 @@
 import { expect } from 'chai';
 
-import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
-import {
-  manifest,
-  trafficPolicyManifest,
-  TranslatedManifests,
-} from '../../../support/translation/manifests.js';
+import * as k8s from '../../../support/manifests.js';
+import { trafficPolicyManifest, TranslatedManifests } from '../../../support/translation/manifests.js';
 
 function isSingleUse(annotations: Record<string, string>, appProtocol: string, backends?: object): boolean {
-  const paths = [
-    { path: '/', pathType: 'Prefix', backend: { service: { name: 'app', port: { number: 80 } } } },
-  ];
-  const spec = { ingressClassName: 'nginx', rules: [{ host: 'a.test', http: { paths } }] };
-  const prefixed = Object.entries(annotations).map(
-    ([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value] as const,
-  );
+  const spec = { ingressClassName: 'nginx', rules: [k8s.ingressRule('a.test', 'app')] };
   const targetRefs = [{ kind: 'Service', name: 'app' }];
   const { upstreams } = new TranslatedManifests([
-    manifest('IngressClass networking.k8s.io/v1', 'nginx', { controller: NGINX_CONTROLLER }),
-    manifest('Service v1', 'shop/app', { ports: [{ port: 80, appProtocol }] }),
-    manifest('Ingress networking.k8s.io/v1', 'shop/site', spec, {
-      annotations: Object.fromEntries(prefixed),
-    }),
+    k8s.ingressClass(),
+    k8s.service('shop/app', [{ port: 80, appProtocol }]),
+    k8s.dated('Ingress', 'shop/site', spec, { annotations: k8s.nginxAnnotations(annotations) }),
     ...(backends ? [trafficPolicyManifest('shop/app', { targetRefs, backends })] : []),
   ]).translation.configuration;
   expect(upstreams).to.have.length(1);

@@ -1,25 +1,19 @@
 import { expect } from 'chai';
 
-import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
-import {
-  manifest,
-  trafficPolicyManifest,
-  TranslatedManifests,
-} from '../../../support/translation/manifests.js';
+import * as k8s from '../../../support/manifests.js';
+import { trafficPolicyManifest, TranslatedManifests } from '../../../support/translation/manifests.js';
 
-type Manifest = ReturnType<typeof manifest>;
+type Manifest = Readonly<Record<string, unknown>>;
 
 const NGINX = 'nginx.ingress.kubernetes.io/';
 const ENDPOINT = { 'trickstercache.org/endpoint': '127.0.0.1:8000' };
 const REQUIRED = { 'trickstercache.org/required-policies': 'office, login' };
 
 function ingress(name: string, annotations: Readonly<Record<string, string>>): readonly Manifest[] {
-  const backend = { service: { name, port: { number: 80 } } };
-  const paths = [{ path: '/app', pathType: 'Prefix', backend }];
-  const spec = { ingressClassName: 'nginx', rules: [{ host: 'shop.test', http: { paths } }] };
+  const spec = { ingressClassName: 'nginx', rules: [k8s.ingressRule('shop.test', name, '/app')] };
   return [
-    manifest('Service v1', `shop/${name}`, { ports: [{ port: 80 }] }, { annotations: ENDPOINT }),
-    manifest('Ingress networking.k8s.io/v1', `shop/${name}`, spec, { annotations }),
+    k8s.service(`shop/${name}`, [{ port: 80 }], { annotations: ENDPOINT }),
+    k8s.dated('Ingress', `shop/${name}`, spec, { annotations }),
   ];
 }
 
@@ -30,9 +24,7 @@ const policy = (name: string): Manifest =>
   });
 
 function translate(...objects: readonly Manifest[]): TranslatedManifests {
-  const ingressClass = manifest('IngressClass networking.k8s.io/v1', 'nginx', {
-    controller: NGINX_CONTROLLER,
-  });
+  const ingressClass = k8s.ingressClass();
   return new TranslatedManifests([ingressClass, ...objects]);
 }
 

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { ingressSecrets } from '../../../../src/control-plane/secrets/named-secrets.js';
 import type { PlannedStatus } from '../../../../src/control-plane/planning/status-plan.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 
 function ingress(name: string, annotations: object) {
@@ -9,8 +10,7 @@ function ingress(name: string, annotations: object) {
     tls: [{ hosts: ['a.test'], secretName: `${name}-tls` }],
     defaultBackend: { service: { name: 'web', port: { number: 80 } } },
   };
-  const metadata = { name, namespace: 'shop', annotations };
-  return objectFrom({ apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', metadata, spec }, 'strict');
+  return objectFrom(k8s.manifest('Ingress', `shop/${name}`, spec, { annotations }), 'strict');
 }
 
 describe('ingressSecrets', () => {

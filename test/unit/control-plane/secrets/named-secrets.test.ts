@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 
 import { NamedSecrets } from '../../../../src/control-plane/secrets/named-secrets.js';
+import * as k8s from '../../../support/manifests.js';
 import { planned } from '../../../support/status/plans.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 
@@ -11,11 +12,7 @@ const SERVED = [
 
 function clusterNaming(secretName: string) {
   return clusterFrom([
-    objectFrom({
-      kind: 'Ingress',
-      metadata: SHOP,
-      spec: { tls: [{ secretName }], rules: [{ host: 'a.test' }] },
-    }),
+    objectFrom(k8s.manifest('Ingress', 'ns/shop', { tls: [{ secretName }], rules: [{ host: 'a.test' }] })),
   ]);
 }
 

@@ -19,13 +19,13 @@ import {
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
 import { MemoryApi } from '../../../support/kube/memory-api.js';
 import { recordingLogger } from '../../../support/kube/objects.js';
+import * as k8s from '../../../support/manifests.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import {
   gatewayManifest,
   HTTP_LISTENER,
-  manifest,
   OUR_CLASS,
   routeManifest,
 } from '../../../support/translation/manifests.js';
@@ -41,15 +41,12 @@ const route = (id: string, host: string, creationTimestamp: string) =>
 const ingress = (id: string, host: string, creationTimestamp: string) => {
   const paths = [{ backend: { service: { name: 'web', port: { number: 80 } } } }];
   const spec = { ingressClassName: 'web', rules: [{ host, http: { paths } }] };
-  return manifest('Ingress networking.k8s.io/v1', id, spec, { creationTimestamp });
+  return k8s.manifest('Ingress', id, spec, { creationTimestamp });
 };
 const gateway = (id: string, hostname: string, creationTimestamp: string) =>
   gatewayManifest(id, { listeners: [{ ...HTTP_LISTENER, hostname }] }, { creationTimestamp });
 const UNREAD: SourceGap = { kind: 'HTTPRoute', namespace: 'data', state: 'unreadable', blocksChanges: true };
-const BASE = [
-  OUR_CLASS,
-  manifest('IngressClass networking.k8s.io/v1', 'web', { controller: CONTROLLER_NAME }),
-];
+const BASE = [OUR_CLASS, k8s.ingressClass('web', CONTROLLER_NAME)];
 
 describe('the record of hostnames', () => {
   let api: MemoryApi;

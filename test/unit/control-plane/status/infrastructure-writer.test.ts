@@ -8,20 +8,15 @@ import {
 import { refusal } from '../../../../src/control-plane/kube/client/kube-api-error.js';
 import { overlayServiceProblems } from '../../../../src/control-plane/status/overlay-service-problems.js';
 import type { Translation } from '../../../../src/control-plane/translation/translation.js';
+import * as k8s from '../../../support/manifests.js';
 import { ServiceCluster } from '../../../support/status/service-cluster.js';
-import {
-  HTTP_LISTENER,
-  OUR_CLASS,
-  gatewayManifest,
-  manifest,
-} from '../../../support/translation/manifests.js';
-import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
+import { HTTP_LISTENER, OUR_CLASS, gatewayManifest } from '../../../support/translation/manifests.js';
 
 const PODS = { app: 'edge' };
 const RANGES = ['192.0.2.0/24'];
 
 const published = (...ports: readonly number[]) =>
-  manifest('Service v1', 'system/edge', {
+  k8s.manifest('Service', 'system/edge', {
     type: 'LoadBalancer',
     selector: PODS,
     loadBalancerSourceRanges: RANGES,
@@ -30,15 +25,10 @@ const published = (...ports: readonly number[]) =>
 const BASE = [
   OUR_CLASS,
   published(80),
-  manifest('GatewayClass', 'dedicated', {
-    controllerName: CONTROLLER_NAME,
+  k8s.gatewayClass('dedicated', {
     parametersRef: { group: '', kind: 'ConfigMap', namespace: 'system', name: 'dedicated' },
   }),
-  {
-    kind: 'ConfigMap',
-    metadata: { namespace: 'system', name: 'dedicated' },
-    data: { addressing: 'service' },
-  },
+  k8s.configMap('system/dedicated', { addressing: 'service' }),
 ];
 const dedicated = (id: string, spec = {}, metadata = {}) =>
   gatewayManifest(id, { gatewayClassName: 'dedicated', ...spec }, metadata);
@@ -48,8 +38,8 @@ const serviceOf = (
   targetPort: number,
   { name = serviceNameOf(gateway), selector = PODS } = {},
 ) => ({
-  ...manifest(
-    'Service v1',
+  ...k8s.manifest(
+    'Service',
     `system/${name}`,
     { type: 'LoadBalancer', selector, ports: [{ name: 'tcp-80', port: 80, targetPort }] },
     { annotations: { [GATEWAY_ANNOTATION]: gateway } },
@@ -199,14 +189,14 @@ describe('InfrastructureWriter', () => {
     const first = new ServiceCluster([...BASE, labelled]);
     await first.settle();
     const name = first.writes.join().replace('PATCH ', '');
-    const cluster = new ServiceCluster([...BASE, labelled, manifest('Service v1', `shop/${name}`, {})]);
+    const cluster = new ServiceCluster([...BASE, labelled, k8s.manifest('Service', `shop/${name}`, {})]);
     await cluster.settle();
     expect(cluster.writes).to.deep.equal([]);
     expect(problemsOf(cluster)).to.contain('another Service has that name');
   });
 
   describe('invariant 14: deletes the Service of a Gateway', () => {
-    const FOREIGN_CLASS = manifest('GatewayClass', 'foreign', { controllerName: 'example.com/other' });
+    const FOREIGN_CLASS = k8s.manifest('GatewayClass', 'foreign', { controllerName: 'example.com/other' });
     const own = serviceOf('shop/shop', 10_000);
     const ofClass = (gatewayClassName: string) => gatewayManifest('shop/shop', { gatewayClassName });
     const cases = [

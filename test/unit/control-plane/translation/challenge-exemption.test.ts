@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
+import * as k8s from '../../../support/manifests.js';
 import {
   gatewayManifest,
-  manifest,
   OUR_CLASS,
   routeManifest,
   trafficPolicyManifest,
@@ -26,7 +26,7 @@ function requiresLogin(changes: readonly object[], rewriterTargets?: readonly ob
   const { routes, accessControls } = new TranslatedManifests([
     OUR_CLASS,
     gatewayManifest('shop/edge'),
-    manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
+    k8s.service('shop/web'),
     routeManifest('shop/solver', 'shop.test', ['shop/edge'], { rules }),
     trafficPolicyManifest('shop/login', {
       targetRefs: [GATEWAY],

@@ -3,12 +3,9 @@ import { expect } from 'chai';
 import { translateSnapshot } from '../../../../src/app/translation/translate-files.js';
 import { withMissingClasses } from '../../../../src/control-plane/ingress/migrate/classes-in-files.js';
 import { parseOptions } from '../../../../src/options/parse-options.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
-import {
-  manifest,
-  TranslatedManifests,
-  trafficPolicyManifest,
-} from '../../../support/translation/manifests.js';
+import { TranslatedManifests, trafficPolicyManifest } from '../../../support/translation/manifests.js';
 import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
 
 const MIDDLEWARES = 'traefik.ingress.kubernetes.io/router.middlewares';
@@ -19,14 +16,11 @@ function serve(
   controller = CONTROLLER_NAME,
   ...more: readonly Record<string, unknown>[]
 ) {
-  const paths = [
-    { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
-  ];
-  const spec = { ingressClassName: 'edge', rules: [{ host: 'shop.test', http: { paths } }] };
+  const spec = { ingressClassName: 'edge', rules: [k8s.ingressRule('shop.test', 'web')] };
   const served = new TranslatedManifests([
-    manifest('IngressClass networking.k8s.io/v1', 'edge', { controller }),
-    manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
-    manifest('Ingress networking.k8s.io/v1', 'shop/web', spec, { annotations }),
+    k8s.ingressClass('edge', controller),
+    k8s.service('shop/web'),
+    k8s.dated('Ingress', 'shop/web', spec, { annotations }),
     ...more,
   ]);
   const events = served.translation.events.filter(
@@ -99,15 +93,14 @@ describe('an Ingress with annotations of another controller', () => {
 describe('a restriction of another controller beside an open Ingress', () => {
   const PLUGINS = { 'konghq.com/plugins': 'key-auth' };
   const ingress = (name: string, path: string, pathType: string, annotations: object = {}) => {
-    const paths = [{ path, pathType, backend: { service: { name, port: { number: 80 } } } }];
-    const spec = { ingressClassName: 'edge', rules: [{ host: 'shop.test', http: { paths } }] };
-    return manifest('Ingress networking.k8s.io/v1', `shop/${name}`, spec, { annotations });
+    const spec = { ingressClassName: 'edge', rules: [k8s.ingressRule('shop.test', name, path, pathType)] };
+    return k8s.dated('Ingress', `shop/${name}`, spec, { annotations });
   };
   const site = (admin: Record<string, unknown>, ofService: object = {}, controller = CONTROLLER_NAME) =>
     new TranslatedManifests([
-      manifest('IngressClass networking.k8s.io/v1', 'edge', { controller }),
-      manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
-      manifest('Service v1', 'shop/admin', { ports: [{ port: 80 }] }, { annotations: ofService }),
+      k8s.ingressClass('edge', controller),
+      k8s.service('shop/web'),
+      k8s.service('shop/admin', [{ port: 80 }], { annotations: ofService }),
       ingress('web', '/', 'Prefix'),
       admin,
     ]);
@@ -149,7 +142,7 @@ describe('an access annotation of another controller in a class without an Ingre
       const spec = { defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
       const annotations = { 'kubernetes.io/ingress.class': name, [MIDDLEWARES]: 'auth' };
       const cluster = clusterFrom([
-        objectFrom(manifest('Ingress networking.k8s.io/v1', 'shop/web', spec, { annotations }), 'tolerant'),
+        objectFrom(k8s.dated('Ingress', 'shop/web', spec, { annotations }), 'tolerant'),
       ]);
       for (const input of [cluster, withMissingClasses(cluster)])
         expect(JSON.stringify([...translateSnapshot(options, input).events])).to.include(

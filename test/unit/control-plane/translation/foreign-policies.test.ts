@@ -1,10 +1,10 @@
 import { expect } from 'chai';
+import * as k8s from '../../../support/manifests.js';
 import {
   HTTP_LISTENER,
   OUR_CLASS,
   TranslatedManifests,
   gatewayManifest,
-  manifest,
   routeManifest,
   trafficPolicyManifest,
 } from '../../../support/translation/manifests.js';
@@ -111,13 +111,13 @@ describe('an access policy of another implementation', () => {
   ];
   for (const [title, type, id, spec, closes] of cases) {
     it(`${title} ${closes ? 'closes' : 'does not close'} the route`, () => {
-      expect(isClosed([manifest(type, id, { ...spec })])).to.equal(closes);
+      expect(isClosed([k8s.dated(type, id, { ...spec })])).to.equal(closes);
     });
   }
 
   const [onRoute, onOld] = [
-    manifest(ENVOY, 'shop/login', { ...ROUTE, ...DENY }),
-    manifest(ENVOY, 'shop/login', { ...OLD, ...DENY }),
+    k8s.dated('SecurityPolicy gateway.envoyproxy.io/v1alpha1', 'shop/login', { ...ROUTE, ...DENY }),
+    k8s.dated('SecurityPolicy gateway.envoyproxy.io/v1alpha1', 'shop/login', { ...OLD, ...DENY }),
   ];
 
   it('is replaced by an access policy of ours, also by one with a selector', () => {
@@ -151,7 +151,10 @@ describe('an access policy of another implementation', () => {
   it('selects a Gateway of ours only by a label for the pods of a gateway', () => {
     const gateway = { labels: { app: 'shop', istio: 'ingressgateway', chart: 'istio-ingress' } };
     const closes = (matchLabels: object) =>
-      isClosed([manifest(ISTIO, 'shop/p', { selector: { matchLabels } })], { gateway });
+      isClosed(
+        [k8s.dated('AuthorizationPolicy security.istio.io/v1', 'shop/p', { selector: { matchLabels } })],
+        { gateway },
+      );
     expect(closes({ app: 'shop' })).to.equal(false);
     expect(closes({ app: 'shop', 'istio.io/gateway-name': 'edge' })).to.equal(true);
     expect(closes({ istio: 'ingressgateway' })).to.equal(true);
@@ -177,7 +180,7 @@ describe('an access policy of another implementation', () => {
       const closes = (policy: Readonly<Record<string, unknown>>, parents: object) =>
         new TranslatedManifests([
           OUR_CLASS,
-          { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop', labels: { team: 'shop' } } },
+          k8s.manifest('Namespace', 'shop', undefined, { labels: { team: 'shop' } }),
           gatewayManifest('shop/edge', { defaultScope: 'All' }),
           gatewayManifest(
             'other/old',
@@ -188,14 +191,16 @@ describe('an access policy of another implementation', () => {
             },
             { labels: { app: 'old' } },
           ),
-          manifest('HTTPRoute', 'shop/admin', { hostnames: ['admin.test'], ...parents }),
+          k8s.dated('HTTPRoute', 'shop/admin', { hostnames: ['admin.test'], ...parents }),
           policy,
         ])
           .statusOf('HTTPRoute shop/admin')
           .includes('PolicyNotApplied');
       for (const policy of [
-        manifest(ENVOY, 'other/p', { ...OLD, ...DENY }),
-        manifest(ISTIO, 'other/p', { selector: { matchLabels: { app: 'old' } } }),
+        k8s.dated('SecurityPolicy gateway.envoyproxy.io/v1alpha1', 'other/p', { ...OLD, ...DENY }),
+        k8s.dated('AuthorizationPolicy security.istio.io/v1', 'other/p', {
+          selector: { matchLabels: { app: 'old' } },
+        }),
       ]) {
         expect(closes(policy, { useDefaultGateways: 'All' })).to.equal(asDefault);
         expect(
@@ -209,11 +214,11 @@ describe('an access policy of another implementation', () => {
     const { translation } = new TranslatedManifests([
       OUR_CLASS,
       gatewayManifest('shop/edge', { listeners: [{ name: 'db', port: 5432, protocol: 'TCP' }] }),
-      manifest('TCPRoute', 'shop/db', {
+      k8s.dated('TCPRoute', 'shop/db', {
         parentRefs: [{ name: 'edge' }],
         rules: [{ backendRefs: [{ name: 'db', port: 5432 }] }],
       }),
-      manifest(ISTIO, 'shop/p', GATEWAY),
+      k8s.dated('AuthorizationPolicy security.istio.io/v1', 'shop/p', GATEWAY),
     ]);
     expect(translation.configuration.listeners[0]?.servers[0]?.application).to.deep.equal({
       type: 'stream',

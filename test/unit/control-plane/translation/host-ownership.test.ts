@@ -1,21 +1,19 @@
 import { expect } from 'chai';
 import { issueCertificate } from '../../../../src/shared/formats/tls/issue-certificate.js';
-import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
 import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
-import { yamlOf } from '../../../support/diff.js';
+import * as k8s from '../../../support/manifests.js';
 import {
   FROM_ALL,
   HTTP_LISTENER,
   OUR_CLASS,
   TranslatedManifests,
   gatewayManifest,
-  manifest,
   routeManifest,
 } from '../../../support/translation/manifests.js';
 
 type Manifest = Readonly<Record<string, unknown>>;
 
-const NGINX = manifest('IngressClass networking.k8s.io/v1', 'nginx', { controller: NGINX_CONTROLLER });
+const NGINX = k8s.ingressClass();
 const TOKEN = '/.well-known/acme-challenge/LoqXcYV8q5ONbJQxbmR7SCTNo3tiAXDfowyjxAjEuX0';
 const alias = (pattern: string) => ({
   annotations: {
@@ -28,15 +26,16 @@ function ingress(
   id: string,
   host: string,
   metadata: Manifest = {},
-  { path = '/', ...spec }: Manifest = {},
+  { path = '/', ...spec }: Manifest & { path?: string } = {},
 ): Manifest {
-  const paths = [
-    { path, pathType: 'ImplementationSpecific', backend: { service: { name: 'web', port: { number: 80 } } } },
-  ];
-  return manifest(
-    'Ingress networking.k8s.io/v1',
+  return k8s.dated(
+    'Ingress',
     id,
-    { ingressClassName: 'nginx', rules: [{ host, http: { paths } }], ...spec },
+    {
+      ingressClassName: 'nginx',
+      rules: [k8s.ingressRule(host, 'web', path, 'ImplementationSpecific')],
+      ...spec,
+    },
     metadata,
   );
 }
@@ -109,7 +108,7 @@ describe('an ACME solver for a host of another namespace', () => {
       allowedListeners: { namespaces: { from: 'All' } },
     });
   const set = (namespace: string, port = 443) =>
-    manifest('ListenerSet', `${namespace}/own`, {
+    k8s.dated('ListenerSet', `${namespace}/own`, {
       parentRef: { namespace: 'infra', name: 'edge' },
       listeners: [{ ...https(HOST, namespace), port }],
     });
@@ -220,13 +219,7 @@ describe('a host that is served only over HTTPS', () => {
     parentRefs: [{ namespace: 'infra', name: 'edge', sectionName }],
   });
   const site = (metadata: Manifest = {}) => [
-    {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { namespace: 'infra', name: 'tls' },
-      type: 'kubernetes.io/tls',
-      stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
-    },
+    k8s.tlsSecret('infra/tls', { certificate, privateKey }),
     gatewayManifest('infra/edge', {
       listeners: [
         HTTP_LISTENER,
@@ -313,7 +306,7 @@ describe('a host that is served only over HTTPS', () => {
 
   it('is named by validate, with the owner', () => {
     for (const host of [HOST, undefined]) {
-      const standardInput = Buffer.from(yamlOf([OUR_CLASS, ...site(), plain('evil/x', host)]));
+      const standardInput = Buffer.from(k8s.yamlOf([OUR_CLASS, ...site(), plain('evil/x', host)]));
       expect(validateCommand(['-'], { standardInput }).text).to.match(
         /evil\/x.*shop\.example\.com belongs to routes in namespace shop, which serve it over HTTPS/,
       );

@@ -1,25 +1,23 @@
 import { expect } from 'chai';
 
-import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
-import { TranslatedManifests, manifest } from '../../../support/translation/manifests.js';
+import * as k8s from '../../../support/manifests.js';
+import { TranslatedManifests } from '../../../support/translation/manifests.js';
 
-const NGINX = manifest('IngressClass networking.k8s.io/v1', 'nginx', { controller: NGINX_CONTROLLER });
+const NGINX = k8s.ingressClass();
 const backend = (name: string) => ({ service: { name, port: { number: 80 } } });
 
-function ingress(name: string, paths: readonly string[], annotations: object = {}, spec: object = {}) {
+function ingress(
+  name: string,
+  paths: readonly string[],
+  annotations: Record<string, string> = {},
+  spec: object = {},
+) {
   const http = { paths: paths.map((path) => ({ path, pathType: 'Prefix', backend: backend('gone') })) };
-  return manifest(
-    'Ingress networking.k8s.io/v1',
+  return k8s.dated(
+    'Ingress',
     `shop/${name}`,
     { ingressClassName: 'nginx', rules: [{ host: 'shop.test', http }], ...spec },
-    {
-      annotations: Object.fromEntries(
-        Object.entries(annotations).map(([key, value]) => [
-          `nginx.ingress.kubernetes.io/${key}`,
-          value as unknown,
-        ]),
-      ),
-    },
+    { annotations: k8s.nginxAnnotations(annotations) },
   );
 }
 

@@ -1,28 +1,26 @@
 import { expect } from 'chai';
 import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
-import { diffOf, yamlOf } from '../../../support/diff.js';
+import { diffOf } from '../../../support/diff.js';
+import * as k8s from '../../../support/manifests.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 import {
   OUR_CLASS,
   TranslatedManifests,
   gatewayManifest,
-  manifest,
   routeManifest,
 } from '../../../support/translation/manifests.js';
-import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
 
 const SCHEME = { 'service.beta.kubernetes.io/aws-load-balancer-scheme': 'internal' };
 const INTERNAL = { infrastructure: { annotations: SCHEME } };
 
 const classWith = (data: object) => [
-  manifest('GatewayClass', 'other', {
-    controllerName: CONTROLLER_NAME,
+  k8s.gatewayClass('other', {
     parametersRef: { group: '', kind: 'ConfigMap', namespace: 'infra', name: 'other' },
   }),
-  { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'infra', name: 'other' }, data },
+  k8s.configMap('infra/other', data),
 ];
 const published = (annotations: object) => ({
-  ...manifest('Service v1', 'system/edge', { type: 'LoadBalancer', ports: [{ port: 80 }] }, { annotations }),
+  ...k8s.manifest('Service', 'system/edge', { type: 'LoadBalancer', ports: [{ port: 80 }] }, { annotations }),
   status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } },
 });
 const site = (internal: object, parent = 'infra/internal') => [
@@ -98,7 +96,7 @@ describe('a Gateway that requests another address than the shared one', () => {
 
   it('fails validate, which only notes that Gateways share an address', () => {
     const validate = (spec: object) =>
-      validateCommand(['-'], { standardInput: Buffer.from(yamlOf(site(spec))), strict: true });
+      validateCommand(['-'], { standardInput: Buffer.from(k8s.yamlOf(site(spec))), strict: true });
     expect(validate(INTERNAL)).to.include({ exitCode: 1 });
     expect(validate({}).text).to.contain('shares its address and port 80/TCP with Gateway infra/external');
     expect(validate({})).to.include({ exitCode: 0 });
@@ -106,7 +104,7 @@ describe('a Gateway that requests another address than the shared one', () => {
 
   it('passes validate in the installed dedicated class, whose manifest is not among the files', () => {
     const objects = site({ ...INTERNAL, gatewayClassName: 'trickster-dedicated' });
-    const { text, exitCode } = validateCommand(['-'], { standardInput: Buffer.from(yamlOf(objects)) });
+    const { text, exitCode } = validateCommand(['-'], { standardInput: Buffer.from(k8s.yamlOf(objects)) });
     expect(text).not.to.match(/AddressNot|shares its address/);
     expect(exitCode).to.equal(0);
   });
@@ -116,7 +114,7 @@ describe('diff of addresses', () => {
   const dedicated = { ...INTERNAL, gatewayClassName: 'other' };
   const unprotected = (before: readonly object[], after: readonly object[]): readonly string[] => {
     const [old = '', changed = ''] = [before, after].map((objects) =>
-      yamlOf([...classWith({ addressing: 'service' }), ...objects]),
+      k8s.yamlOf([...classWith({ addressing: 'service' }), ...objects]),
     );
     return diffOf(old, changed).findings.flatMap(({ kind, subject }) =>
       kind === 'unprotected' ? [subject] : [],
@@ -138,7 +136,7 @@ describe('diff of addresses', () => {
         rules: [{ filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https' } }] }],
       };
       const [old = '', changed = ''] = ['wiki.test', 'docs.test'].map((host) =>
-        yamlOf([
+        k8s.yamlOf([
           ...classWith({ addressing: 'service' }),
           ...site(spec),
           routeManifest('ops/wiki', host, ['infra/internal'], redirect),
@@ -199,7 +197,7 @@ describe('diff of addresses', () => {
       'kubernetes: { published_service: { namespace: system, name: edge } }',
     );
     const [old = '', changed = ''] = ['true', 'false'].map((value) =>
-      yamlOf([published({ [azure]: value }), ...site({})]),
+      k8s.yamlOf([published({ [azure]: value }), ...site({})]),
     );
     const { findings } = diffOf(old, changed, { config });
     directory.remove();
@@ -208,7 +206,10 @@ describe('diff of addresses', () => {
   });
 
   it('is inconclusive for a Gateway whose AddressPool is missing', () => {
-    const objects = yamlOf([...classWith({ addressing: 'pool' }), ...site({ gatewayClassName: 'other' })]);
+    const objects = k8s.yamlOf([
+      ...classWith({ addressing: 'pool' }),
+      ...site({ gatewayClassName: 'other' }),
+    ]);
     expect(diffOf(objects, objects).inconclusive.map(({ subject }) => subject)).to.deep.equal([
       'Gateway infra/internal',
     ]);

@@ -1,25 +1,19 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { gatewayManifest, manifest, TranslatedManifests } from '../../../support/translation/manifests.js';
-import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
+import * as k8s from '../../../support/manifests.js';
+import { gatewayManifest, TranslatedManifests } from '../../../support/translation/manifests.js';
 
 const IBM = 'service.kubernetes.io/ibm-load-balancer-cloud-provider-ip-type';
 
 function dedicated(published: object, own: object = {}) {
   const { translation } = new TranslatedManifests([
-    manifest('GatewayClass', 'own', {
-      controllerName: CONTROLLER_NAME,
+    k8s.gatewayClass('own', {
       parametersRef: { group: '', kind: 'ConfigMap', namespace: 'infra', name: 'own' },
     }),
-    {
-      apiVersion: 'v1',
-      kind: 'ConfigMap',
-      metadata: { namespace: 'infra', name: 'own' },
-      data: { addressing: 'service' },
-    },
-    manifest(
-      'Service v1',
+    k8s.configMap('infra/own', { addressing: 'service' }),
+    k8s.manifest(
+      'Service',
       'system/edge',
       { type: 'LoadBalancer', selector: { app: 'edge' }, ports: [{ port: 80 }] },
       { annotations: published },

@@ -2,22 +2,16 @@ import { expect } from 'chai';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import { createTranslator } from '../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
-import { CONTROLLER_NAME, testInput, testSettings } from '../../../support/translation/settings.js';
+import { testInput, testSettings } from '../../../support/translation/settings.js';
 
 const POD = { namespace: 'infra', name: 'gateway-0' };
 
 function slice(namespace: string, service: string, endpoints: readonly object[]): AnyObject {
-  const metadata = { name: service, namespace, labels: { 'kubernetes.io/service-name': service } };
   const numbered = endpoints.map((endpoint, index) => ({ addresses: [`10.0.0.${index + 1}`], ...endpoint }));
-  return objectFrom({
-    kind: 'EndpointSlice',
-    metadata,
-    addressType: 'IPv4',
-    ports: [{ port: 80 }],
-    endpoints: numbered,
-  });
+  return objectFrom(k8s.endpointSlice(`${namespace}/${service}`, service, [{ port: 80 }], numbered));
 }
 
 const own = (zone: string): AnyObject =>
@@ -30,20 +24,11 @@ function distances(
   spec: object = {},
   passes: readonly AnyObject[][] = [[own('a')]],
 ): unknown {
-  const metadata = { name: 'shop', namespace: 'shop' };
   const objects = [
-    { kind: 'GatewayClass', metadata: { name: 'lab' }, spec: { controllerName: CONTROLLER_NAME } },
-    {
-      kind: 'Gateway',
-      metadata,
-      spec: { gatewayClassName: 'lab', listeners: [{ name: 'http', port: 80, protocol: 'HTTP' }] },
-    },
-    {
-      kind: 'HTTPRoute',
-      metadata,
-      spec: { parentRefs: [{ name: 'shop' }], rules: [{ backendRefs: [{ name: 'shop', port: 80 }] }] },
-    },
-    { kind: 'Service', metadata, spec: { ports: [{ port: 80 }], ...spec } },
+    k8s.gatewayClass('lab'),
+    k8s.gateway('shop/shop', [{ name: 'http', port: 80, protocol: 'HTTP' }], { gatewayClassName: 'lab' }),
+    k8s.httpRoute('shop/shop', 'shop', [k8s.ruleTo('shop')]),
+    k8s.manifest('Service', 'shop/shop', { ports: [{ port: 80 }], ...spec }),
   ].map((raw) => objectFrom(raw));
   const fixed = [...objects, slice('shop', 'shop', endpoints)];
   const translator = createTranslator(testSettings({ replica: { pod: POD } }), fakeLibraries());

@@ -6,21 +6,17 @@ import { splitDelta } from '../../../../src/engine/runtime/data-plane/delta-part
 import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
 import { sortedBy } from '../../../../src/shared/util/collections/collections.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { healthyCluster } from '../../../support/translation/random-cluster.js';
 import { testInput, testSettings } from '../../../support/translation/settings.js';
 
 function routeWithService(name: string, value: string): readonly AnyObject[] {
-  const metadata = { name, namespace: 'x' };
   const rules = [{ matches: [{ path: { value } }], backendRefs: [{ name, port: 80 }] }];
   return [
-    objectFrom({ kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } }),
-    objectFrom({
-      kind: 'HTTPRoute',
-      metadata,
-      spec: { parentRefs: [{ name: 'n0' }], hostnames: [`${name}.x.test`], rules },
-    }),
+    objectFrom(k8s.service(`x/${name}`)),
+    objectFrom(k8s.httpRoute(`x/${name}`, 'n0', rules, { hostnames: [`${name}.x.test`] })),
   ];
 }
 

@@ -1,9 +1,10 @@
 import { expect } from 'chai';
 
 import { translate } from '../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
-import { CONTROLLER_NAME, testInput, testSettings } from '../../../support/translation/settings.js';
+import { testInput, testSettings } from '../../../support/translation/settings.js';
 
 describe('messages', () => {
   it('are cut to what the API takes', () => {
@@ -12,27 +13,22 @@ describe('messages', () => {
       port: 80,
     }));
     const objects = [
-      objectFrom({
-        kind: 'GatewayClass',
-        metadata: { name: 'lab' },
-        spec: { controllerName: CONTROLLER_NAME },
-      }),
-      objectFrom({
-        kind: 'Gateway',
-        metadata: { name: 'edge', namespace: 'infra' },
-        spec: { gatewayClassName: 'lab', listeners: [{ name: 'http', port: 80, protocol: 'HTTP' }] },
-      }),
-      objectFrom({
-        kind: 'HTTPRoute',
-        metadata: { name: 'shop', namespace: 'infra' },
-        spec: {
-          parentRefs: [{ name: 'edge' }],
-          rules: Array.from({ length: 16 }, (_, index) => ({
+      objectFrom(k8s.gatewayClass('lab')),
+      objectFrom(
+        k8s.gateway('infra/edge', [{ name: 'http', port: 80, protocol: 'HTTP' }], {
+          gatewayClassName: 'lab',
+        }),
+      ),
+      objectFrom(
+        k8s.httpRoute(
+          'infra/shop',
+          'edge',
+          Array.from({ length: 16 }, (_, index) => ({
             matches: [{ path: { value: `/${index}` } }],
             backendRefs,
           })),
-        },
-      }),
+        ),
+      ),
     ];
     const { statuses } = translate(testSettings(), fakeLibraries(), testInput(clusterFrom(objects)));
     const route = statuses.find(({ object }) => object.kind === 'HTTPRoute');

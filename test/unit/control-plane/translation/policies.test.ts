@@ -3,36 +3,29 @@ import fc from 'fast-check';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
-import { CONTROLLER_NAME, testInput, testSettings } from '../../../support/translation/settings.js';
+import { testInput, testSettings } from '../../../support/translation/settings.js';
 
 const base: readonly AnyObject[] = [
-  objectFrom({ kind: 'GatewayClass', metadata: { name: 'lab' }, spec: { controllerName: CONTROLLER_NAME } }),
+  objectFrom(k8s.gatewayClass('lab')),
   ...['one', 'two'].map((name, index) =>
-    objectFrom({
-      kind: 'Gateway',
-      metadata: { name, namespace: 'ns' },
-      spec: { gatewayClassName: 'lab', listeners: [{ name: 'http', port: 80 + index, protocol: 'HTTP' }] },
-    }),
+    objectFrom(
+      k8s.gateway(`ns/${name}`, [{ name: 'http', port: 80 + index, protocol: 'HTTP' }], {
+        gatewayClassName: 'lab',
+      }),
+    ),
   ),
+  ...['a', 'b'].map((name) => objectFrom(k8s.service(`ns/${name}`, [{ name: 'web', port: 80 }]))),
   ...['a', 'b'].map((name) =>
-    objectFrom({
-      kind: 'Service',
-      metadata: { name, namespace: 'ns' },
-      spec: { ports: [{ name: 'web', port: 80 }] },
-    }),
-  ),
-  ...['a', 'b'].map((name) =>
-    objectFrom({
-      kind: 'HTTPRoute',
-      metadata: { name, namespace: 'ns' },
-      spec: {
+    objectFrom(
+      k8s.manifest('HTTPRoute', `ns/${name}`, {
         parentRefs: [{ name: 'one' }, ...(name === 'a' ? [{ name: 'two' }] : [])],
         hostnames: [`${name}.test`],
         rules: [{ name: 'rule', backendRefs: [{ name, port: 80 }] }],
-      },
-    }),
+      }),
+    ),
   ),
 ];
 
@@ -63,11 +56,14 @@ const cachePolicy = fc
     ),
   })
   .map(({ name, day, targetRefs, settings }) =>
-    objectFrom({
-      kind: 'TricksterCachePolicy',
-      metadata: { name, namespace: 'ns', creationTimestamp: `2026-01-0${String(day)}T00:00:00Z` },
-      spec: { targetRefs, ...settings },
-    }),
+    objectFrom(
+      k8s.manifest(
+        'TricksterCachePolicy',
+        `ns/${name}`,
+        { targetRefs, ...settings },
+        { creationTimestamp: `2026-01-0${String(day)}T00:00:00Z` },
+      ),
+    ),
   );
 
 const tlsPolicy = fc
@@ -78,10 +74,8 @@ const tlsPolicy = fc
     ca: fc.boolean(),
   })
   .map(({ name, service, section, ca }) =>
-    objectFrom({
-      kind: 'BackendTLSPolicy',
-      metadata: { name, namespace: 'ns' },
-      spec: {
+    objectFrom(
+      k8s.manifest('BackendTLSPolicy', `ns/${name}`, {
         targetRefs: [{ group: '', kind: 'Service', name: service, ...(section && { sectionName: 'web' }) }],
         validation: {
           hostname: `${name}.test`,
@@ -89,15 +83,13 @@ const tlsPolicy = fc
             ? { caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }] }
             : { wellKnownCACertificates: 'System' }),
         },
-      },
-    }),
+      }),
+    ),
   );
 
 const ca = fc
   .constantFrom('CA one', 'nothing')
-  .map((text) =>
-    objectFrom({ kind: 'ConfigMap', metadata: { name: 'ca', namespace: 'ns' }, data: { 'ca.crt': text } }),
-  );
+  .map((text) => objectFrom(k8s.configMap('ns/ca', { 'ca.crt': text })));
 
 const byName = (object: AnyObject): string => `${object.kind}/${object.metadata.name}`;
 const cluster = fc

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import type { JsonObject } from '../../../../src/control-plane/kube/client/json.js';
 import { translate } from '../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import {
@@ -15,13 +16,11 @@ import {
 import { testInput, testSettings } from '../../../support/translation/settings.js';
 
 const HOST = 'www.shop.test';
-const SECRET = {
-  apiVersion: 'v1',
-  kind: 'Secret',
-  type: 'kubernetes.io/tls',
-  metadata: { name: 'tls', namespace: 'infra' },
-  stringData: { 'tls.crt': 'CERT names=*.shop.test pair=1', 'tls.key': 'KEY pair=1' },
-};
+const SECRET = k8s.secret(
+  'infra/tls',
+  { 'tls.crt': 'CERT names=*.shop.test pair=1', 'tls.key': 'KEY pair=1' },
+  'kubernetes.io/tls',
+);
 const HTTPS = { name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } };
 const BASE = [
   OUR_CLASS,

@@ -4,10 +4,9 @@ import { parseAllDocuments } from 'yaml';
 import { WITHOUT_KONG } from '../../../../src/control-plane/apis/foreign-policy.js';
 import { readFiles } from '../../../../src/control-plane/files/read-files.js';
 import { type Fields, migrate } from '../../../support/app/migrated-site.js';
-import { yamlOf } from '../../../support/diff.js';
+import * as k8s from '../../../support/manifests.js';
 import {
   gatewayManifest,
-  manifest,
   OUR_CLASS,
   routeManifest,
   TranslatedManifests,
@@ -18,7 +17,11 @@ const PLUGINS = 'konghq.com/plugins';
 const IGNORE = 'trickstercache.org/ignore-policies';
 const PATHS = ['admin', 'public'];
 const plugin = (id: string, type: string): Fields => ({
-  ...manifest(`${id.includes('/') ? 'KongPlugin' : 'KongClusterPlugin'} configuration.konghq.com/v1`, id, {}),
+  ...k8s.dated(
+    `${id.includes('/') ? 'KongPlugin' : 'KongClusterPlugin'} configuration.konghq.com/v1`,
+    id,
+    {},
+  ),
   plugin: type,
 });
 const KNOWN = [
@@ -46,9 +49,9 @@ function backendsOf({ service = {}, gke = {} }: Site): readonly Fields[] {
   const targetRef = { group: '', kind: 'Service', name: 'admin' };
   return [
     OUR_CLASS,
-    manifest('Service v1', 'shop/admin', { ports: [{ port: 80 }] }, { annotations: service }),
-    manifest('Service v1', 'shop/public', { ports: [{ port: 80 }] }),
-    manifest('GCPBackendPolicy networking.gke.io/v1', 'shop/login', { default: gke, targetRef }),
+    k8s.service('shop/admin', [{ port: 80 }], { annotations: service }),
+    k8s.service('shop/public'),
+    k8s.dated('GCPBackendPolicy networking.gke.io/v1', 'shop/login', { default: gke, targetRef }),
     ...KNOWN,
   ];
 }
@@ -107,7 +110,10 @@ describe('the guards of Kong and GKE', () => {
     });
 
   it('stay closed if a plugin turns out harmless while a source is not current', () => {
-    const { cluster } = readFiles(['-'], Buffer.from(yamlOf(objectsOf({ route: { [PLUGINS]: 'cors' } }))));
+    const { cluster } = readFiles(
+      ['-'],
+      Buffer.from(k8s.yamlOf(objectsOf({ route: { [PLUGINS]: 'cors' } }))),
+    );
     const gate = new ChangeGate();
     gate.admit({ ...cluster, foreignPolicies: [] }, []);
     const held = gate.admit(cluster, [{ kind: 'HTTPRoute', state: 'stale', blocksChanges: true }]);
@@ -116,7 +122,10 @@ describe('the guards of Kong and GKE', () => {
   });
 
   it("only cause an Event once Kong's CRDs are gone", () => {
-    const { cluster } = readFiles(['-'], Buffer.from(yamlOf(objectsOf({ route: { [PLUGINS]: 'keys' } }))));
+    const { cluster } = readFiles(
+      ['-'],
+      Buffer.from(k8s.yamlOf(objectsOf({ route: { [PLUGINS]: 'keys' } }))),
+    );
     const served = new TranslatedManifests({ ...cluster, foreignPolicies: [WITHOUT_KONG] });
     expect(closedIn(served)).to.deep.equal([]);
     expect(JSON.stringify(served.translation.events)).to.include(`${PLUGINS} (keys)`);

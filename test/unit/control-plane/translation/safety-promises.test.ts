@@ -2,9 +2,9 @@
 import { expect } from 'chai';
 
 import { selfSigned } from '../../../support/certificates.js';
+import * as k8s from '../../../support/manifests.js';
 import {
   gatewayManifest,
-  manifest,
   OUR_CLASS,
   routeManifest,
   trafficPolicyManifest,
@@ -13,18 +13,12 @@ import {
 
 describe('a translation', () => {
   const { certificate, privateKey } = selfSigned(['shop.test']);
-  const secret = {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: 'tls', namespace: 'shop' },
-    type: 'kubernetes.io/tls',
-    stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
-  };
-  const service = manifest('Service v1', 'shop/app', { ports: [{ port: 80 }] });
+  const secret = k8s.tlsSecret('shop/tls', { certificate, privateKey });
+  const service = k8s.service('shop/app');
   const app = { name: 'app', port: 80 };
   const validation = { hostname: 'api.test', wellKnownCACertificates: 'System' };
   const backendTls = (options = {}) =>
-    manifest('BackendTLSPolicy', 'shop/app', {
+    k8s.dated('BackendTLSPolicy', 'shop/app', {
       targetRefs: [{ group: '', kind: 'Service', name: 'app' }],
       validation,
       options,
@@ -75,7 +69,7 @@ describe('a translation', () => {
   it("never gives an XBackend the Gateway's client certificate", () => {
     const gateway = { tls: { backend: { clientCertificateRef: { name: 'tls' } } } };
     const group = 'gateway.networking.x-k8s.io';
-    const backend = manifest(`XBackend ${group}/v1alpha1`, 'shop/api', {
+    const backend = k8s.dated('XBackend gateway.networking.x-k8s.io/v1alpha1', 'shop/api', {
       type: 'ExternalHostname',
       externalHostname: { hostname: 'api.test' },
       port: { number: 443 },

@@ -4,6 +4,7 @@ import { EMPTY_CLUSTER } from '../../../../src/control-plane/apis/cluster-snapsh
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import { createTranslator } from '../../../../src/control-plane/translation/translate.js';
 import type { Translation } from '../../../../src/control-plane/translation/translation.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { healthyCluster } from '../../../support/translation/random-cluster.js';
@@ -24,12 +25,13 @@ describe('the size of a change', () => {
     const objects = healthyCluster();
     const before = translated(objects.values());
     const outsiders = Array.from({ length: 100 }, (_, index) => [
-      objectFrom({
-        kind: 'Secret',
-        metadata: { name: `s${String(index)}`, namespace: 'x' },
-        type: 'kubernetes.io/tls',
-        stringData: { 'tls.crt': 'CERT names=*.a.test pair=1', 'tls.key': 'KEY pair=1' },
-      }),
+      objectFrom(
+        k8s.secret(
+          `x/s${String(index)}`,
+          { 'tls.crt': 'CERT names=*.a.test pair=1', 'tls.key': 'KEY pair=1' },
+          'kubernetes.io/tls',
+        ),
+      ),
       slice(`e${String(index)}`, '10.9.9.9'),
     ]).flat();
     const after = translated([...objects.values(), ...outsiders]);
@@ -50,15 +52,11 @@ describe('the size of a change', () => {
     const changes = Array.from({ length: 30 }, (_, index) => {
       const before = translated(objects);
       objects.push(
-        objectFrom({
-          kind: 'HTTPRoute',
-          metadata: { name: `r${String(index)}`, namespace: 'x' },
-          spec: {
-            parentRefs: [{ name: 'n0' }],
+        objectFrom(
+          k8s.httpRoute(`x/r${String(index)}`, 'n0', [k8s.ruleTo('n0')], {
             hostnames: [`r${String(index)}.x.test`],
-            rules: [{ backendRefs: [{ name: 'n0', port: 80 }] }],
-          },
-        }),
+          }),
+        ),
       );
       return replaced(before, translated(objects));
     });
@@ -68,13 +66,9 @@ describe('the size of a change', () => {
 });
 
 function slice(name: string, address: string): AnyObject {
-  return objectFrom({
-    kind: 'EndpointSlice',
-    metadata: { name, namespace: 'x', labels: { 'kubernetes.io/service-name': name } },
-    addressType: 'IPv4',
-    ports: [{ name: 'web', port: 8080 }],
-    endpoints: [{ addresses: [address] }],
-  });
+  return objectFrom(
+    k8s.endpointSlice(`x/${name}`, name, [{ name: 'web', port: 8080 }], [{ addresses: [address] }]),
+  );
 }
 
 /** What of the second configuration is not the very object that the first one held, and which statuses. */

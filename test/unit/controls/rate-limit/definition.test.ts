@@ -1,26 +1,16 @@
 import { expect } from 'chai';
 
 import { BASIC_OBJECTS, gatewayOn } from '../../../support/basic-objects.js';
-import { diffOf, yamlOf } from '../../../support/diff.js';
+import { diffOf } from '../../../support/diff.js';
+import * as k8s from '../../../support/manifests.js';
 
 function manifestsWith(count: string | undefined): string {
-  const metadata = { name: 'app', namespace: 'shop' };
-  return yamlOf([
+  return k8s.yamlOf([
     ...BASIC_OBJECTS,
     ...gatewayOn(8080, 'TCP'),
-    { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } },
-    {
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'HTTPRoute',
-      metadata,
-      spec: { parentRefs: [{ name: 'gw' }], rules: [{ backendRefs: [{ name: 'app', port: 80 }] }] },
-    },
-    {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'TricksterTrafficPolicy',
-      metadata,
-      spec: { targetRefs: [{ kind: 'HTTPRoute', name: 'app' }], rateLimits: [{ limit: 5, count }] },
-    },
+    k8s.service('shop/app'),
+    k8s.httpRoute('shop/app', 'gw', [k8s.ruleTo('app')]),
+    k8s.trafficPolicy('shop/app', 'app', { rateLimits: [{ limit: 5, count }] }),
   ]);
 }
 

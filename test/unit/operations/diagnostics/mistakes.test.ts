@@ -4,6 +4,7 @@ import { effectsOf } from '../../../../src/control-plane/translation/foreign-rou
 import { translate } from '../../../../src/control-plane/translation/translate.js';
 import { remedyText } from '../../../../src/shared/causes/object-problems.js';
 import { Diagnostics } from '../../../../src/operations/diagnostics/diagnostics.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { testInput, testSettings } from '../../../support/translation/settings.js';
@@ -25,46 +26,22 @@ interface Site {
 }
 
 function clusterOf({ annotations = {}, labels = {}, onService = {}, path = '/', ...site }: Site) {
-  const metadata = { namespace: 'shop', name: 'app' };
   const backend = { service: { name: 'app', port: site.port ?? { number: 80 } } };
   const rules = [
     { host: 'shop.test', http: { paths: [{ path, pathType: 'ImplementationSpecific', backend }] } },
   ];
-  const apiVersion = `${NETWORKING}/v1`;
   return clusterFrom(
     [
-      {
-        apiVersion,
-        kind: 'IngressClass',
-        metadata: { name: 'nginx' },
-        spec: { controller: 'k8s.io/ingress-nginx' },
-      },
-      {
-        apiVersion,
-        kind: 'Ingress',
-        metadata: { ...metadata, annotations, labels },
-        spec: { ingressClassName: 'nginx', rules, ...site.spec },
-      },
-      {
-        apiVersion,
-        kind: 'Ingress',
-        metadata: { ...metadata, name: 'other' },
-        spec: { ingressClassName: 'nginx', rules: [{ host: 'other.test' }] },
-      },
-      {
-        apiVersion: 'v1',
-        kind: 'Service',
-        metadata: { ...metadata, annotations: onService },
-        spec: { ports: [{ name: 'http', port: 80 }] },
-      },
-      {
-        apiVersion: 'discovery.k8s.io/v1',
-        kind: 'EndpointSlice',
-        metadata: { ...metadata, labels: { 'kubernetes.io/service-name': 'app' } },
-        addressType: 'IPv4',
-        ports: [{ name: site.slicePort ?? 'http', port: 8080 }],
-        endpoints: [{ addresses: ['10.1.0.1'] }],
-      },
+      k8s.ingressClass(),
+      k8s.ingress('shop/app', { rules, ...site.spec }, { annotations, labels }),
+      k8s.ingress('shop/other', { rules: [{ host: 'other.test' }] }),
+      k8s.service('shop/app', [{ name: 'http', port: 80 }], { annotations: onService }),
+      k8s.endpointSlice(
+        'shop/app',
+        'app',
+        [{ name: site.slicePort ?? 'http', port: 8080 }],
+        [{ addresses: ['10.1.0.1'] }],
+      ),
       ...(site.others ?? []),
     ].map((one) => objectFrom(one)),
   );
@@ -98,12 +75,10 @@ const statusOf = (site: Site): readonly string[] =>
 const withGrant = (namespace: string, group: string): Site => ({
   annotations: { [`${NGINX}auth-url`]: 'http://login.auth.svc.cluster.local/' },
   others: [
-    {
-      apiVersion: `${GATEWAY}/v1`,
-      kind: 'ReferenceGrant',
-      metadata: { namespace, name: 'grant' },
-      spec: { from: [{ group, kind: 'Ingress', namespace: 'shop' }], to: [{ group: '', kind: 'Service' }] },
-    },
+    k8s.manifest('ReferenceGrant', `${namespace}/grant`, {
+      from: [{ group, kind: 'Ingress', namespace: 'shop' }],
+      to: [{ group: '', kind: 'Service' }],
+    }),
   ],
 });
 
@@ -192,9 +167,8 @@ describe('the report of a mistake in a cluster', () => {
 
   it('drops an ingress-nginx annotation of a route that is not text', () => {
     const annotations = { [`${NGINX}ssl-redirect`]: false, [ALLOW]: OFFICE };
-    const metadata = { namespace: 'shop', name: 'app', annotations };
     const cluster = clusterOf({
-      others: [{ apiVersion: `${GATEWAY}/v1`, kind: 'HTTPRoute', metadata, spec: {} }],
+      others: [k8s.manifest('HTTPRoute', 'shop/app', {}, { annotations })],
     });
     expect(cluster.HTTPRoute.get('shop/app')?.metadata.annotations).to.deep.equal({ [ALLOW]: OFFICE });
   });
@@ -204,10 +178,7 @@ describe('the report of a mistake in a cluster', () => {
       targetRefs: [{ group: NETWORKING, kind: 'Ingress', name: 'app' }],
       ipACL: { allow: [OFFICE] },
     };
-    const metadata = { namespace: 'shop', name: 'office' };
-    const others = [
-      { apiVersion: 'trickstercache.org/v1alpha1', kind: 'TricksterTrafficPolicy', metadata, spec },
-    ];
+    const others = [k8s.manifest('TricksterTrafficPolicy', 'shop/office', spec)];
     expect(statusOf({ others, onService: { [ALLOW]: OFFICE } })).to.deep.equal([]);
     expect(statusOf({ others, onService: { [`${NGINX}auth-type`]: 'basic' } }).join()).to.include('is open');
   });
@@ -244,14 +215,7 @@ describe('the report of a mistake in a cluster', () => {
   });
 
   it('suggests no class that is foreign or more than a typo away', () => {
-    const others = [
-      {
-        apiVersion: `${NETWORKING}/v1`,
-        kind: 'IngressClass',
-        metadata: { name: 'alb' },
-        spec: { controller: 'ingress.k8s.aws/alb' },
-      },
-    ];
+    const others = [k8s.ingressClass('alb', 'ingress.k8s.aws/alb')];
     for (const ingressClassName of ['nlb', 'nginx-b'])
       expect(statusOf({ others, spec: { ingressClassName } })).to.deep.equal([]);
   });

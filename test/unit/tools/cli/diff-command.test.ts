@@ -3,33 +3,14 @@ import { expect } from 'chai';
 import { samplesOf } from '../../../../src/tools/diff/probes.js';
 import { compilePattern } from '../../../../src/engine/pipeline/routing/pattern.js';
 import { selfSigned } from '../../../support/certificates.js';
-import { diffOf, runDiff, yamlOf } from '../../../support/diff.js';
+import { diffOf, runDiff } from '../../../support/diff.js';
+import * as k8s from '../../../support/manifests.js';
 
-const API = 'gateway.networking.k8s.io/v1';
-const OURS = 'trickstercache.org/v1alpha1';
-
-function object(apiVersion: string, kind: string, key: string, fields: object): object {
-  const [namespace, name] = key.split('/');
-  return { apiVersion, kind, metadata: { namespace, name }, ...fields };
-}
-
-const SERVICES = ['shop/a', 'shop/b', 'blog/a'].map((key) =>
-  object('v1', 'Service', key, { spec: { ports: [{ port: 80 }] } }),
-);
+const SERVICES = ['shop/a', 'shop/b', 'blog/a'].map((key) => k8s.service(key));
 const HTTP = { name: 'http', port: 80, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } };
 
 function manifests(objects: readonly object[], listeners: readonly object[] = [HTTP]): string {
-  return yamlOf([
-    {
-      apiVersion: API,
-      kind: 'GatewayClass',
-      metadata: { name: 'trickster' },
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    },
-    object(API, 'Gateway', 'shop/edge', { spec: { gatewayClassName: 'trickster', listeners } }),
-    ...SERVICES,
-    ...objects,
-  ]);
+  return k8s.yamlOf([k8s.gatewayClass(), k8s.gateway('shop/edge', listeners), ...SERVICES, ...objects]);
 }
 
 function rule(value: string, backend: string, type = 'PathPrefix'): object {
@@ -37,15 +18,15 @@ function rule(value: string, backend: string, type = 'PathPrefix'): object {
 }
 
 function route(key: string, rules: readonly object[], hostname = 'shop.test'): object {
-  return object(API, 'HTTPRoute', key, {
-    spec: { parentRefs: [{ name: 'edge', namespace: 'shop' }], hostnames: [hostname], rules },
+  return k8s.manifest('HTTPRoute', key, {
+    parentRefs: [{ name: 'edge', namespace: 'shop' }],
+    hostnames: [hostname],
+    rules,
   });
 }
 
 function policy(kind: string, name: string, target: string, fields: object): object {
-  return object(OURS, kind, `shop/${name}`, {
-    spec: { targetRefs: [{ kind: 'HTTPRoute', name: target }], ...fields },
-  });
+  return k8s.manifest(kind, `shop/${name}`, { targetRefs: [{ kind: 'HTTPRoute', name: target }], ...fields });
 }
 
 const acl = (name: string, target: string, network = '10.0.0.0/8') =>
@@ -65,7 +46,7 @@ describe('diff', () => {
   it('names a TricksterFilter that is removed or changed', () => {
     const filtered = (source: string): readonly object[] => [
       WEB,
-      object(OURS, 'TricksterFilter', 'shop/signed', { spec: { source } }),
+      k8s.manifest('TricksterFilter', 'shop/signed', { source }),
       policy('TricksterTrafficPolicy', 'signed', 'web', { filters: [{ name: 'signed' }] }),
     ];
     const denying = filtered('export const onRequest = () => new Response("", { status: 403 });');
@@ -79,8 +60,8 @@ describe('diff', () => {
     const inOrder = (...names: string[]): readonly object[] => [
       WEB,
       ...names.map((name) =>
-        object(OURS, 'TricksterFilter', `shop/${name}`, {
-          spec: { source: `export function onRequest() { '${name}'; }` },
+        k8s.manifest('TricksterFilter', `shop/${name}`, {
+          source: `export function onRequest() { '${name}'; }`,
         }),
       ),
       policy('TricksterTrafficPolicy', 'both', 'web', { filters: names.map((name) => ({ name })) }),
@@ -165,7 +146,7 @@ describe('diff', () => {
   it('reports a changed password without showing it', () => {
     const login = (hash: string) => [
       WEB,
-      object('v1', 'Secret', 'shop/users', { stringData: { auth: `ann:{SHA}${hash.repeat(27)}=` } }),
+      k8s.secret('shop/users', { auth: `ann:{SHA}${hash.repeat(27)}=` }),
       policy('TricksterTrafficPolicy', 'login', 'web', {
         authentication: { basic: { usersFrom: { name: 'users' } } },
       }),
@@ -210,13 +191,7 @@ describe('diff', () => {
     const [first, second] = [selfSigned(['shop.test']), selfSigned(['shop.test'])];
     const withCertificate = (name: string, { certificate, privateKey: key }: typeof first) =>
       manifests(
-        [
-          WEB,
-          object('v1', 'Secret', `shop/${name}`, {
-            type: 'kubernetes.io/tls',
-            stringData: { 'tls.crt': certificate, 'tls.key': key },
-          }),
-        ],
+        [WEB, k8s.tlsSecret(`shop/${name}`, { certificate, privateKey: key })],
         [
           {
             name: 'https',
@@ -237,8 +212,9 @@ describe('diff', () => {
     const tcp = (name: string) =>
       manifests(
         [
-          object(API, 'TCPRoute', 'shop/db', {
-            spec: { parentRefs: [{ name: 'edge' }], rules: [{ backendRefs: [{ name, port: 80 }] }] },
+          k8s.manifest('TCPRoute', 'shop/db', {
+            parentRefs: [{ name: 'edge' }],
+            rules: [{ backendRefs: [{ name, port: 80 }] }],
           }),
         ],
         [{ name: 'db', port: 5432, protocol: 'TCP' }],
@@ -273,8 +249,8 @@ describe('diff', () => {
   it('reports when missing objects keep it from comparing', () => {
     const broken = [route('shop/web', [rule('/', 'elsewhere')])];
     expect(summary(broken, broken)).to.deep.equal(['inconclusive']);
-    expect(runDiff(yamlOf([WEB]), yamlOf([ADMIN])).text).to.contain('neither input has a listener');
-    expect(runDiff(yamlOf([WEB]), yamlOf([ADMIN]), { addMissingResources: true }).text).to.contain(
+    expect(runDiff(k8s.yamlOf([WEB]), k8s.yamlOf([ADMIN])).text).to.contain('neither input has a listener');
+    expect(runDiff(k8s.yamlOf([WEB]), k8s.yamlOf([ADMIN]), { addMissingResources: true }).text).to.contain(
       'UNREACHABLE',
     );
   });
@@ -352,12 +328,7 @@ describe('diff', () => {
       const version = (part: { metadata?: object; spec?: object }) =>
         manifests([
           route('shop/web', [rule('/', 'c')]),
-          {
-            apiVersion: 'v1',
-            kind: 'Service',
-            metadata: { namespace: 'shop', name: 'c', ...part.metadata },
-            spec: { ports: [{ port: 80 }], ...part.spec },
-          },
+          k8s.manifest('Service', 'shop/c', { ports: [{ port: 80 }], ...part.spec }, { ...part.metadata }),
         ]);
       expect(runDiff(version(before), version(after)).text)
         .to.contain('BACKEND')

@@ -6,20 +6,14 @@ import { parseAllDocuments } from 'yaml';
 import { FOREIGN_POLICY_RESOURCES } from '../../../../src/control-plane/apis/foreign-policy.js';
 import { KINDS } from '../../../../src/control-plane/apis/kinds.js';
 import { diffLive } from '../../../../src/tools/cli/plugin/diff-live.js';
-import { yamlOf } from '../../../support/diff.js';
+import * as k8s from '../../../support/manifests.js';
 
-const API = 'gateway.networking.k8s.io/v1';
 const metadata = (name: string, namespace = 'shop') => ({
   name,
   namespace,
   creationTimestamp: '2024-01-01T00:00:00Z',
 });
-const route = (name: string, backend: string) => ({
-  apiVersion: API,
-  kind: 'HTTPRoute',
-  metadata: { name, namespace: 'shop' },
-  spec: { parentRefs: [{ name: 'edge' }], rules: [{ backendRefs: [{ name: backend, port: 80 }] }] },
-});
+const route = (name: string, backend: string) => k8s.httpRoute(`shop/${name}`, 'edge', [k8s.ruleTo(backend)]);
 
 const LISTS: Readonly<Record<string, readonly object[]>> = {
   pods: [{ spec: { volumes: [{ secret: {} }, { configMap: { name: 'settings' } }] } }],
@@ -66,7 +60,7 @@ async function diff(object: object): Promise<string> {
   const flags = {
     gatewayNamespace: 'gateway',
     selector: 'a=b',
-    standardInput: Buffer.from(yamlOf([object])),
+    standardInput: Buffer.from(k8s.yamlOf([object])),
   };
   return (await diffLive(kubectl, ['-'], flags)).text;
 }

@@ -12,20 +12,21 @@ import { standaloneObjects } from '../../../../src/tools/cli/proxy-objects.js';
 import { translateCommand } from '../../../../src/tools/cli/translate-command.js';
 import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
 import { selfSigned } from '../../../support/certificates.js';
+import * as k8s from '../../../support/manifests.js';
 import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
 
 const FLAGS = { acme: true, hostname: ['shop.test'] };
-const MANIFESTS = standaloneObjects({
-  to: [new URL('http://127.0.0.1:3000')],
-  hostnames: ['shop.test'],
-  hasTls: false,
-  isCached: false,
-  cookiesRequirePublic: true,
-  controllerName: CONTROLLER_NAME,
-  ...acmePortsOf(FLAGS)!,
-})
-  .map((object) => JSON.stringify(object))
-  .join('\n---\n');
+const MANIFESTS = k8s.jsonOf(
+  standaloneObjects({
+    to: [new URL('http://127.0.0.1:3000')],
+    hostnames: ['shop.test'],
+    hasTls: false,
+    isCached: false,
+    cookiesRequirePublic: true,
+    controllerName: CONTROLLER_NAME,
+    ...acmePortsOf(FLAGS)!,
+  }),
+);
 
 const validate = (text: string) => validateCommand(['-'], { strict: true, standardInput: Buffer.from(text) });
 const clusterOf = (text: string) => readFiles(['-'], Buffer.from(text)).cluster;
@@ -74,12 +75,7 @@ describe('asking for an automatic certificate', () => {
     );
     const { certificate, privateKey } = selfSigned(['shop.test']);
     const stringData = { 'tls.crt': certificate, 'tls.key': privateKey };
-    const secret = JSON.stringify({
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name: 'tls' },
-      stringData,
-    });
+    const secret = JSON.stringify(k8s.secret('tls', stringData));
     const withSecret = `${secret}\n---\n${MANIFESTS.replace(/"options":\{.*?\}/, '"certificateRefs":[{"name":"tls"}]')}`;
     const diff = diffClusters([clusterOf(withSecret), clusterOf(MANIFESTS)], options, {});
     expect(diff.text).to.include('to an automatic certificate');

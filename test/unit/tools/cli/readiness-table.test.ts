@@ -6,6 +6,7 @@ import { expect } from 'chai';
 
 import { migrateCommand } from '../../../../src/tools/cli/migrate-command.js';
 import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
+import * as k8s from '../../../support/manifests.js';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -23,26 +24,16 @@ function toIngress(
   index: number,
 ): object {
   const backend = { service: { name: 'web', port: { number: 80 } } };
-  const named = Object.entries(annotations).map(
-    ([key, value]) => [key.replace(/^[^/]+$/, 'nginx.ingress.kubernetes.io/$&'), value] as const,
-  );
-  return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata: {
-      namespace,
-      name: `i${index}`,
-      creationTimestamp: `${year}-01-01T00:00:00Z`,
-      annotations: Object.fromEntries(named),
-    },
-    spec: {
-      ingressClassName: 'nginx',
+  return k8s.ingress(
+    `${namespace}/i${index}`,
+    {
       ...(secretName && { tls: [{ hosts: [host], secretName }] }),
       rules: [
         { host, http: { paths: [{ path: `/${'b'.repeat(index)}`, pathType: 'Prefix', backend, ...path }] } },
       ],
     },
-  };
+    { creationTimestamp: `${year}-01-01T00:00:00Z`, annotations: k8s.nginxAnnotations(annotations) },
+  );
 }
 
 async function report(
@@ -59,11 +50,8 @@ async function report(
       kubernetes: { ingress: { nginx_strict: true, nginx_configmap: 'infra/nginx', ...settings } },
     }),
   );
-  const objects = [
-    { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'infra', name: 'nginx' }, data },
-    ...ingresses.map(toIngress),
-  ];
-  const standardInput = Buffer.from(objects.map((one) => JSON.stringify(one)).join('\n---\n'));
+  const objects = [k8s.configMap('infra/nginx', data), ...ingresses.map(toIngress)];
+  const standardInput = Buffer.from(k8s.jsonOf(objects));
   try {
     if (command === 'validate') return validateCommand(['-'], { config, standardInput }).text;
     const options = { gatewayClass: 'trickster', gatewayNamespace: 'infra', output: 'yaml' };

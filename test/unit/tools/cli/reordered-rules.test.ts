@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
-import { yamlOf } from '../../../support/diff.js';
+import * as k8s from '../../../support/manifests.js';
 
 describe('validate', () => {
   it('names the rules whose steps ran in another order before, in notes', () => {
@@ -34,20 +34,10 @@ describe('validate', () => {
         backendRefs: [backendRef],
       },
     ].map((rule, index) => ({ ...rule, matches: [{ path: { value: `/${index}` } }] }));
-    const route = {
-      apiVersion: 'gateway.networking.k8s.io/v1',
-      kind: 'HTTPRoute',
-      metadata: { name: 'web', namespace: 'shop' },
-      spec: { parentRefs: [{ name: 'edge' }], rules },
-    };
-    const script = {
-      apiVersion: 'trickstercache.org/v1alpha1',
-      kind: 'TricksterFilter',
-      metadata: route.metadata,
-      spec: { source: 'export function onRequest() {}' },
-    };
+    const route = k8s.httpRoute('shop/web', 'edge', rules);
+    const script = k8s.manifest('TricksterFilter', 'shop/web', { source: 'export function onRequest() {}' });
     const { text } = validateCommand(['-'], {
-      standardInput: Buffer.from(yamlOf([route, script])),
+      standardInput: Buffer.from(k8s.yamlOf([route, script])),
     });
     const notes = text.split('\n').filter((line) => line.endsWith('RequestHeaderModifier → ExternalAuth'));
     expect(
@@ -65,7 +55,7 @@ describe('validate', () => {
       },
     };
     const prechecked = validateCommand(['-'], {
-      standardInput: Buffer.from(yamlOf([route, script, policy])),
+      standardInput: Buffer.from(k8s.yamlOf([route, script, policy])),
     });
     expect(prechecked.text).to.match(/rules\[0\].*a value that a precheck deletes/);
     expect(text).not.to.contain('precheck');

@@ -14,32 +14,19 @@ import { compareWithLive } from '../../../../src/tools/cli/plugin/validate-live.
 import type { Report } from '../../../../src/tools/cli/validate-command.js';
 import { redactConfiguration } from '../../../../src/operations/management/management-handlers.js';
 import { selfSigned } from '../../../support/certificates.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
-import {
-  gatewayManifest,
-  manifest,
-  OUR_CLASS,
-  routeManifest,
-} from '../../../support/translation/manifests.js';
+import { gatewayManifest, OUR_CLASS, routeManifest } from '../../../support/translation/manifests.js';
 import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
 
 const NGINX = 'kubernetes: { ingress: { controllers: [k8s.io/ingress-nginx] } }';
-const BASE = [
-  OUR_CLASS,
-  gatewayManifest('infra/edge'),
-  manifest('IngressClass networking.k8s.io/v1', 'nginx', { controller: 'k8s.io/ingress-nginx' }),
-  manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
-];
+const BASE = [OUR_CLASS, gatewayManifest('infra/edge'), k8s.ingressClass(), k8s.service('shop/web')];
 const route = (id: string, creationTimestamp: string): JsonObject =>
   routeManifest(id, 'shop.test', ['infra/edge'], { metadata: { creationTimestamp }, rules: [{}] });
 const [ROUTE, OLDER] = [route('shop/web', '2025-06-01T00:00:00Z'), route('blog/web', '2025-01-01T00:00:00Z')];
-const configMap = (name: string, data: object): JsonObject => ({
-  kind: 'ConfigMap',
-  metadata: { namespace: 'system', name },
-  data,
-});
+const configMap = (name: string, data: object): JsonObject => k8s.configMap(`system/${name}`, data);
 const invalidPolicy = (accepted: string): JsonObject => ({
-  ...manifest('TricksterTrafficPolicy trickstercache.org/v1alpha1', 'shop/staff', {
+  ...k8s.dated('TricksterTrafficPolicy', 'shop/staff', {
     targetRefs: [{ kind: 'HTTPRoute', name: 'web' }],
     ipACL: { allow: ['nowhere'] },
   }),
@@ -53,8 +40,8 @@ const invalidPolicy = (accepted: string): JsonObject => ({
   },
 });
 const ingress = (range: string): JsonObject =>
-  manifest(
-    'Ingress networking.k8s.io/v1',
+  k8s.dated(
+    'Ingress',
     'shop/admin',
     {
       ingressClassName: 'nginx',
@@ -95,7 +82,7 @@ function validate(
 
 describe('validate --cluster', () => {
   it('warns of an access key and a certificate that nginx_strict ignores', async () => {
-    const hostless = manifest('Ingress networking.k8s.io/v1', 'shop/all', {
+    const hostless = k8s.dated('Ingress', 'shop/all', {
       ingressClassName: 'nginx',
       tls: [{ secretName: 'own' }],
       defaultBackend: { service: { name: 'web', port: { number: 80 } } },
@@ -173,13 +160,7 @@ describe('validate --cluster', () => {
         ...plain,
         spec: { ...(plain['spec'] as object), tls: [{ hosts: ['admin.test'], secretName: 'tls' }] },
       },
-      {
-        apiVersion: 'v1',
-        kind: 'Secret',
-        type: 'kubernetes.io/tls',
-        metadata: { namespace: 'shop', name: 'tls' },
-        data: { 'tls.crt': btoa(certificate), 'tls.key': btoa(privateKey) },
-      },
+      k8s.encoded(k8s.tlsSecret('shop/tls', { certificate, privateKey })),
     ];
     const listing = (namespace: string) => NGINX.replace('{', `{ secret_namespaces: [${namespace}],`);
     const config = `${mkdtempSync(`${tmpdir()}/narrow-`)}/config.yaml`;
@@ -225,8 +206,8 @@ describe('validate --cluster', () => {
       const { text, exitCode } = await validate(
         [],
         ['edge', serviceNameOf('infra/edge')].map((name, index) =>
-          manifest(
-            'Service v1',
+          k8s.manifest(
+            'Service',
             `system/${name}`,
             { ...spec, ports: [{ port: 80, targetPort: 20_000 + index }] },
             metadata,

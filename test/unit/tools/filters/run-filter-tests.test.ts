@@ -8,17 +8,12 @@ import { stringify } from 'yaml';
 import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
 import { FILTER_DECLARATIONS } from '../../../../src/tools/filters/declarations.js';
 import { runFilterTests } from '../../../../src/tools/filters/run-filter-tests.js';
+import * as k8s from '../../../support/manifests.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 import { MAIN } from '../../../support/app/command.js';
 
 const EXAMPLES = globSync('examples/filters/*.ts');
-const manifestOf = (spec: object): string =>
-  stringify({
-    apiVersion: 'trickstercache.org/v1alpha1',
-    kind: 'TricksterFilter',
-    metadata: { name: 'a' },
-    spec,
-  });
+const manifestOf = (spec: object): string => stringify(k8s.manifest('TricksterFilter', 'a', spec));
 
 describe('the example filters', function () {
   this.timeout(120_000);

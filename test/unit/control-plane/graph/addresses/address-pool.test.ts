@@ -4,12 +4,13 @@ import type { SourceGap } from '../../../../../src/control-plane/apis/source-gap
 import { DEFAULT_CLASS_PARAMETERS } from '../../../../../src/control-plane/graph/nodes/class-parameters.js';
 import type { JsonObject } from '../../../../../src/control-plane/kube/client/json.js';
 import { createTranslator } from '../../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../../support/translation/fake-libraries.js';
-import { OUR_CLASS, gatewayManifest, manifest } from '../../../../support/translation/manifests.js';
+import { OUR_CLASS, gatewayManifest } from '../../../../support/translation/manifests.js';
 import { testInput, testSettings } from '../../../../support/translation/settings.js';
 
-const POOL = manifest('AddressPool trickstercache.org/v1alpha1', 'lab', { addresses: ['10.0.0.1-10.0.0.9'] });
+const POOL = k8s.addressPool('lab', ['10.0.0.1-10.0.0.9']);
 const [OLDER, NEWER] = [gatewayManifest('shop/older'), gatewayManifest('shop/newer')];
 const at = (gateway: JsonObject, value: string) => ({ ...gateway, status: { addresses: [{ value }] } });
 
@@ -96,8 +97,8 @@ describe('pool addresses in a cluster', () => {
 describe('the record of pool addresses', () => {
   const { controllerName } = testSettings();
   const backend = { service: { name: 'web', port: { number: 80 } } };
-  const INGRESS_CLASS = manifest('IngressClass networking.k8s.io/v1', 'web', { controller: controllerName });
-  const INGRESS = manifest('Ingress networking.k8s.io/v1', 'shop/web', {
+  const INGRESS_CLASS = k8s.ingressClass('web', controllerName);
+  const INGRESS = k8s.dated('Ingress', 'shop/web', {
     ingressClassName: 'web',
     defaultBackend: backend,
   });

@@ -3,12 +3,12 @@ import fc from 'fast-check';
 
 import type { JsonObject } from '../../../../../src/control-plane/kube/client/json.js';
 import { createTranslator } from '../../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../../support/translation/fake-libraries.js';
 import {
   gatewayManifest,
   HTTP_LISTENER,
-  manifest,
   OUR_CLASS,
   routeManifest,
   serverIn,
@@ -84,11 +84,8 @@ const at = (day: number) => ({ creationTimestamp: `2025-01-0${day}T00:00:00Z` })
 /** The ways in which a namespace can serve hostnames without another namespace's Gateway. */
 const LAYOUTS = {
   ingress: (id: string, hostnames: readonly string[], metadata: JsonObject) => {
-    const paths = [
-      { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
-    ];
-    const rules = hostnames.map((host) => ({ host, http: { paths } }));
-    return [manifest('Ingress networking.k8s.io/v1', id, { ingressClassName: 'web', rules }, metadata)];
+    const rules = hostnames.map((host) => k8s.ingressRule(host, 'web'));
+    return [k8s.dated('Ingress', id, { ingressClassName: 'web', rules }, metadata)];
   },
   route: (id: string, hostnames: readonly string[], metadata: JsonObject) => [
     gatewayManifest(id, {}, metadata),
@@ -125,10 +122,7 @@ class Installation {
   }
 
   apply(objects: readonly JsonObject[]): readonly string[] {
-    const classes = [
-      OUR_CLASS,
-      manifest('IngressClass networking.k8s.io/v1', 'web', { controller: CONTROLLER_NAME }),
-    ];
+    const classes = [OUR_CLASS, k8s.ingressClass('web', CONTROLLER_NAME)];
     const cluster = clusterFrom([...classes, ...objects].map((one) => objectFrom(one, 'tolerant')));
     const pass = (translate = this.#translate) => {
       const { configuration, planHostRecord } = translate(testInput(cluster, { hostRecord: this.record }));

@@ -10,6 +10,7 @@ import {
 } from '../../../../../src/control-plane/kube/watch/pruned-fields.js';
 import { recordingLogger, type LogLine } from '../../../../support/kube/objects.js';
 import { failed } from '../../../../support/kube/reflect.js';
+import * as k8s from '../../../../support/manifests.js';
 import { marbles } from '../../../../support/marbles.js';
 
 const [JANUARY, FEBRUARY, MARCH] = ['2031-01-01T00:00:00Z', '2031-02-01T00:00:00Z', '2031-03-01T00:00:00Z'];
@@ -22,12 +23,7 @@ function policyOf(creationTimestamp: string, time: string): KubernetesObject {
   const managedFields = [
     { manager: 'helm', operation: 'Update', time, fieldsV1: { 'f:spec': { 'f:authentication': {} } } },
   ];
-  const raw = {
-    apiVersion: 'trickstercache.org/v1alpha1',
-    kind: 'TricksterTrafficPolicy',
-    metadata: { name: 'login', creationTimestamp, managedFields },
-    spec: {},
-  };
+  const raw = k8s.manifest('TricksterTrafficPolicy', 'login', {}, { creationTimestamp, managedFields });
   return withMissingFields(raw, raw);
 }
 
