@@ -11,11 +11,12 @@ import { Worker } from 'node:worker_threads';
 
 import { freePorts } from '../../../test/support/free-ports.js';
 import { GatewayProcess } from '../../../test/support/launch-gateway.js';
+import * as k8s from '../../../test/support/manifests.js';
 import { waitFor } from '../../../test/support/until.js';
 import { cpuMicros, mostResidentBytes, residentBytes } from '../process-meter.js';
 import { inParallel } from './in-parallel.js';
 import { type FakeCluster, openCluster } from './inputs.js';
-import { configMap, editOfEveryRoute, type Ports, type Shape, sharedObjects, type Tenant } from './shapes.js';
+import { editOfEveryRoute, type Ports, type Shape, sharedObjects, type Tenant } from './shapes.js';
 import { CACHE_BYTES, originHandler, SiteTraffic, statusOf } from './site-traffic.js';
 
 const WORKERS = Number(process.env['WORKERS'] ?? 1);
@@ -87,7 +88,7 @@ class ShapeRun {
     const cluster = this.#cluster;
     const { secret } = tenants[0] ?? {};
     await this.#measure('unused ConfigMap', CHANGES, (nth) =>
-      cluster.apply([configMap('team-0/unused', { nth: `${nth}` })]),
+      cluster.apply([k8s.configMap('team-0/unused', { nth: `${nth}` })]),
     );
     if (secret) await this.#measure('renewed certificate', CHANGES, () => cluster.apply([secret()]));
     await this.#measure('new tenant', CHANGES, async (nth) => {
@@ -105,7 +106,7 @@ class ShapeRun {
       await wait(3 * QUIET.ms);
     });
     await this.#measure('ingress-nginx ConfigMap', 1, () =>
-      cluster.apply([configMap('infra/nginx', { 'hsts-max-age': '600' })]),
+      cluster.apply([k8s.configMap('infra/nginx', { 'hsts-max-age': '600' })]),
     );
     await this.#measure('reload', 1, () => {
       this.#configure('70s');

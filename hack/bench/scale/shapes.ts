@@ -1,5 +1,6 @@
 /** Clusters as users have them. A shape makes one tenant: its objects, and a request that reaches it. */
 import { issueCertificate } from '../../../src/shared/formats/tls/issue-certificate.js';
+import * as k8s from '../../../test/support/manifests.js';
 import type { ScaleObject } from './objects.js';
 
 export type Ports = Readonly<Record<'http' | 'https' | 'origin', number>>;
@@ -28,36 +29,21 @@ const ANNOTATIONS = {
   'whitelist-source-range': '127.0.0.0/8',
 };
 
-/** `type` is `KIND API_VERSION`, and `id` is `NAMESPACE/NAME` or `NAME`. */
-function object(type: string, id: string, fields: object, metadata?: object): ScaleObject {
-  const [[kind = '', apiVersion = ''], [name = '', namespace]] = [type.split(' '), id.split('/').reverse()];
-  const created = { creationTimestamp: new Date().toISOString().replace(/\.\d+/, '') };
-  return {
-    apiVersion,
-    kind,
-    metadata: { name, ...created, ...(namespace && { namespace }), ...metadata },
-    ...fields,
-  };
-}
-
-export const configMap = (id: string, data: object): ScaleObject => object('ConfigMap v1', id, { data });
-
 export const CACHED_HOST = 'cached.example.test';
-
-function policy(kind: string, id: string, target: string, spec: object): ScaleObject {
-  const targetRefs = [{ group: GROUP, kind: target, name: id.split('/')[1] }];
-  return object(`Trickster${kind}Policy trickstercache.org/v1alpha1`, id, { spec: { targetRefs, ...spec } });
-}
 
 /** Changes every Ingress and its TLS server through the settings of ingress-nginx, and every HTTPRoute through a policy of the Gateway. */
 export function editOfEveryRoute(nth: number): readonly ScaleObject[] {
   return [
-    configMap('infra/nginx', {
+    k8s.configMap('infra/nginx', {
       'proxy-read-timeout': `${61 + nth}`,
       'proxy-send-timeout': `${61 + nth}`,
       'ssl-ciphers': nth % 2 === 0 ? 'ECDHE+AESGCM' : 'ECDHE+AESGCM:ECDHE+CHACHA20',
     }),
-    policy('Traffic', 'infra/edge', 'Gateway', { compression: { minSize: `${1000 + nth}` } }),
+    k8s.trafficPolicy(
+      'infra/edge',
+      { group: GROUP, kind: 'Gateway', name: 'edge' },
+      { compression: { minSize: `${1000 + nth}` } },
+    ),
   ];
 }
 
@@ -65,37 +51,29 @@ export function sharedObjects(ports: Ports): readonly ScaleObject[] {
   const { http, https } = ports;
   const all = { namespaces: { from: 'All' } };
   return [
-    object('Namespace v1', 'infra', {}),
-    ...Array.from({ length: NAMESPACES }, (_, nth) => object('Namespace v1', `team-${nth}`, {})),
-    object('Service v1', 'infra/edge', {
-      spec: { type: 'LoadBalancer', ports: [http, https].map((port) => ({ name: `p${port}`, port })) },
+    k8s.manifest('Namespace', 'infra'),
+    ...Array.from({ length: NAMESPACES }, (_, nth) => k8s.manifest('Namespace', `team-${nth}`)),
+    {
+      ...k8s.manifest('Service', 'infra/edge', {
+        type: 'LoadBalancer',
+        ports: [http, https].map((port) => ({ name: `p${port}`, port })),
+      }),
       status: { loadBalancer: { ingress: [{ ip: '127.0.0.1' }] } },
-    }),
-    object(`GatewayClass ${GROUP}/v1`, 'trickster', {
-      spec: { controllerName: 'trickstercache.org/gateway-controller' },
-    }),
-    object('IngressClass networking.k8s.io/v1', 'nginx', { spec: { controller: 'k8s.io/ingress-nginx' } }),
-    configMap('infra/nginx', {}),
-    object(`Gateway ${GROUP}/v1`, 'infra/edge', {
-      spec: {
-        gatewayClassName: 'trickster',
-        allowedListeners: all,
-        listeners: [{ name: 'http', port: http, protocol: 'HTTP', allowedRoutes: all }],
-      },
+    },
+    k8s.gatewayClass(),
+    k8s.ingressClass(),
+    k8s.configMap('infra/nginx', {}),
+    k8s.gateway('infra/edge', [{ name: 'http', port: http, protocol: 'HTTP', allowedRoutes: all }], {
+      allowedListeners: all,
     }),
     ...backendOf('infra/cached', ports),
     route({ id: 'infra/cached', name: 'cached', host: CACHED_HOST }),
-    policy('Cache', 'infra/cached', 'HTTPRoute', { handler: 'proxycache' }),
+    k8s.cachePolicy('infra/cached', k8s.routeRef('cached'), { handler: 'proxycache' }),
   ];
 }
 
 function backendOf(id: string, { origin }: Ports): readonly ScaleObject[] {
-  const slice = { addressType: 'IPv4', ports: [{ port: origin }], endpoints: [{ addresses: ['127.0.0.1'] }] };
-  const labels = { 'kubernetes.io/service-name': id.split('/')[1] };
-  return [
-    object('Service v1', id, { spec: { ports: [{ port: 80 }] } }),
-    object('EndpointSlice discovery.k8s.io/v1', id, slice, { labels }),
-  ];
+  return [k8s.service(id), k8s.endpointSlice(id, id.replace(/.*\//, ''), [{ port: origin }])];
 }
 
 /** Adds the tenant's Service and Secret. */
@@ -115,23 +93,14 @@ function secretFor(id: string, dnsNames: readonly string[]): () => ScaleObject {
       notBefore: new Date(Date.now() - DAY_MS),
       notAfter: new Date(Date.now() + 90 * DAY_MS),
     };
-    const { certificate, privateKey } = issueCertificate({
-      commonName: id,
-      dnsNames,
-      usage: 'server',
-      ...validity,
-    });
-    return object('Secret v1', id, {
-      type: 'kubernetes.io/tls',
-      data: { 'tls.crt': btoa(certificate), 'tls.key': btoa(privateKey) },
-    });
+    return k8s.encoded(
+      k8s.tlsSecret(id, issueCertificate({ commonName: id, dnsNames, usage: 'server', ...validity })),
+    );
   };
 }
 
 function route({ id, name, host }: Site, parent: object = GATEWAY): ScaleObject {
-  return object(`HTTPRoute ${GROUP}/v1`, id, {
-    spec: { parentRefs: [parent], hostnames: [host], rules: [{ backendRefs: [{ name, port: 80 }] }] },
-  });
+  return k8s.dated('HTTPRoute', id, { parentRefs: [parent], hostnames: [host], rules: [k8s.ruleTo(name)] });
 }
 
 function ingress(
@@ -148,12 +117,9 @@ function ingress(
       { host, http: { paths: paths.map((path) => ({ path, pathType: 'ImplementationSpecific', backend })) } },
     ],
   };
-  const annotations = Object.fromEntries(
-    Object.entries(nginx).map(([key, value]) => [`nginx.ingress.kubernetes.io/${key}`, value]),
-  );
   return {
     host,
-    objects: [object('Ingress networking.k8s.io/v1', id, { spec }, { annotations })],
+    objects: [k8s.dated('Ingress', id, spec, { annotations: k8s.nginxAnnotations(nginx) })],
     ...(hasTls && { secret: secretFor(id, [host]) }),
   };
 }
@@ -193,7 +159,7 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
       host: `h0.${host}`,
       secret: secretFor(id, hosts),
       objects: [
-        object(`ListenerSet ${GROUP}/v1`, id, { spec: { parentRef: GATEWAY, listeners: [listener] } }),
+        k8s.dated('ListenerSet', id, { parentRef: GATEWAY, listeners: [listener] }),
         ...hosts.map((one, nth) =>
           route({ id: `${id}-${nth}`, name, host: one }, { group: GROUP, kind: 'ListenerSet', name }),
         ),
@@ -201,6 +167,6 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
     };
   }),
   'unused-configmaps': shape((site) => ({
-    objects: [route(site), configMap(site.id, { 'ca.crt': 'x'.repeat(220_000) })],
+    objects: [route(site), k8s.configMap(site.id, { 'ca.crt': 'x'.repeat(220_000) })],
   })),
 };
