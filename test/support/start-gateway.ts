@@ -6,6 +6,7 @@ import type { GatewayProcess as InProcess } from '../../src/app/gateway-process.
 import type { PassOutcome } from '../../src/control-plane/aggregation/control-pass.js';
 import { freePorts } from './free-ports.js';
 import { type GatewayProcess, launchGateway, type LaunchOptions } from './launch-gateway.js';
+import * as k8s from './manifests.js';
 import { merged } from './merged.js';
 import { NO_LOAD_SHEDDING } from './no-load-shedding.js';
 import { sendRequest } from './send-request.js';
@@ -13,13 +14,6 @@ import { TemporaryDirectory } from './temporary-directory.js';
 import { waitFor } from './until.js';
 
 export const MANAGEMENT_TOKEN = 'management-token';
-
-const NAMESPACE = { apiVersion: 'v1', kind: 'Namespace' };
-const CLASS = {
-  apiVersion: 'gateway.networking.k8s.io/v1',
-  kind: 'GatewayClass',
-  spec: { controllerName: 'trickstercache.org/gateway-controller' },
-};
 
 /** `http` and `https` are free for the listeners of a test. */
 export type GatewayPorts = Readonly<Record<'http' | 'https' | 'mgmt' | 'metrics', number>>;
@@ -96,7 +90,8 @@ export class TestGateway {
   async edit(change: Objects | ((text: string) => string)): Promise<void> {
     const text = textOf(typeof change === 'function' ? change(this.#firstText) : change);
     const name = `edit-${randomUUID()}`;
-    this.write(`${text}\n---\n${textOf([{ ...(this.child ? CLASS : NAMESPACE), metadata: { name } }])}`);
+    const marker = this.child ? k8s.gatewayClass(name) : k8s.manifest('Namespace', name);
+    this.write(`${text}\n---\n${k8s.jsonOf([marker])}`);
     const hasStatus = async () => (await this.#get('/trickster/status')).body.includes(name);
     await (this.child?.until('the edit', hasStatus) ??
       waitFor('the edit', () => this.outcome?.cluster.Namespace.has(name) === true));
@@ -153,5 +148,5 @@ export class TestGateway {
 }
 
 function textOf(objects: Objects): string {
-  return typeof objects === 'string' ? objects : objects.map((one) => JSON.stringify(one)).join('\n---\n');
+  return typeof objects === 'string' ? objects : k8s.jsonOf(objects);
 }
