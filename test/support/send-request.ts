@@ -82,7 +82,7 @@ async function sendHttp11(port: number, request: TestRequest): Promise<TestRespo
 async function sendHttp10(port: number, request: TestRequest): Promise<TestResponse> {
   const { host = ADDRESS, path = '/', method = 'GET', localAddress = ADDRESS, headers } = request;
   const socket = connect({ host: ADDRESS, port, localAddress });
-  const lines = Object.entries({ host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
+  const lines = Object.entries({ host, ...headers }).map(([name, value]) => `${name}: ${String(value)}\r\n`);
   socket.write(`${method} ${path} HTTP/1.0\r\n${lines.join('')}\r\n`);
   const [head = '', ...body] = (await readBody(socket)).split('\r\n\r\n');
   const [statusLine = '', ...fields] = head.split('\r\n');

@@ -169,9 +169,9 @@ describe('the problem of an object', () => {
     expect(await statusCommand(undefined, { mgmt: `http://${endpoint}` }).catch(String)).to.contain(
       'Check that --mgmt',
     );
-    expect(await cacheCommand('localhost:8080/a', { ...gateway, most: '1' }).catch(String)).to.contain(
-      'not an absolute URL',
-    );
+    expect(
+      await cacheCommand('localhost:8080/a', { mgmt: gateway.mgmt, most: '1' }).catch(String),
+    ).to.contain('not an absolute URL');
   });
 
   it('leaves the last valid endpoint in service', async () => {

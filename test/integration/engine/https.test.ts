@@ -4,7 +4,7 @@ import * as http2 from 'node:http2';
 import { Agent, request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { connect, type TLSSocket } from 'node:tls';
+import { connect, TLSSocket } from 'node:tls';
 import { expect } from 'chai';
 import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../src/shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
@@ -54,7 +54,8 @@ async function sendRequest({
   };
   try {
     const response = await openResponse(port, { host, agent, isSecure: true, tls });
-    const { fingerprint256: fingerprint } = (response.socket as TLSSocket).getPeerCertificate();
+    const { socket } = response;
+    const fingerprint = socket instanceof TLSSocket ? socket.getPeerCertificate().fingerprint256 : '';
     return { status: response.statusCode ?? 0, body: await text(response), fingerprint };
   } catch (error) {
     return (error as NodeJS.ErrnoException).code ?? String(error);

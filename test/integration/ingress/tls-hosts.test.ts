@@ -1,5 +1,5 @@
 import { connect as connectHttp2 } from 'node:http2';
-import type { TLSSocket } from 'node:tls';
+import { TLSSocket } from 'node:tls';
 
 import { expect } from 'chai';
 
@@ -23,7 +23,8 @@ async function send(
 ): Promise<{ readonly status: number | undefined; readonly names: string | undefined }> {
   const tls = { servername, cert: client?.certificate, key: client?.privateKey };
   const response = await openResponse(port, { host, isSecure: true, tls });
-  const names = (response.socket as TLSSocket).getPeerCertificate().subjectaltname;
+  const { socket } = response;
+  const names = socket instanceof TLSSocket ? socket.getPeerCertificate().subjectaltname : undefined;
   return { status: response.resume().statusCode, names };
 }
 

@@ -171,7 +171,9 @@ describe('what an operator sees of a running gateway', function () {
       expect(await status())
         .to.match(/BAD Service shop\/empty:80\n.*no ready endpoints.\n +Fix: /)
         .and.match(/BAD HTTPRoute shop\/absent.*\n.*BackendNotFound.*\n +Fix: Create the Service/);
-      expect(await cacheCommand(undefined, { ...gateway, most: '5' })).to.match(/default\/redis {2}DOWN: /);
+      expect(await cacheCommand(undefined, { mgmt: gateway.mgmt, most: '5' })).to.match(
+        /default\/redis {2}DOWN: /,
+      );
     });
 
     it('show a route that an invalid policy has closed', async () => {
@@ -237,7 +239,7 @@ describe('what an operator sees of a running gateway', function () {
   describe('cache', () => {
     it('gives the reasons for misses in all workers, with their remedies', async () => {
       for (let i = 0; i < 6; i++) await request('/web/private?session=abc');
-      expect(await cacheCommand(undefined, { ...gateway, most: '5' })).to.match(
+      expect(await cacheCommand(undefined, { mgmt: gateway.mgmt, most: '5' })).to.match(
         / 6 {2}private: The response has/,
       );
       expect(Buffer.from((await manage('cache')).body, 'latin1').toString())
@@ -254,7 +256,7 @@ describe('what an operator sees of a running gateway', function () {
     ): Promise<string> {
       const lines: string[] = [];
       const tail = tailCommand(
-        { ...gateway, ...filter },
+        { mgmt: gateway.mgmt, ...filter },
         { print: (line) => lines.push(line) < 0, warn: () => undefined },
       );
       await until(async () => (await requests(), lines.length > 0), 50);
@@ -291,7 +293,7 @@ describe('what an operator sees of a running gateway', function () {
     it('rejects an invalid filter as a usage error', async () => {
       for (const filter of [{ status: '6xx' }, { route: 'shop/' }, { route: 'Pod/a/b' }, { host: 'a b' }]) {
         const error: unknown = await tailCommand(
-          { ...gateway, ...filter },
+          { mgmt: gateway.mgmt, ...filter },
           { print: () => false, warn: () => undefined },
         ).catch((each: unknown) => each);
         expect(error, JSON.stringify(filter)).to.have.property('code', 'ERR_USAGE');
