@@ -17,6 +17,17 @@ export const FEATURE_FILES = {
   'app/note/page.js': `import { revalidatePath } from 'next/cache';
     async function save(form) { 'use server'; process.env.NOTE = await form.get('note').text(); revalidatePath('/note'); }
     export default () => <form action={save}><h1>{process.env.NOTE}</h1><input type="file" name="note" /></form>;`,
+  'app/price/page.js': `import { revalidateTag, unstable_cache } from 'next/cache';
+    const price = unstable_cache(async () => process.env.PRICE ?? '', [], { tags: ['price'] });
+    async function save(form) { 'use server'; process.env.PRICE = form.get('price'); revalidateTag('price', { expire: 0 }); }
+    export default async () => <form action={save}><h1>{await price()}</h1><input name="price" /></form>;`,
+  'app/blog/title.module.css': '.title { color: teal; }',
+  'app/blog/[slug]/page.js': `import styles from '../title.module.css';
+    export const generateStaticParams = () => [{ slug: 'first' }];
+    export default async ({ params }) => <main className={styles.title}><h1>{(await params).slug}</h1></main>;`,
+  'app/orders/error.js': `'use client'; export default () => <h1>Try again later</h1>;`,
+  'app/orders/page.js': `import { headers } from 'next/headers';
+    export default async () => { if ((await headers()).has('x-fail')) throw new Error('No database'); return <h1>Orders</h1>; };`,
   'app/article/page.js': `import { draftMode } from 'next/headers';
     export default async () => <h1>{(await draftMode()).isEnabled ? 'Draft' : 'Published'}</h1>;`,
   'app/preview/route.js': `import { draftMode } from 'next/headers';
@@ -39,6 +50,12 @@ async function load(site: Site, path: string, ...sent: readonly Header[]): Promi
 const TASKS: Tasks<Site> = {
   'open a page and its script': async (site) =>
     load(site, find(await new Visitor(site).visit('/'), /\/_next\/static\/[^"]+\.js/)),
+  'load the CSS of a page': async (site) =>
+    load(site, find(await new Visitor(site).visit('/blog/first'), /\/_next\/static\/[^"]+\.css/)),
+  'open pages with a dynamic segment': async (site) => {
+    for (const slug of ['first', 'second', 'first', 'second'])
+      assert.equal(await headingAt(new Visitor(site), `/blog/${slug}`), slug);
+  },
   'prefetch and follow a link': async (site) => [
     await load(site, '/article?_rsc', ['rsc', '1'], ['next-router-prefetch', '1']),
     await load(site, '/article?_rsc', ['rsc', '1']),
@@ -51,6 +68,11 @@ const TASKS: Tasks<Site> = {
     await user.submit('/note', { note: new File([user.address], 'note.txt') });
     await until(async () => (await headingAt(new Visitor(site), '/note')) === user.address, 200, 30_000);
   },
+  'revalidate a tag with a server action, and see the change': async (site) => {
+    const user = new Visitor(site);
+    await user.submit('/price', { price: user.address });
+    await until(async () => (await headingAt(new Visitor(site), '/price')) === user.address, 200, 30_000);
+  },
   'see a regenerated page': async (site) => {
     const now = Date.now();
     await until(async () => Number(await headingAt(new Visitor(site), '/clock')) > now, 200, 30_000);
@@ -59,6 +81,15 @@ const TASKS: Tasks<Site> = {
     await load(site, '/old'),
     await load(site, '/missing'),
   ],
+  'get an error boundary, and then the page': async (site) => {
+    const user = new Visitor(site);
+    const { status, text } = await user.send('GET', '/orders', [['x-fail', '1']]);
+    // The browser renders the boundary, so its text is in a script.
+    const paths = new Set(text.match(/\/_next\/static\/[^"\\]+\.js/g));
+    const scripts = await Promise.all([...paths].map((path) => user.visit(path)));
+    assert.ok(scripts.some((script) => script.text.includes('Try again later')));
+    assert.deepEqual([status, await headingAt(user, '/orders')], [500, 'Orders']);
+  },
   'load an image in the formats of two browsers': async (site) => {
     const path = '/_next/image?url=%2Fpixel.png&w=64&q=75';
     await new Visitor(site).visit(path);
