@@ -1,77 +1,22 @@
-/** What people do with WordPress, in the order of its administration screens. The texts are model-written. */
+/** What readers and authors do with WordPress. The texts are model-written. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 
+import { until } from '../../test/support/until.js';
 import type { Tasks } from './support/comparison.js';
-import type { TestRun } from './support/test-run.js';
+import { find, type Header, json, PIXEL, Visitor } from './support/visitor.js';
 import {
-  basic,
-  type Fields,
-  find,
-  type Header,
-  json,
-  type Page,
-  PIXEL,
-  type Site,
-  Visitor,
-} from './support/visitor.js';
+  ajax,
+  api,
+  applicationPassword,
+  type Blog,
+  field,
+  idOf,
+  linkOf,
+  publish,
+  read,
+} from './wordpress-blog.js';
 import { COMMENTS, CONTENT, CSS, DESCRIPTION, PARAGRAPH, PASSWORD, xmlRpcPost } from './wordpress-texts.js';
-
-export interface Blog {
-  readonly run: TestRun;
-  readonly site: Site;
-  readonly admin: Visitor;
-  readonly nonce: string;
-  /** Keeps the names of one round of tasks apart from those of the others. */
-  readonly name: string;
-}
-
-const AJAX = '/wp-admin/admin-ajax.php';
-
-export async function logIn(site: Site, log: string, pwd = 'secret'): Promise<Visitor> {
-  const user = new Visitor(site);
-  find(
-    await user.submit('/wp-login.php', { log, pwd, redirect_to: `${site.origin}/wp-admin/profile.php` }),
-    /id="wpadminbar"/,
-  );
-  return user;
-}
-
-export async function openBlog(run: TestRun, site: Site, name: string): Promise<Blog> {
-  const admin = await logIn(site, 'admin');
-  return { run, site, name, admin, nonce: (await admin.visit(`${AJAX}?action=rest-nonce`)).text };
-}
-
-/** Like the editors, sends PUT and DELETE as POST. */
-async function api({ admin, nonce }: Blog, method: string, route: string, body?: unknown): Promise<Page> {
-  const headers: Header[] = [['x-wp-nonce', nonce]];
-  if (method === 'PUT' || method === 'DELETE') headers.push(['x-http-method-override', method]);
-  const target = route.startsWith('/') ? route : `/wp-json/wp/v2/${route}`;
-  const page = await admin.send(
-    method === 'GET' ? 'GET' : 'POST',
-    target,
-    headers,
-    body === undefined ? undefined : json(body),
-  );
-  assert.ok(page.status < 300, `${target} got ${page.status}: ${page.text}`);
-  return page;
-}
-
-export async function applicationPassword(blog: Blog, user: string): Promise<Header> {
-  const id = idOf(await api(blog, 'GET', `users?slug=${user}`));
-  const created = await api(blog, 'POST', `users/${id}/application-passwords`, { name: blog.name });
-  return basic(user, find(created, /"password":"([^"]+)/));
-}
-
-const idOf = (page: Page): string => find(page, /"id":(\d+)/);
-const field = (page: Page, name: string): string => find(page, new RegExp(`name="${name}" value="([^"]*)`));
-const linkOf = (page: Page, key = 'link'): string =>
-  find(page, new RegExp(`"${key}":"([^"]+)`)).replaceAll('\\/', '/');
-const read = ({ site }: Blog, target: string): Promise<Page> => new Visitor(site).open(target);
-const publish = (blog: Blog, fields: object = {}): Promise<Page> =>
-  api(blog, 'POST', 'posts', { title: 'News', status: 'publish', content: 'First', ...fields });
-const ajax = ({ admin }: Blog, action: string, fields: Fields): Promise<Page> =>
-  admin.visit(AJAX, { action, ...fields });
 
 async function statusesOf(visitor: Visitor, targets: readonly string[]): Promise<readonly string[]> {
   const statuses = [];
@@ -79,7 +24,7 @@ async function statusesOf(visitor: Visitor, targets: readonly string[]): Promise
   return statuses;
 }
 
-export const TASKS: Tasks<Blog> = {
+export const CONTENT_TASKS: Tasks<Blog> = {
   'read pages, archives, feeds and search results': ({ site }) =>
     statusesOf(
       new Visitor(site),
@@ -150,6 +95,30 @@ export const TASKS: Tasks<Blog> = {
       /tricks: what/,
     );
   },
+  'schedule a post': async (blog) => {
+    const slug = `announcement-${blog.name}`;
+    await publish(blog, { slug, status: 'future', date: '2099-01-01T09:00:00', content: 'On time' });
+    assert.equal((await read(blog, `/${slug}/`)).status, 404);
+    // WordPress responds to this request before it runs the jobs.
+    await new Visitor(blog.site).visit('/wp-cron.php', {});
+    await until(async () => (await read(blog, `/${slug}/`)).text.includes('On time'), 500, 60_000);
+  },
+  'compare and restore a revision': async (blog) => {
+    const post = await publish(blog);
+    const route = `posts/${idOf(post)}`;
+    await api(blog, 'PUT', route, { content: CONTENT });
+    const revision = idOf(await api(blog, 'GET', `${route}/revisions?_fields=id`));
+    await api(blog, 'PUT', route, { content: 'A mistake' });
+    find(await read(blog, linkOf(post)), /A mistake/);
+    const page = await blog.admin.visit(`/wp-admin/revision.php?revision=${revision}`);
+    find(
+      await ajax(blog, 'get-revision-diffs', { post_id: idOf(post), 'compare[]': `0:${revision}` }),
+      /"success":true/,
+    );
+    const restore = find(page, new RegExp(`revision\\.php\\?revision=${revision}&action=restore[^"]+`));
+    find(await blog.admin.visit(`/wp-admin/${restore}`), /Post restored to revision/);
+    return find(await read(blog, linkOf(post)), /console\.log\(1\)/);
+  },
   'protect a post with a password': async (blog) => {
     const link = linkOf(await publish(blog, { password: PASSWORD, content: 'Unlocked' }));
     const reader = new Visitor(blog.site);
@@ -168,6 +137,13 @@ export const TASKS: Tasks<Blog> = {
     };
     find(await ajax(blog, 'add-tag', { [nonce]: field(page, nonce), ...category }), /<term_id>/);
     return (await read(blog, `/category/${blog.name}/`)).status;
+  },
+  'add a tag to a post': async (blog) => {
+    const name = `Pat's tips & tricks (${blog.name})`;
+    await api(blog, 'GET', `tags?search=${encodeURIComponent(name)}`);
+    const tag = await api(blog, 'POST', 'tags', { name });
+    await publish(blog, { title: 'Tagged', tags: [Number(idOf(tag))] });
+    return find(await read(blog, linkOf(tag)), /Tagged/);
   },
   'upload, describe and delete an image': async (blog) => {
     const _wpnonce = field(await blog.admin.visit('/wp-admin/media-new.php'), '_wpnonce');
@@ -321,65 +297,6 @@ export const TASKS: Tasks<Blog> = {
         'widget-custom_html[2][content]': DESCRIPTION,
       })
     ).text;
-  },
-  'install, edit, activate and delete a plugin': async (blog) => {
-    const { run, admin, name } = blog;
-    const [file, code] = [`${name}/main.php`, `<?php /* Plugin Name: ${name} */ defined('ABSPATH') || exit;`];
-    run.directory.write(file, code);
-    await run.exec('python3', ['-m', 'zipfile', '-c', 'plugin.zip', name]);
-    const pluginzip = new File([readFileSync(run.directory.at('plugin.zip'))], 'plugin.zip');
-    const installed = await admin.submit('/wp-admin/plugin-install.php?tab=upload', { pluginzip });
-    const nonce = field(await admin.visit(`/wp-admin/plugin-editor.php?plugin=${file}`), 'nonce');
-    find(
-      await ajax(blog, 'edit-theme-plugin-file', { nonce, file, plugin: file, newcontent: `${code}\n` }),
-      /"success":true/,
-    );
-    find(
-      await admin.visit(`/wp-admin/${find(installed, /href="(plugins\.php\?action=activate[^"]+)/)}`),
-      /Plugin activated/,
-    );
-    await api(blog, 'PUT', `plugins/${name}/main`, { status: 'inactive' });
-    await api(blog, 'DELETE', `plugins/${name}/main`);
-  },
-  'add a user, who resets the password, edits the profile and logs out': async ({
-    run,
-    site,
-    admin,
-    name,
-  }) => {
-    find(
-      await admin.submit('/wp-admin/user-new.php', {
-        user_login: name,
-        email: `${name}@example.com`,
-        pass1: 'first',
-        pass2: 'first',
-      }),
-      /New user created/,
-    );
-    const visitor = new Visitor(site);
-    await visitor.submit('/wp-login.php?action=lostpassword', { user_login: name });
-    const [link = ''] = /http\S+action=rp\S*/.exec(readFileSync(run.directory.at('data/mail'), 'utf8')) ?? [];
-    find(await visitor.submit(link, { pass1: PASSWORD, pass2: PASSWORD }), /has been reset/);
-    const user = await logIn(site, name, PASSWORD);
-    const profile = await user.submit('/wp-admin/profile.php', { description: DESCRIPTION });
-    find(profile, /Profile updated/);
-    await user.visit(find(profile, /href='([^']+action=logout[^']+)/));
-    return (await user.open('/wp-admin/')).status;
-  },
-  'export the content': async ({ admin }) =>
-    find(await admin.visit('/wp-admin/export.php?download=true&content=all'), /<\/rss>/),
-  'save the settings and the permalinks': async ({ admin }) => {
-    const screens = {
-      general: { blogdescription: 'Tips & tricks; find more' },
-      writing: { default_category: '1' },
-      reading: { posts_per_page: '9' },
-      discussion: { disallowed_keys: 'casino\r\n[url=' },
-      media: { thumbnail_size_w: '160' },
-    };
-    for (const [screen, fields] of Object.entries(screens))
-      find(await admin.submit(`/wp-admin/options-${screen}.php`, fields), /Settings saved/);
-    const page = await admin.submit('/wp-admin/options-permalink.php', { selection: '/%postname%/' });
-    return find(page, /value="([^"]*%year%[^"]*)/);
   },
   'publish from another program': async (blog) => {
     const [client, login] = [new Visitor(blog.site), await applicationPassword(blog, 'admin')];

@@ -11,19 +11,31 @@ import { assertHit, assertPrivate, startPhpSite, withEndpoints } from './support
 import type { Application, TestRun } from './support/test-run.js';
 import { find, type Header, json, POD_NETWORK, Visitor } from './support/visitor.js';
 import { checkHitRatio } from './support/visits.js';
-import { applicationPassword, type Blog, logIn, openBlog, TASKS } from './wordpress-tasks.js';
+import { ADMIN_TASKS } from './wordpress-admin-tasks.js';
+import { applicationPassword, type Blog, logIn, openBlog } from './wordpress-blog.js';
+import { CONTENT_TASKS } from './wordpress-tasks.js';
 import { CONTENT, xmlRpcPost } from './wordpress-texts.js';
+
+const TASKS = { ...CONTENT_TASKS, ...ADMIN_TASKS };
 
 /** Debian packages no purge plugin. This one sends the request with which Proxy Cache Purge purges a post. */
 const PURGE_PLUGIN = `<?php foreach (['save_post', 'wp_trash_post', 'wp_update_comment_count'] as $event) add_action($event, fn($id) =>
   wp_remote_request(get_permalink($id), ['method' => 'PURGE', 'headers' => ['X-Purge-Method' => 'default']]));`;
 
-/** Writes mail to a file, offers the classic screens, and has a personal page that nothing marks as private. */
+/** Debian packages no importer. This one has WordPress's upload form, and prints the hash of the file. */
+const IMPORT_PLUGIN = `<?php add_action('admin_init', fn() => register_importer('wordpress', 'WordPress', '', fn() => $_FILES
+  ? print('Received ' . sha1_file(wp_import_handle_upload()['file'])) : wp_import_upload_form('admin.php?import=wordpress&step=1')));`;
+
+/**
+ * Writes mail to a file, offers the classic screens, makes scheduled posts due at once, and has a personal page that
+ * nothing marks as private.
+ */
 const SITE_PLUGIN = `<?php
 add_filter('pre_wp_mail', fn($_, $mail) => (bool) file_put_contents(ABSPATH . '../mail', $mail['message']), 10, 2);
 add_filter('pre_http_request', fn($_, $args, $url) => str_starts_with($url, WP_HOME) ? false : new WP_Error('offline'), 10, 3);
 add_filter('got_rewrite', fn() => $GLOBALS['is_apache']);
 foreach (['use_block_editor_for_post', 'use_widgets_block_editor'] as $name) add_filter($name, fn() => !isset($_GET['classic']) && !isset($_GET['message']));
+add_filter('wp_insert_post_data', fn($post) => $post['post_status'] === 'future' ? array_fill_keys(['post_date', 'post_date_gmt'], gmdate('Y-m-d H:i:s')) + $post : $post);
 add_action('widgets_init', fn() => register_sidebar(['id' => 'sidebar-1']));
 add_action('init', fn() => isset($_GET['greeting']) && exit('Hello ' . wp_get_current_user()->user_login));`;
 
@@ -81,6 +93,7 @@ async function install(run: TestRun, origin: string): Promise<void> {
   await run.exec('php', ['-d', 'sendmail_path=/bin/true', run.directory.write('install.php', INSTALL)]);
   await run.exec('chown', ['-R', 'www-data', 'data/site/wp-content/uploads']);
   run.directory.write('data/site/wp-content/mu-plugins/purge.php', PURGE_PLUGIN);
+  run.directory.write('data/site/wp-content/mu-plugins/import.php', IMPORT_PLUGIN);
   run.directory.write('data/site/wp-content/mu-plugins/site.php', SITE_PLUGIN);
 }
 
@@ -167,7 +180,7 @@ const LIMITS: readonly Probe[] = [
     '/index.php?rest_route=/wp/v2/block-renderer/core/archives&attributes[style][color][text]=var(--wp--preset--color--base)',
   ],
 ];
-const OWN_RULE = 'SecRule REQUEST_FILENAME "@streq /wp-json/wp/v2/tags" "id:100,phase:1,deny,status:403"';
+const OWN_RULE = 'SecRule REQUEST_FILENAME "@streq /wp-json/wp/v2/types" "id:100,phase:1,deny,status:403"';
 
 /** The firewall cannot verify a login, so neither a real nor a forged one may change its decision. */
 async function assertBlocked({ site, admin }: Blog, probes: readonly Probe[]): Promise<void> {
@@ -283,7 +296,7 @@ async function checkScripts(run: TestRun, origin: string, http: number): Promise
 async function checkRefusals(run: TestRun, blog: Blog): Promise<void> {
   await run.check('firewall: no login skips the inspection', () => assertBlocked(blog, ATTACKS));
   await run.check('firewall: an appended rule applies to everyone', () =>
-    assertBlocked(blog, [['/wp-json/wp/v2/tags', json({ name: 'News' })]]),
+    assertBlocked(blog, [['/wp-json/wp/v2/types', json({ name: 'News' })]]),
   );
   await run.check('firewall: the limits are as stated', () => assertBlocked(blog, LIMITS));
 }
