@@ -146,10 +146,16 @@ function hasPolicy({ metadata }: Ingress, key: string, cluster: ClusterSnapshot)
 }
 
 /** An address list does not replace a login, nor a deny list an allow list. */
-function hasPurposeOf({ spec: { ipACL, authentication } }: TricksterTrafficPolicy, key: string): boolean {
-  if (!key.endsWith('source-range')) return /auth-(?!tls)/.test(key) && authentication !== undefined;
-  if (!ipACL || key.includes('denylist')) return ipACL !== undefined;
-  return (ipACL.default ?? ((ipACL.allow ?? ipACL.allowFrom) ? 'deny' : 'allow')) === 'deny';
+function hasPurposeOf(
+  { spec: { ipACL, authentication, waf } }: TricksterTrafficPolicy,
+  key: string,
+): boolean {
+  if (key.endsWith('modsecurity')) return waf !== undefined;
+  if (key.includes('auth-tls')) return authentication?.clientCertificate !== undefined;
+  if (key.includes('auth-')) return authentication !== undefined;
+  if (!ipACL || !key.endsWith('source-range')) return false;
+  const otherwise = ipACL.default ?? ((ipACL.allow ?? ipACL.allowFrom) ? 'deny' : 'allow');
+  return key.includes('denylist') || otherwise === 'deny';
 }
 
 /** The allow list has two names. */
@@ -180,7 +186,9 @@ const knownKeys = new BoundedMap<string>(1_000);
 function meantAnnotation(key: string): string {
   if (isNear(key.replace(/policy$/, 'policies'), REQUIRED_POLICIES)) return REQUIRED_POLICIES;
   // Annotations of other controllers have their own report, and their values may be invalid for ingress-nginx.
-  if (controllerOfAnnotation(key) && !key.startsWith(OLD_NGINX_PREFIX)) return '';
+  // HAProxy shares the former prefix of ingress-nginx, so only a typo counts there.
+  const hasOldPrefix = key.startsWith(OLD_NGINX_PREFIX);
+  if (controllerOfAnnotation(key) && !hasOldPrefix) return '';
   const start = key.lastIndexOf(key.includes('/') ? '/' : '.') + 1;
   // Other tools have annotations such as `example.com/auth-url`.
   if (start > 0 && !/nginx|ingress|trickster/i.test(key.slice(0, start))) return '';
@@ -188,7 +196,8 @@ function meantAnnotation(key: string): string {
   const written = key.slice(start).toLowerCase().replace(/[-_.]/g, '');
   const [name] =
     ACCESS_ANNOTATIONS.find(
-      ([one, wrongNames]) => wrongNames?.test(written) === true || isNear(written, one.replaceAll('-', '')),
+      ([one, wrongNames]) =>
+        (!hasOldPrefix && wrongNames?.test(written) === true) || isNear(written, one.replaceAll('-', '')),
     ) ?? [];
   return name === undefined ? '' : NGINX_PREFIX + name;
 }

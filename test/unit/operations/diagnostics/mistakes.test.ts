@@ -203,6 +203,17 @@ describe('the report of a mistake in a cluster', () => {
     expect(statusOf({ annotations: { [key]: OFFICE } }).join()).not.to.include('is open');
   });
 
+  it("calls no site open for a replaced client certificate or for HAProxy's own annotation", () => {
+    const authentication = { clientCertificate: { names: ['partner'] } };
+    const target = { group: NETWORKING, kind: 'Ingress', name: 'app' };
+    const others = [k8s.trafficPolicy('shop/partners', target, { authentication })];
+    const onService = { 'ingress.kubernetes.io/auth-tls-secret': 'shop/ca' };
+    expect(statusOf({ onService }).join()).to.include('is open');
+    expect(statusOf({ others, onService }).join()).not.to.include('is open');
+    const annotations = { 'ingress.kubernetes.io/allowlist-source-header': 'X-Real-IP' };
+    expect(statusOf({ annotations }).join()).not.to.include('is open');
+  });
+
   it('advises no renaming that would close the site', () => {
     expect(
       statusOf({ annotations: { 'alb.ingress.kubernetes.io/auth-type': 'cognito' } }).join(),
