@@ -48,7 +48,7 @@ export interface ExchangeRecord extends ReceivedRequest {
    * tunnel.
    */
   readonly status: number;
-  /** The payload bytes of the body, or the relayed bytes of a tunnel. */
+  /** The size of the response body before the gateway compresses it, or the bytes that a tunnel relayed to the client. */
   readonly responseBytes: number;
   readonly upstreamStartedAt: number;
   readonly upstreamHeadAt: number;

@@ -400,7 +400,10 @@ export interface BackendEntry extends BackendInfo {
   /** These run after the rule's steps. */
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
-  /** Replaces `responseSteps` for responses that the gateway generates, which do not pass the cache. */
+  /**
+   * Used instead of `responseSteps` for responses that the gateway generates. They bypass the cache, so these steps
+   * include the cache policy's header changes, which the cache normally applies.
+   */
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
   /**
    * The request headers that filters of the rule and the backend set to a fixed value. Only set with a cache

@@ -8,7 +8,11 @@ export interface SilentConnection {
   requestAcknowledgement(): void;
   /** Called when the connection has been silent for too long to get new streams. */
   onSilent(): void;
-  /** Notifies the open requests if the backend's host sends no TCP acknowledgments. */
+  /**
+   * If the backend's host has stopped sending TCP ACKs, notifies the requests that await a response, so that safe
+   * ones can be retried. If no SETTINGS frame has arrived yet, stops waiting for it and sends the queued requests
+   * instead.
+   */
   probePeer(): void;
   /** How long the socket has delivered none of its queued bytes. See `SocketProgress.stalledMs`. */
   socketStalledMs(): number;

@@ -95,8 +95,8 @@ export function replacing(names: readonly string[], given: Fields): (fields: Fie
 }
 
 /**
- * Returns a function that removes the service's credentials from a request. It keeps the headers in
- * `replaced`, which hold the identity from the service's response by then.
+ * Returns a function that removes the headers and cookies that are meant only for the authentication service. Headers
+ * in `replaced` are kept, because the service's response has already overwritten them with the user's identity.
  */
 export function stripperOf(
   credentials: ServiceCredentials,

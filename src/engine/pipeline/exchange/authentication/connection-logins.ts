@@ -100,9 +100,9 @@ export class ConnectionLogins {
   }
 
   /**
-   * Returns the endpoint at which the client has logged in to this backend, if any. The login is then
-   * recorded as a removed `Authorization` value. That makes the cache treat the request as authenticated, and
-   * entitles it to the bound connection.
+   * Returns the endpoint where this client has an NTLM or Negotiate connection to the backend, if any. Also adds a
+   * marker to the request's record of removed `Authorization` values, so that the cache treats the request as
+   * authenticated and the request may use that connection.
    */
   attach(requester: Requester, upstream: string | undefined): string | undefined {
     const endpoint = this.#endpointOf(requester, upstream);

@@ -128,8 +128,8 @@ export class Credentials {
   }
 
   /**
-   * Removes all credentials permanently. Called once the request is allowed or refused, when no further
-   * authenticator runs.
+   * Permanently removes the credentials, except those that are forwarded to the backend (sources without `strip`).
+   * Called once the request is allowed or refused, when no further authenticator runs.
    */
   seal(): void {
     if (this.#isSealed || this.#exchange.closed) return;

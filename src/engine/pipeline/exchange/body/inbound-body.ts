@@ -100,8 +100,8 @@ export class InboundBody {
   }
 
   /**
-   * Records a chunk that arrived after the head. If the memory budget is used up, the copy for a retry is
-   * dropped, and a collection ends early.
+   * Records a chunk that arrived after the head. If the memory budget is used up, the copy for a retry is dropped,
+   * and a pending `collect` call ends with the partial body.
    */
   receive(chunk: BodyChunk, retention: Retention): void {
     const wasComplete = this.isComplete;

@@ -37,7 +37,10 @@ export function forwardedClient(peer: Client, fields: Fields, trust: ProxyTrust)
   return { address, ...origin, forwardedOrigin: describeOrigin(origin, peer, elements) };
 }
 
-/** Rewrites the proxy's headers to the resolved values, so that matches, filters and the backend all see one client. */
+/**
+ * Sets `X-Forwarded-Proto` and `X-Forwarded-Host`, and `X-Forwarded-Port` and `X-Real-IP` if present, to the resolved
+ * values, so that route matches, filters and the backend agree. Does not change `X-Forwarded-For` or `Forwarded`.
+ */
 export function alignForwardedFields({ address, scheme, authority, port }: Client, fields: Fields): void {
   if (!fields.isExactly('x-forwarded-proto', scheme)) fields.set('x-forwarded-proto', scheme);
   if (authority === '') fields.remove('x-forwarded-host');

@@ -59,7 +59,7 @@ export const ENCODERS: Readonly<Record<ContentCoding, Encoder>> = {
   },
 };
 
-/** The largest body for `whole`. It occupies the event loop for 1 to 2 ms. */
+/** The largest body that is compressed synchronously (`Encoder.whole`), which blocks the event loop for 1 to 2 ms. */
 export const MAX_WHOLE_BYTES = 128 * KIB;
 
 /** Most text fits into one output buffer of this size, so it need not be concatenated. */

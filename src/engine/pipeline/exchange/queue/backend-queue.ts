@@ -166,9 +166,9 @@ export class BackendQueue {
   }
 
   /**
-   * Extra queue capacity: one place for each slot that is free or whose client has disconnected. A request
-   * that waits while fewer clients than the limit are being served must not be rejected just because the
-   * queue is small.
+   * Extra queue capacity: one place for each concurrency slot that serves no client. A slot may be free while the
+   * request's endpoint is at its cap, or still held for a disconnected client. Neither should cause a queue-full
+   * rejection.
    */
   #unusedSlots(line: Line, limit: number | undefined): number {
     const { abandoned, active } = this.#counts;
@@ -179,8 +179,8 @@ export class BackendQueue {
   }
 
   /**
-   * Records that a response has begun. Only successes add to the other endpoints' lag, because errors are
-   * often fast.
+   * Records that a response has begun. An endpoint looks stalled when others respond and it does not. Only successes
+   * count for that, or an endpoint that fails fast would make healthy ones look stalled.
    */
   recordResponse(entry: QueueEntry, { status, fields }: Pick<ResponseHead, 'status' | 'fields'>): void {
     const { endpoint } = entry;
