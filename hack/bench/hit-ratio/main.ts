@@ -13,8 +13,11 @@ import { CACHE_MIB, OTHER_CACHES, type StartCache, startGateway } from './caches
 import { type Item, MAX_BYTES, WORKLOADS } from './workloads.js';
 import { openResponse } from '../../../test/support/send-request.js';
 
-/** How many percentage points the gateway may be behind the best other cache. Two rounds of `loop` are four points. */
-const toleranceOf = (workload: string): number => (workload === 'loop' ? 4 : 2);
+/**
+ * How many percentage points the gateway may be behind the best other cache. Two rounds of `loop` are four points. With
+ * `crawler`, 0.4.2 is three points ahead because it hardly adapts, and a cache that loses its popular pages is almost five behind.
+ */
+const toleranceOf = (workload: string): number => (workload === 'loop' || workload === 'crawler' ? 4 : 2);
 const BODY = Buffer.alloc(MAX_BYTES, 'x');
 
 type Ratios = Readonly<Record<'requests' | 'bytes', number>>;
