@@ -51,7 +51,8 @@ describe('an Ingress with a problem', function () {
         serviceOf('web', backend),
         ...ingresses,
       ],
-      { kubernetes: { ingress } },
+      // With addresses from the pool, the two classes would compete for its only one.
+      { kubernetes: { ingress, defaults: { addressing: undefined } } },
     );
   });
 
