@@ -51,7 +51,9 @@ function valueOf(node: SchemaNode): string {
 
 function plainValueOf({ type, form, minimum, maximum }: SchemaNode): string {
   if (minimum !== undefined && maximum !== undefined) return `${minimum} to ${maximum}`;
-  if (type === 'boolean' || type === 'integer' || type === 'object') return type;
+  if (type === 'boolean') return '`true`, `false`';
+  if (type === 'integer') return 'integer';
+  if (type === 'object') return 'object';
   // "a duration with a unit such as …"
   const [, word] = /^a (duration|size)\b/.exec(form ?? '') ?? [];
   return word ?? 'string';

@@ -33,22 +33,6 @@ export function optionRows(
   return element ? optionRows(element, [...path, `<${facts.named ?? 'name'}>`], isLive) : [];
 }
 
-/** Replaces the keys of a named section with one row if an earlier section has the same keys. */
-export function withoutRepeatedSections(rows: readonly OptionRow[]): readonly OptionRow[] {
-  const listed = new Map<string, string>();
-  const sections = Map.groupBy(rows, ({ key }) => key.replace(/^([^.]+(?:\.<name>)?).*/, '$1'));
-  return [...sections].flatMap(([section, members]) => {
-    const content = JSON.stringify(members.map((row) => ({ ...row, key: row.key.slice(section.length) })));
-    const earlier = listed.get(content);
-    if (earlier === undefined) {
-      listed.set(content, section);
-      return members;
-    }
-    const meaning = `A named alternative to \`${earlier}\`, with the same keys and defaults.`;
-    return [{ key: section, default: '', meaning, isLive: members.every(({ isLive }) => isLive) }];
-  });
-}
-
 /** The keys whose changes need no restart. A section stands for its keys if that holds for all of them. */
 export function liveKeys(rows: readonly OptionRow[]): readonly string[] {
   return [...Map.groupBy(rows, ({ key }) => key.split('.')[0] ?? key)].flatMap(([section, members]) =>
