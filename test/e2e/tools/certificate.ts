@@ -13,7 +13,8 @@ const { certificate, privateKey } = issueCertificate({
   notBefore: new Date(Date.now() - day),
   notAfter: new Date(Date.now() + day),
 });
-const secret = k8s.encoded(k8s.tlsSecret(`${namespace}/${name}`, { certificate, privateKey }));
+const id = namespace === undefined ? name : `${namespace}/${name}`;
+const secret = k8s.encoded(k8s.tlsSecret(id, { certificate, privateKey }));
 execFileSync('kubectl', ['apply', '-f', '-'], {
   input: JSON.stringify(secret),
   stdio: ['pipe', 'inherit', 'inherit'],
