@@ -16,6 +16,7 @@ bench-guard: build ## fail if a scenario costs more than at its best commit; SCE
 
 .PHONY: bench-downloads
 bench-downloads: build ## memory of slow downloads and paused uploads, and speed with delay; DOWNLOADS=1000 UPLOADS=500 BASELINE=DIST
+	@hash nginx curl ss vde_switch wirefilter 2>/dev/null || hack/install-packages.sh nginx-light vde-switch vde-wirefilter
 	@unshare --net sh -c 'ip link set lo up && $(NODE) --import ./hack/register-typescript.mjs hack/bench/slow-downloads.ts'
 
 .PHONY: bench-engine
