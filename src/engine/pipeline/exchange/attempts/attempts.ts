@@ -363,10 +363,11 @@ export function reportFailure(
   sentAt = Infinity,
 ): void {
   const endpoint = failed?.reachability;
-  if (!endpoint) return;
-  const { kind, isLocal } = failure;
+  // A failure that the gateway caused, for example by refusing a client's trailers, says nothing about the endpoint.
+  if (!endpoint || failure.isLocal) return;
+  const { kind } = failure;
   if (isUnanswered(failure, reused)) endpoint.unanswered(kind === 'timeout' ? sentAt : Infinity);
   else if (kind === 'early' && !isIdempotent(method)) endpoint.suspect();
   // An invalid response is still a response: the endpoint is not silent.
-  else if (kind === 'protocol' && !isLocal) endpoint.responded(statusOf(failure));
+  else if (kind === 'protocol') endpoint.responded(statusOf(failure));
 }

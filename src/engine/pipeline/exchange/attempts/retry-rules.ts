@@ -136,8 +136,8 @@ export function isRetriedStatus(
  * Whether the failure counts as the endpoint not responding. A close of a reused connection does not count,
  * because it may be an idle timeout. Nor does an invalid response, which one URL can cause on every endpoint.
  */
-export function isUnanswered({ kind, isLocal }: UpstreamFailure, reused: boolean): boolean {
-  return kind === 'timeout' || (kind === 'early' && isLocal !== true && !reused);
+export function isUnanswered({ kind }: UpstreamFailure, reused: boolean): boolean {
+  return kind === 'timeout' || (kind === 'early' && !reused);
 }
 
 /** The default status for the client. A failed connection results in 503, where nginx would send 502. */
