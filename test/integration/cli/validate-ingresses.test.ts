@@ -4,10 +4,8 @@ import { migrateCommand } from '../../../src/tools/cli/migrate-command.js';
 import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import * as k8s from '../../support/manifests.js';
 
-const CLASS =
-  '{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}\n';
-const service = (namespace: string): string =>
-  `{apiVersion: v1, kind: Service, metadata: {name: web, namespace: ${namespace}}, spec: {ports: [{port: 80}]}}\n`;
+const CLASS = stringify(k8s.ingressClass());
+const SERVICE = stringify(k8s.service('shop/web'));
 
 function ingress(
   key: string,
@@ -24,7 +22,7 @@ const DIFFERENT = ingress('shop/different', { 'no-such-thing': 'x' });
 
 describe('validate on Ingresses', () => {
   it('reports what Events would, at the line of the annotation', () => {
-    const { text, exitCode } = validateCommand(['-'], input(CLOSED, DIFFERENT, service('shop')));
+    const { text, exitCode } = validateCommand(['-'], input(CLOSED, DIFFERENT, SERVICE));
     expect(text).to.match(
       /:7: Ingress shop\/closed: .*server-snippet"\] has "auth_request \/check".*"location \/admin" get 503/,
     );
@@ -33,7 +31,7 @@ describe('validate on Ingresses', () => {
   });
 
   it('reports a class that is missing or not served, and fails only with --strict', () => {
-    const files = input(ingress('shop/a'), ingress('shop/b'), service('shop'));
+    const files = input(ingress('shop/a'), ingress('shop/b'), SERVICE);
     expect(validateCommand(['-'], files).text).to.match(
       /IngressClass nginx is not in these files \(also for 1 more\)\n +Fix: .*\n.*1 warning\n$/,
     );
@@ -41,7 +39,7 @@ describe('validate on Ingresses', () => {
       validateCommand(['-'], files).exitCode,
       validateCommand(['-'], { ...files, strict: true }).exitCode,
     ]).to.deep.equal([0, 1]);
-    expect(validateCommand(['-'], input(CLASS, ingress('shop/a'), service('shop'))).text).to.match(
+    expect(validateCommand(['-'], input(CLASS, ingress('shop/a'), SERVICE)).text).to.match(
       /IngressClass nginx is not served/,
     );
   });

@@ -9,7 +9,8 @@ import { expect } from 'chai';
 import type { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
 import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.js';
 import { cgroupDirectory, readContainerMemory } from '../../../src/shared/util/process/container-memory.js';
-import { BASICS } from '../../support/basic-objects.js';
+import { BASIC_OBJECTS } from '../../support/basic-objects.js';
+import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 import { once, until } from '../../support/until.js';
@@ -29,17 +30,12 @@ describe('a container close to its memory limit', () => {
   const counters = new TrafficCounters();
   let reads = 0;
 
-  const site = (namespace: string): string => `
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: HTTPRoute
-metadata: {name: web, namespace: ${namespace}}
-spec: {parentRefs: [{name: gw, namespace: infra}], hostnames: [${namespace}.test], rules: [{backendRefs: [{name: web, port: 80}]}]}
----
-apiVersion: v1
-kind: Service
-metadata: {name: web, namespace: ${namespace}, annotations: {trickstercache.org/endpoint: '127.0.0.1:${(origin.address() as AddressInfo).port}'}}
-spec: {ports: [{port: 80}]}`;
+  const site = (namespace: string) => [
+    k8s.httpRoute(`${namespace}/web`, { name: 'gw', namespace: 'infra' }, [k8s.ruleTo('web')], {
+      hostnames: [`${namespace}.test`],
+    }),
+    k8s.serviceAt(`${namespace}/web`, (origin.address() as AddressInfo).port),
+  ];
 
   /** Writes the files of a cgroup with a limit of 2 GiB. The figures are in MiB. */
   function setUsage(anon: number, sock: number, file = 0): void {
@@ -65,11 +61,14 @@ spec: {ports: [{port: 80}]}`;
     setUsage(800, 0);
     await once(origin.listen(0, '127.0.0.1'), 'listening');
     gateway = await startGateway({
-      objects: ({ http }) => `${BASICS}---
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: {name: gw, namespace: infra}
-spec: {gatewayClassName: trickster, listeners: [{name: http, port: ${http}, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}]}${site('files')}${site('shop')}`,
+      objects: ({ http }) => [
+        ...BASIC_OBJECTS,
+        k8s.gateway('infra/gw', [
+          { name: 'http', port: http, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } },
+        ]),
+        ...site('files'),
+        ...site('shop'),
+      ],
     });
     dataPlane = await moveToThisThread(gateway, {
       counters,

@@ -3,22 +3,23 @@ import { expect } from 'chai';
 import { explainCommand } from '../../../src/tools/cli/explain-command.js';
 import { statusCommand } from '../../../src/tools/cli/status-command.js';
 import { objectProblems } from '../../../src/operations/diagnostics/object-problems.js';
-import { BASICS } from '../../support/basic-objects.js';
+import { BASIC_OBJECTS } from '../../support/basic-objects.js';
 import { selfSigned } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { EMPTY_CLUSTER } from '../../../src/control-plane/apis/cluster-snapshot.js';
 import * as k8s from '../../support/manifests.js';
 import { startGateway, type TestGateway } from '../../support/start-gateway.js';
 
-const ingress = (name: string, secret: string): string => `---
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {name: ${name}, namespace: shop, annotations: {nginx.ingress.kubernetes.io/limit-rps: '5'}}
-spec:
-  ingressClassName: edge
-  tls: [{hosts: [${name}.test], secretName: ${secret}}]
-  rules: [{host: ${name}.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]
-`;
+const limited = (name: string, secretName: string) =>
+  k8s.ingress(
+    `shop/${name}`,
+    {
+      ingressClassName: 'edge',
+      tls: [{ hosts: [`${name}.test`], secretName }],
+      rules: [k8s.ingressRule(`${name}.test`, 'web')],
+    },
+    { annotations: k8s.nginxAnnotations({ 'limit-rps': '5' }) },
+  );
 
 describe('the status of Ingresses', function () {
   this.timeout(60_000);
@@ -28,14 +29,14 @@ describe('the status of Ingresses', function () {
   before(async () => {
     http = await freePort();
     const { certificate, privateKey } = selfSigned(['good.test']);
-    const secret = k8s.tlsSecret('shop/until-tomorrow', { certificate, privateKey });
-    const objects = `${BASICS}---
-{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: edge}, spec: {controller: trickstercache.org/gateway-controller}}
----
-{apiVersion: v1, kind: Service, metadata: {name: web, namespace: shop, annotations: {trickstercache.org/endpoint: '127.0.0.1:1'}}, spec: {ports: [{port: 80}]}}
----
-${JSON.stringify(secret)}
-${ingress('good', 'until-tomorrow')}${ingress('bad', 'absent')}`;
+    const objects = [
+      ...BASIC_OBJECTS,
+      k8s.ingressClass('edge', 'trickstercache.org/gateway-controller'),
+      k8s.serviceAt('shop/web', 1),
+      k8s.tlsSecret('shop/until-tomorrow', { certificate, privateKey }),
+      limited('good', 'until-tomorrow'),
+      limited('bad', 'absent'),
+    ];
     const kubernetes = {
       ingress: { nginx_annotations: true, http_port: http, https_port: await freePort() },
     };

@@ -5,24 +5,20 @@ import type { PassInput } from '../../../../src/control-plane/aggregation/contro
 import { UsedChanges } from '../../../../src/control-plane/aggregation/used-changes.js';
 import type { ClusterSnapshot } from '../../../../src/control-plane/apis/cluster-snapshot.js';
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { testInput, testSettings } from '../../../support/translation/settings.js';
 
-const metadata = {
-  namespace: 'shop',
-  name: 'computed',
-  labels: { 'kubernetes.io/service-name': 'computed' },
-};
-const service = (): AnyObject =>
-  objectFrom({ apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } });
+const service = (): AnyObject => objectFrom(k8s.service('shop/computed'));
 const slice = (pod = 'other'): AnyObject =>
-  objectFrom({
-    apiVersion: 'discovery.k8s.io/v1',
-    kind: 'EndpointSlice',
-    metadata,
-    addressType: 'IPv4',
-    endpoints: [{ addresses: ['192.0.2.1'], targetRef: { name: pod } }],
-  });
+  objectFrom(
+    k8s.endpointSlice(
+      'shop/computed',
+      'computed',
+      [],
+      [{ addresses: ['192.0.2.1'], targetRef: { name: pod } }],
+    ),
+  );
 
 function start() {
   const settings = testSettings({ replica: { pod: { namespace: 'shop', name: 'own' } } });

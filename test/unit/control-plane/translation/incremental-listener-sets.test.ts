@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { CONTROLLER_NAME, testInput, testSettings } from '../../../support/translation/settings.js';
@@ -25,13 +26,9 @@ const certified = (hostname: string, pair = 1): object => ({
 });
 
 function entry(kind: string, name: string, fields: object, year = 2024) {
-  const metadata = {
-    name,
-    creationTimestamp: `${year}-01-01T00:00:00Z`,
-    ...(kind !== 'GatewayClass' && { namespace: 'shop' }),
-  };
-  const apiVersion = kind === 'Secret' ? 'v1' : 'gateway.networking.k8s.io/v1';
-  return [`${kind} ${name}`, objectFrom({ apiVersion, kind, metadata, ...fields })] as const;
+  const id = kind === 'GatewayClass' ? name : `shop/${name}`;
+  const object = k8s.manifest(kind, id, undefined, { creationTimestamp: `${year}-01-01T00:00:00Z` });
+  return [`${kind} ${name}`, objectFrom({ ...object, ...fields })] as const;
 }
 
 describe('ListenerSets that share a port, hostnames and certificates', () => {

@@ -2,35 +2,32 @@ import { expect } from 'chai';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import { createTranslator } from '../../../../src/control-plane/translation/translate.js';
+import * as k8s from '../../../support/manifests.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { CONTROLLER_NAME, testInput, testSettings } from '../../../support/translation/settings.js';
 
-const GROUP = 'gateway.networking.k8s.io';
 const PATTERN = '/files/[a-z]{600}';
 
-function objectOf(kind: string, metadata: object, spec: object, apiVersion = `${GROUP}/v1`): AnyObject {
-  return objectFrom({ apiVersion, kind, metadata, spec });
-}
-
-function metadataOf(namespace: string, name: string, day: number): object {
-  return { namespace, name, creationTimestamp: `2026-01-0${day}T00:00:00Z` };
-}
+const createdOn = (day: number) => ({ creationTimestamp: `2026-01-0${day}T00:00:00Z` });
 
 const BASE = [
-  objectOf('GatewayClass', { name: 'edge' }, { controllerName: CONTROLLER_NAME }),
-  objectOf('Gateway', metadataOf('infra', 'edge', 1), {
-    gatewayClassName: 'edge',
-    listeners: [{ name: 'http', port: 80, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } }],
-  }),
-];
+  k8s.gatewayClass('trickster', { controllerName: CONTROLLER_NAME }),
+  k8s.gateway(
+    'infra/edge',
+    [{ name: 'http', port: 80, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } }],
+    {},
+    createdOn(1),
+  ),
+].map((object) => objectFrom(object));
 
 function routeOf(namespace: string, name: string, day: number, value = PATTERN): AnyObject {
-  return objectOf('HTTPRoute', metadataOf(namespace, name, day), {
+  const spec = {
     parentRefs: [{ namespace: 'infra', name: 'edge' }],
     hostnames: [`${name}.${namespace}.test`],
     rules: [{ matches: [{ path: { type: 'RegularExpression', value } }] }, {}],
-  });
+  };
+  return objectFrom(k8s.manifest('HTTPRoute', `${namespace}/${name}`, spec, createdOn(day)));
 }
 
 describe('the limits on regular expressions', () => {
@@ -75,15 +72,11 @@ describe('the limits on regular expressions', () => {
   });
 
   it('count the patterns of policies too', () => {
-    const policy = objectOf(
-      'TricksterTrafficPolicy',
-      metadataOf('a', 'deny', 3),
-      {
-        targetRefs: [{ group: GROUP, kind: 'HTTPRoute', name: 'older' }],
-        denyHeaders: [{ name: 'User-Agent', patterns: [PATTERN] }],
-      },
-      'trickstercache.org/v1alpha1',
-    );
+    const spec = {
+      targetRefs: [k8s.routeRef('older')],
+      denyHeaders: [{ name: 'User-Agent', patterns: [PATTERN] }],
+    };
+    const policy = objectFrom(k8s.manifest('TricksterTrafficPolicy', 'a/deny', spec, createdOn(3)));
     const { served, statuses } = translate(routeOf('a', 'older', 2), policy);
     expect(statuses).to.contain('namespace a would exceed its limit');
     expect(served[0]).to.contain('500');
