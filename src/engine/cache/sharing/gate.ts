@@ -95,8 +95,6 @@ export function isForOneUser({ requester }: Pick<Sender, 'requester'>, reason: C
   return requester.credential !== undefined && PRIVATE_REASONS.has(reason);
 }
 
-const LACKS_AUTHORIZATION = { lacksAuthorization: true } as const;
-
 /** Returns the terms on which a response is stored, or why it is not. */
 export function permitStoring(
   request: StoringRequest,
@@ -106,18 +104,14 @@ export function permitStoring(
   const { version, receivedAtMs, requestedAtMs = receivedAtMs } = response;
   const rules = rulesFor(request, response);
   if (typeof rules === 'string') return rules;
-  const assessed = assess(response, requester.consent, rules);
-  if (typeof assessed === 'string') return assessed;
+  const terms = assess(response, requester.consent, rules);
+  if (typeof terms === 'string') return terms;
   if (lacksMark(requester, response)) return 'authorization';
   if (displacesAsset(request, response)) return 'temporary-status';
-  const terms = {
-    ...assessed,
-    isAnonymous: false,
-    isCookieless: requester.credential !== 'cookie',
-    ...(!requester.hasAuthorization && LACKS_AUTHORIZATION),
-    ...(version && { version }),
-    ...(plan.scope.text && { scope: plan.scope.text }),
-  };
+  terms.isCookieless = requester.credential !== 'cookie';
+  if (!requester.hasAuthorization) terms.lacksAuthorization = true;
+  if (version) terms.version = version;
+  if (plan.scope.text) terms.scope = plan.scope.text;
   // A response may have expired in a cache behind the gateway.
   const hasLifetime =
     !isNeverFresh(terms, plan.policy) && priorAge(response, requestedAtMs) < terms.lifetimeMs;

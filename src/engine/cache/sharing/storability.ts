@@ -15,7 +15,8 @@ import type { ResponseTerms } from './verdicts.js';
 
 export type SentResponse = Pick<ArrivedResponse, 'status' | 'fields'>;
 
-type AssessedTerms = Omit<ResponseTerms, 'isAnonymous' | 'isCookieless'>;
+/** A new object, to which the gate adds the facts about the request. Copying it with spreads would slow down every miss. */
+type DraftTerms = { -readonly [Name in keyof ResponseTerms]: ResponseTerms[Name] };
 
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms. It applies whether or not the response specifies a lifetime itself. */
@@ -33,14 +34,12 @@ const UNDERSTOOD: ReadonlySet<number> = new Set([
   200, 203, 204, 300, 301, 302, 303, 307, 308, 404, 405, 410, 414, 421, 451, 501,
 ]);
 
-const DECLARED = { isDeclared: true } as const;
-
 /** Decides whether a shared cache may store the response to a GET (RFC 9111 §3). */
 export function assess(
   response: ArrivedResponse,
   consent: Consent | undefined,
   rules: StoringRules,
-): AssessedTerms | CacheReason {
+): DraftTerms | CacheReason {
   const { status, fields } = response;
   const control = cacheControlOf(fields);
   const { directives } = control;
@@ -54,14 +53,20 @@ export function assess(
   // A response with neither a freshness lifetime nor a validator could never be reused.
   if ((lifetimeMs === 0 || alwaysValidate) && !hasValidator(fields))
     return alwaysValidate ? 'no-cache' : lifetimeRefusal(status, given);
-  return {
-    ...(lifetimeMs === declaredMs && DECLARED),
+  const { mustRevalidate, staleWhileRevalidateMs, staleIfErrorMs } = staleTerms(directives);
+  const terms: DraftTerms = {
+    isAnonymous: false,
+    isCookieless: false,
     lifetimeMs,
     alwaysValidate,
     negative: isNegative(rules, status),
     withheld,
-    ...staleTerms(directives),
+    mustRevalidate,
+    staleWhileRevalidateMs,
+    staleIfErrorMs,
   };
+  if (lifetimeMs === declaredMs) terms.isDeclared = true;
+  return terms;
 }
 
 export function lifetimeUnder(
