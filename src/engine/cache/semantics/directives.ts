@@ -38,7 +38,14 @@ const MAX_SECONDS = 2 ** 31;
 
 /** Converts a string of digits from seconds to ms. Returns undefined for any other text. */
 export function parseSeconds(text: string): number | undefined {
-  return /^\d+$/.test(text) ? Math.min(Number(text), MAX_SECONDS) * 1000 : undefined;
+  if (text === '') return undefined;
+  let seconds = 0;
+  for (let i = 0; i < text.length; i++) {
+    const digit = text.charCodeAt(i) - 0x30;
+    if (digit < 0 || digit > 9) return undefined;
+    seconds = seconds * 10 + digit;
+  }
+  return Math.min(seconds, MAX_SECONDS) * 1000;
 }
 
 /**

@@ -76,6 +76,20 @@ describe('parseDirectives', () => {
     expect(parseSeconds('1e3')).to.equal(undefined);
   });
 
+  it('reads exactly the strings of ASCII digits as seconds', () => {
+    const text = fc.string({
+      unit: fc.constantFrom(...'0 1 2 5 7 8 9 9 9 / : . ٣'.split(' ')),
+      maxLength: 12,
+    });
+    fc.assert(
+      fc.property(text, (given) => {
+        const expected = /^\d+$/.test(given) ? Math.min(Number(given), 2 ** 31) * 1000 : undefined;
+        expect(parseSeconds(given)).to.equal(expected);
+      }),
+      { examples: [[''], ['0'], ['007'], ['9'.repeat(400)]] },
+    );
+  });
+
   it('lists field names', () => {
     const directives = parseDirectives(['private="Set-Cookie , X-A", no-cache, no-transform=""']);
     expect(fieldNamesOf(directives, 'private')).to.deep.equal(['set-cookie', 'x-a']);
