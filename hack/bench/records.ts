@@ -7,6 +7,7 @@ const V0_7_0 = '9b78b300';
 /** Shortly before 0.8.1. */
 const V0_8_1 = 'cba27e36';
 const V0_9_0 = 'bc4c1cce';
+const V0_9_3 = 'e520e9cf';
 
 export const RECORDS: Readonly<Record<string, string>> = {
   production: V0_8_1,
@@ -24,7 +25,7 @@ export const RECORDS: Readonly<Record<string, string>> = {
   websocket: V0_4_2,
   'tcp-relay': V0_4_2,
   'udp-relay': V0_4_2,
-  'site-gzip-hit': V0_7_0,
+  'site-gzip-hit': V0_9_3,
   // With a fixed small eviction queue, 0.7.0 has about 5 % fewer misses here. The growing queue keeps objects whose second
   // request comes late, such as video segments and news: see test/unit/engine/cache/hit-ratio.test.ts.
   'site-zipf': V0_8_1,
