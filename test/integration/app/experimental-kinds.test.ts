@@ -89,10 +89,11 @@ describeWithLoopbackRange('XBackend, XTelemetryPolicy and zones', function () {
   );
   let servers: readonly AnyProtocolServer[] = [];
   let gateway: TestGateway;
+  // A pooled connection could still lead to the gateway that the last test replaces.
   const get = (name: string, headers = {}) =>
-    fetch(`http://${addressOf(name)}:${gateway.ports.http}/`, { headers }).then((response) =>
-      response.text(),
-    );
+    fetch(`http://${addressOf(name)}:${gateway.ports.http}/`, {
+      headers: { ...headers, connection: 'close' },
+    }).then((response) => response.text());
   const bodies = async (name: string): Promise<string> =>
     (await Promise.all([1, 2, 3, 4].map(() => get(name)))).join();
 
