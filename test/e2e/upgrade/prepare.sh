@@ -2,7 +2,7 @@
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 # `prepare.sh COMMIT DIRECTORY` builds another release.
 set -eu
-commit=${1:-b0cccffdda7407ce071649bfdf5a0839a4091de2} # 0.9.1
+commit=${1:-12c04accd98040cefa446c100ac8f9981bcf92c6} # 0.10.0
 cd "$(dirname "$0")/../../.."
 out=${2:-build/previous-release}
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
