@@ -218,6 +218,8 @@ export class Flight {
     this.#options.onEnd(outcome);
     this.#claim?.end(outcome);
     this.endReplicaFetch?.(outcome === ALONE || outcome === ENDLESS);
+    // Most misses have no waiting request, and V8 allocates a new table to clear even an empty set.
+    if (this.#waiters.size === 0) return;
     const waiters = [...this.#waiters];
     this.#waiters.clear();
     for (const waiter of waiters) this.#options.timers.remove(waiter);
