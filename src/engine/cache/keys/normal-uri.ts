@@ -8,8 +8,16 @@
 /** Ports 80 and 443 are dropped under both schemes, because a load balancer may have terminated TLS. */
 const DEFAULT_PORTS: readonly number[] = [0, 80, 443];
 
+/** Every miss normalizes its authority, which is often that of the previous miss. */
+let last = { authority: '', normal: '' };
+
 /** Lower case, without a trailing dot and without a default port. */
 export function normalAuthority(authority: string): string {
+  if (authority !== last.authority) last = { authority, normal: normalizeAuthority(authority) };
+  return last.normal;
+}
+
+function normalizeAuthority(authority: string): string {
   const colon = authority.lastIndexOf(':');
   const hasPort = colon >= 0 && !authority.includes(']', colon);
   const host = (hasPort ? authority.slice(0, colon) : authority).toLowerCase();
