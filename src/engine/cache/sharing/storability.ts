@@ -1,5 +1,6 @@
 /** The rules of RFC 9111 §3. Only the gate applies them. */
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
+import type { Writable } from '../../../shared/util/writable.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { type CacheControl, cacheControlOf, forbidsSurrogates } from '../semantics/cache-control.js';
 import { type Directives, fieldNamesOf, secondsOf } from '../semantics/directives.js';
@@ -16,7 +17,7 @@ import type { ResponseTerms } from './verdicts.js';
 export type SentResponse = Pick<ArrivedResponse, 'status' | 'fields'>;
 
 /** A new object, to which the gate adds the facts about the request. Copying it with spreads would slow down every miss. */
-type DraftTerms = { -readonly [Name in keyof ResponseTerms]: ResponseTerms[Name] };
+type DraftTerms = Writable<ResponseTerms>;
 
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms. It applies whether or not the response specifies a lifetime itself. */

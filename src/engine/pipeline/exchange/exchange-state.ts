@@ -1,3 +1,4 @@
+import type { Writable } from '../../../shared/util/writable.js';
 import type { Failure } from './gateway-responses/failure.js';
 import type { InboundBody } from './body/inbound-body.js';
 import type { DownstreamStream } from './downstream/downstream.js';
@@ -6,8 +7,6 @@ import type { ExchangeServices } from './exchange-services.js';
 import type { Exchange, InboundExchange, RuleEntry } from './exchange.js';
 import type { Tunnel } from './tunnel.js';
 import type { ExchangeClock } from './exchange-clock.js';
-
-type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
  * The writable view of an exchange for `RequestStages`, `BackendFetch` and `ClientResponse`. They fill in the

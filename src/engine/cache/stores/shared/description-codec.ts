@@ -8,6 +8,7 @@
  * 4. All strings, concatenated, in UTF-8. The fields come last, in their HTTP/1.1 form, so that a hit can write them at once.
  */
 import { fnv1a } from '../../../../shared/util/hash.js';
+import type { Writable } from '../../../../shared/util/writable.js';
 import { areWritable, fieldLinesOf } from '../../../pipeline/exchange/message/fields.js';
 import { restoredTerms } from '../../sharing/restored-terms.js';
 import type { Selector, StoredResponse } from '../../stored-response.js';
@@ -252,7 +253,7 @@ export class DescriptionReader {
     const flags = this.#number(FLAGS);
     const version = (flags & VERSIONED) === 0 ? undefined : this.#string();
     const scope = (flags & SCOPED) === 0 ? undefined : this.#string();
-    const terms: { -readonly [Name in keyof ResponseTerms]: ResponseTerms[Name] } = {
+    const terms: Writable<ResponseTerms> = {
       isAnonymous: (flags & ANONYMOUS) !== 0,
       isCookieless: (flags & COOKIELESS) !== 0,
       lifetimeMs: this.#number(LIFETIME),
