@@ -363,7 +363,7 @@ export function reportFailure(
   sentAt = Infinity,
 ): void {
   const endpoint = failed?.reachability;
-  // A failure that the gateway caused, for example by refusing a client's trailers, says nothing about the endpoint.
+  // A failure that the gateway caused says nothing about the endpoint.
   if (!endpoint || failure.isLocal) return;
   const { kind } = failure;
   if (isUnanswered(failure, reused)) endpoint.unanswered(kind === 'timeout' ? sentAt : Infinity);
