@@ -5,6 +5,7 @@
 
 import { isGrpcServerError } from '../../../shared/formats/http/grpc-status.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { lacksOpenFiles } from '../../pipeline/exchange/attempts/backend-connections.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type {
   EndpointConnector,
@@ -245,7 +246,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   }
 
   onUpstreamFailure(failure: UpstreamFailure): void {
-    const error = this.#isExcused(failure) ? undefined : ERROR_OF[failure.kind];
+    const error = lacksOpenFiles(failure) || this.#isExcused(failure) ? undefined : ERROR_OF[failure.kind];
     if (error !== undefined) this.#failed(error);
     this.#isEvaluated = true;
     this.#end();

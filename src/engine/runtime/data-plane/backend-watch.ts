@@ -1,13 +1,13 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import { lacksOpenFiles } from '../../pipeline/exchange/attempts/backend-connections.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 
-export interface EndpointFailure {
+export interface EndpointFailure extends Pick<UpstreamFailure, 'cause' | 'detail'> {
   /** `status`: the endpoint responds, but only with 5xx. */
   readonly kind: UpstreamFailure['kind'] | 'status';
-  readonly detail: string;
 }
 
 export interface BackendEvent {
@@ -64,8 +64,7 @@ export class BackendWatch {
 
   /** Also called when a retry or a stale response hides the failure from the client. */
   recordFailure({ backend, endpoint }: Attempt, failure: EndpointFailure): void {
-    // `exhausted` means that the gateway has no sockets left, which says nothing about the endpoint.
-    if (!backend?.upstream || !endpoint || failure.kind === 'exhausted') return;
+    if (!backend?.upstream || !endpoint || lacksOpenFiles(failure)) return;
     const event = { backend: backend.upstream.key, endpoint: textOf(endpoint), failure };
     const suspect = this.#suspect(event.backend, event.endpoint);
     if (failure.kind === 'status' && ++suspect.serverErrors < SERVER_ERRORS) return;

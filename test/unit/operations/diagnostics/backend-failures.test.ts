@@ -3,6 +3,7 @@ import { pino } from 'pino';
 
 import { BackendFailures } from '../../../../src/operations/diagnostics/backend-failures.js';
 import { BACKEND_EVENTS, BackendWatch } from '../../../../src/engine/runtime/data-plane/backend-watch.js';
+import { SHED } from '../../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
 import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { workerBusOf } from '../../../support/linked-buses.js';
 
@@ -36,6 +37,13 @@ describe('backend failures without health checks', () => {
     second!.record(response(1, 200));
     expect(failing()).to.deep.equal([]);
     expect(log).to.deep.equal(['backend endpoint is unreachable', 'backend endpoint has recovered']);
+  });
+
+  it('exclude requests that failed because the gateway lacks open files', () => {
+    first!.recordFailure(at(1), SHED);
+    first!.recordFailure(at(2), { kind: 'exhausted', detail: 'EMFILE' });
+    first!.recordFailure(at(3), { kind: SHED.kind, detail: 'ECONNRESET' });
+    expect(failing()).to.deep.equal(['192.0.2.1:3 ECONNRESET']);
   });
 
   it('do not end with a success of another endpoint', () => {

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { SHED } from '../../../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
 import type {
   UpstreamFailure,
   UpstreamHandler,
@@ -34,7 +35,7 @@ describe('an endpoint that could not be reached', () => {
     report = new EndpointReport(state, undefined, () => undefined);
   });
 
-  function failRequest(kind: UpstreamFailure['kind']): void {
+  function failRequest(kind: UpstreamFailure['kind'], cause?: UpstreamFailure['cause']): void {
     let handler: UpstreamHandler | undefined;
     const stream = { reused: false, endpoint: ENDPOINT } as UpstreamStream;
     const connector = {
@@ -47,7 +48,7 @@ describe('an endpoint that could not be reached', () => {
       close: () => undefined,
     };
     new UpstreamRecorder(new WatchedConnector(connector, report, new TimerWheel()));
-    handler?.onUpstreamFailure({ kind, detail: '' });
+    handler?.onUpstreamFailure({ kind, cause, detail: '' });
   }
 
   function endpointOf(services: StreamServices): StreamEndpoint {
@@ -98,6 +99,14 @@ describe('an endpoint that could not be reached', () => {
     });
     session.onFault(error);
   }
+
+  it('is blamed for a truncated response, unless the gateway closed the connection to free a descriptor', () => {
+    const before = state.lastError;
+    failRequest(SHED.kind, SHED.cause);
+    expect(state.lastError).to.equal(before);
+    failRequest(SHED.kind);
+    expect(state.lastError).to.equal('invalid response').and.not.to.equal(before);
+  });
 
   for (const [who, refused, exhausted] of [
     [
