@@ -9,6 +9,8 @@ const T_QUANTILES = [318, 22.3, 10.2, 7.17, 5.89, 5.21, 4.79, 4.5, 4.3];
 const MIN_SAMPLES = 2;
 /** The kernel counts CPU time in hundredths of a second, and a round takes about one second for each of two builds. */
 const RESOLUTION = 0.02;
+/** Rounding to those hundredths can make samples equal, which would otherwise pass for a measurement without noise. */
+const MIN_DEVIATION = RESOLUTION / 2;
 /** A sample counts as at most this far from the median, so that one disturbed run cannot hide a loss in its noise. */
 const MAX_DISTANCE = 0.1;
 
@@ -29,9 +31,8 @@ export function lossOf(samples: readonly number[]): Loss {
   if (length < MIN_SAMPLES) return { mean: median, noise: Infinity, verdict: 'open' };
   const values = samples.map((one) => Math.min(Math.max(one, median - MAX_DISTANCE), median + MAX_DISTANCE));
   const mean = values.reduce((sum, value) => sum + value, 0) / length;
-  const error = Math.sqrt(
-    values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (length - 1) / length,
-  );
+  const deviation = Math.sqrt(values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (length - 1));
+  const error = Math.max(deviation, MIN_DEVIATION) / Math.sqrt(length);
   const noise = Math.max(RESOLUTION, error * (T_QUANTILES[length - MIN_SAMPLES] ?? NaN));
   if (Math.abs(mean) > noise) return { mean, noise, verdict: mean > 0 ? 'slower' : 'faster' };
   if (Math.abs(mean) <= RESOLUTION && error <= RESOLUTION) return { mean, noise, verdict: 'equal' };

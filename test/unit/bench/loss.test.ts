@@ -31,6 +31,12 @@ describe('the verdict of the benchmark guard', () => {
     expect(lossOf([1.5, ...Array<number>(9).fill(0.1)]).verdict).to.equal('slower');
   });
 
+  it('needs more than two samples that are equal after rounding', () => {
+    const oneTick = 30 / 29 - 1;
+    expect(lossOf([oneTick, oneTick]).verdict).to.equal('open');
+    expect(lossOf(Array<number>(5).fill(oneTick)).verdict).to.equal('slower');
+  });
+
   it('is not decided by one sample, or by two that disagree', () => {
     expect(lossOf([0.15, -0.12]).verdict).to.equal('open');
     expect([lossOf([-0.5]).verdict, lossOf([0.5]).verdict]).to.deep.equal(['open', 'open']);
