@@ -15,7 +15,9 @@ export const RECORDS: Readonly<Record<string, string>> = {
   // Measuring and limiting socket buffers costs 2 to 4 % here. It keeps slow transfers within the container's memory.
   'h1-100k': V0_9_0,
   'hit-1k': V0_8_1,
-  'h2-1k': V0_4_2,
+  // Three safeguards together cost 2 to 3 % here: limiting socket buffers, detecting dead pooled connections, and keeping
+  // a connection with an NTLM login away from other clients.
+  'h2-1k': V0_9_0,
   'disk-100k': V0_4_2,
   'disk-100k-tls': V0_4_2,
   'disk-50m': V0_4_2,
