@@ -2,7 +2,7 @@
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 # `prepare.sh COMMIT DIRECTORY` builds another release.
 set -eu
-commit=${1:-12c04accd98040cefa446c100ac8f9981bcf92c6} # 0.10.0
+commit=${1:-909a12d3a9f5f9bed4ec60f6f08159036134d6f0} # 0.10.1
 cd "$(dirname "$0")/../../.."
 out=${2:-build/previous-release}
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
