@@ -75,7 +75,7 @@ export class TimerWheel {
     });
   }
 
-  /** The elapsed time in ms. It is at most one tick behind, and costs nothing to read. */
+  /** The elapsed time in ms. It costs nothing to read, and lags by up to one tick, or by a whole event-loop stall. */
   get elapsedMs(): number {
     if (this.#isAsleep) this.#wake();
     return this.#tick * this.#tickMs;

@@ -35,7 +35,10 @@ export class EvictionOrder<S extends SessionActivity> {
     ongoing: new Set(),
   };
 
-  /** Called for each datagram of a session, in either direction. */
+  /**
+   * Called for each datagram of a session, in either direction. `now` must come from the clock: after an event-loop
+   * stall, the timer wheel's cached time would make a busy session look idle.
+   */
   touch(session: S, now: number): void {
     const traffic = trafficOf(session);
     if (traffic === session.traffic && now - session.activeAt < PRECISION_MS) return;

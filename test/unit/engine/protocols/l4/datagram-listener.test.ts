@@ -104,6 +104,17 @@ describe('DatagramListener', () => {
     expect(causes).to.deep.equal(['udp-sessions-limit', 'udp-session-evicted']);
   });
 
+  it('keeps busy sessions whose datagrams were read after a stall, before the timers caught up', async () => {
+    const busy = [await client(), await client(), await client()];
+    for (const peer of [...busy, ...busy, ...busy]) await sendRequest(peer);
+    services.nowMs += 6_000;
+    for (const peer of busy) await sendRequest(peer);
+    services.wheel.advance();
+    (await client()).send('?', port);
+    await until(() => causes.length > 0);
+    expect(causes).to.deep.equal(['udp-sessions-limit']);
+  });
+
   it('drops a datagram while the backend has no endpoint', async () => {
     services.upstreams.apply([streamUpstream(KEY, [])], new Map());
     (await client()).send('?', port);
