@@ -26,7 +26,8 @@ export const RECORDS: Readonly<Record<string, string>> = {
   'tls-handshake-full': V0_4_2,
   websocket: V0_4_2,
   'tcp-relay': V0_4_2,
-  'udp-relay': V0_4_2,
+  // Reading the clock for each datagram costs 2 to 3 % here. It keeps busy sessions from being evicted at the session limit.
+  'udp-relay': V0_8_1,
   'site-gzip-hit': V0_9_3,
   // With a fixed small eviction queue, 0.7.0 has about 5 % fewer misses here. The growing queue keeps objects whose second
   // request comes late, such as video segments and news: see test/unit/engine/cache/hit-ratio.test.ts.
