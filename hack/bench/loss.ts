@@ -7,7 +7,7 @@ import { medianOf } from './spread.js';
 /** One-sided 99.9% quantiles of Student's t distribution, for two to ten samples. The test is repeated after each sample. */
 const T_QUANTILES = [318, 22.3, 10.2, 7.17, 5.89, 5.21, 4.79, 4.5, 4.3];
 const MIN_SAMPLES = 2;
-/** The kernel counts CPU time in hundredths of a second, and a round takes about one second for each of two builds. */
+/** The kernel counts CPU time in hundredths of a second, and each of two builds uses up to one second in a round. */
 const RESOLUTION = 0.02;
 /** Rounding to those hundredths can make samples equal, which would otherwise pass for a measurement without noise. */
 const MIN_DEVIATION = RESOLUTION / 2;
