@@ -84,7 +84,7 @@ async function main(): Promise<number> {
   const cases = await readCases(join(root, suite));
   for (const test of cases.filter(({ name }) => names.includes(name))) {
     if (await runCase(test)) passed++;
-    else if (++failed > 0 && test.name.startsWith(FOUNDATION)) break;
+    else failed++;
   }
   console.log(`${suite}: ${passed} passed, ${failed} failed`);
   return failed === 0 && passed > 0 ? 0 : 1;

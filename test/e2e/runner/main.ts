@@ -1,4 +1,4 @@
-/** `make e2e`: runs the suites side by side, each in clusters of its own. */
+/** `make e2e`: runs one suite after the other, each in clusters of its own. */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -63,31 +63,31 @@ async function runCases(cluster: Cluster, suite: string, cases: readonly Case[])
 async function runSuite({ name, clusters: count, build }: Suite): Promise<Counts> {
   const cases = await readCases(join(repository, 'test', 'e2e', name), process.env['CASES']);
   if (cases.length === 0) return NOTHING;
-  // A build has the lowest priority, so that it delays no case of another suite.
-  const built = build === undefined ? undefined : await run(['nice', '-n', '19', join(repository, build)]);
+  const built = build === undefined ? undefined : await run([join(repository, build)]);
   if (built?.code === SKIPPED) {
     console.log(`SKIPPED ${name}: ${built.stdout.trim()}`);
     return NOTHING;
   }
   if (built && built.code !== 0)
     throw new Error(`${build} ended with ${built.code}\n${built.stdout}${built.stderr}`);
-  const { shares, last } = assignCases(cases, count);
+  const { first, shares, last } = assignCases(cases, count);
   const clusters: Cluster[] = [];
   try {
-    const running: Promise<Counts>[] = [];
-    for (const [index, share] of shares.entries()) {
+    const counts: Counts[] = [];
+    // Starting a cluster and installing the gateway are CPU-bound, and would time out beside running cases.
+    for (const index of shares.keys()) {
       const cluster = await Cluster.start(join(results, index === 0 ? name : `${name}-${index}`), print);
       clusters.push(cluster);
-      running.push(runCases(cluster, name, share));
+      counts.push(await runCases(cluster, name, first));
+      if (sum(counts).failed > 0) return sum(counts);
     }
-    const counts = await Promise.all(running);
-    return sum([...counts, await runCases(clusters[0]!, name, last)]);
+    const shared = await Promise.all(shares.map((share, index) => runCases(clusters[index]!, name, share)));
+    return sum([...counts, ...shared, await runCases(clusters[0]!, name, last)]);
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.stop()));
   }
 }
 
-/** One suite after the other. */
 async function runSuites(suites: readonly Suite[]): Promise<Counts> {
   const counts: Counts[] = [];
   for (const suite of suites)
@@ -102,8 +102,6 @@ async function runSuites(suites: readonly Suite[]): Promise<Counts> {
 
 await rm(results, { recursive: true, force: true });
 await mkdir(results, { recursive: true });
-const { passed, failed } = sum(
-  await Promise.all([runSuites(SUITES.slice(0, 1)), runSuites(SUITES.slice(1))]),
-);
+const { passed, failed } = await runSuites(SUITES);
 console.log(`${passed} passed, ${failed} failed`);
 process.exit(failed === 0 && passed > 0 ? 0 : 1);

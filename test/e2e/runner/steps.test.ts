@@ -8,13 +8,14 @@ import { assignCases, readCases, readStep, substitute } from './steps.js';
 const cases = join(repository, 'test', 'e2e', 'cases');
 
 describe('steps of the end-to-end cases', () => {
-  it('are divided among clusters, each with the installation, and the judging cases last', () => {
+  it('are divided among clusters, with the installation first and the judging cases last', () => {
     const named = (...names: string[]) => names.map((name) => ({ name, folder: '', files: [] }));
     expect(assignCases(named('00-a', '01-b', '02-c', '04-d', '90-e'), 3)).to.deep.equal({
-      shares: [named('00-a', '01-b', '04-d'), named('00-a', '02-c')],
+      first: named('00-a'),
+      shares: [named('01-b', '04-d'), named('02-c')],
       last: named('90-e'),
     });
-    expect(assignCases(named('00-a', '90-e'), 3).shares).to.deep.equal([named('00-a')]);
+    expect(assignCases(named('00-a', '90-e'), 3).shares).to.deep.equal([[]]);
   });
 
   it('can all be read', async () => {

@@ -66,16 +66,20 @@ export async function readCases(folder: string, selection = ''): Promise<Case[]>
 }
 
 /**
- * Divides cases among at most `clusters` clusters, each of which also gets the foundation. A case's number selects its
- * cluster, so a new case moves no other. Cases from 90 on judge or remove the installation, and run when all others have ended.
+ * Divides cases among at most `clusters` clusters. A case's number selects its cluster, so a new case moves no other.
+ * The `first` cases install the gateway, in every cluster. The `last` ones, from 90 on, check or remove the
+ * installation, and run when all others have ended.
  */
-export function assignCases(cases: readonly Case[], clusters: number): { shares: Case[][]; last: Case[] } {
+export function assignCases(
+  cases: readonly Case[],
+  clusters: number,
+): { first: Case[]; shares: Case[][]; last: Case[] } {
   if (!Number.isInteger(clusters) || clusters < 1) throw new Error('CLUSTERS must be a positive integer');
-  const foundation = cases.filter(({ name }) => name.startsWith(FOUNDATION));
+  const first = cases.filter(({ name }) => name.startsWith(FOUNDATION));
   const last = cases.filter(({ name }) => name.startsWith('9'));
-  const others = cases.filter((test) => !foundation.includes(test) && !last.includes(test));
+  const others = cases.filter((test) => !first.includes(test) && !last.includes(test));
   const groups = [...Map.groupBy(others, ({ name }) => Number.parseInt(name) % clusters).values()];
-  return { shares: (groups.length > 0 ? groups : [[]]).map((group) => [...foundation, ...group]), last };
+  return { first, shares: groups.length > 0 ? groups : [[]], last };
 }
 
 /** The files of a folder that are steps, in their order. */
