@@ -59,7 +59,7 @@ func up(args []string) error {
 		return err
 	}
 	if err := waitReady(s, exited); err != nil {
-		return err
+		return fmt.Errorf("%w%s", err, logTails(s))
 	}
 	fmt.Printf("cluster ready after %.1f s, kubeconfig %s\n", time.Since(begin).Seconds(), s.Kubeconfig())
 	if *foreground {
