@@ -39,7 +39,9 @@ const (
 	EtcdURL   = "http://127.0.0.1:2379"
 	EtcdPeer  = "http://127.0.0.1:2380"
 
-	StartTimeout = 2 * time.Minute
+	// StartTimeout ends a start that hangs. A start needs about 25 s of CPU time,
+	// and beside other tests it may get a tenth of a core.
+	StartTimeout = 5 * time.Minute
 )
 
 // ErrNotRunning says that no cluster runs in the state folder.

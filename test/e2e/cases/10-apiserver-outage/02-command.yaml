@@ -14,6 +14,7 @@ commands:
   # It comes back, but for the product only after objects have changed.
   - run: fault cut
   - run: fault apiserver-start
+    timeout: 300
   - run: k patch httproute changing --type merge -p '{"spec":{"hostnames":["after.'$CASE'.test"]}}'
     retry: true
   - run: fault clear

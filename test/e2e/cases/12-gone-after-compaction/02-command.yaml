@@ -15,7 +15,7 @@ commands:
   - run: k delete httproute leaving
   - run: for i in $(seq 20); do k annotate httproute moving count=$i --overwrite; done
   - run: fault compact
-    timeout: 60
+    timeout: 300
   - run: fault clear
   - run: request "http://$(cat ${STATE}/e2e-address)/" --host after.$CASE.test --status 200
     retry: true
