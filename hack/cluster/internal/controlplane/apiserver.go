@@ -99,7 +99,7 @@ func WaitReady(ctx context.Context) error {
 				return nil
 			}
 		}
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(250 * time.Millisecond) // each probe takes CPU time from the starting server
 	}
 	return errors.New("kube-apiserver did not become ready")
 }

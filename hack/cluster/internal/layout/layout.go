@@ -39,8 +39,8 @@ const (
 	EtcdURL   = "http://127.0.0.1:2379"
 	EtcdPeer  = "http://127.0.0.1:2380"
 
-	// StartTimeout ends a start that hangs. A start needs about 25 s of CPU time,
-	// and beside other tests it may get a tenth of a core.
+	// StartTimeout ends a start that hangs. A healthy start is CPU-bound, and
+	// can take over two minutes beside other tests.
 	StartTimeout = 5 * time.Minute
 )
 
