@@ -26,15 +26,17 @@ export class Cluster {
       });
     });
     await new Promise<void>((resolve, reject) => {
+      let output = '';
       const read = (text: string): void => {
         onOutput(text);
-        if (text.includes('cluster ready')) resolve();
+        output += text;
+        if (output.includes('cluster ready')) resolve();
       };
       child.stdout?.setEncoding('utf8').on('data', read);
       child.stderr?.setEncoding('utf8').on('data', read);
       child.once('error', reject);
       child.once('close', (code) => {
-        reject(new Error(`the cluster did not start (${String(code)})`));
+        reject(new Error(`the cluster did not start (${String(code)})\n${output}`));
       });
     });
     return new Cluster(state, async () => {

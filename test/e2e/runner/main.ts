@@ -79,7 +79,7 @@ async function runSuite({ name, clusters: count, build }: Suite): Promise<Counts
       const cluster = await Cluster.start(join(results, index === 0 ? name : `${name}-${index}`), print);
       clusters.push(cluster);
       counts.push(await runCases(cluster, name, first));
-      if (sum(counts).failed > 0) return sum(counts);
+      if (sum(counts).failed > 0) throw new Error(`the installation in ${cluster.state} failed`);
     }
     const shared = await Promise.all(shares.map((share, index) => runCases(clusters[index]!, name, share)));
     return sum([...counts, ...shared, await runCases(clusters[0]!, name, last)]);
@@ -93,7 +93,7 @@ async function runSuites(suites: readonly Suite[]): Promise<Counts> {
   for (const suite of suites)
     counts.push(
       await runSuite(suite).catch((error: unknown) => {
-        console.error(error);
+        console.error(`FAILED suite ${suite.name}, whose remaining cases did not run:`, error);
         return ONE_FAILURE;
       }),
     );

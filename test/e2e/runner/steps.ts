@@ -43,7 +43,7 @@ export interface Case {
 const stepFile = /^(\d\d)-(?:[\w-]+-)?(apply|assert|error|command)\.yaml$/;
 const defaultTimeout = 60;
 
-/** Cases of this prefix make what the others need: after their failure nothing else is tried. */
+/** Cases of this prefix install the gateway. If one fails, the suite's other cases do not run. */
 export const FOUNDATION = '00-';
 
 /** The cases whose names contain a word of `selection`, with their foundation. Without words, all cases. */
