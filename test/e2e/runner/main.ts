@@ -21,7 +21,8 @@ interface Counts {
 }
 
 const SUITES: readonly Suite[] = [
-  { name: 'cases', clusters: Number(process.env['CLUSTERS'] ?? 3) },
+  // A rollout or a CRD update fills two cores. Clusters that share them make each other's commands time out.
+  { name: 'cases', clusters: Number(process.env['CLUSTERS'] ?? 1) },
   { name: 'upgrade', clusters: 1, build: 'test/e2e/upgrade/prepare.sh' },
   { name: 'addons', clusters: 1, build: 'hack/addons/build.sh' },
 ];
