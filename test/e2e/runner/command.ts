@@ -11,7 +11,7 @@ export interface CommandOptions {
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly input?: string;
-  /** Milliseconds after which the command is killed. */
+  /** Milliseconds after which the command is killed, which is noted in its `stderr`. */
   readonly timeout?: number;
   /** Called with each chunk of output, from both streams. */
   readonly onOutput?: (text: string) => void;
@@ -52,8 +52,10 @@ export function run(argv: readonly string[], options: CommandOptions = {}): Prom
       stderr += text;
       options.onOutput?.(text);
     });
-    const timer =
-      options.timeout === undefined ? undefined : setTimeout(() => child.kill('SIGKILL'), options.timeout);
+    const onTimeout = (): void => {
+      if (child.kill('SIGKILL')) stderr += `\ntimed out after ${options.timeout} ms\n`;
+    };
+    const timer = options.timeout === undefined ? undefined : setTimeout(onTimeout, options.timeout);
     child.once('error', reject);
     child.once('close', (code) => {
       clearTimeout(timer);
