@@ -11,7 +11,7 @@ export interface CommandOptions {
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly input?: string;
-  /** Milliseconds after which the command is killed, which is noted in its `stderr`. */
+  /** Milliseconds after which the command and its descendants are killed, which is noted in its `stderr`. */
   readonly timeout?: number;
   /** Called with each chunk of output, from both streams. */
   readonly onOutput?: (text: string) => void;
@@ -19,9 +19,18 @@ export interface CommandOptions {
 
 const running = new Set<ChildProcess>();
 
-/** Ends every process that {@link launch} started and that still runs. */
+/** Signals the child's process group, or only the child if it leads none. */
+function kill(child: ChildProcess, signal: NodeJS.Signals): void {
+  try {
+    if (child.pid !== undefined) process.kill(-child.pid, signal);
+  } catch {
+    child.kill(signal);
+  }
+}
+
+/** Ends every process that {@link launch} started. SIGTERM lets a nested runner end its own commands. */
 export function endAll(): void {
-  for (const child of running) child.kill('SIGKILL');
+  for (const child of running) kill(child, 'SIGTERM');
 }
 
 process.on('exit', endAll);
@@ -32,7 +41,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 /** Starts a process that does not outlive this one. */
 export function launch(argv: readonly string[], options: CommandOptions = {}): ChildProcess {
   const [program = '', ...args] = argv;
-  const child = spawn(program, args, { cwd: options.cwd, env: options.env ?? process.env, stdio: 'pipe' });
+  // A timeout kills the whole process group: a surviving descendant would keep the output pipes open.
+  const detached = options.timeout !== undefined;
+  const child = spawn(program, args, { cwd: options.cwd, env: options.env, stdio: 'pipe', detached });
   running.add(child);
   child.once('close', () => running.delete(child));
   return child;
@@ -53,7 +64,8 @@ export function run(argv: readonly string[], options: CommandOptions = {}): Prom
       options.onOutput?.(text);
     });
     const onTimeout = (): void => {
-      if (child.kill('SIGKILL')) stderr += `\ntimed out after ${options.timeout} ms\n`;
+      kill(child, 'SIGKILL');
+      stderr += `\ntimed out after ${options.timeout} ms\n`;
     };
     const timer = options.timeout === undefined ? undefined : setTimeout(onTimeout, options.timeout);
     child.once('error', reject);
