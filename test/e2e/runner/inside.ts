@@ -13,6 +13,9 @@ const [, , suite = 'cases', ...names] = process.argv;
 const state = process.env['STATE'] ?? '';
 const results = process.env['RESULTS'] ?? join(repository, 'build', 'e2e');
 
+/** With a broken installation, every remaining case would wait for its timeout. */
+const MAX_CONSECUTIVE_FAILURES = 3;
+
 /** The steps that every other case begins with. */
 const base = await readSteps(join(root, 'base'));
 
@@ -34,7 +37,7 @@ async function prepare(context: Context): Promise<void> {
   await context.useNamespace(process.env['KUBECONFIG'] ?? '');
 }
 
-/** Whatever a case did to the cluster, the next one finds it working. */
+/** Ends the case's background commands and injected faults. Objects that it changed stay changed. */
 async function restore(context: Context): Promise<void> {
   await endBackground(context);
   const fault = (name: string): Promise<unknown> => run(['fault', name], { env: context.environment });
@@ -80,12 +83,17 @@ async function runCase(test: Case): Promise<boolean> {
 
 async function main(): Promise<number> {
   let passed = 0;
-  let failed = 0;
+  let consecutiveFailures = 0;
   const cases = await readCases(join(root, suite));
   for (const test of cases.filter(({ name }) => names.includes(name))) {
-    if (await runCase(test)) passed++;
-    else failed++;
+    if (consecutiveFailures === MAX_CONSECUTIVE_FAILURES) {
+      console.log(`NOT RUN ${test.name}: ${consecutiveFailures} consecutive cases failed`);
+    } else if (await runCase(test)) {
+      passed++;
+      consecutiveFailures = 0;
+    } else consecutiveFailures++;
   }
+  const failed = names.length - passed;
   console.log(`${suite}: ${passed} passed, ${failed} failed`);
   return failed === 0 && passed > 0 ? 0 : 1;
 }
