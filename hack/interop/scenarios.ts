@@ -37,6 +37,7 @@ export interface Scenario {
   /** The client makes the call this many times at once, and repeats that in `rounds`. */
   readonly parallel?: number;
   readonly rounds?: number;
+  /** The pause after each round, including the last. */
   readonly roundGapMs?: number;
   /** The time between the starts of parallel calls. */
   readonly staggerMs?: number;
@@ -102,6 +103,13 @@ function compression({ dice, backend }: Choice): { compress: boolean; gzip: numb
 function refusal({ dice, backend }: Choice): number {
   return isGrpc(backend) ? dice.pick(3, 5, 7, 9) : dice.pick(400, 403, 404, 413, 500);
 }
+
+/**
+ * These servers can lose a call that arrives as their graceful shutdown begins, also without a proxy. Both make clients
+ * reconnect before they stop listening, and then reset those connections. grpcio also cancels the calls that have not
+ * reached a handler (grpc/grpc#41785).
+ */
+const LOSE_CALLS_AT_SHUTDOWN: ReadonlySet<BackendName> = new Set(['python/grpc', 'node/http']);
 
 const BEHAVIORS: Readonly<Record<string, (choice: Choice) => Behavior>> = {
   download(choice) {
@@ -176,7 +184,11 @@ const BEHAVIORS: Readonly<Record<string, (choice: Choice) => Behavior>> = {
     if (choice.dice.chance(30)) return { freeze: { ms: 1500 }, parallel, call: { upload: 500 } };
     return { freeze: {}, parallel, rounds: 3, call: { deadlineMs: 300, upload: choice.dice.pick(0, 20) } };
   },
-  'graceful restart': () => ({ restart: true, parallel: 3, call: { size: 2 * MB, gapMs: 50 } }),
+  'graceful restart'({ backend }) {
+    const behavior = { restart: true, parallel: 3, call: { size: 2 * MB, gapMs: 50 } };
+    // The bystanders then keep only their streams open, and make their calls once the old process is draining.
+    return LOSE_CALLS_AT_SHUTDOWN.has(backend) ? { ...behavior, quietMs: 200, roundGapMs: 2000 } : behavior;
+  },
 };
 
 function pickFrom<T>(dice: Dice, choices: readonly T[]): T {
