@@ -186,7 +186,8 @@ const BEHAVIORS: Readonly<Record<string, (choice: Choice) => Behavior>> = {
   },
   'graceful restart'({ backend }) {
     const behavior = { restart: true, parallel: 3, call: { size: 2 * MB, gapMs: 50 } };
-    // The bystanders then keep only their streams open, and make their calls once the old process is draining.
+    // `quietMs` postpones the bystanders' calls until after the round, and `roundGapMs` gives the old process time to
+    // stop listening first.
     return LOSE_CALLS_AT_SHUTDOWN.has(backend) ? { ...behavior, quietMs: 200, roundGapMs: 2000 } : behavior;
   },
 };
