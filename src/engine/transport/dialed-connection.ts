@@ -81,6 +81,12 @@ export class DialedConnection extends HandledConnection implements Connection {
     if (this.#winner && !current.includes(this.remoteAddress)) this.handler.onAddressGone?.();
   }
 
+  /** Tells the handler if this connection's `address:port` is among those that fail their health checks. */
+  avoid(unhealthy: readonly string[]): void {
+    if (this.#winner && unhealthy.includes(`${this.remoteAddress}:${this.remotePort}`))
+      this.handler.onAddressGone?.();
+  }
+
   #tryNext(): void {
     clearTimeout(this.#nextAttempt);
     if (this.#hasFailed || this.#winner) return;

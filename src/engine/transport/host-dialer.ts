@@ -22,8 +22,11 @@ const FAILING_IN_USE_MS = 60_000;
 /** The system's resolver reports no TTL, so a new connection starts a refresh of addresses that are this old. */
 const MIN_REFRESH_MS = 1_000;
 
+type Destination = Pick<ConnectOptions, 'address' | 'port' | 'allowedLocalNetworks' | 'fallbackAddresses'>;
+
 interface Host {
-  readonly connections: Set<DialedConnection>;
+  /** Each connection with its `healthKey`. */
+  readonly connections: Map<DialedConnection, string | undefined>;
   usedAt: number;
   refreshedAt: number;
   /** Whether the latest refresh has failed. */
@@ -43,6 +46,8 @@ export class HostDialer {
   readonly #failedAt = new Map<string, number>();
   /** The names whose refresh is waiting or running. */
   readonly #refreshing = new Set<string>();
+  /** See `avoid`. */
+  #unhealthy: ReadonlyMap<string | undefined, readonly string[]> = new Map();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(resolver = new NameResolver(resolveBySystem)) {
@@ -65,14 +70,38 @@ export class HostDialer {
         transport.connect({ address, port, timeoutMs, ...(tls && { tls }) }, attempt),
       onFailure: (address) => this.#failedAt.set(`${address} ${port}`, performance.now()),
       ...(isName && {
-        recheck: async () => this.#usable((await this.resolver.recheck(host)).addresses, options),
+        recheck: async () =>
+          this.#usable(this.#healthy((await this.resolver.recheck(host)).addresses, options), options),
       }),
     };
     const connection = new DialedConnection(options, dial, handler);
-    this.#timer ??= setInterval(() => void this.refresh(), REFRESH_MS).unref();
+    this.#startTimer();
     if (isName) void this.#resolveFor(connection, options);
     else connection.start(this.#inOrder([host, ...(fallbackAddresses ?? [])], port));
     return connection;
+  }
+
+  /**
+   * The addresses that connections to a name use in turn, sorted. Those of the other family are their fallbacks. The name
+   * counts as being in use.
+   */
+  async endpointsOf(name: Destination): Promise<readonly Destination[]> {
+    this.#use(name.address);
+    const addresses = allowedOf((await this.resolver.resolve(name.address, 0)).addresses, name);
+    const preferred = preferredOf(addresses);
+    const fallbackAddresses = addresses.filter((address) => !preferred.includes(address)).sort();
+    return preferred.map((address) => ({
+      address,
+      port: name.port,
+      ...(fallbackAddresses.length > 0 && { fallbackAddresses }),
+    }));
+  }
+
+  /** Sets each `address:port` that fails its health check, by `healthKey`. Their connections end as if DNS had dropped them. */
+  avoid(unhealthy: ReadonlyMap<string, readonly string[]>): void {
+    this.#unhealthy = unhealthy;
+    for (const { connections } of this.#hosts.values())
+      for (const [connection, key] of connections) connection.avoid(this.#unhealthy.get(key) ?? []);
   }
 
   /** Looks up the names that are in use, and drops what has expired. */
@@ -90,7 +119,7 @@ export class HostDialer {
       [...this.#hosts].map(async ([name, host]) => {
         const addresses = await this.#follow(name, host);
         // Only here, because the replacement of a closed connection would start the next refresh.
-        if (addresses) for (const connection of host.connections) connection.checkAddress(addresses);
+        if (addresses) for (const connection of host.connections.keys()) connection.checkAddress(addresses);
       }),
     );
   }
@@ -106,32 +135,43 @@ export class HostDialer {
     return host.isFailing ? undefined : addresses;
   }
 
+  #startTimer(): void {
+    this.#timer ??= setInterval(() => void this.refresh(), REFRESH_MS).unref();
+  }
+
+  #use(name: string, now = performance.now()): Host {
+    this.#startTimer();
+    const host: Host = this.#hosts.get(name) ?? { connections: new Map(), usedAt: now, refreshedAt: now };
+    this.#hosts.set(name, host);
+    host.usedAt = now;
+    return host;
+  }
+
   async #resolveFor(connection: DialedConnection, options: ConnectOptions): Promise<void> {
     const { address: name } = options;
     const now = performance.now();
-    const host: Host = this.#hosts.get(name) ?? { connections: new Set(), usedAt: now, refreshedAt: now };
-    this.#hosts.set(name, host);
-    host.connections.add(connection);
-    host.usedAt = now;
+    const host = this.#use(name, now);
+    host.connections.set(connection, options.healthKey);
     connection.onClosed = () => host.connections.delete(connection);
     if (now - host.refreshedAt >= MIN_REFRESH_MS) void this.#follow(name, host);
     // If DNS is silent, the other half of the time is left for the known addresses.
     const maxWaitMs = Math.min(options.timeoutMs, options.requestTimeoutMs ?? Infinity) / 2;
     const { addresses, error } = await this.resolver.resolve(name, maxWaitMs);
-    const ordered = following(host.latest, addresses);
+    const ordered = following(host.latest, this.#healthy(addresses, options));
     [host.latest] = ordered;
     const usable = this.#usable(ordered, options);
     if (usable.length > 0) connection.start(usable);
     else connection.fail(lookupError(name, addresses[0], error));
   }
 
-  /** The check is on the addresses that are then dialed, so DNS rebinding cannot get around it. */
-  #usable(
-    addresses: readonly string[],
-    { port, allowedLocalNetworks: networks }: ConnectOptions,
-  ): readonly string[] {
-    const allowed = addresses.filter((address) => !networks || !isForbiddenLocalAddress(address, networks));
-    return this.#inOrder(allowed, port);
+  #healthy(addresses: readonly string[], { healthKey, port }: ConnectOptions): readonly string[] {
+    const unhealthy = this.#unhealthy.get(healthKey);
+    const healthy = addresses.filter((address) => !unhealthy?.includes(`${address}:${port}`));
+    return healthy.length > 0 ? healthy : addresses;
+  }
+
+  #usable(addresses: readonly string[], options: ConnectOptions): readonly string[] {
+    return this.#inOrder(allowedOf(addresses, options), options.port);
   }
 
   #inOrder(addresses: readonly string[], port: number): readonly string[] {
@@ -140,10 +180,22 @@ export class HostDialer {
   }
 }
 
+/** The check is on the addresses that are then dialed, so DNS rebinding cannot get around it. */
+function allowedOf(
+  addresses: readonly string[],
+  { allowedLocalNetworks: networks }: Destination,
+): readonly string[] {
+  return addresses.filter((address) => !networks || !isForbiddenLocalAddress(address, networks));
+}
+
+function preferredOf(addresses: readonly string[]): readonly string[] {
+  return addresses.filter((address) => isIP(address) === isIP(addresses[0] ?? '')).sort();
+}
+
 /** Connections use the addresses of the preferred family in turn. They are sorted, because DNS may rotate them too. */
 function following(latest: string | undefined, addresses: readonly string[]): readonly string[] {
   if (latest === undefined) return addresses;
-  const preferred = addresses.filter((address) => isIP(address) === isIP(addresses[0] ?? '')).sort();
+  const preferred = preferredOf(addresses);
   return [...new Set([...preferred.filter((address) => address > latest), ...preferred, ...addresses])];
 }
 

@@ -121,6 +121,8 @@ export interface ConnectOptions {
   readonly allowedLocalNetworks?: readonly string[];
   /** Further IP addresses of the same host, which are tried if `address` fails or is slow. */
   readonly fallbackAddresses?: readonly string[];
+  /** Identifies the health check whose results apply to the addresses of a name. */
+  readonly healthKey?: string;
   /** Time in ms for resolving, connecting and the handshake together. */
   readonly timeoutMs: number;
   /** The timeout of the request that needs the connection. It only shortens the wait for DNS. */

@@ -45,6 +45,8 @@ export interface UpstreamEndpoint {
   readonly fallbackAddresses?: readonly string[];
   /** Present when `address` must not resolve to a loopback or link-local address outside of these networks. */
   readonly allowedLocalNetworks?: readonly string[];
+  /** Set by the engine if the endpoint has a health check: the key of its upstream. */
+  readonly healthKey?: string;
 }
 
 /** A response that the gateway generates because part of the configuration cannot be supported. */

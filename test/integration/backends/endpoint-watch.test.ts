@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
 import { EndpointWatch } from '../../../src/engine/runtime/workers/endpoint-watch.js';
 import type { Upstream } from '../../../src/shared/ir/upstream.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
@@ -21,6 +22,7 @@ describe('EndpointWatch', () => {
   beforeEach(() => {
     watch = new EndpointWatch({
       workers: 1,
+      bus: new BusNode(),
       logger: createLogger('silent'),
       metrics: new PrometheusMetrics(),
     });

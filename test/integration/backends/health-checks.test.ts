@@ -4,12 +4,14 @@ import { type AddressInfo, createServer as createTcp, type Server, type Socket }
 
 import { expect } from 'chai';
 
+import { BusNode } from '../../../src/engine/base/threads/message-bus.js';
 import { EndpointWatch } from '../../../src/engine/runtime/workers/endpoint-watch.js';
 import type { Certificate } from '../../../src/shared/ir/tls.js';
 import type { HealthCheck, HttpProbe, Upstream } from '../../../src/shared/ir/upstream.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { TestAuthority } from '../../support/certificates.js';
+import { output, serveCgi } from '../../support/fastcgi-application.js';
 import { once, until } from '../../support/until.js';
 
 const HTTP: HttpProbe = {
@@ -29,7 +31,7 @@ describe('Health checks', () => {
 
   beforeEach(() => {
     metrics = new PrometheusMetrics();
-    watch = new EndpointWatch({ workers: 1, logger: createLogger('silent'), metrics });
+    watch = new EndpointWatch({ workers: 1, logger: createLogger('silent'), metrics, bus: new BusNode() });
   });
 
   afterEach(() => {
@@ -108,6 +110,18 @@ describe('Health checks', () => {
       expect(await verdictOn(port, { ...HTTP, ...change })).to.equal(problem);
     });
   }
+
+  it('send the parameters of a FastCGI backend as its traffic does', async () => {
+    const port = await listen(
+      createTcp((socket) => {
+        serveCgi(socket, ({ variables }) =>
+          output(`Status: ${variables['SCRIPT_FILENAME'] === '/srv/index.php' ? 200 : 404}\r\n\r\n`),
+        );
+      }),
+    );
+    const fastCgi = { index: 'index.php', params: { SCRIPT_FILENAME: '/srv${SCRIPT_NAME}' } };
+    expect(await verdictOn(port, HTTP, { protocol: 'fastcgi', fastCgi })).to.equal('well');
+  });
 
   it('do not wait for who hangs', async () => {
     const port = await listen(createHttp(() => undefined));

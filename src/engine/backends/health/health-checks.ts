@@ -2,19 +2,27 @@
  * Active health checks, with one prober per process, in the main thread.
  *
  * It takes the upstreams of the served configuration, and writes its results to the shared endpoint table for
- * the workers, and to metrics. It probes only the endpoints of these upstreams, with the same protocol and
- * TLS settings as real requests.
+ * the workers, and to metrics. It probes only the endpoints of these upstreams, through the same connectors
+ * and with the same settings as real requests.
  */
+import { isIP } from 'node:net';
+
 import type { Certificate } from '../../../shared/ir/tls.js';
-import { backendNameOf, type HealthCheck, type Upstream } from '../../../shared/ir/upstream.js';
+import {
+  backendNameOf,
+  type HealthCheck,
+  type Upstream,
+  type UpstreamEndpoint,
+} from '../../../shared/ir/upstream.js';
 import type { Connector } from '../upstream/balanced-upstream.js';
-import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import { addressOf, authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import type { EndpointConnector } from '../../pipeline/exchange/backend/upstream.js';
 import { isUnavailable } from '../../pipeline/exchange/backend/upstream.js';
 import type { StreamEndpoint } from '../upstream/stream-endpoint.js';
 import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
 import type { Transport } from '../../transport/transport.js';
-import { ProbeLoop, type ProbeResult, type Verdict } from './probe-loop.js';
+import { AddressChecks } from './address-checks.js';
+import { ProbeLoop, type ProbeResult } from './probe-loop.js';
 import { grpcProbe, httpProbe, type Probe, tcpProbe } from './probes.js';
 
 export interface ProbedEndpoint {
@@ -31,9 +39,14 @@ export interface HealthCheckServices {
   readonly onResult: (probed: ProbedEndpoint, result: ProbeResult) => void;
   /** `problem` is undefined when the endpoint has recovered. */
   readonly onVerdict: (probed: ProbedEndpoint, problem: string | undefined) => void;
+  /** Called when `names` may have changed. */
+  readonly onAddresses: () => void;
 }
 
 interface RunningCheck {
+  readonly upstream: string;
+  /** Set if the endpoint is a host name. */
+  readonly addresses: AddressChecks | undefined;
   readonly loop: ProbeLoop;
   /** The backend, the endpoint and the probe. It stays the same when other settings change the key of the upstream. */
   readonly subject: string;
@@ -43,73 +56,101 @@ export class HealthChecks {
   readonly #services: HealthCheckServices;
   readonly #loops = new Map<string, RunningCheck>();
   readonly #targets = new WeakMap<Upstream, Upstream>();
+  #probed: readonly Upstream[] = [];
+  #certificates: ReadonlyMap<string, Certificate> = new Map();
 
   constructor(services: HealthCheckServices) {
     this.#services = services;
   }
 
+  /** The checks of the endpoints that are host names, by the key of the upstream. */
+  get names(): ReadonlyMap<string, readonly AddressChecks[]> {
+    const names = new Map<string, readonly AddressChecks[]>();
+    for (const { upstream, addresses } of this.#loops.values())
+      if (addresses) names.set(upstream, [...(names.get(upstream) ?? []), addresses]);
+    return names;
+  }
+
   /** Endpoints that stay keep their state. */
   apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
-    const { http, streams } = this.#services;
-    const probed = upstreams.filter((upstream) => upstream.health);
-    const targets = probed.map((upstream) => this.#targetOf(upstream));
-    http.apply(
-      targets.filter(({ protocol }) => protocol !== 'stream'),
-      certificates,
-    );
-    streams.apply(
-      targets.filter(({ protocol }) => protocol === 'stream'),
-      certificates,
-    );
+    this.#probed = upstreams.filter((upstream) => upstream.health);
+    this.#certificates = certificates;
     const gone = new Map(this.#loops);
-    let verdicts: ReadonlyMap<string, Verdict | undefined> | undefined;
-    for (const { key, endpoints, health } of probed) {
-      for (const endpoint of endpoints.map(addressOf)) {
-        const id = `${key}|${endpoint}`;
+    let bySubject: ReadonlyMap<string, RunningCheck> | undefined;
+    for (const { key, endpoints, health } of this.#probed) {
+      for (const endpoint of endpoints) {
+        const id = idOf(key, endpoint);
         if (gone.delete(id) || !health) continue;
-        verdicts ??= new Map([...this.#loops.values()].map(({ subject, loop }) => [subject, loop.verdict]));
-        const subject = JSON.stringify([backendNameOf(key), endpoint, health.probe]);
-        const loop = this.#start({ upstream: key, endpoint }, health, verdicts.get(subject));
-        this.#loops.set(id, { loop, subject });
+        bySubject ??= new Map([...this.#loops.values()].map((running) => [running.subject, running]));
+        const subject = JSON.stringify([backendNameOf(key), addressOf(endpoint), health.probe]);
+        this.#loops.set(id, { ...this.#start(key, endpoint, health, bySubject.get(subject)), subject });
       }
     }
     for (const [id, { loop }] of gone) {
       loop.stop();
       this.#loops.delete(id);
     }
+    this.#applyTargets();
+    this.#services.onAddresses();
   }
 
   close(): void {
     for (const { loop } of this.#loops.values()) loop.stop();
     this.#loops.clear();
+    this.#probed = [];
     this.#services.http.close();
     this.#services.streams.close();
   }
 
-  /** Returns the upstream with the connection settings for probes, and with all endpoints regardless of their state. */
-  #targetOf(upstream: Upstream): Upstream {
-    const known = this.#targets.get(upstream);
-    if (known) return known;
-    const { key, endpoints, tls, refusal, connectTimeoutMs, health } = upstream;
-    const target: Upstream = {
-      key,
-      endpoints,
-      connectTimeoutMs: Math.min(connectTimeoutMs, health?.timeoutMs ?? connectTimeoutMs),
-      protocol: protocolOf(upstream),
-      ...(tls && { tls }),
-      ...(refusal && { refusal }),
-    };
-    this.#targets.set(upstream, target);
-    return target;
+  #applyTargets(): void {
+    const { http, streams } = this.#services;
+    const targets = this.#probed.map((upstream) => this.#targetOf(upstream));
+    http.apply(
+      targets.filter(({ protocol }) => protocol !== 'stream'),
+      this.#certificates,
+    );
+    streams.apply(
+      targets.filter(({ protocol }) => protocol === 'stream'),
+      this.#certificates,
+    );
   }
 
-  #start(probed: ProbedEndpoint, check: HealthCheck, verdict: Verdict | undefined): ProbeLoop {
-    const { onResult, onVerdict } = this.#services;
+  /** Returns the upstream without the settings that choose an endpoint, so that each can be reached in any state. */
+  #targetOf(upstream: Upstream): Upstream {
+    // oxlint-disable-next-line no-unused-vars -- these are omitted
+    const { balancing, health, ejection, slowStartMs, concurrency, ...connection } = upstream;
+    const target = this.#targets.get(upstream) ?? {
+      ...connection,
+      connectTimeoutMs: connectTimeoutOf(upstream),
+      protocol: protocolOf(upstream),
+    };
+    this.#targets.set(upstream, target);
+    const resolved = upstream.endpoints.flatMap(
+      (endpoint) => this.#loops.get(idOf(upstream.key, endpoint))?.addresses?.endpoints ?? [],
+    );
+    if (resolved.length === 0) return target;
+    const distinct = new Map([...resolved, ...target.endpoints].map((one) => [addressOf(one), one]));
+    return { ...target, endpoints: [...distinct.values()] };
+  }
+
+  #start(
+    upstream: string,
+    endpoint: UpstreamEndpoint,
+    check: HealthCheck,
+    before: RunningCheck | undefined,
+  ): Omit<RunningCheck, 'subject'> {
+    const { onResult, onVerdict, onAddresses } = this.#services;
+    const probed = { upstream, endpoint: addressOf(endpoint) };
+    const verdict = before?.loop.verdict;
     if (verdict) onVerdict(probed, verdict.problem);
-    return new ProbeLoop({
+    const addresses = isIP(endpoint.address) ? undefined : new AddressChecks(endpoint, before?.addresses);
+    const probe = (target = endpoint): Promise<void> =>
+      this.#probe({ upstream, endpoint: addressOf(target) }, check, authorityOf(endpoint))();
+    const onResolved = this.#applyTargets.bind(this);
+    const loop = new ProbeLoop({
       check,
       verdict,
-      probe: () => this.#probe(probed, check),
+      probe: addresses ? () => addresses.probe({ check, probe, onResolved, onChange: onAddresses }) : probe,
       onResult: (result) => {
         onResult(probed, result);
       },
@@ -117,20 +158,31 @@ export class HealthChecks {
         onVerdict(probed, problem);
       },
     });
+    return { upstream, addresses, loop };
   }
 
-  #probe(probed: ProbedEndpoint, check: HealthCheck): Probe {
+  /** Creates a new probe each time, because the way to reach an endpoint may change. */
+  #probe(probed: ProbedEndpoint, { probe, timeoutMs }: HealthCheck, authority: string): Probe {
     const { transport, http, streams } = this.#services;
-    const { probe } = check;
     switch (probe.type) {
       case 'http':
-        return httpProbe(reach<EndpointConnector>(http, probed), probe, check);
+        return httpProbe(reach<EndpointConnector>(http, probed), probe, { timeoutMs, authority });
       case 'grpc':
-        return grpcProbe(reach<EndpointConnector>(http, probed), probe, check);
+        return grpcProbe(reach<EndpointConnector>(http, probed), probe, { timeoutMs, authority });
       case 'tcp':
-        return tcpProbe(transport, reach<StreamEndpoint>(streams, probed), check);
+        return tcpProbe(transport, reach<StreamEndpoint>(streams, probed));
     }
   }
+}
+
+function idOf(upstream: string, endpoint: UpstreamEndpoint): string {
+  return `${upstream}|${addressOf(endpoint)}`;
+}
+
+/** A TCP probe has no other timeout. */
+function connectTimeoutOf({ connectTimeoutMs, health }: Upstream): number {
+  if (!health) return connectTimeoutMs;
+  return health.probe.type === 'tcp' ? health.timeoutMs : Math.min(connectTimeoutMs, health.timeoutMs);
 }
 
 function protocolOf({ protocol, health }: Upstream): Upstream['protocol'] {

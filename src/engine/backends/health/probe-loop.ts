@@ -18,34 +18,51 @@ export interface ProbeLoopInit {
   readonly check: HealthCheck;
   /** What the same probe has found so far, under earlier settings of the backend. */
   readonly verdict?: Verdict | undefined;
-  /** Creates a new probe each time, because the way to reach an endpoint may change. */
-  readonly probe: () => Probe;
+  readonly probe: Probe;
   readonly onResult: (result: ProbeResult) => void;
   /** Called with the problem when the endpoint becomes unhealthy, and with undefined when it recovers. */
   readonly onVerdict: (problem: string | undefined) => void;
 }
 
-/**
- * Probes one endpoint periodically. Its state changes after the configured number of consecutive equal
- * results.
- */
+/** The first result decides alone. After that, the state changes with the configured number of consecutive equal results. */
+export class ProbedState {
+  /** The consecutive results that contradict the current state. */
+  #contrary = 0;
+
+  /** `verdict` is undefined before the first result. */
+  constructor(public verdict?: Verdict) {}
+
+  /** Returns true if the verdict has changed. */
+  record(problem: string | undefined, check: HealthCheck): boolean {
+    const isBad = problem !== undefined;
+    if (this.verdict && isBad === (this.verdict.problem !== undefined)) {
+      this.#contrary = 0;
+      return false;
+    }
+    this.#contrary++;
+    const needed = isBad ? check.failureThreshold : check.recoveryThreshold;
+    if (this.verdict && this.#contrary < needed) return false;
+    this.verdict = { problem };
+    this.#contrary = 0;
+    return true;
+  }
+}
+
+/** Probes one endpoint periodically. */
 export class ProbeLoop {
   readonly #init: ProbeLoopInit;
   #timer: NodeJS.Timeout;
   #stopped = false;
-  /** Undefined before the first response. */
-  #verdict: Verdict | undefined;
-  /** The consecutive results that contradict the current state. */
-  #contrary = 0;
+  readonly #state: ProbedState;
 
   constructor(init: ProbeLoopInit) {
     this.#init = init;
-    this.#verdict = init.verdict;
+    this.#state = new ProbedState(init.verdict);
     this.#timer = this.#in(Math.random() * Math.min(SPREAD_MS, init.check.intervalMs));
   }
 
   get verdict(): Verdict | undefined {
-    return this.#verdict;
+    return this.#state.verdict;
   }
 
   stop(): void {
@@ -58,35 +75,20 @@ export class ProbeLoop {
   }
 
   async #callService(): Promise<void> {
-    const { check, probe, onResult } = this.#init;
+    const { check, probe, onResult, onVerdict } = this.#init;
     const startedAt = performance.now();
     const problem = await problemOf(probe);
     if (this.#stopped) return;
     const ms = performance.now() - startedAt;
     onResult({ ms, problem });
-    this.#evaluate(problem);
+    if (this.#state.record(problem, check)) onVerdict(problem);
     this.#timer = this.#in(Math.max(0, check.intervalMs - ms));
-  }
-
-  #evaluate(problem: string | undefined): void {
-    const { check, onVerdict } = this.#init;
-    const isBad = problem !== undefined;
-    if (this.#verdict && isBad === (this.#verdict.problem !== undefined)) {
-      this.#contrary = 0;
-      return;
-    }
-    this.#contrary++;
-    const needed = isBad ? check.failureThreshold : check.recoveryThreshold;
-    if (this.#verdict && this.#contrary < needed) return;
-    this.#verdict = { problem };
-    this.#contrary = 0;
-    onVerdict(problem);
   }
 }
 
-async function problemOf(probe: () => Probe): Promise<string | undefined> {
+export async function problemOf(probe: Probe): Promise<string | undefined> {
   try {
-    await probe()();
+    await probe();
     return undefined;
   } catch (error) {
     return messageOf(error);

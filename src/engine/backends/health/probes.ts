@@ -5,14 +5,24 @@ import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type { EndpointConnector } from '../../pipeline/exchange/backend/upstream.js';
 import { ProtoWriter, readMessage } from '../../../shared/formats/protobuf.js';
 import type { StreamEndpoint } from '../upstream/stream-endpoint.js';
-import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
 import type { ConnectionHandler, Transport } from '../../transport/transport.js';
 import { callEndpoint, type ProbeResponse } from './probe-call.js';
 
 /** Checks one endpoint once. Rejects with the problem. */
 export type Probe = () => Promise<void>;
 
-export function httpProbe(connector: EndpointConnector, probe: HttpProbe, { timeoutMs }: HealthCheck): Probe {
+/** What a probe needs besides its connector. */
+interface ProbeOptions extends Pick<HealthCheck, 'timeoutMs'> {
+  /** The endpoint as it is configured. The connector may lead to one address of that name. */
+  readonly authority: string;
+}
+
+export function httpProbe(
+  connector: EndpointConnector,
+  probe: HttpProbe,
+  { timeoutMs, authority }: ProbeOptions,
+): Probe {
   const body = Buffer.from(probe.body ?? '');
   return async () => {
     const fields = new FieldList();
@@ -22,7 +32,7 @@ export function httpProbe(connector: EndpointConnector, probe: HttpProbe, { time
     const head = new PlainRequestHead({
       method: probe.method,
       scheme: 'http',
-      authority: probe.host ?? authorityOf(connector.endpoint),
+      authority: probe.host ?? authority,
       path: probe.path,
       fields,
       contentLength: body.length,
@@ -52,7 +62,7 @@ const SERVING = 1;
 export function grpcProbe(
   connector: EndpointConnector,
   { service }: GrpcProbe,
-  { timeoutMs }: HealthCheck,
+  { timeoutMs, authority }: ProbeOptions,
 ): Probe {
   const message = new ProtoWriter().text(1, service).finish();
   const prefix = Buffer.alloc(PREFIX_BYTES);
@@ -62,7 +72,7 @@ export function grpcProbe(
     const head = new PlainRequestHead({
       method: 'POST',
       scheme: 'http',
-      authority: authorityOf(connector.endpoint),
+      authority,
       path: '/grpc.health.v1.Health/Check',
       fields: new FieldList(['content-type', 'application/grpc']),
       contentLength: -1,
@@ -79,11 +89,7 @@ export function grpcProbe(
 }
 
 /** Checks that a connection can be established, with TLS if real traffic uses it. */
-export function tcpProbe(
-  transport: Transport,
-  { endpoint, tls }: StreamEndpoint,
-  { timeoutMs }: HealthCheck,
-): Probe {
+export function tcpProbe(transport: Transport, endpoint: StreamEndpoint): Probe {
   return () =>
     new Promise((resolve, reject) => {
       const handler: ConnectionHandler = {
@@ -99,7 +105,7 @@ export function tcpProbe(
           reject(new Error(error?.code ?? 'the connection was closed'));
         },
       };
-      const connection = transport.connect({ ...endpoint, timeoutMs, ...(tls && { tls }) }, handler);
+      const connection = transport.connect(connectOptionsOf(endpoint), handler);
     });
 }
 

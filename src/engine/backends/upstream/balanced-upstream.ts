@@ -233,7 +233,8 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     const report = new EndpointReport(state, upstream.ejection, (ejection) => {
       watched.eject(state, ejection);
     });
-    const connector = this.#create(upstream, endpoint, tls, report);
+    const checked = upstream.health ? { ...endpoint, healthKey: this.key } : endpoint;
+    const connector = this.#create(upstream, checked, tls, report);
     this.#stateOf.set(connector, state);
     return connector;
   }

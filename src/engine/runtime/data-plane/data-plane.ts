@@ -23,6 +23,7 @@ import { evictIdle } from '../../base/time/idle-connections.js';
 import { TimerWheel } from '../../base/time/timer-wheel.js';
 import { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
+import { UNHEALTHY_ADDRESSES } from '../../backends/health/address-checks.js';
 import { hostDialer } from '../../transport/host-dialer.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { GuardedTransport } from '../../transport/guarded-transport.js';
@@ -384,6 +385,7 @@ const LOOKUPS = new Topic<{ readonly name: string; readonly addresses: readonly 
 function shareLookups(bus: MessageBus): void {
   const { resolver } = hostDialer;
   bus.subscribe(LOOKUPS, ({ name, addresses }) => resolver.learn(name, { addresses }));
+  bus.subscribe(UNHEALTHY_ADDRESSES, hostDialer.avoid.bind(hostDialer));
   resolver.onLookup = (name, addresses) => {
     bus.publish(LOOKUPS, { name, addresses });
   };

@@ -10,6 +10,9 @@ import type { Logger } from '../../../shared/telemetry/logger.js';
 import { COUNTERS_LENGTH } from '../../../shared/telemetry/engine-counters.js';
 import type { Metrics } from '../../../shared/telemetry/metrics.js';
 import { httpConnectors } from '../data-plane/http-connectors.js';
+import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import { type AddressChecks, UNHEALTHY_ADDRESSES } from '../../backends/health/address-checks.js';
+import type { MessageBus } from '../../base/threads/message-bus.js';
 import { HealthChecks, type ProbedEndpoint } from '../../backends/health/health-checks.js';
 import { StreamEndpoints, type StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 import { TimerWheel } from '../../base/time/timer-wheel.js';
@@ -30,6 +33,7 @@ export interface EndpointWatchOptions {
   readonly workers: number;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  readonly bus: MessageBus;
 }
 
 export class EndpointWatch implements WatchedBackends {
@@ -44,6 +48,7 @@ export class EndpointWatch implements WatchedBackends {
   #wheel: TimerWheel | undefined;
   #timer: NodeJS.Timeout | undefined;
   #seen = '';
+  #publishedAddresses = '[]';
 
   constructor(options: EndpointWatchOptions) {
     this.#options = options;
@@ -90,18 +95,26 @@ export class EndpointWatch implements WatchedBackends {
   }
 
   get impaired(): readonly UpstreamHealth[] {
+    const names = this.#checks?.names;
     return this.#watched.flatMap((upstream) => {
       const states = [...this.rows.statesOf(upstream.key)];
       const out = states
         .map(([endpoint, state]) => this.#healthOf(upstream.key, endpoint, state))
         .filter(({ problem }) => problem !== undefined);
+      const hasUnhealthyEndpoint = out.length > 0;
+      const named = names?.get(upstream.key) ?? [];
+      out.push(...named.flatMap((name) => unhealthyAddressesOf(upstream.key, name)));
       if (out.length === 0) return [];
       const usable = usableOf(
         states.map(([, state]) => ({ state })),
         upstream.panicPercent,
       );
-      const isPanic = usable.length === states.length;
-      return [{ upstream: upstream.key, endpoints: states.length, out, isPanic }];
+      const isPanic = hasUnhealthyEndpoint && usable.length === states.length;
+      const endpoints = named.reduce(
+        (sum, name) => sum + Math.max(name.endpoints.length - 1, 0),
+        states.length,
+      );
+      return [{ upstream: upstream.key, endpoints, out, isPanic }];
     });
   }
 
@@ -162,7 +175,26 @@ export class EndpointWatch implements WatchedBackends {
       onVerdict: (probed, problem) => {
         this.#evaluate(probed, problem);
       },
+      onAddresses: () => {
+        this.#publishAddresses();
+      },
     });
+  }
+
+  #publishAddresses(): void {
+    const unhealthy = [...(this.#checks?.names ?? [])]
+      .map(
+        ([upstream, names]) =>
+          [
+            upstream,
+            names.flatMap((name) => name.unhealthy.map(({ endpoint }) => addressOf(endpoint))),
+          ] as const,
+      )
+      .filter(([, addresses]) => addresses.length > 0);
+    const text = JSON.stringify(unhealthy);
+    if (text === this.#publishedAddresses) return;
+    this.#publishedAddresses = text;
+    this.#options.bus.publish(UNHEALTHY_ADDRESSES, new Map(unhealthy));
   }
 
   #evaluate({ upstream, endpoint }: ProbedEndpoint, problem: string | undefined): void {
@@ -174,6 +206,17 @@ export class EndpointWatch implements WatchedBackends {
     state.setProbedOut(problem !== undefined);
     this.#look();
   }
+}
+
+/** Requests are counted for the name, and not for its addresses. */
+function unhealthyAddressesOf(upstream: string, name: AddressChecks): readonly EndpointHealth[] {
+  return name.unhealthy.map(({ endpoint, problem }) => ({
+    upstream,
+    endpoint: addressOf(endpoint),
+    inFlight: 0,
+    ejections: 0,
+    problem: `health check failed: ${problem}`,
+  }));
 }
 
 function idOf({ endpoint }: EndpointHealth): string {

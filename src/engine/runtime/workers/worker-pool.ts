@@ -97,7 +97,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     this.#options = options;
     this.#buffers = new SharedBuffers(options.composition.controls);
     this.#dataPlane = options.dataPlane;
-    this.endpoints = new EndpointWatch(options);
+    this.endpoints = new EndpointWatch({ ...options, bus: this.#bus });
     this.queues = new QueueMemory(options.workers);
     this.#caches = new SharedCaches(options.dataPlane.caches, options.workers, (cache, bytes) => {
       options.logger.warn({ cache, bytes }, 'the cache has less memory than configured');
