@@ -123,7 +123,10 @@ func (c *container) command(ctx context.Context, image layout.Image, log *logFil
 	for target, source := range image.Mounts {
 		spec.mounts = append(spec.mounts, mount{source: source, target: target, readOnly: true})
 	}
-	spec.mounts = append(spec.mounts, mount{source: c.pod.resolverFile(), target: "/etc/resolv.conf", readOnly: true})
+	spec.mounts = append(spec.mounts,
+		mount{source: c.pod.resolverFile(), target: "/etc/resolv.conf", readOnly: true},
+		// In a CI container this file is a mount, which an overlay on /etc would hide.
+		mount{source: "/etc/hosts", target: "/etc/hosts", readOnly: true})
 	for _, m := range c.spec.VolumeMounts {
 		spec.mounts = append(spec.mounts, mount{
 			source: filepath.Join(c.pod.volumes.path(m.Name), m.SubPath), target: m.MountPath,
