@@ -84,6 +84,24 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
+    'every namespaced object names the namespace of the release, as `helm template | kubectl apply` requires',
+    () => {
+      const optional = [
+        'autoscaling.enabled=true',
+        'networkPolicy.create=true',
+        'gatewayClass.parameters.timeout=30s',
+        ...['podMonitor', 'prometheusRule', 'grafanaDashboards'].map((name) => `metrics.${name}.create=true`),
+      ];
+      const isClusterScoped = /^(?:Cluster|Validating|CustomResource)|Class$/;
+      for (const { kind, metadata } of render('--namespace=edge', ...optional))
+        assert.equal(
+          metadata.namespace,
+          isClusterScoped.test(kind) ? undefined : 'edge',
+          `${kind} ${metadata.name}`,
+        );
+    },
+  ],
+  [
     'roles in two namespaces instead of a ClusterRole for what is in namespaces',
     () => {
       const roles = render('watchNamespaces={shop,blog}').filter(({ kind }) => kind.endsWith('Role'));
@@ -92,11 +110,11 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
         .sort();
       const expected = [
         'ClusterRole /trickster-gateway-cluster',
-        'Role /trickster-gateway-leader-election',
         'Role blog/trickster-gateway',
         'Role blog/trickster-gateway-status',
         'Role shop/trickster-gateway',
         'Role shop/trickster-gateway-status',
+        'Role trickster-gateway/trickster-gateway-leader-election',
         'Role trickster-gateway/trickster-gateway-published',
       ];
       if (!isDeepStrictEqual(names, expected)) throw new Error(names.join(', '));

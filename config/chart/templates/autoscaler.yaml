@@ -7,6 +7,7 @@ apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
 spec:
   scaleTargetRef: { apiVersion: apps/v1, kind: {{ .Values.kind }}, name: {{ $name }} }
   minReplicas: {{ $own.minReplicas | default 2 }}

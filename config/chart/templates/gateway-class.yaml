@@ -16,6 +16,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .Values.gatewayClass.name }}-class
+  namespace: {{ $.Release.Namespace | quote }}
 data:
   {{- range $key, $value := .Values.gatewayClass.parameters }}
   {{ $key }}: {{ include "trickster-gateway.text" $value | quote }}
@@ -38,6 +39,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .Values.gatewayClass.name }}-dedicated-class
+  namespace: {{ $.Release.Namespace | quote }}
 data:
   addressing: service
   {{- range $key, $value := omit .Values.gatewayClass.parameters "addressing" }}

@@ -16,6 +16,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- merge dict (.labels | default dict) (include "trickster-gateway.prometheusLabel" $ | fromYaml) $selector | toYaml | nindent 4 }}
 spec: {{- toYaml $rules | nindent 2 }}
 {{- end }}
@@ -27,6 +28,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-dashboards
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- merge dict (.labels | default dict) (dict "grafana_dashboard" "1") $selector | toYaml | nindent 4 }}
   {{- with .annotations }}
   annotations: {{- toYaml . | nindent 4 }}

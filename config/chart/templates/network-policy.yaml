@@ -3,6 +3,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ include "trickster-gateway.name" . }}
+  namespace: {{ $.Release.Namespace | quote }}
 spec:
   podSelector:
     matchLabels: {{- include "trickster-gateway.selector" . | nindent 6 }}

@@ -3,6 +3,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
 {{- $files := dict $name "read" (printf "%s-status" $name) "status" }}
 {{- if .Values.config.kubernetes }}{{ if .Values.config.kubernetes.read_only }}{{ $files = dict $name "read" }}{{ end }}{{ end }}
 {{- /* These resources leave the general roles, and get Roles in fewer namespaces. */}}
@@ -85,12 +86,14 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}-leader-election
+  namespace: {{ $.Release.Namespace | quote }}
 {{ .Files.Get "generated/leader-election-rules.yaml" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $name }}-leader-election
+  namespace: {{ $.Release.Namespace | quote }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role

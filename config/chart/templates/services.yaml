@@ -4,6 +4,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "trickster-gateway.selector" . | nindent 4 }}
     {{- with .Values.service.labels }}{{ toYaml . | nindent 4 }}{{ end }}
@@ -25,6 +26,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-metrics
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "trickster-gateway.selector" . | nindent 4 }}
 spec:
   clusterIP: None
@@ -37,6 +39,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   {{- with merge dict (.Values.metrics.podMonitor.labels | default dict) (include "trickster-gateway.prometheusLabel" . | fromYaml) }}
   labels: {{- toYaml . | nindent 4 }}
   {{- end }}

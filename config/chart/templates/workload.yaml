@@ -5,6 +5,7 @@ apiVersion: apps/v1
 kind: {{ .Values.kind }}
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels: {{- include "trickster-gateway.selector" . | nindent 4 }}
 spec:
   {{- if not (or (eq .Values.kind "DaemonSet") (include "trickster-gateway.autoscales" .)) }}
@@ -145,6 +146,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
 data:
   trickster-gateway.yaml: | {{- $config | nindent 4 }}
 ---
@@ -152,6 +154,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
+  namespace: {{ $.Release.Namespace | quote }}
 spec:
   {{- $fewest := ternary .Values.replicas ((.Values.autoscaling | default dict).minReplicas | default 2) (empty (include "trickster-gateway.autoscales" .)) }}
   {{- if and (eq (int $fewest) 1) (eq (toString .Values.podDisruptionBudget.minAvailable) "1") }}
