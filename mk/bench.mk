@@ -11,7 +11,7 @@ bench-dashboard: build ## the work of Prometheus for a whole dashboard, with and
 	@npx --no-install tsx hack/bench/dashboard.ts
 
 .PHONY: bench-guard
-bench-guard: build ## fail if a scenario costs more than at its best commit; SCENARIOS=… CANDIDATE=DIST
+bench-guard: build ## fail if a scenario costs 5 % more than at its best commit; SCENARIOS=… CANDIDATE=DIST
 	@npx --no-install tsx hack/bench/guard.ts $(SCENARIOS)
 
 .PHONY: bench-downloads

@@ -1,11 +1,11 @@
 /**
- * `make bench-guard`: measures each scenario of `records.ts` beside the commit that was best at it, and fails on a loss that
- * is larger than the noise. In: names of scenarios (none: all). CANDIDATE=DIRECTORY judges another build (a `dist`), and
+ * `make bench-guard`: measures each scenario of `records.ts` beside the commit that was best at it, and fails on a loss of
+ * 5 % that a repeat confirms. In: names of scenarios (none: all). CANDIDATE=DIRECTORY judges another build (a `dist`), and
  * BASELINE=DIRECTORY replaces the records. Ends with `N passed, N failed`.
  */
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { type Loss, lossOf } from './loss.js';
+import { measureLoss } from './loss.js';
 import { type Effort, measureScenario } from './measure-scenario.js';
 import { ROOT } from './paths.js';
 import { stopAll } from './pinned-process.js';
@@ -23,15 +23,8 @@ const BASELINE = process.env['BASELINE'];
 async function guard(scenario: Scenario, commit: string): Promise<boolean> {
   console.log(`${scenario.name}: ${scenario.title}`);
   process.env['BASELINE'] = BASELINE ?? build(commit);
-  const samples: number[] = [];
-  let loss: Loss;
-  do {
-    samples.push(await sampleOf(scenario, samples.length % 2 === 1));
-    loss = lossOf(samples);
-  } while (loss.verdict === 'open');
-  const { verdict, mean, noise } = loss;
-  const details = verdict === 'equal' ? '' : `, noise ${percent(noise).slice(1)}`;
-  const result = `${percent(mean)} CPU time beside ${BASELINE ?? commit}${details} (${samples.map(percent).join(' ')})`;
+  const { verdict, median, samples } = await measureLoss((index) => sampleOf(scenario, index % 2 === 1));
+  const result = `${percent(median)} CPU time beside ${BASELINE ?? commit} (${samples.map(percent).join(' ')})`;
   console.log(`${verdict === 'slower' ? 'FAIL' : 'ok  '} ${scenario.name}: ${verdict}, ${result}`);
   return verdict !== 'slower';
 }

@@ -1,6 +1,6 @@
 /**
- * For each scenario of `make bench-guard`, the commit that needed the least CPU time. Move a record to a commit that the guard
- * reports as faster. Move it to a slower one only for a cost that is intended, and say what it buys.
+ * For each scenario of `make bench-guard`, the commit that needed the least CPU time. Move a record to a commit that needs
+ * 5 % less in two runs. Move it to a slower one only if a feature costs the whole difference, and name that feature.
  */
 const V0_4_2 = 'b01d2ba5';
 const V0_7_0 = '9b78b300';
@@ -15,9 +15,7 @@ export const RECORDS: Readonly<Record<string, string>> = {
   // Measuring and limiting socket buffers costs 2 to 4 % here. It keeps slow transfers within the container's memory.
   'h1-100k': V0_9_0,
   'hit-1k': V0_8_1,
-  // Three safeguards together cost 2 to 3 % here: limiting socket buffers, detecting dead pooled connections, and keeping
-  // a connection with an NTLM login away from other clients.
-  'h2-1k': V0_9_0,
+  'h2-1k': V0_4_2,
   'disk-100k': V0_4_2,
   'disk-100k-tls': V0_4_2,
   'disk-50m': V0_4_2,
@@ -26,8 +24,7 @@ export const RECORDS: Readonly<Record<string, string>> = {
   'tls-handshake-full': V0_4_2,
   websocket: V0_4_2,
   'tcp-relay': V0_4_2,
-  // Reading the clock for each datagram costs 2 to 3 % here. It keeps busy sessions from being evicted at the session limit.
-  'udp-relay': V0_8_1,
+  'udp-relay': V0_4_2,
   'site-gzip-hit': V0_9_3,
   // With a fixed small eviction queue, 0.7.0 has about 5 % fewer misses here. The growing queue keeps objects whose second
   // request comes late, such as video segments and news: see test/unit/engine/cache/hit-ratio.test.ts.

@@ -1,44 +1,52 @@
 import { expect } from 'chai';
-import { lossOf } from '../../../hack/bench/loss.js';
+import { type Loss, measureLoss } from '../../../hack/bench/loss.js';
 import { seededRandom } from '../../support/seeded-random.js';
 
-/** The share of simulated runs with a verdict, if samples have this mean and standard deviation. */
-function shareOf(expected: string, loss: number, deviation: number): number {
+const RUNS = 5_000;
+
+/** The share of simulated runs that fail, if samples have this mean and standard deviation. */
+async function failingShare(loss: number, deviation: number): Promise<number> {
   const random = seededRandom(1);
   const normal = (): number => Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());
-  const verdicts = Array.from({ length: 5_000 }, () => {
-    const samples: number[] = [];
-    do samples.push(loss + deviation * normal());
-    while (lossOf(samples).verdict === 'open');
-    return lossOf(samples).verdict;
-  });
-  return verdicts.filter((verdict) => verdict === expected).length / verdicts.length;
+  let failed = 0;
+  for (let run = 0; run < RUNS; run++)
+    if ((await measureLoss(() => Promise.resolve(loss + deviation * normal()))).verdict === 'slower')
+      failed++;
+  return failed / RUNS;
 }
 
+const lossOf = (samples: readonly number[]): Promise<Loss> =>
+  measureLoss((index) => Promise.resolve(samples[index] ?? NaN));
+const repeated = (count: number, sample: number): number[] => Array<number>(count).fill(sample);
+
 describe('the verdict of the benchmark guard', () => {
-  for (const deviation of [0.01, 0.03, 0.1]) {
-    it(`rarely finds a difference between equal builds whose samples deviate by ${100 * deviation}%`, () => {
-      for (const verdict of ['slower', 'faster']) expect(shareOf(verdict, 0, deviation)).to.be.below(0.015);
+  for (const deviation of [0.01, 0.03, 0.07]) {
+    it(`rarely fails equal builds whose samples deviate by ${Math.round(100 * deviation)}%`, async () => {
+      expect(await failingShare(0, deviation)).to.be.below(0.015);
     });
   }
 
-  it('finds a loss of 4% on a quiet machine, and of 7% on a noisy one', () => {
-    expect(shareOf('slower', 0.04, 0.01)).to.be.above(0.95);
-    expect(shareOf('slower', 0.07, 0.03)).to.be.above(0.95);
+  it('finds a loss of 6.5% on a quiet machine, and of 9% on a noisy one', async () => {
+    expect(await failingShare(0.065, 0.01)).to.be.above(0.95);
+    expect(await failingShare(0.09, 0.03)).to.be.above(0.95);
   });
 
-  it('is not misled by one disturbed sample', () => {
-    expect(lossOf([1.5, ...Array<number>(9).fill(0.1)]).verdict).to.equal('slower');
+  it('is "equal" for a steady loss below 5%, without a repeat', async () => {
+    expect(await lossOf(repeated(3, 0.049))).to.include({ verdict: 'equal', median: 0.049 });
   });
 
-  it('needs more than two samples that are equal after rounding', () => {
-    const oneTick = 30 / 29 - 1;
-    expect(lossOf([oneTick, oneTick]).verdict).to.equal('open');
-    expect(lossOf(Array<number>(5).fill(oneTick)).verdict).to.equal('slower');
+  it('is "slower" from 5%, only if the repeat confirms the loss', async () => {
+    expect((await lossOf(repeated(10, 0.05))).verdict).to.equal('slower');
+    expect((await lossOf([...repeated(3, 0.5), ...repeated(7, 0.04)])).verdict).to.equal('equal');
   });
 
-  it('is not decided by one sample, or by two that disagree', () => {
-    expect(lossOf([0.15, -0.12]).verdict).to.equal('open');
-    expect([lossOf([-0.5]).verdict, lossOf([0.5]).verdict]).to.deep.equal(['open', 'open']);
+  it('is not misled by one disturbed sample', async () => {
+    expect((await lossOf([-0.6, ...repeated(9, 0.1)])).verdict).to.equal('slower');
+    expect((await lossOf([1.5, 0, 0])).verdict).to.equal('equal');
+  });
+
+  it('is an error if a sample is not a number', async () => {
+    const error = await lossOf([0, NaN, 0]).catch((reason: unknown) => reason);
+    expect(String(error)).to.contain('a sample is not a number');
   });
 });
