@@ -9,6 +9,10 @@ INTEROP := { [ -n "$$PREVIOUS" ] || test/e2e/upgrade/prepare.sh; } && $(RUN_TYPE
 interop: $(if $(CHECKOUT),install,build) ## generated traffic of real clients and backends; SEED=n DURATION=seconds ONLY=id CHECKOUT=dir PREVIOUS=dir
 	@$(INTEROP)
 
+.PHONY: interop-cases
+interop-cases: $(if $(CHECKOUT),install,build) ## the written-out cases of interop, without judging their duration; ONLY=id CHECKOUT=dir
+	@$(INTEROP) cases
+
 .PHONY: interop-long
 interop-long: $(if $(CHECKOUT),install,build) ## the cases of interop that outlast real timeouts, side by side; ONLY=id CHECKOUT=dir
 	@$(INTEROP) long

@@ -2,6 +2,7 @@
  * `make interop`: other people's clients and backends, with their defaults, through the built gateway. Whatever succeeds
  * through the previous release, HAProxy or nginx must succeed, bystanders must notice nothing, and no counter of abuse may
  * move. Nothing may take several times as long as through the previous release.
+ * The arguments `cases` and `long` select written-out cases, and do not judge their duration.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -34,7 +35,8 @@ function setting(name: string, fallback: number): number {
   return process.exit(2);
 }
 
-const isLong = process.argv.includes('long');
+const mode = ['cases', 'long'].find((name) => process.argv.includes(name));
+const isLong = mode === 'long';
 const seed = setting('SEED', 1);
 const seconds = setting('DURATION', 0);
 const jobs = isLong ? LONG_CASES.length : Math.max(1, setting('JOBS', 3));
@@ -58,6 +60,7 @@ const selection = only.map(selected);
 function* scenarios(): Generator<Scenario> {
   if (selection.length > 0) return yield* selection;
   if (isLong) return yield* LONG_CASES;
+  if (mode === 'cases') return yield* [...SHORT_CASES, ...FEATURE_CASES];
   yield* SHORT_CASES;
   yield* generated(generateScenario, GENERATED_BY_DEFAULT);
   yield* FEATURE_CASES;
@@ -72,7 +75,7 @@ function* generated(generate: typeof generateScenario, count: number): Generator
 }
 
 function replayOf({ id }: Scenario): string {
-  const target = isLong ? 'interop-long' : `interop SEED=${seed}`;
+  const target = mode ? `interop-${mode}` : `interop SEED=${seed}`;
   return `make ${target} ONLY=${id}${checkout && ` CHECKOUT=${checkout}`}${previous && ` PREVIOUS=${previous}`}`;
 }
 
@@ -128,7 +131,7 @@ const inSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 async function lateness(scenario: Scenario, firstMs: number, all: Participants): Promise<readonly string[]> {
   let [ownMs, releaseMs] = [firstMs, 0];
   const isLate = (): boolean => ownMs > Math.max(releaseMs * LATE.factor, releaseMs + LATE.ms);
-  if (isLong || !reachesRelease(scenario.client)) return [];
+  if (mode || !reachesRelease(scenario.client)) return [];
   for (let done = 1; done < CONTROL_RUNS && isLate(); done++) {
     const released = await play(scenario, await all.release(), all, limitMs / LATE.factor);
     releaseMs = released.fault === undefined ? Math.max(releaseMs, released.ms) : Infinity;
