@@ -11,6 +11,7 @@ import { expect } from 'chai';
 import { DiskStore } from '../../../src/engine/cache/tiers/files/disk-store.js';
 import { decodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import { type Change, FILE_KEYS, versionedBody } from '../../support/engine/killed/versioned-body.js';
+import { seededRandom } from '../../support/seeded-random.js';
 import { openResponse } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, until } from '../../support/until.js';
@@ -24,6 +25,7 @@ const CLIENTS = 8;
 const PATHS = 100;
 /** More than a process can fetch in its short life. */
 const VERSIONS = 1_000_000;
+const random = seededRandom(Number(process.env['STRESS_SEED'] ?? '1'));
 
 const FILE_WRITER = new URL('../../support/engine/killed/file-writer.ts', import.meta.url);
 const CACHING_PROCESS = new URL('../../support/engine/killed/caching-process.ts', import.meta.url);
@@ -47,11 +49,11 @@ function diskAt(folder: string): string {
 
 /** Truncates a third of the files and writes zeros into another third. Their modification times stay. */
 function damage(directory: string, isIntact: (name: string) => boolean): void {
-  const first = Math.floor(Math.random() * 3);
+  const first = Math.floor(random() * 3);
   const paths = readdirSync(directory).flatMap((name) => (isIntact(name) ? [] : join(directory, name)));
   for (const [index, path] of paths.entries()) {
     const bytes = readFileSync(path);
-    const at = Math.floor(Math.random() * bytes.length);
+    const at = Math.floor(random() * bytes.length);
     const { atime, mtime } = statSync(path);
     if ((first + index) % 3 === 0) truncateSync(path, at);
     if ((first + index) % 3 === 1)
@@ -100,10 +102,10 @@ class Clients {
     const [line] = (await once(createInterface({ input: child.stdout! }), 'line')) as [string];
     const port = Number(line);
     const closed = once(child, 'close');
-    let left = MAX_WORK / 2 + Math.random() * MAX_WORK;
+    let left = MAX_WORK / 2 + random() * MAX_WORK;
     const run = async (): Promise<void> => {
       while (left-- > 0) {
-        const index = Math.floor(Math.random() * PATHS);
+        const index = Math.floor(random() * PATHS);
         const path = `/${index % 16 === 0 ? 'large' : ''}${String(index)}`;
         await this.send(port, path).catch(() => child.killed || this.failures.push(path));
       }
@@ -139,7 +141,7 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
     for (let round = 1; round <= KILLS; round++) {
       const child = start(FILE_WRITER, path, String(round * VERSIONS));
       const lines = createInterface({ input: child.stdout! });
-      let left = Math.random() * MAX_WORK;
+      let left = random() * MAX_WORK;
       lines.on('line', (line) => {
         const { key, version, isDone } = JSON.parse(line) as Change;
         (isDone ? done : begun).set(key, version);

@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { SharedCaches } from '../../../src/engine/cache/stores/shared/shared-caches.js';
 import { SharedStore } from '../../../src/engine/cache/stores/shared/shared-store.js';
 import type { StoreUser } from '../../support/engine/store-user.js';
+import { seededRandom } from '../../support/seeded-random.js';
 import { once, until } from '../../support/until.js';
 
 const ENTRY = new URL('../../support/engine/store-user.ts', import.meta.url);
@@ -23,8 +24,9 @@ describe('a shared store whose threads die', function () {
     if (!memory) throw new Error('no shared memory');
     const reads = new SharedArrayBuffer(4);
     const wrong: string[] = [];
+    const random = seededRandom(Number(process.env['STRESS_SEED'] ?? '1'));
     const start = async (thread: number): Promise<Worker> => {
-      const workerData: StoreUser = { memory, thread, reads };
+      const workerData: StoreUser = { memory, thread, seed: Math.floor(random() * 2 ** 31), reads };
       const worker = new Worker(ENTRY, { workerData });
       await once(worker, 'message');
       worker.on('message', (text: string) => wrong.push(text));
@@ -34,7 +36,7 @@ describe('a shared store whose threads die', function () {
     const live = async (thread: number): Promise<void> => {
       while (deaths++ < DEATHS) {
         const worker = await start(thread);
-        await pause(Math.random() * 20);
+        await pause(random() * 20);
         await worker.terminate();
         await caches.forget(thread);
       }

@@ -6,11 +6,13 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { cacheKeyOf } from '../../../src/engine/cache/stores/cache-key.js';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { SharedStore } from '../../../src/engine/cache/stores/shared/shared-store.js';
+import { seededRandom } from '../seeded-random.js';
 import { storedOf } from './cache-store-contract.js';
 
 export interface StoreUser {
   readonly memory: SharedArrayBuffer;
   readonly thread: number;
+  readonly seed: number;
   /** Cell 0 counts what was read. */
   readonly reads: SharedArrayBuffer;
 }
@@ -19,7 +21,8 @@ const KEYS = 200;
 const MAX_OBJECT = 60_000;
 const STEPS_AT_ONCE = 200;
 
-const { memory, thread, reads } = workerData as StoreUser;
+const { memory, thread, seed, reads } = workerData as StoreUser;
+const random = seededRandom(seed);
 const store: CacheStore = new SharedStore({ memory, thread, maxObjectBytes: MAX_OBJECT });
 const counts = new Int32Array(reads);
 
@@ -28,9 +31,9 @@ function tagOf(number: number): string {
 }
 
 function write(key: string): void {
-  const length = Math.floor(Math.random() ** 3 * MAX_OBJECT);
-  const fill = Math.floor(Math.random() * 256);
-  const isKnown = Math.random() < 0.5;
+  const length = Math.floor(random() ** 3 * MAX_OBJECT);
+  const fill = Math.floor(random() * 256);
+  const isKnown = random() < 0.5;
   const writer = store.begin(cacheKeyOf(key), { length: isKnown ? length : undefined, since: store.moment });
   for (let left = length; left > 0; left -= 5_000) writer?.write(Buffer.alloc(Math.min(left, 5_000), fill));
   writer?.commit(storedOf(key, length, { status: fill, tags: ['all', tagOf(fill)] }));
@@ -50,12 +53,12 @@ function read(key: string): void {
 }
 
 function step(): void {
-  const key = `k${String(Math.floor(Math.random() * KEYS))}`;
-  if (Math.random() < 0.5) read(key);
-  else if (Math.random() < 0.9) write(key);
-  else if (Math.random() < 0.5)
-    void store.purge({ by: 'tag', value: tagOf(Math.floor(Math.random() * 50)), isSoft: false, atMs: 1 });
-  else void store.purge({ by: 'uri', value: `http://a.test/${key}`, isSoft: Math.random() < 0.5, atMs: 1 });
+  const key = `k${String(Math.floor(random() * KEYS))}`;
+  if (random() < 0.5) read(key);
+  else if (random() < 0.9) write(key);
+  else if (random() < 0.5)
+    void store.purge({ by: 'tag', value: tagOf(Math.floor(random() * 50)), isSoft: false, atMs: 1 });
+  else void store.purge({ by: 'uri', value: `http://a.test/${key}`, isSoft: random() < 0.5, atMs: 1 });
 }
 
 setInterval(() => {

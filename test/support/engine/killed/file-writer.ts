@@ -7,10 +7,12 @@ import { writeSync } from 'node:fs';
 import { FilesTier } from '../../../../src/engine/cache/tiers/files/files-tier.js';
 import { encodeRecord } from '../../../../src/engine/cache/tiers/record.js';
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
+import { seededRandom } from '../../seeded-random.js';
 import { storedOf } from '../cache-store-contract.js';
 import { type Change, FILE_KEYS, versionedBody } from './versioned-body.js';
 
 const [folder = '', first = ''] = process.argv.slice(2);
+const random = seededRandom(Number(first));
 const tier = new FilesTier(
   { folder, cache: 'default', maxSizeBytes: 64 * 1024 * 1024, logger: createLogger('silent') },
   { purged: () => undefined, isInMemory: () => false },
@@ -32,7 +34,7 @@ async function change(key: string, version: number): Promise<void> {
 }
 
 for (let version = Number(first); ; version++) {
-  const key = `k${String(Math.floor(Math.random() * FILE_KEYS))}`;
+  const key = `k${String(Math.floor(random() * FILE_KEYS))}`;
   notify({ key, version, isDone: false });
   await change(key, version);
   notify({ key, version, isDone: true });
