@@ -33,7 +33,7 @@ check: install ## before a commit: types, lint and tests of changed files; BASE=
 	@npx --no-install tsx hack/check.ts
 
 .PHONY: lint
-lint: install ## formatting, lint rules, layer boundaries and dead code
+lint: install ## formatting, lint rules, layer boundaries, dead code and workflows
 	@$(RUN_TYPESCRIPT) hack/lint.ts
 
 .PHONY: format

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Verifies build/release and lints the workflows. Ends with "N passed, N failed".
+# Verifies build/release. Ends with "N passed, N failed".
 set -uo pipefail
 cd "$(dirname "$0")/../.."
 passed=0 failed=0
@@ -12,7 +12,6 @@ checksums() { cd build/release && [ "$(sha256sum --check SHA256SUMS | grep -c ':
 chart() { "${HELM:-$(hack/install-tool.sh helm3)}" lint --strict --quiet build/release/trickster-gateway-chart-*.tgz; }
 package() { tar -tzf build/release/trickster-gateway-[0-9]*.tgz | grep -x package/dist/src/main.js >/dev/null; }
 sbom() { grep -q 'pkg:npm/rxjs@' build/release/*.cdx.json && ! grep -q 'pkg:npm/mocha@' build/release/*.cdx.json; }
-workflow() { "$(hack/install-tool.sh actionlint)" .github/workflows/*.yaml; }
 
 # As krew installs it: the archive is unpacked outside the clone, and run through a link.
 plugin() {
@@ -25,6 +24,6 @@ plugin() {
     grep -qx "  version: v$(PATH=$directory:$PWD/node_modules/node/bin:$PATH kubectl trickster --version)" "$manifest"
 }
 
-for name in checksums chart package plugin sbom workflow; do check "$name"; done
+for name in checksums chart package plugin sbom; do check "$name"; done
 echo "$passed passed, $failed failed"
 [ "$failed" -eq 0 ]
