@@ -12,7 +12,7 @@ release: install-manifest ## build install.yaml, chart, npm package, krew plugin
 	@npx --no-install tsx hack/release/build-release.ts
 
 .PHONY: check-release
-check-release: release ## build a release, verify its files, and lint the workflows; needs kubectl, and micromamba or Go
+check-release: release ## build a release and verify its files; needs kubectl, and micromamba or Go
 	@hack/release/check-release.sh
 
 .PHONY: publish-image
@@ -20,8 +20,17 @@ publish-image: ## build the image for amd64 and arm64 and push it; IMAGE=name:ve
 	@mkdir -p build
 	docker buildx build --platform linux/amd64,linux/arm64 --tag '$(IMAGE)' --metadata-file build/image.json --push .
 
+.PHONY: publish-chart
+publish-chart: ## push the chart of build/release below the image, to NAME/charts; needs `docker login`; IMAGE=name:version
+	image='$(IMAGE)'; "$$(hack/install-tool.sh helm3)" push build/release/trickster-gateway-chart-*.tgz "oci://$${image%:*}/charts" \
+	  --registry-config "$${DOCKER_CONFIG:-$$HOME/.docker}/config.json"
+
+# A run that failed can have left a draft or an incomplete release. GitHub's web interface also creates a release with its tag.
 .PHONY: publish-release
-publish-release: ## attach build/release to a new GitHub release; TAG=vX.Y.Z
-	gh release create '$(TAG)' --verify-tag --title '$(TAG)' --notes-file build/release-notes.md build/release/*
+publish-release: ## attach build/release to the GitHub release of a tag, and publish it; TAG=vX.Y.Z
+	gh release view '$(TAG)' >/dev/null 2>&1 || \
+	  gh release create '$(TAG)' --draft --verify-tag --title '$(TAG)' --notes-file build/release-notes.md
+	gh release upload '$(TAG)' --clobber build/release/*
+	gh release edit '$(TAG)' --draft=false
 
 e2e: install-manifest

@@ -1,7 +1,10 @@
-# Runs .ci/run: the first level for pull requests, and the release check every night and for the release workflow.
+# Runs .ci/run: the first level for every change, all parts every night, and the parts that a calling workflow names.
 name: ci
 on:
   pull_request:
+  push:
+    branches: [main]
+  workflow_dispatch:
   schedule:
     - cron: '17 2 * * *'
   workflow_call:
@@ -15,7 +18,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 360
     # The parts install Debian's packages, and create network and mount namespaces as root.
     container:
       image: node:24.24.0-bookworm
@@ -26,7 +29,7 @@ jobs:
       # The upgrade tests build earlier releases from the history.
       - uses: actions/checkout@v7
         with: { fetch-depth: 0, path: gateway, persist-credentials: false }
-      - if: env.PARTS == 'all'
+      - if: env.PARTS != ''
         uses: actions/checkout@v7
         with:
           {
@@ -43,11 +46,11 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven python3-venv
       # Two tests need user namespaces, and a skip fails here.
       - run: sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: RECORDINGS= CACHE_TESTS=../cache-tests .ci/run
+      - run: CACHE_TESTS=../cache-tests .ci/run
         working-directory: gateway
       - if: failure()
         uses: actions/upload-artifact@v7
-        with: { name: logs, path: gateway/build/ci }
+        with: { name: 'logs-${{ github.run_attempt }}', path: gateway/build/ci }
   readme:
     # A release does not wait for these platforms.
     if: ${{ !inputs.parts }}

@@ -1,5 +1,6 @@
-# Publishes the image and the downloads, with signed provenance, when a version tag has passed the release check.
-# Needs the variables REGISTRY and IMAGE_REPOSITORY, and the secrets REGISTRY_USERNAME and REGISTRY_PASSWORD.
+# Publishes the image, the chart and the downloads when a version tag has passed the release check. Every step can be repeated.
+# By default, the image and the chart go to this repository's container registry. For another registry, set the variables
+# REGISTRY and IMAGE_REPOSITORY, and the secrets REGISTRY_USERNAME and REGISTRY_PASSWORD.
 name: release
 on:
   push:
@@ -9,43 +10,63 @@ permissions:
 jobs:
   check:
     uses: ./.github/workflows/ci.yaml
-    with: { parts: all }
+    with: { parts: release }
   release:
     needs: check
-    permissions: { contents: write, id-token: write, attestations: write }
+    permissions: { contents: write, packages: write, id-token: write, attestations: write }
     runs-on: ubuntu-24.04
+    timeout-minutes: 120
     env:
       TAG: ${{ github.ref_name }}
-      REPOSITORY: ${{ vars.REGISTRY }}/${{ vars.IMAGE_REPOSITORY }}
+      REGISTRY: ${{ vars.REGISTRY || 'ghcr.io' }}
       DOWNLOAD_URL: ${{ github.server_url }}/${{ github.repository }}/releases/download/${{ github.ref_name }}
     steps:
+      - name: Name the image
+        id: name
+        env:
+          NAME: ${{ vars.IMAGE_REPOSITORY || github.repository }}
+        # GitHub allows capital letters in a repository's name, but registries do not.
+        run: |
+          echo "repository=$REGISTRY/${NAME,,}" >>"$GITHUB_OUTPUT"
+          echo "IMAGE=$REGISTRY/${NAME,,}:${TAG#v}" >>"$GITHUB_ENV"
       - uses: actions/checkout@v7
+        with: { persist-credentials: false }
       - uses: actions/setup-node@v7
         with: { node-version: '^24.24.0', package-manager-cache: false }
       - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
       - run: sudo hack/install-packages.sh
-      - run: make check-release IMAGE="$REPOSITORY:${TAG#v}"
+      - run: make check-release IMAGE="$IMAGE"
       # The release check has used a stand-in for the base image.
       - run: sudo env "PATH=$PATH" make check-image PULL=1
       - uses: docker/setup-qemu-action@v4
       - uses: docker/setup-buildx-action@v4
       - uses: docker/login-action@v4
         with:
-          registry: ${{ vars.REGISTRY }}
-          username: ${{ secrets.REGISTRY_USERNAME }}
-          password: ${{ secrets.REGISTRY_PASSWORD }}
-      - id: image
+          registry: ${{ env.REGISTRY }}
+          username: ${{ secrets.REGISTRY_USERNAME || github.actor }}
+          # No other registry may receive this job's token.
+          password: ${{ secrets.REGISTRY_PASSWORD || (env.REGISTRY == 'ghcr.io' && github.token || '') }}
+      - name: Push the image
+        id: image
         run: |
-          make publish-image IMAGE="$REPOSITORY:${TAG#v}"
+          make publish-image IMAGE="$IMAGE"
           echo "digest=$(jq -r '."containerimage.digest"' build/image.json)" >>"$GITHUB_OUTPUT"
-      - uses: actions/attest-build-provenance@v3
+      # Docker Hub has no nested repositories. Its users get the chart from the downloads.
+      - if: env.REGISTRY != 'docker.io'
+        run: make publish-chart IMAGE="$IMAGE"
+      - if: ${{ !github.event.repository.private }}
+        uses: actions/attest@v4
         with:
-          subject-name: ${{ env.REPOSITORY }}
+          subject-name: ${{ steps.name.outputs.repository }}
           subject-digest: ${{ steps.image.outputs.digest }}
           push-to-registry: true
-      - uses: actions/attest-build-provenance@v3
+          create-storage-record: false
+      - if: ${{ !github.event.repository.private }}
+        uses: actions/attest@v4
         with: { subject-path: build/release/* }
-      - run: make publish-release
+      - if: github.event.repository.private
+        run: echo '::notice::Attestation was skipped, because the repository is private.'
+      - run: make publish-release TAG="$TAG"
         env:
           GH_TOKEN: ${{ github.token }}
