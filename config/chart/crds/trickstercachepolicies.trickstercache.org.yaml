@@ -315,7 +315,8 @@ spec:
                   type: object
                   properties:
                     maxTTL:
-                      description: Maximum freshness lifetime of cached responses.
+                      description: How long a cached response is served without revalidation, at most. Only the policy's stale
+                        settings extend it, and the backend's stale-if-error in an outage.
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string

@@ -77,7 +77,9 @@ const strip = Type.Optional(
 const freshness = Type.Optional(
   Type.Object(
     {
-      maxTTL: tricksterDuration('Maximum freshness lifetime of cached responses.'),
+      maxTTL: tricksterDuration(
+        "How long a cached response is served without revalidation, at most. Only the policy's stale settings extend it, and the backend's stale-if-error in an outage.",
+      ),
       minTTL: tricksterDuration(
         'Minimum freshness lifetime of successful responses that specify one. Does not apply to private, no-cache or no-store responses.',
       ),

@@ -41,13 +41,24 @@ export function graceMs(
   return terms[kind] ?? (isNeverFresh(terms, policy) && !terms.isAnonymous ? 0 : (policy[kind] ?? 0));
 }
 
+/**
+ * How long after its arrival a response may be served without an error, whatever the backend or the client allows. Next.js
+ * sends a `stale-while-revalidate` of a year.
+ */
+export function longestUseMs({ maxTtlMs = Infinity, staleWhileRevalidateMs = 0 }: StalePolicy): number {
+  return maxTtlMs + staleWhileRevalidateMs;
+}
+
+function isOverdue({ arrivedAtMs }: StoredResponse, { nowMs, policy }: FreshnessContext): boolean {
+  return Math.max(0, nowMs - arrivedAtMs) >= longestUseMs(policy);
+}
+
 /** How long a stale response may be served because the client accepts it. It must have been fresh in this cache. */
-function acceptedStaleMs(
-  { terms, ageAtArrivalMs }: StoredResponse,
-  { request, policy }: FreshnessContext,
-): number {
+function acceptedStaleMs(stored: StoredResponse, context: FreshnessContext): number {
+  const { terms, ageAtArrivalMs } = stored;
+  const { request, policy } = context;
   const wasFresh = !isNeverFresh(terms, policy) && ageAtArrivalMs < (policy.lifetimeMs ?? terms.lifetimeMs);
-  return wasFresh && !terms.mustRevalidate ? request.maxStaleMs : 0;
+  return wasFresh && !terms.mustRevalidate && !isOverdue(stored, context) ? request.maxStaleMs : 0;
 }
 
 /** RFC 9111 §4.2, §5.2.1. */
@@ -62,6 +73,7 @@ export function usabilityOf(stored: StoredResponse, context: FreshnessContext): 
 }
 
 function staleUsability(staleMs: number, stored: StoredResponse, context: FreshnessContext): Usability {
+  if (isOverdue(stored, context)) return 'validate';
   const whileRevalidateMs = graceMs(stored.terms, context.policy, 'staleWhileRevalidateMs');
   if (whileRevalidateMs > 0 && staleMs <= whileRevalidateMs) return 'revalidate-behind';
   const acceptedMs = acceptedStaleMs(stored, context);

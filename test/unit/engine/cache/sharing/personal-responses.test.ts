@@ -431,6 +431,32 @@ describe('a stale page for outages', () => {
 });
 
 describe('maxTTL', () => {
+  const NEXT_JS = 's-maxage=60, stale-while-revalidate=31536000';
+
+  for (const [control, request, staleWhileRevalidateMs] of [
+    [NEXT_JS, {}, 0],
+    [NEXT_JS, {}, 10_000],
+    ['max-age=3600, stale-while-revalidate=3600', {}, 0],
+    ['max-age=3600', { 'cache-control': 'max-stale' }, 0],
+  ] as const)
+    it(`ends the use of "${control}" for ${JSON.stringify(request)}, after a whileRevalidate of ${staleWhileRevalidateMs} ms`, () => {
+      const isServedAfter = (ms: number): boolean => {
+        const harness = new CacheHarness({ policy: { maxTtlMs: 300_000, staleWhileRevalidateMs } });
+        harness.sendRequest({}, { headers: { 'cache-control': control } });
+        harness.pass(ms);
+        return harness.send({ headers: request }).ended;
+      };
+      const limitMs = 300_000 + staleWhileRevalidateMs;
+      expect([limitMs - 1, limitMs].map(isServedAfter)).to.deep.equal([true, false]);
+    });
+
+  it("leaves the backend's stale-if-error in effect", () => {
+    const harness = new CacheHarness({ policy: { maxTtlMs: 300_000 } });
+    harness.sendRequest({}, { headers: { 'cache-control': `${NEXT_JS}, stale-if-error=3600` } });
+    harness.pass(600_000);
+    expect(harness.sendRequest({}, { status: 503 }).status).to.equal(200);
+  });
+
   for (const [maxAge, freshMs] of [
     [31_536_000, 300_000],
     [3_610, 10_000],
