@@ -37,7 +37,7 @@ function loginEvents({ policies, accessControls }: Served, writer: RouteWriter):
   );
 }
 
-/** A filter's lifetime has the risk of `defaultTTL`. `RequirePublic` does not help, because personal pages may say `public, max-age=0`. */
+/** A filter's lifetime has the risk of `defaultTTL`. `RequirePublic` does not help, because a filter can write `public` itself. */
 function lifetimeEvents({ policies, accessControls }: Served, writer: RouteWriter): readonly PlannedEvent[] {
   const filters = new Map<string, ReturnType<typeof cachingOf>>();
   for (const control of accessControls)

@@ -46,6 +46,7 @@ const SOURCES = {
     for (const name of ['set-cookie', 'vary', 'cdn-cache-control']) headers.delete(name);
     cache.setTtl(600);
   }`,
+  ttl: 'export function onBackendResponse({ cache }) { cache.setTtl(600); }',
   peek: `export function onResponse({ headers }) { headers.set('x-peek', [...headers.keys()].join()); }`,
   stale: `export function onBackendResponse(_response, { headers }) { if (headers.has('x-fail')) throw new Error(); }
   export function onResponse({ headers }) { headers.delete('x-internal'); }`,
@@ -103,6 +104,13 @@ describeOverProtocols('TricksterFilter', function (protocol) {
     fixture.route('members', [{ filters: [using('share')] }]);
     fixture.traffic('members', { authentication: { basic: BASIC } });
     fixture.cache('members');
+    for (const name of ['files', 'shared-files', 'cookie-files', 'bucket'])
+      fixture.route(name, [{ filters: [using('ttl')] }]);
+    for (const name of ['files', 'shared-files']) fixture.traffic(name, { authentication: { basic: BASIC } });
+    fixture.cache('files');
+    fixture.cache('shared-files', { key: { authenticated: 'Shared' } });
+    fixture.cache('cookie-files', { bypass: { requestCookies: 'RequirePublic' } });
+    fixture.cache('bucket', { requestHeaders: { Authorization: 'Bearer gateway' } });
     fixture.route('who');
     fixture.traffic('who', {
       authentication: { basic: { ...BASIC, userHeader: 'X-User' } },
@@ -234,12 +242,14 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         );
       });
 
-      it('gives a CDN no lifetime for a request that bypasses the cache', async () => {
+      it('gives a CDN no longer lifetime for a request that bypasses the cache', async () => {
         const [page, ann] = ['/cdn?h.content-type=text/html', { cookie: 'sid=ann' }];
         for (const [route, path, headers, expected] of [
           ['lifetime', page, ann, undefined],
           ['lifetime', page, {}, 'max-age=60'],
           ['lifetime', `${page}&h.cdn-cache-control=max-age=0`, ann, 'max-age=0'],
+          ['lifetime', `${page}&h.cache-control=max-age=86400`, ann, 'max-age=60'],
+          ['lifetime', `${page}&h.cache-control=max-age=10`, ann, undefined],
           ['bypassing', '/', ann, undefined],
           ['bypassing', '/', { 'x-token': 'ann' }, undefined],
           ['bypassing', '/', {}, 'max-age=600, public'],
@@ -382,6 +392,27 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect(await isShared('forced', '/?h.set-cookie=a=1')).to.equal(false);
         const { headers } = await send('share', '/token?hide', { headers: { authorization: 'Bearer a' } });
         expect(headers).not.to.have.any.keys('cache-control', 'cdn-cache-control');
+      });
+
+      it("does not share a user's public response that has no lifetime from the backend", async () => {
+        const [express, asset] = ['/?h.cache-control=public,max-age=0', '/?h.cache-control=public,max-age=9'];
+        for (const [route, ann, bob] of [
+          ['files', passwordOf('ann'), passwordOf('bob')],
+          ['cookie-files', { cookie: 'sid=ann' }, { cookie: 'sid=bob' }],
+          ['share', { authorization: 'Bearer ann' }, { authorization: 'Bearer bob' }],
+        ] as const) {
+          expect(await isShared(route, express, ann, bob), route).to.equal(false);
+          expect(await isShared(route, asset, ann, bob), route).to.equal(true);
+        }
+        expect(await isShared('cookie-files', express, {}, { cookie: 'sid=bob' })).to.equal(true);
+        expect(await isShared('bucket', express)).to.equal(true);
+      });
+
+      it('shares such a response under key.authenticated, but not with a CDN', async () => {
+        const path = '/?h.cache-control=public,max-age=0';
+        expect(await isShared('shared-files', path, passwordOf('ann'), passwordOf('bob'))).to.equal(true);
+        const { headers } = await send('shared-files', path, { headers: passwordOf('ann') });
+        expect(headers).not.to.have.property('cdn-cache-control');
       });
 
       it('sees the responses that the cache fetches in the background', async () => {

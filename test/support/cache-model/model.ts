@@ -199,8 +199,12 @@ function needsMark(resource: Resource, request: Request): boolean {
   return TABLE[rowOf(resource, request)].marks !== undefined;
 }
 
+/** A mark counts only with a lifetime from the origin, whatever lifetime a filter sets. */
 function isMarkedFor(resource: Resource, request: Request): boolean {
-  return TABLE[rowOf(resource, request)].marks?.some((mark) => says(resource, mark)) ?? true;
+  const { marks } = TABLE[rowOf(resource, request)];
+  if (marks === undefined) return true;
+  const isReusable = (originLifetimeOf(resource) ?? 0) > 0 || says(resource, 'stale-while-revalidate');
+  return isReusable && marks.some((mark) => says(resource, mark));
 }
 
 function hasLifetime(resource: Resource, ...requests: readonly Request[]): boolean {
@@ -239,6 +243,12 @@ function refusalByAge(history: History, fetch: Fetch, exchange: Exchange): strin
   const allows = (use: StaleUse): boolean => allowsStale(resource, fetch, request, use);
   if (allows('ifError') && hasFailed(history, exchange)) return undefined;
   if (isReload && leastAgeMs > 0) return 'the client asked for a reload';
+  if (
+    resource.route.freshness === 'maxTTL' &&
+    resource.route.stale !== 'whileRevalidate' &&
+    leastAgeMs > 1000
+  )
+    return 'the response is older than maxTTL';
   if ((lifetimeMs > 0 && leastAgeMs < freshForMs) || allows('whileRevalidate')) return undefined;
   if (lifetimeMs < lifetimeOf(resource) * 1000) return "the policy's lifetime does not hold with credentials";
   if (freshForMs <= 0) return 'the response was never fresh, and the origin did not confirm this request';
@@ -258,14 +268,15 @@ function forbidsStale(resource: Resource): boolean {
   return ['no-cache', 'must-revalidate', 's-maxage'].some((directive) => says(resource, directive));
 }
 
+function originLifetimeOf(resource: Resource): number | undefined {
+  return secondsOf(resource, 's-maxage') ?? secondsOf(resource, 'max-age');
+}
+
 /** RFC 9111 §4.2.1, in seconds, as it holds between these requests. */
 function lifetimeOf(resource: Resource, ...requests: readonly Request[]): number {
   const { route } = resource;
   if (says(resource, 'no-cache')) return 0;
-  const given =
-    route.step === 'filter-sets-ttl'
-      ? LONG
-      : (secondsOf(resource, 's-maxage') ?? secondsOf(resource, 'max-age'));
+  const given = route.step === 'filter-sets-ttl' ? LONG : originLifetimeOf(resource);
   const lifetimes = {
     none: given ?? 0,
     defaultTTL: given ?? LONG,

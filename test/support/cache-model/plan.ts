@@ -124,12 +124,18 @@ const ROUTES = 60;
 const COLD_OBJECTS = 300;
 const POPULAR_OBJECTS = 4;
 
-/** Combinations that are too rare to leave to the dice. */
-const LOGINS: readonly Partial<Route>[] = [
+/** A route, and the `Cache-Control` of its responses if that matters. */
+type Rare = Partial<Route> & { readonly cacheControl?: string };
+
+/** Combinations that are too rare to leave to the dice. All their clients are users. */
+const LOGINS: readonly Rare[] = [
   { authenticator: 'cookieService', authenticated: 'Shared', freshness: 'defaultTTL', identities: 'bypass' },
   { authenticator: 'cookieService', authenticated: 'Shared', isSeries: true },
   { authenticator: 'oidc', authenticated: 'PerUser', freshness: 'defaultTTL', identities: 'bypass' },
   { authenticator: 'oidc', authenticated: 'Shared', freshness: 'defaultTTL', identities: 'require-public' },
+  { authenticator: 'basic', step: 'filter-sets-ttl', cacheControl: 'public, max-age=0' },
+  { identities: 'require-public', step: 'filter-sets-ttl', cacheControl: 'public, max-age=0' },
+  { freshness: 'maxTTL', cacheControl: `s-maxage=${LONG}, stale-while-revalidate=${LONG}` },
 ];
 export const LOGIN_IDS = Array.from(
   { length: 2 * LOGINS.length },
@@ -146,19 +152,19 @@ export function planOf(seed: number): Plan {
   );
   const plain = Array.from({ length: POPULAR_OBJECTS }, (_, index) => plainRoute(ROUTES + index));
   const popular = plain.map((route, index) => popularScenario(dice, COLD_OBJECTS + index, route));
-  const logins = LOGINS.map((login, index): Route => ({
+  const logins = LOGINS.map(({ cacheControl: _, ...login }, index): Route => ({
     ...plainRoute(ROUTES + POPULAR_OBJECTS + index),
     ...login,
   }));
   const behindLogins = LOGIN_IDS.flatMap((id, index) => {
     const route = logins[index % logins.length];
-    return route ? [loginScenario(dice, id, route)] : [];
+    return route ? [loginScenario(dice, id, route, LOGINS[index % LOGINS.length]?.cacheControl)] : [];
   });
   return { routes: [...routes, ...plain, ...logins], scenarios: [...cold, ...popular, ...behindLogins] };
 }
 
 /** Only the sharing table keeps these responses apart. */
-function loginScenario(dice: Dice, id: number, route: Route): Scenario {
+function loginScenario(dice: Dice, id: number, route: Route, given?: string): Scenario {
   const { resource, phases } = coldScenario(dice, id, route);
   // An anonymous client would be sent to the provider.
   const signedIn = (waves: readonly Wave[]): readonly Wave[] =>
@@ -166,7 +172,7 @@ function loginScenario(dice: Dice, id: number, route: Route): Scenario {
       ...wave,
       requests: wave.requests.map((one) => ({ ...one, user: one.user || USERS[0] })),
     }));
-  const cacheControl = route.isSeries ? '' : dice.pick('', `max-age=${LONG}`);
+  const cacheControl = given ?? (route.isSeries ? '' : dice.pick('', `max-age=${LONG}`));
   return {
     resource: { ...resource, isPersonal: true, cacheControl, vary: 'none', setsCookie: 'never' },
     phases: [signedIn(phases[0]), signedIn(phases[1]), signedIn(phases[2])],

@@ -46,7 +46,7 @@ export function takesDefaultLifetime(status: number): boolean {
 
 /** `s-maxage`, then `max-age`, then Expires. */
 export function givenLifetime(
-  { fields, receivedAtMs }: ArrivedResponse,
+  { fields, receivedAtMs }: Omit<ArrivedResponse, 'status'>,
   { directives, isTargeted }: CacheControl,
 ): number | undefined {
   const maxAge = secondsOf(directives, 's-maxage') ?? secondsOf(directives, 'max-age');

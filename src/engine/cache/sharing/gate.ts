@@ -30,12 +30,20 @@ import {
   isPreconditionError,
   isShared,
   lifetimeUnder,
+  staleTerms,
   statusTtlOf,
   type StoringRules,
 } from './storability.js';
 import type { StoringScope } from './storing-scope.js';
 import { isOfSibling } from './response-versions.js';
-import { graceMs, isNeverFresh, type StalePolicy, standsInForError, usabilityOf } from './usability.js';
+import {
+  graceMs,
+  isNeverFresh,
+  longestUseMs,
+  type StalePolicy,
+  standsInForError,
+  usabilityOf,
+} from './usability.js';
 import type { Grounds, Permit, ResponseTerms, StoringTerms } from './verdicts.js';
 
 export { isShared, type StoringRules };
@@ -189,17 +197,32 @@ export function restrictionOf(directives: Directives): CacheReason | undefined {
   return (['no-store', 'private', 'no-cache'] as const).find((name) => directives.has(name));
 }
 
-/** Whether a response is for its requester alone, whatever its lifetime. Filters cannot change that. */
-export function isPrivate(
-  fields: Fields,
-  {
-    isAuthenticated,
-    ignoresSetCookie,
-  }: { readonly isAuthenticated: boolean; readonly ignoresSetCookie: boolean },
-): boolean {
+/** What decides whether a response is private, besides its headers. */
+export interface Recipient {
+  readonly isAuthenticated: boolean;
+  /** The only credential is a constant of the configuration, which names no user. */
+  readonly hasGatewayCredential: boolean;
+  /** The cache policy stores responses without their cookies. */
+  readonly ignoresSetCookie: boolean;
+}
+
+/** Whether a response is for its requester alone. Filters cannot change that. */
+export function isPrivate(fields: Fields, recipient: Recipient): boolean {
   const { directives } = cacheControlOf(fields);
-  if (restrictionOf(directives) || (fields.has('set-cookie') && !ignoresSetCookie)) return true;
-  return forbidsSurrogates(fields) || (isAuthenticated && !isShared(directives));
+  if (restrictionOf(directives) || (fields.has('set-cookie') && !recipient.ignoresSetCookie)) return true;
+  if (forbidsSurrogates(fields)) return true;
+  return recipient.isAuthenticated && !(isShared(directives) && marksCount(fields, recipient));
+}
+
+/** For a user, `public` counts only with a lifetime from the backend. Express sends `public, max-age=0` with every file. */
+export function marksCount(fields: Fields, { hasGatewayCredential }: Recipient): boolean {
+  if (hasGatewayCredential || declaredLifetimeMs(fields) > 0) return true;
+  return (staleTerms(cacheControlOf(fields).directives).staleWhileRevalidateMs ?? 0) > 0;
+}
+
+/** The lifetime in the headers of a response that arrives now, or 0 if they give none. */
+export function declaredLifetimeMs(fields: Fields): number {
+  return givenLifetime({ fields, receivedAtMs: Date.now() }, cacheControlOf(fields)) ?? 0;
 }
 
 // — serving —
@@ -347,7 +370,8 @@ export function permitDecoded({ grounds }: ServePermit, decoded: StoredObject): 
 
 /** Whether a response can ever be served without a backend request of its own. If not, no request waits for it. */
 export function isReusable({ terms }: Description, policy: CachePolicy): boolean {
-  return !isNeverFresh(terms, policy) || graceMs(terms, policy, 'staleWhileRevalidateMs') > 0;
+  if (!isNeverFresh(terms, policy)) return true;
+  return graceMs(terms, policy, 'staleWhileRevalidateMs') > 0 && longestUseMs(policy) > 0;
 }
 
 /** Whether the response is the variant that the request selects, and is meant for its requester. */

@@ -105,7 +105,7 @@ function lifetimeRefusal(status: number, givenMs: number | undefined): CacheReas
   return takesDefaultLifetime(status) ? 'no-lifetime' : 'temporary-status';
 }
 
-function staleTerms(
+export function staleTerms(
   directives: Directives,
 ): Pick<ResponseTerms, 'mustRevalidate' | 'staleWhileRevalidateMs' | 'staleIfErrorMs'> {
   if (directives.has('must-revalidate') || directives.has('proxy-revalidate')) {

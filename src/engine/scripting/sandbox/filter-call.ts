@@ -7,8 +7,9 @@ import { escapeHighBytes } from '../../../shared/formats/http/paths.js';
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { FilterHook } from '../../../shared/ir/filter-program.js';
 import { backendNameOf } from '../../../shared/ir/upstream.js';
+import { perObject } from '../../../shared/util/lazy.js';
 import { Bypass } from '../../cache/semantics/request-rules.js';
-import { hasOwnKey } from '../../cache/sharing/requester-rules.js';
+import { hasOwnKey, RequesterRules } from '../../cache/sharing/requester-rules.js';
 import { isVerifiedHeader } from '../../pipeline/exchange/authentication/caller.js';
 import { directivesOf } from '../../pipeline/exchange/caching/cache-directives.js';
 import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
@@ -20,7 +21,7 @@ import { toFieldValue } from '../../pipeline/filters/literal.js';
 import { isForged } from '../../base/http/known-fields.js';
 import { normalisePath } from '../../base/http/normalise-path.js';
 import { OPERATION, RESPONSE_HEADERS } from './prelude.js';
-import { bypassOf, isPrivate } from '../../cache/sharing/gate.js';
+import { bypassOf, declaredLifetimeMs, isPrivate } from '../../cache/sharing/gate.js';
 import {
   type Audience,
   concernsPrivacy,
@@ -85,14 +86,19 @@ export function addToCacheKey(subject: FilterSubject, part: string): void {
   cache.filterKey = (cache.filterKey ?? '') + part;
 }
 
+const requesterRulesOf = perObject(({ policy, constantHeaders }: BackendEntry) => ({
+  rules: policy && new RequesterRules(policy, constantHeaders),
+}));
+
 export function audienceOf(subject: FilterSubject): Audience {
   const { request, caller, backend, filterEffects } = subject;
   const policy = backend?.policy;
+  const isUser = isIdentified(subject) || filterEffects?.hadAuthorization === true;
+  const hasAuthorization = request.fields.has('authorization');
+  const rules = hasAuthorization && !isUser && backend ? requesterRulesOf(backend).rules : undefined;
   return {
-    isAuthenticated:
-      isIdentified(subject) ||
-      request.fields.has('authorization') ||
-      filterEffects?.hadAuthorization === true,
+    isAuthenticated: isUser || hasAuthorization,
+    hasGatewayCredential: rules?.hasOnlyConstant(request.fields, 'authorization') === true,
     hasOwnKey: caller !== undefined && policy !== undefined && hasOwnKey(caller, policy),
     ignoresSetCookie: policy?.storesWithoutCookies === true,
   };
@@ -139,12 +145,12 @@ export class FilterCall implements MessageHost {
     if (!response || !this.#original) return;
     const { fields } = response;
     const audience = audienceOf(this.#subject);
-    if (this.#ttl !== undefined) setLifetime(fields, this.#ttl);
+    if (this.#ttl !== undefined) setLifetime(fields, this.#ttl, audience);
     keepPrivacy(this.#original, fields, audience);
     // A cache policy may replace Cache-Control, and rely on the cookie alone to keep a response out of the cache.
     if (this.#hook === 'onBackendResponse' && losesCookie(this.#original, fields, audience))
       effectsOf(this.#subject).cache.refusal = 'set-cookie';
-    if (this.#ttl !== undefined && isStoredApart(fields, audience)) setLifetime(fields, this.#ttl);
+    if (this.#ttl !== undefined && isStoredApart(fields, audience)) setLifetime(fields, this.#ttl, audience);
   }
 
   #finishKey(): void {
@@ -382,8 +388,9 @@ export class FilterCall implements MessageHost {
       return `the TTL must be a whole number of seconds from 0 to ${MAX_TTL_SECONDS}`;
     this.#original ??= this.response?.fields.toList();
     const seconds = Number(value);
-    // The response to a bypassed request may be personal, and a CDN would store it for this lifetime.
-    this.#ttl = seconds > 0 && bypassesCache(this.#subject) ? undefined : seconds;
+    // The response to a bypassed request may be personal, and a CDN would store it for the longer lifetime.
+    const lengthens = seconds * 1000 > (this.#original ? declaredLifetimeMs(this.#original) : 0);
+    this.#ttl = lengthens && bypassesCache(this.#subject) ? undefined : seconds;
     return undefined;
   }
 }

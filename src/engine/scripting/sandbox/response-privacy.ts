@@ -1,7 +1,7 @@
 /** Keeps a filter from making a private response shared, in this cache and in those behind it. */
 import { cacheControlOf } from '../../cache/semantics/cache-control.js';
 import { type Directives, parseDirectives } from '../../cache/semantics/directives.js';
-import { isPrivate, isShared, restrictionOf } from '../../cache/sharing/gate.js';
+import { isPrivate, isShared, marksCount, type Recipient, restrictionOf } from '../../cache/sharing/gate.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 
 /** The headers from which a shared cache learns whether it may store a response. */
@@ -12,12 +12,9 @@ export function concernsPrivacy(name: string): boolean {
 }
 
 /** Who the response is for. */
-export interface Audience {
-  readonly isAuthenticated: boolean;
+export interface Audience extends Recipient {
   /** The cache policy keeps the responses for this caller apart from those for others (`key.authenticated`). */
   readonly hasOwnKey: boolean;
-  /** The cache policy stores responses without their cookies. */
-  readonly ignoresSetCookie: boolean;
 }
 
 /** The response is private, but this cache may store it under the caller's key. */
@@ -33,9 +30,16 @@ export function losesCookie(before: Fields, fields: Fields, { ignoresSetCookie }
   return before.has('set-cookie') && !fields.has('set-cookie') && !ignoresSetCookie;
 }
 
-/** Sets the lifetime for shared caches alone (RFC 9213), and keeps the backend's other directives. */
-export function setLifetime(fields: Fields, seconds: number): void {
+/**
+ * Sets the lifetime for shared caches alone (RFC 9213), and keeps the backend's other directives. A mark such as `public`
+ * that did not count is left out, because it would count beside the new lifetime.
+ */
+export function setLifetime(fields: Fields, seconds: number, audience: Audience): void {
+  const keepsMarks = marksCount(fields, audience);
   const kept = [...cacheControlOf(fields).directives].flatMap(([name, value]) => {
+    if (!keepsMarks && (name === 'public' || name === 's-maxage')) return [];
+    // Both forbid stale responses, but only the first is a mark (RFC 9111 §3.5).
+    if (!keepsMarks && audience.isAuthenticated && name === 'must-revalidate') return ['proxy-revalidate'];
     if (name === 's-maxage') return [`s-maxage=${seconds}`];
     if (name === 'max-age' || !/^[a-z][a-z-]*$/.test(name)) return [];
     return [value !== true && /^\d{1,15}$/.test(value) ? `${name}=${value}` : name];

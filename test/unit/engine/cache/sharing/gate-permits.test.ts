@@ -172,7 +172,12 @@ describe('the permission to store', () => {
 
 describe('isPrivate', () => {
   const isPrivate = (fields: FieldList, audience = {}) =>
-    gate.isPrivate(fields, { isAuthenticated: false, ignoresSetCookie: false, ...audience });
+    gate.isPrivate(fields, {
+      isAuthenticated: false,
+      hasGatewayCredential: false,
+      ignoresSetCookie: false,
+      ...audience,
+    });
 
   it('obeys each restricting directive', () => {
     for (const control of ['private', 'no-store', 'no-cache'])
@@ -184,10 +189,20 @@ describe('isPrivate', () => {
     expect([isPrivate(fields), isPrivate(fields, { ignoresSetCookie: true })]).to.deep.equal([true, false]);
   });
 
-  it("counts a user's response unless it is public", () => {
-    expect(
-      [FRESH, 'public'].map((control) => isPrivate(headersOf(control), { isAuthenticated: true })),
-    ).to.deep.equal([true, false]);
+  it("counts a user's response unless it is public and has a lifetime", () => {
+    const isUsers = (control: string): boolean => isPrivate(headersOf(control), { isAuthenticated: true });
+    for (const control of [FRESH, 'public', 'public, max-age=0', 's-maxage=0, max-age=60'])
+      expect(isUsers(control), control).to.equal(true);
+    for (const control of [`public, ${FRESH}`, 's-maxage=1', 'public, max-age=0, stale-while-revalidate=9'])
+      expect(isUsers(control), control).to.equal(false);
+  });
+
+  it("needs no lifetime beside public for the gateway's own credential", () => {
+    const audience = { isAuthenticated: true, hasGatewayCredential: true };
+    expect([FRESH, 'public'].map((control) => isPrivate(headersOf(control), audience))).to.deep.equal([
+      true,
+      false,
+    ]);
   });
 });
 

@@ -325,6 +325,7 @@ describe('Surrogate-Control', () => {
         expect(
           isPrivate(new FieldList(Object.entries(headers).flat()), {
             isAuthenticated: false,
+            hasGatewayCredential: false,
             ignoresSetCookie: false,
           }),
         ).to.equal(!isStored);
