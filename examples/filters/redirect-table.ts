@@ -2,10 +2,12 @@
 const table = new Map<string, string>();
 for (const line of parameters.redirects.trim().split('\n')) {
   const [from, to] = line.trim().split(/\s+/);
-  table.set(from, to);
+  table.set(from.replace(/[^ -~]+/g, encodeURI), to.replace(/[^ -~]+/g, encodeURI));
 }
 
 export function onRequest({ url }: FilterRequest): Response | undefined {
   const location = table.get(url.pathname);
-  return location === undefined ? undefined : Response.redirect(location + url.search, 301);
+  if (location === undefined) return undefined;
+  // A location with its own query or fragment replaces the request's query.
+  return Response.redirect(/[?#]/.test(location) ? location : location + url.search, 301);
 }

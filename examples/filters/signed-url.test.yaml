@@ -5,6 +5,11 @@ cases:
     request:
       url: /a.pdf?expires=4102444800&signature=52rtSjGNu1g74BWdbtPUVy32eT__DoDDN9xhs-pCqKE
     expect: { forwarded: true }
+  - name: rejects a write with a download link
+    request:
+      method: PUT
+      url: /a.pdf?expires=4102444800&signature=52rtSjGNu1g74BWdbtPUVy32eT__DoDDN9xhs-pCqKE
+    expect: { status: 403, forwarded: false }
   - name: rejects the signature of another file
     request:
       url: /b.pdf?expires=4102444800&signature=52rtSjGNu1g74BWdbtPUVy32eT__DoDDN9xhs-pCqKE

@@ -1,4 +1,5 @@
-export function onRequest({ url }: FilterRequest): Response | undefined {
+export function onRequest({ method, url }: FilterRequest): Response | undefined {
+  if (method !== 'GET' && method !== 'HEAD') return new Response('The link is read-only.\n', { status: 403 });
   const expires = url.searchParams.get('expires') ?? '';
   const expected = crypto.hmacSha256(secrets.key, `${url.pathname}\n${expires}`, 'base64url');
   const signature = url.searchParams.get('signature') ?? '';
