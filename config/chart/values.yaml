@@ -29,7 +29,7 @@ controllerName: trickstercache.org/gateway-controller
 gatewayClass:
   create: true
   name: trickster
-  # Class parameters (docs/reference/class-parameters.md), such as cache_name: default.
+  # Class parameters (docs/reference/class-parameters.md), such as filters: true.
   parameters: {}
 
 ingressClass:

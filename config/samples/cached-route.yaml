@@ -80,5 +80,8 @@ spec:
       kind: HTTPRoute
       name: shop
   handler: proxycache
+  # The response to a request with cookies is stored only if it says public.
+  bypass:
+    requestCookies: RequirePublic
   freshness:
     maxTTL: 5m

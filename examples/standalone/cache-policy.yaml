@@ -11,6 +11,9 @@ spec:
       name: shop
       sectionName: cached
   handler: proxycache
+  # The response to a request with cookies is stored only if it says public.
+  bypass:
+    requestCookies: RequirePublic
   freshness:
     maxTTL: 1m
 ---

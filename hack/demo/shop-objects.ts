@@ -41,6 +41,7 @@ export function shopObjects(originPort: number, closedPort: number): readonly ob
     httpRoute('checkout', 'api.localhost', [rule('orders', '/orders', ['checkout'])]),
     policy('TricksterCachePolicy', 'shop-content', ['storefront', 'assets', 'catalog'], {
       handler: 'proxycache',
+      bypass: { requestCookies: 'RequirePublic' },
     }),
     policy('TricksterTrafficPolicy', 'order-limit', ['checkout'], {
       rateLimits: [{ limit: 4, window: '1s' }],
