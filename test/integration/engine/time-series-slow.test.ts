@@ -88,6 +88,40 @@ for (const { name, provider, target, response: body } of CASES)
     });
   });
 
+for (const { name, provider, target, response: body } of CASES)
+  describe(`a query whose result could be stored: ${name} [extended]`, function () {
+    this.timeout(60_000);
+    const graphite = serveModel(MODEL_GRAPHITE).listener;
+    const hanging: ServerResponse[] = [];
+    let hangs: (url: string) => boolean;
+    const pool = new CachingPool({
+      workers: 2,
+      policy: { provider },
+      origin: (request, response) => {
+        if (hangs(request.url ?? '')) hanging.push(response);
+        else if (provider === 'graphite') graphite(request, response);
+        else response.end(body);
+      },
+    });
+
+    before(() => pool.start());
+    after(() => pool.close());
+
+    it('is cancelled with its last client, and holds up no later client', async () => {
+      // Graphite's first queries are preliminary ones.
+      for (hangs of [() => true, (url: string) => !url.includes('format=raw')]) {
+        const viewers = new AbortController();
+        setMaxListeners(0, viewers.signal);
+        pool.requestAll(VIEWERS, target, { signal: viewers.signal }).catch(() => undefined);
+        await until(() => hanging.some(({ closed }) => !closed));
+        viewers.abort();
+        await until(() => hanging.every(({ closed }) => closed));
+      }
+      hangs = () => false;
+      expect((await pool.sendRequest(target)).status).to.equal(200);
+    });
+  });
+
 describe('a response that another worker waits for [extended]', function () {
   this.timeout(60_000);
   let queries = 0;

@@ -24,7 +24,7 @@ export interface FetchDemand {
   readonly isOverdue: boolean;
   /** The client that was receiving the response has left. Returns whether the fetch continues. */
   onClientLeft(): boolean;
-  /** Registers a fetch without a client. It is cancelled when nobody can use its result. */
+  /** Registers a fetch without a client. It is cancelled when no request waits for it. */
   adopt(cancel: () => void): void;
 }
 
@@ -43,8 +43,6 @@ interface FetchJob<T> {
   /** Pass the response itself to the workers that wait. If there is none to take, `fromWorker` applies. */
   readonly give?: (outcome: T) => void;
   readonly take?: () => T | undefined;
-  /** Later requests can use the result, so the fetch continues after every client has left. */
-  readonly outlivesClients: boolean;
   /** Called before the waiting requests get the outcome. */
   readonly onEnd: () => void;
 }
@@ -76,7 +74,8 @@ interface EndedFetch {
 
 /**
  * One fetch for all requests that need the same response. A query may be slow and expensive, so it is repeated only after
- * {@link MAX_RETRY_MS}, and never sent more often than it was requested. The first response serves all.
+ * {@link MAX_RETRY_MS}, and never sent more often than it was requested. The first response serves all. The
+ * fetch is cancelled when no client waits for it any more, in any worker.
  */
 export class CollapsedFetch<T> implements FetchDemand {
   readonly #services: FetchServices;
@@ -165,7 +164,7 @@ export class CollapsedFetch<T> implements FetchDemand {
   }
 
   get #isWanted(): boolean {
-    return this.#leader?.closed === false || (this.#job.outlivesClients && !this.#isOver) || this.isAwaited;
+    return this.#leader?.closed === false || this.isAwaited;
   }
 
   onClientLeft(): boolean {

@@ -181,7 +181,6 @@ export class SeriesFetcher {
       `${String(sent.from)}-${String(sent.to)}${window}`,
     );
     const fetch = new CollapsedFetch<FlightOutcome>(this.#options, {
-      outlivesClients: commonSteps({ from, to }, storable) !== undefined,
       fetchKey: `${key}:${String(from)}-${String(to)}${window}`,
       start: this.#requestFor(requested, subrange),
       isFailure: (outcome) => outcome.type === 'lost' || isOutage(outcome),

@@ -2,7 +2,7 @@ import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { FAILED, OWN_TABLE } from '../../cache/flights/flight-table.js';
 import type { BackgroundFetcher } from '../../pipeline/exchange/caching/response-cache.js';
 import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
-import { CollapsedFetch } from '../fetch/collapsed-fetch.js';
+import { CollapsedFetch, type FetchDemand } from '../fetch/collapsed-fetch.js';
 import {
   isError,
   isFailure,
@@ -89,7 +89,8 @@ export class PreliminaryResponses {
       const responses = this.#findAll(own);
       for (const query of sent) {
         if (query.isVolatile) this.#forget(query.identity);
-        else if (hasVolatile && !this.#findAll([query]))
+        // A query that was cancelled with its client has not failed.
+        else if (hasVolatile && !client.exchange.closed && !this.#findAll([query]))
           this.#retryAtMs.set(query.identity, this.#services.now() + FAILURE_MS);
       }
       done(responses);
@@ -109,7 +110,7 @@ export class PreliminaryResponses {
   #fetch(client: ClientQuery, { query, identity }: RequestedPreliminary, settle: () => void): void {
     const { exchange } = client;
     const head = subRequestHead(exchange, query, false);
-    const start = (like: typeof exchange, done: (outcome: Recorded) => void): void => {
+    const start = (like: typeof exchange, done: (outcome: Recorded) => void, demand: FetchDemand): void => {
       const remember = (recorded: Recorded): void => {
         if (recorded.type === 'response' && recorded.response.status === 200)
           this.#remember(identity, recorded.response.body);
@@ -120,12 +121,12 @@ export class PreliminaryResponses {
         client,
         key: identity,
         services: this.#services,
+        demand,
         done: remember,
       });
       this.#background.fetch(like, PlainRequestHead.of(head), tap, query.body);
     };
     const fetch = new CollapsedFetch<Recorded>(this.#services, {
-      outlivesClients: true,
       fetchKey: identity,
       start,
       isFailure,
@@ -137,7 +138,7 @@ export class PreliminaryResponses {
     this.#fetches.set(identity, fetch);
     fetch.await(settle);
     const done = fetch.begin(exchange, true);
-    if (done) start(exchange, done);
+    if (done) start(exchange, done, fetch);
   }
 
   #remember(key: string, response: Buffer): void {

@@ -241,7 +241,6 @@ export class ObjectResponder {
     const head = subRequestHead(exchange, { path: exchange.request.path, body }, true);
     const handover = new Handover(this.#options, requested, fetchKey);
     const fetch = new CollapsedFetch<Recorded>(this.#options, {
-      outlivesClients: false,
       fetchKey,
       start: (like, done, demand) => {
         this.#options.background.fetch(

@@ -38,7 +38,6 @@ class Bench {
   begin(leader = { closed: false }): CollapsedFetch<Outcome> {
     const services = { sharedTable: this.#sharedTable, now: () => Date.now() };
     const fetch = new CollapsedFetch<Outcome>(services, {
-      outlivesClients: false,
       fetchKey: 'fetch',
       start: (_like, respond, demand) => {
         this.requests.push({ atMs: Date.now(), respond });
