@@ -204,6 +204,22 @@ export function backendPortOf(upstream: string): string {
   return kind === 'XBackend' || port === undefined ? object : `${object}/${port}`;
 }
 
+/** Like {@link backendPortOf}, but distinguishes the TCP and UDP ports that have one number. */
+export function streamPortOf(upstream: string): string {
+  return backendPortOf(upstream) + (suffixesOf(upstream).includes('udp') ? '/udp' : '');
+}
+
+/** Whether the routing mode of the upstream is `service`. */
+export function dialsClusterIp({ key }: Pick<Upstream, 'key'>): boolean {
+  return suffixesOf(key).includes('cluster-ip');
+}
+
+/** The parts of a key between the backend and the name of a client certificate. */
+function suffixesOf(upstream: string): readonly string[] {
+  const parts = backendNameOf(upstream).split('/').slice(3);
+  return parts.includes('as') ? parts.slice(0, parts.indexOf('as')) : parts;
+}
+
 /** Whether the upstream needs per-endpoint state in addition to the addresses. */
 export function isWatched({ balancing, health, ejection, slowStartMs }: BackendSettings): boolean {
   return (balancing !== undefined && balancing.method !== 'rr') || !!health || !!ejection || !!slowStartMs;

@@ -1,11 +1,7 @@
 import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
 import { TimerWheel } from '../../../src/engine/base/time/timer-wheel.js';
 import type { RelayServices } from '../../../src/engine/protocols/l4/relay-services.js';
-import {
-  StreamEndpoints,
-  type StreamEndpoint,
-} from '../../../src/engine/backends/upstream/stream-endpoint.js';
-import { UpstreamRegistry } from '../../../src/engine/backends/upstream/upstream-registry.js';
+import { StreamUpstreams } from '../../../src/engine/backends/upstream/stream-upstreams.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';
@@ -30,14 +26,7 @@ export class StreamServices implements RelayServices {
     },
     bytes: (): Float64Array => this.cells,
   };
-  readonly upstreams: UpstreamRegistry<StreamEndpoint>;
-
-  constructor() {
-    const endpoints = new StreamEndpoints();
-    this.upstreams = new UpstreamRegistry<StreamEndpoint>(new SecureContexts(), (upstream, endpoint, tls) =>
-      endpoints.create(upstream, endpoint, tls),
-    );
-  }
+  readonly upstreams = new StreamUpstreams(new SecureContexts());
 
   pass(ms: number): void {
     // In steps, as the interval would: the wheel looks at each slot.

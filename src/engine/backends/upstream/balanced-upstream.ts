@@ -17,10 +17,7 @@ import type { EndpointStates } from './endpoint-states.js';
 import { type Watched, WatchedEndpoints } from './watched-endpoints.js';
 
 /** The members common to all kinds of connector. */
-export interface Connector extends Pick<EndpointConnector, 'endpoint' | 'reachability' | 'retire' | 'close'> {
-  /** DNS no longer returns the address. Returns true if it still has sessions, which continue until `retire`. */
-  unlist?(): boolean;
-}
+export type Connector = Pick<EndpointConnector, 'endpoint' | 'reachability' | 'retire' | 'close'>;
 
 /**
  * Creates the connector to an endpoint in the protocol of its upstream. `report`, if defined, receives the
@@ -61,8 +58,6 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
   readonly #stateOf = new Map<C, EndpointState>();
   /** The rotation of an upstream without per-endpoint state. */
   #pickers: Rotations<C> = { near: undefined, far: undefined };
-  /** The connectors whose address has left the DNS response, while they have sessions. */
-  #unlisted: readonly C[] = NONE;
   readonly #byAddress = new Map<string, C>();
   #unavailable: Unavailable | undefined;
 
@@ -130,7 +125,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
       this.#byAddress.clear();
     }
     this.endpointWaitMs = endpointWaitMsOf(state);
-    this.#rebuild(state, isSameExternalName(before, state));
+    this.#rebuild(state);
   }
 
   choose(
@@ -174,7 +169,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     this.#byAddress.clear();
   }
 
-  #rebuild({ upstream, tls, fault }: UpstreamState, isChangeOfDns?: boolean): void {
+  #rebuild({ upstream, tls, fault }: UpstreamState): void {
     this.#unavailable = unavailabilityOf(upstream, fault);
     const gone = new Map(this.#byAddress);
     const connectors: C[] = [];
@@ -200,9 +195,8 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     }
     for (const [address, connector] of gone) {
       if (this.#byAddress.get(address) === connector) this.#byAddress.delete(address);
-      this.#releaseState(connector);
+      this.#retire(connector);
     }
-    this.#retireOrUnlist(gone.values(), isChangeOfDns === true);
     this.endpointCount = connectors.length;
     if (this.#watched) this.#watched.replace(watched);
     else this.#divide(connectors, upstream);
@@ -239,28 +233,15 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return connector;
   }
 
-  /** A changed DNS response ends no session, because the server behind the former address usually keeps running. */
-  #retireOrUnlist(gone: Iterable<C>, isChangeOfDns: boolean): void {
-    const stillUnlisted = this.#unlisted.filter(
-      (one) => this.#byAddress.get(addressOf(one.endpoint)) !== one,
-    );
-    const unlisted: C[] = [];
-    for (const connector of [...stillUnlisted, ...gone]) {
-      if (isChangeOfDns && connector.unlist?.() === true) unlisted.push(connector);
-      else connector.retire();
-    }
-    this.#unlisted = unlisted.length > 0 ? unlisted : NONE;
-  }
-
-  #releaseState(connector: C): void {
+  #retire(connector: C): void {
     const state = this.#stateOf.get(connector);
     if (state) this.#states.release(state);
     this.#stateOf.delete(connector);
+    connector.retire();
   }
 
   #retireAll(): void {
-    for (const connector of this.#byAddress.values()) this.#releaseState(connector);
-    this.#retireOrUnlist(this.#byAddress.values(), false);
+    for (const connector of this.#byAddress.values()) this.#retire(connector);
   }
 }
 
@@ -280,7 +261,6 @@ function stillGood<C extends Connector>(
 
 /** Enough for three attempts to connect. The list is no longer updated, and other pods may get its addresses. */
 const DRAIN_MS = 15_000;
-const NONE: readonly never[] = [];
 const NO_ENDPOINT: Unavailable = {
   cause: 'no-endpoint',
   status: 503,
@@ -295,15 +275,4 @@ function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavai
 
 function endpointWaitMsOf({ upstream: { concurrency, refusal }, fault }: UpstreamState): number {
   return concurrency?.waitsForEndpoints && !refusal && fault === undefined ? concurrency.queueTimeoutMs : 0;
-}
-
-/** Whether endpoints that are gone have only left the DNS response of an ExternalName Service that is still usable. */
-function isSameExternalName(before: UpstreamState, { upstream, fault }: UpstreamState): boolean {
-  const { externalName, refusal } = upstream;
-  return (
-    externalName !== undefined &&
-    externalName === before.upstream.externalName &&
-    !refusal &&
-    fault === undefined
-  );
 }

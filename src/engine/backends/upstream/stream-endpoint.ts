@@ -1,15 +1,20 @@
-import type { UpstreamEndpoint, Upstream } from '../../../shared/ir/upstream.js';
+import type { Upstream, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { EndpointReport } from './endpoint-report.js';
 import type { Connector } from './balanced-upstream.js';
-import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
 import type { ClientTlsOptions } from '../../transport/transport.js';
 
-/** A relay or a session. It is notified when its endpoint is removed. */
+/**
+ * What the configuration says about the server at an endpoint. `in-use`: it can get new connections. `listed`: it gets
+ * none, but still belongs to the backend, for example because it is only unready. `removed`: it has left the backend.
+ */
+export type Membership = 'in-use' | 'listed' | 'removed';
+
+/** A relay or a session. */
 export interface EndpointUser {
-  onEndpointGone(): void;
-  /** Called when a removed endpoint returns, for example after being briefly not ready. */
-  onEndpointBack(): void;
+  /** The endpoint that counts this user. It changes when an edit replaces the endpoint with one for the same server. */
+  countedBy: StreamEndpoint | undefined;
+  onMembership(membership: Membership): void;
 }
 
 /** An endpoint that receives bytes or datagrams, with its current users. */
@@ -19,103 +24,60 @@ export class StreamEndpoint implements Connector {
   readonly tls: ClientTlsOptions | undefined;
   /** Receives the outcome of each connection. */
   report: EndpointReport | undefined;
-  connectTimeoutMs: number;
+  readonly connectTimeoutMs: number;
   readonly proxyProtocol: 1 | 2 | undefined;
   readonly #users = new Set<EndpointUser>();
-  readonly #onIdle: (endpoint: StreamEndpoint) => void;
-  readonly #onRetired: (endpoint: StreamEndpoint) => void;
-  /** `unlisted` and `removed` get no new users, and the users of `removed` have been notified. */
-  #state: 'listed' | 'unlisted' | 'removed' = 'listed';
+  readonly #onRetired: (() => void) | undefined;
+  #membership: Membership = 'in-use';
 
   constructor(
-    reached: Pick<StreamEndpoint, 'endpoint' | 'tls' | 'connectTimeoutMs'> & {
-      readonly proxyProtocol?: 1 | 2 | undefined;
-      readonly report?: EndpointReport | undefined;
-    },
-    hooks: {
-      readonly onRetired: (endpoint: StreamEndpoint) => void;
-      /** Called when a retired endpoint has no users left. */
-      readonly onIdle: (endpoint: StreamEndpoint) => void;
-    },
+    { connectTimeoutMs, proxyProtocol }: Upstream,
+    { endpoint, tls, report }: Pick<StreamEndpoint, 'endpoint' | 'tls' | 'report'>,
+    onRetired?: () => void,
   ) {
-    this.endpoint = reached.endpoint;
-    this.tls = reached.tls;
-    this.report = reached.report;
-    this.connectTimeoutMs = reached.connectTimeoutMs;
-    this.proxyProtocol = reached.proxyProtocol;
-    this.#onRetired = hooks.onRetired;
-    this.#onIdle = hooks.onIdle;
+    this.endpoint = endpoint;
+    this.tls = tls;
+    this.report = report;
+    this.connectTimeoutMs = connectTimeoutMs;
+    this.proxyProtocol = proxyProtocol;
+    this.#onRetired = onRetired;
+  }
+
+  get hasUsers(): boolean {
+    return this.#users.size > 0;
   }
 
   add(user: EndpointUser): void {
     this.#users.add(user);
+    user.countedBy = this;
     this.report?.begin();
   }
 
   remove(user: EndpointUser): void {
     if (this.#users.delete(user)) this.report?.end();
-    if (this.#state !== 'listed' && this.#users.size === 0) this.#onIdle(this);
+    user.countedBy = undefined;
   }
 
-  unlist(): boolean {
-    if (this.#state === 'listed') {
-      this.#state = 'unlisted';
-      if (this.#users.size > 0) this.#onRetired(this);
+  /** The users keep their connections. Load balancing counts them for the successor from now on. */
+  handOverTo(successor: StreamEndpoint): void {
+    for (const user of this.#users) {
+      this.remove(user);
+      successor.add(user);
+      user.onMembership('in-use');
     }
-    return this.#users.size > 0;
+  }
+
+  setMembership(membership: Membership): void {
+    if (membership === this.#membership) return;
+    this.#membership = membership;
+    for (const user of this.#users) user.onMembership(membership);
   }
 
   retire(): void {
-    if (this.#state === 'removed') return;
-    this.unlist();
-    this.#state = 'removed';
-    for (const user of [...this.#users]) user.onEndpointGone();
-  }
-
-  revive(report?: EndpointReport): void {
-    this.#state = 'listed';
-    const before = this.report;
-    this.report = report;
-    for (const user of this.#users) {
-      before?.end();
-      report?.begin();
-      user.onEndpointBack();
-    }
+    this.#onRetired?.();
   }
 
   close(): void {
     // Relays and sessions are closed by their owners, regardless of their endpoints.
-    this.#state = 'removed';
-  }
-}
-
-/** The endpoints of a worker. A removed endpoint that is still in use keeps its identity if it returns. */
-export class StreamEndpoints {
-  readonly #leaving = new Map<string, StreamEndpoint>();
-
-  create(
-    { key, connectTimeoutMs, proxyProtocol }: Upstream,
-    endpoint: UpstreamEndpoint,
-    tls: ClientTlsOptions | undefined,
-    report?: EndpointReport,
-  ): StreamEndpoint {
-    const name = `${key}|${addressOf(endpoint)}`;
-    const leaving = this.#leaving.get(name);
-    // An endpoint with different TLS settings is not reused, because its connections were verified under other rules.
-    if (leaving?.tls === tls && leaving) {
-      this.#leaving.delete(name);
-      leaving.connectTimeoutMs = connectTimeoutMs;
-      leaving.revive(report);
-      return leaving;
-    }
-    return new StreamEndpoint(
-      { endpoint, tls, connectTimeoutMs, proxyProtocol, report },
-      {
-        onRetired: (retired) => this.#leaving.set(name, retired),
-        onIdle: (idle) => {
-          if (this.#leaving.get(name) === idle) this.#leaving.delete(name);
-        },
-      },
-    );
   }
 }

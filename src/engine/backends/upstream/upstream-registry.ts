@@ -64,7 +64,6 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
       if (known?.upstream === upstream && known.certificate === certificate) continue;
       const state = this.#stateOf(upstream, certificate, known);
       const target = known?.target ?? new BalancedUpstream(state, this.#create, this.#states);
-      // The entry comes first, because a relay that loses its endpoint calls `isUnready`.
       this.#entries.set(upstream.key, { upstream, certificate, state, target });
       known?.target.update(state);
     }
@@ -76,13 +75,6 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
 
   get(key: string): BalancedUpstream<C> | undefined {
     return this.#entries.get(key)?.target;
-  }
-
-  /** Whether an address is out of use only because it is not ready. `usedTls` has verified the connections to it. */
-  isUnready(key: string, address: string, usedTls: ClientTlsOptions | undefined): boolean {
-    const state = this.#entries.get(key)?.state;
-    if (!state || state.upstream.refusal || state.fault !== undefined || state.tls !== usedTls) return false;
-    return state.upstream.unreadyAddresses?.includes(address) ?? false;
   }
 
   /** Ends every connection at once. */

@@ -5,7 +5,7 @@ import { isExhaustion } from '../../transport/transport-faults.js';
 import type { Transport, TransportError } from '../../transport/transport.js';
 import type { SessionActivity } from './datagram-eviction.js';
 import type { StreamDestination } from './stream-destination.js';
-import type { EndpointUser, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
+import type { EndpointUser, Membership, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 
 export interface DatagramSessionInit {
   /** The key of the upstream that the endpoint belongs to. */
@@ -23,6 +23,7 @@ export interface DatagramSessionInit {
 /** One client address and port with the endpoint that all its datagrams go to. */
 export class DatagramSession extends Timer implements EndpointUser, DatagramHandler, SessionActivity {
   readonly upstream: string;
+  countedBy: StreamEndpoint | undefined;
   /** The destination that selected the endpoint. It is replaced if a new configuration still allows this endpoint. */
   destination: StreamDestination;
   /** The number of datagrams from the client, and from the endpoint. */
@@ -80,20 +81,16 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   end(cause: CauseId): void {
     if (this.over) return;
     this.over = true;
-    const { wheel, endpoint, onOver } = this.#init;
+    const { wheel, onOver } = this.#init;
     wheel.remove(this);
-    endpoint.remove(this);
+    this.countedBy?.remove(this);
     void this.#socket.close();
     onOver(this, cause);
   }
 
   /** Datagrams to a removed endpoint are lost, so the next one starts a session with another endpoint. */
-  onEndpointGone(): void {
-    this.end('udp-route-changed');
-  }
-
-  onEndpointBack(): void {
-    // The session already ended when the endpoint was removed.
+  onMembership(membership: Membership): void {
+    if (membership === 'removed') this.end('udp-route-changed');
   }
 
   override expire(): void {

@@ -1,11 +1,10 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { Counters } from '../../../shared/telemetry/engine-counters.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
-import type { UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
+import type { StreamUpstreams } from '../../backends/upstream/stream-upstreams.js';
 import type { BufferPool } from '../../transport/buffer-pool.js';
 import type { ForwardedBytes } from '../../transport/forwarder.js';
 import type { Transport } from '../../transport/transport.js';
-import type { StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 
 /** Counts by listener key. */
 export interface StreamCounts {
@@ -28,5 +27,5 @@ export interface RelayServices {
   readonly counts: StreamCounts;
   /** Receives the outcome of each connection attempt. */
   readonly backends?: ConnectionWatch;
-  readonly upstreams: UpstreamRegistry<StreamEndpoint>;
+  readonly upstreams: StreamUpstreams;
 }

@@ -14,11 +14,11 @@ import { isExhaustion } from '../../transport/transport-faults.js';
 import { PENDING, type Connection, type TransportError } from '../../transport/transport.js';
 import type { RelayServices } from './relay-services.js';
 import { RelaySide, type RelayOwner } from './relay-side.js';
-import type { EndpointUser, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
+import type { EndpointUser, Membership, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 
 /** How long a relay continues after its endpoint was removed, in ms, so that long sessions can end by themselves. */
 const REMOVED_ENDPOINT_MS = 60_000;
-/** How often a relay checks that its unready endpoint is still listed and reachable, in ms. */
+/** How often a relay checks that its unready endpoint is still reachable, in ms. */
 const UNREADY_CHECK_MS = 2_000;
 /** How long such an endpoint may acknowledge nothing, in ms. */
 const UNREACHABLE_MS = 60_000;
@@ -52,6 +52,7 @@ export interface RelayInit {
  * It connects to the endpoint at once, because in many protocols the server sends first.
  */
 export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, EndpointUser, Carrier {
+  countedBy: StreamEndpoint | undefined;
   readonly #services: RelayServices;
   readonly #init: RelayInit;
   readonly #bytes: ForwardedBytes;
@@ -161,26 +162,17 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     if (code === 'ETIMEDOUT') this.#report('peer-unreachable', side === this.#client ? '' : 'the backend');
   }
 
-  onEndpointGone(): void {
-    this.#isEndpointRemoved = !this.#isEndpointUnready();
-    this.#services.wheel.arm(this, this.#isEndpointRemoved ? REMOVED_ENDPOINT_MS : UNREADY_CHECK_MS);
-  }
-
-  onEndpointBack(): void {
-    this.#services.wheel.disarm(this);
+  onMembership(membership: Membership): void {
+    const { wheel } = this.#services;
+    this.#isEndpointRemoved = membership === 'removed';
+    if (membership === 'in-use') wheel.disarm(this);
+    else wheel.arm(this, this.#isEndpointRemoved ? REMOVED_ENDPOINT_MS : UNREADY_CHECK_MS);
   }
 
   override expire(): void {
-    if (this.#isEndpointRemoved && !this.#isEndpointUnready()) this.close('tcp-endpoint-removed');
+    if (this.#isEndpointRemoved) this.close('tcp-endpoint-removed');
     else if (this.#isEndpointUnreachable()) this.close('peer-unreachable', 'the backend');
-    else this.onEndpointGone();
-  }
-
-  #isEndpointUnready(): boolean {
-    const used = this.#endpoint;
-    const { upstream } = this.#init;
-    if (!used || !upstream) return false;
-    return this.#services.upstreams.isUnready(upstream.key, used.endpoint.address, used.tls);
+    else this.#services.wheel.arm(this, UNREADY_CHECK_MS);
   }
 
   /** The pods of a dead node stay listed. Keepalive ends an idle relay, but TCP retransmits data for a quarter of an hour. */
@@ -244,7 +236,7 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
 
   #leaveEndpoint(): void {
     this.#services.wheel.remove(this);
-    this.#endpoint?.remove(this);
+    this.countedBy?.remove(this);
     this.#endpoint = undefined;
   }
 

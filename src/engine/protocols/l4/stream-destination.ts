@@ -1,5 +1,6 @@
 import type { WeightedBackend } from '../../../shared/ir/http.js';
 import type { StreamApplication } from '../../../shared/ir/listener.js';
+import { streamPortOf } from '../../../shared/ir/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
 import { backendIdentities } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { MaglevTable } from '../../backends/upstream/maglev.js';
@@ -25,10 +26,11 @@ export class StreamDestination {
     return backend?.refusal ? undefined : backend?.upstream;
   }
 
-  /** Whether connections may go to this upstream. */
+  /** Whether connections may go to the Service port of this upstream, with whatever settings. */
   includes(upstream: string): boolean {
+    const port = streamPortOf(upstream);
     return this.#backends.entries.some(
-      (backend) => backend.weight > 0 && !backend.refusal && backend.upstream === upstream,
+      ({ weight, refusal, upstream: own = '' }) => weight > 0 && !refusal && streamPortOf(own) === port,
     );
   }
 }

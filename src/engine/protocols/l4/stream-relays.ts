@@ -13,7 +13,7 @@ import { Relay, type Arrival } from './relay.js';
 import type { StreamDestination } from './stream-destination.js';
 
 /**
- * The relays of a worker. A new configuration does not affect them, but removing an endpoint does. See {@link Relay}.
+ * The relays of a worker. A new configuration does not affect them, but removing an endpoint does. See `StreamUpstreams`.
  */
 export class StreamRelays {
   readonly #services: RelayServices;

@@ -3,12 +3,12 @@ import type { Certificate } from '../../../shared/ir/tls.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
 import { DatagramListener, type DatagramServices } from '../../protocols/l4/datagram-listener.js';
 import type { RelayServices } from '../../protocols/l4/relay-services.js';
-import { StreamEndpoints, type StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
+import { StreamUpstreams } from '../../backends/upstream/stream-upstreams.js';
 import { StreamRelays } from '../../protocols/l4/stream-relays.js';
 import type { Throttle } from '../../pipeline/exchange/throttle.js';
 import type { RelayServer } from '../listeners/connection-acceptor.js';
 import type { EndpointStates } from '../../backends/upstream/endpoint-states.js';
-import { type UpstreamChanges, UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
+import type { UpstreamChanges } from '../../backends/upstream/upstream-registry.js';
 import type { SecureContexts } from '../../transport/tls/secure-contexts.js';
 
 type StreamPlaneInit = Omit<RelayServices, 'upstreams'> &
@@ -23,28 +23,18 @@ export class StreamPlane implements RelayServer {
   readonly #relays: StreamRelays;
 
   constructor(init: StreamPlaneInit) {
-    const endpoints = new StreamEndpoints();
-    const upstreams = new UpstreamRegistry<StreamEndpoint>(
-      init.contexts,
-      (...endpoint) => endpoints.create(...endpoint),
-      init.endpoints,
-    );
-    this.#services = { ...init, upstreams };
+    this.#services = { ...init, upstreams: new StreamUpstreams(init.contexts, init.endpoints) };
     this.#relays = new StreamRelays(this.#services);
   }
 
   /** Ignores the upstreams of other protocols. */
   apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
-    this.#services.upstreams.apply(
-      upstreams.filter(({ protocol }) => protocol === 'stream'),
-      certificates,
-    );
+    this.#services.upstreams.apply(upstreams, certificates);
   }
 
   /** Like `apply`, but leaves all other upstreams unchanged. */
-  update({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
-    const own = upserts.filter(({ protocol }) => protocol === 'stream');
-    this.#services.upstreams.update({ upserts: own, removals }, certificates);
+  update(changes: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    this.#services.upstreams.update(changes, certificates);
   }
 
   relay(...connection: Parameters<RelayServer['relay']>): void {

@@ -14,7 +14,7 @@ import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { type AddressChecks, UNHEALTHY_ADDRESSES } from '../../backends/health/address-checks.js';
 import type { MessageBus } from '../../base/threads/message-bus.js';
 import { HealthChecks, type ProbedEndpoint } from '../../backends/health/health-checks.js';
-import { StreamEndpoints, type StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
+import { StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
 import { TimerWheel } from '../../base/time/timer-wheel.js';
 import { EndpointTable } from '../../backends/upstream/endpoint-table.js';
 import type { EndpointState } from '../../backends/upstream/endpoint-state.js';
@@ -158,15 +158,15 @@ export class EndpointWatch implements WatchedBackends {
     this.#wheel = wheel;
     const contexts = new SecureContexts();
     const counters = new Float64Array(COUNTERS_LENGTH);
-    const streamEndpoints = new StreamEndpoints();
     return new HealthChecks({
       transport,
       http: new UpstreamRegistry(
         contexts,
         httpConnectors({ transport, wheel, counters, buffers: new BufferPool() }),
       ),
-      streams: new UpstreamRegistry<StreamEndpoint>(contexts, (...endpoint) =>
-        streamEndpoints.create(...endpoint),
+      streams: new UpstreamRegistry(
+        contexts,
+        (upstream, endpoint, tls, report) => new StreamEndpoint(upstream, { endpoint, tls, report }),
       ),
       onResult: ({ upstream }, { ms, problem }) => {
         const result = problem === undefined ? 'success' : 'failure';

@@ -136,6 +136,16 @@ describe('StreamRelays', () => {
     expect(causes).to.deep.equal(['tcp-endpoint-removed']);
   });
 
+  it('keeps a relay when the settings of its backend change, until the endpoint is removed', async () => {
+    services.upstreams.apply([streamUpstream(`${KEY}~1`, [origin.port])], new Map());
+    services.pass(600_000);
+    await responses();
+    services.upstreams.apply([streamUpstream(`${KEY}~1`, [])], new Map());
+    services.pass(61_000);
+    await until(() => client.closed);
+    expect(causes).to.deep.equal(['tcp-endpoint-removed']);
+  });
+
   it('an endpoint that comes back keeps its relays', async () => {
     services.upstreams.apply([streamUpstream(KEY, [])], new Map());
     services.pass(30_000);
