@@ -4,7 +4,7 @@ import { isRecord, recordsOf } from '../../shared/util/is-record.js';
 import { GATEWAY_GROUP } from './groups.js';
 import type { LabelSelector } from './label-selector.js';
 import type { KubernetesObject } from './meta.js';
-import { isHarmlessPlugin, isKongPluginKind, KONG_GROUP, KONG_PLURALS } from './kong.js';
+import { isHarmlessPlugin, isHttpOnlyPlugin, isKongPluginKind, KONG_GROUP, KONG_PLURALS } from './kong.js';
 
 export interface ForeignPolicy extends KubernetesObject {
   readonly metadata: { readonly namespace: string; readonly name: string };
@@ -21,6 +21,8 @@ export interface ForeignPolicy extends KubernetesObject {
   readonly workloadLabels?: Readonly<Record<string, string>>;
   /** Set if the policy restricts access. A `deny-list` allows all clients but the listed ones. */
   readonly restriction?: 'allow-list' | 'deny-list';
+  /** Set if its own implementation applies the restriction only to HTTP. */
+  readonly isHttpOnly?: true;
 }
 
 interface ForeignTargetRef {
@@ -123,6 +125,19 @@ const RESTRICTIONS = new Map<string, Classify>([
   ['IAMAuthPolicy.application-networking.k8s.aws', () => 'allow-list'],
 ]);
 
+const ENVOY_LOGINS = new Set(['apiKeyAuth', 'basicAuth', 'extAuth', 'jwt', 'oidc']);
+
+/** Any other restriction may also cover TCP, such as the `authorization` of Envoy Gateway and Istio. */
+function isHttpOnly(type: string, spec: Fields): boolean {
+  if (type === 'SecurityPolicy.gateway.envoyproxy.io')
+    return Object.keys(spec).every((field) => UNRESTRICTING.has(field) || ENVOY_LOGINS.has(field));
+  return [
+    'GCPBackendPolicy.networking.gke.io',
+    'TrafficPolicy.gateway.kgateway.dev',
+    'AuthPolicy.kuadrant.io',
+  ].includes(type);
+}
+
 /** Whether objects of a kind can close a route. */
 export function canRestrict(kind: string, group: string): boolean {
   return isKongPluginKind(kind, group) || RESTRICTIONS.has(`${kind}.${group}`);
@@ -153,7 +168,12 @@ export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
   };
   if (!isKongPluginKind(kind, groupOfVersion(apiVersion))) return withTargets(object, recordOf(given));
   const plugin = { ...object, targetRefs: [], targetSelectors: [] };
-  return isHarmlessPlugin(recordOf(raw)) ? plugin : { ...plugin, restriction: 'allow-list' };
+  if (isHarmlessPlugin(recordOf(raw))) return plugin;
+  return {
+    ...plugin,
+    restriction: 'allow-list',
+    ...(isHttpOnlyPlugin(recordOf(raw)) && { isHttpOnly: true }),
+  };
 }
 
 function withTargets(
@@ -175,7 +195,13 @@ function withTargets(
     targetSelectors,
     ...(selectsPods && { workloadLabels: textsOf(recordOf(spec['selector'])['matchLabels']) }),
     ...(restriction && { restriction }),
+    ...(restriction && isHttpOnly(type, spec) && { isHttpOnly: true }),
   };
+}
+
+/** Whether a policy concerns routes of this kind at all. */
+export function coversKind({ isHttpOnly: needsHttp }: ForeignPolicy, routeKind: string): boolean {
+  return needsHttp !== true || routeKind === 'HTTPRoute' || routeKind === 'GRPCRoute';
 }
 
 /** Whether an object belongs to Envoy Gateway or Traefik, whose kinds `migrate` converts. */

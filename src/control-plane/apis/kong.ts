@@ -23,6 +23,18 @@ const HARMLESS: ReadonlySet<unknown> = new Set(
   response-ratelimiting statsd syslog tcp-log udp-log zipkin`.split(/\s+/),
 );
 
+/** Kong runs these only for HTTP and gRPC, so they never protected a TCP, TLS or UDP route. */
+const HTTP_ONLY: ReadonlySet<unknown> = new Set(
+  `acl basic-auth bot-detection hmac-auth jwt key-auth key-auth-enc ldap-auth ldap-auth-advanced oauth2
+  oauth2-introspection openid-connect request-termination request-transformer response-transformer session`.split(
+    /\s+/,
+  ),
+);
+
+export function isHttpOnlyPlugin({ plugin }: Readonly<Record<string, unknown>>): boolean {
+  return HTTP_ONLY.has(plugin);
+}
+
 export function isKongPluginKind(kind: string, group: string): boolean {
   return group === KONG_GROUP && (kind === 'KongPlugin' || kind === 'KongClusterPlugin');
 }

@@ -210,19 +210,44 @@ describe('an access policy of another implementation', () => {
     });
   }
 
-  it('detaches a TCPRoute', () => {
-    const { translation } = new TranslatedManifests([
-      OUR_CLASS,
-      gatewayManifest('shop/edge', { listeners: [{ name: 'db', port: 5432, protocol: 'TCP' }] }),
-      k8s.dated('TCPRoute', 'shop/db', {
-        parentRefs: [{ name: 'edge' }],
-        rules: [{ backendRefs: [{ name: 'db', port: 5432 }] }],
-      }),
-      k8s.dated('AuthorizationPolicy security.istio.io/v1', 'shop/p', GATEWAY),
-    ]);
-    expect(translation.configuration.listeners[0]?.servers[0]?.application).to.deep.equal({
-      type: 'stream',
-      backends: [],
-    });
+  const SERVICE = { targetRef: { group: '', kind: 'Service', name: 'db' } };
+  const GKE = 'GCPBackendPolicy networking.gke.io/v1';
+  const kong = (plugin: string) => ({
+    ...k8s.manifest('KongPlugin configuration.konghq.com/v1', 'shop/p'),
+    plugin,
   });
+  for (const [title, policy, isDetached] of [
+    ["Istio's authorization", k8s.dated(ISTIO, 'shop/p', GATEWAY), true],
+    ["Envoy Gateway's authorization", k8s.dated(ENVOY, 'shop/p', { ...GATEWAY, ...DENY, jwt: {} }), true],
+    ['an unknown field', k8s.dated(ENVOY, 'shop/p', { ...GATEWAY, future: {} }), true],
+    [
+      'a login that names it',
+      k8s.dated(ENVOY, 'shop/p', { targetRef: { kind: 'TCPRoute', name: 'db' }, jwt: {} }),
+      true,
+    ],
+    ["Kong's ip-restriction", kong('ip-restriction'), true],
+    ['a custom plugin of Kong', kong('custom'), true],
+    ["Envoy Gateway's login", k8s.dated(ENVOY, 'shop/p', { ...GATEWAY, oidc: {} }), false],
+    ["Kuadrant's login", k8s.dated('AuthPolicy kuadrant.io/v1', 'shop/p', GATEWAY), false],
+    ['Cloud Armor', k8s.dated(GKE, 'shop/p', { ...SERVICE, default: { securityPolicy: 'armor' } }), false],
+    ["Kong's key-auth", kong('key-auth'), false],
+  ] as const)
+    it(`${isDetached ? 'detaches' : 'serves'} a TCPRoute under ${title}`, () => {
+      const annotations = policy.kind === 'KongPlugin' ? { 'konghq.com/plugins': 'p' } : {};
+      const rules = [{ backendRefs: [{ name: 'db', port: 5432 }] }];
+      const served = new TranslatedManifests([
+        OUR_CLASS,
+        gatewayManifest('shop/edge', {
+          listeners: [HTTP_LISTENER, { name: 'db', port: 5432, protocol: 'TCP' }],
+        }),
+        k8s.dated('TCPRoute', 'shop/db', { parentRefs: [{ name: 'edge' }], rules }),
+        routeManifest('shop/admin', 'admin.test', ['shop/edge'], { rules }),
+        k8s.service('shop/db', [{ port: 5432 }], { annotations }),
+        policy,
+      ]);
+      const { servers } = served.translation.configuration.listeners.find(({ port }) => port === 5432)!;
+      if (isDetached) expect(servers[0]?.application).to.deep.equal({ type: 'stream', backends: [] });
+      else expect(servers[0]?.application).to.have.property('route', 'TCPRoute/shop/db');
+      expect(served.serverOf('http://admin.test/') === 'closed').to.equal(!title.includes('names it'));
+    });
 });

@@ -8,7 +8,7 @@ import { describeObjectKey } from '../../../../shared/formats/object-keys.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import { parentRefsOf } from '../../../apis/gateway/default-gateways.js';
-import { describeForeignPolicy, isOfKong } from '../../../apis/foreign-policy.js';
+import { coversKind, describeForeignPolicy, isOfKong } from '../../../apis/foreign-policy.js';
 import type { Listener } from '../../../apis/gateway/listener.js';
 import type { ParentRef } from '../../../apis/gateway/references.js';
 import type { ObjectsByKind } from '../../../apis/objects.js';
@@ -111,6 +111,7 @@ function closuresOf({ route, parents }: ResolvedRoute, environment: Environment)
       const restrictions = [...ofRoute, ...ofListener(listener, environment)].filter(
         ({ policy, parent }) =>
           policy.restriction !== undefined &&
+          (parent === undefined || coversKind(policy, route.kind)) &&
           !ignoresPolicy(object, policy) &&
           !(parent !== undefined && ignoresPolicy(gateway, policy)),
       );

@@ -8,6 +8,7 @@ import { changedKeys } from '../../../../shared/util/collections/differences.js'
 import { unobserved } from '../../../../shared/util/collections/versioned-map.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../../apis/cluster-snapshot.js';
 import {
+  coversKind,
   describeForeignPolicy,
   type ForeignPolicy,
   isOfKong,
@@ -87,15 +88,16 @@ export class RouteGuards {
     return [
       ...(service ? this.#ofAnnotations(service, route) : []),
       ...(this.#byService.get(id) ?? []).map(({ policy }) => policy),
-    ].filter((policy) => !ignoresPolicy(service, policy));
+    ].filter((policy) => coversKind(policy, route.kind) && !ignoresPolicy(service, policy));
   }
 
   #ofAnnotations(object: KubernetesObject, { apiVersion, kind, metadata }: Route): readonly ForeignPolicy[] {
     const { namespace = '', name } = object.metadata;
-    return kongAnnotationsOf(object).map(([annotation, value]): ForeignPolicy => {
+    return kongAnnotationsOf(object).flatMap(([annotation, value]): ForeignPolicy | readonly never[] => {
       const plugins = PLUGIN_ANNOTATIONS.includes(annotation)
-        ? value.split(/[\s,]+/).filter(Boolean)
+        ? value.split(/[\s,]+/).filter((name) => name !== '' && this.#covers(name, namespace, kind))
         : undefined;
+      if (plugins?.length === 0) return [];
       const restricts = plugins?.some((one) => this.#mayRestrict(one, namespace)) ?? this.#mayHaveKong;
       return {
         apiVersion,
@@ -113,12 +115,22 @@ export class RouteGuards {
     });
   }
 
-  /** A plugin that is not found may be unreadable, or in other files. `namespace:name` refers to another namespace. */
+  #covers(name: string, namespace: string, routeKind: string): boolean {
+    const plugin = this.#pluginOf(name, namespace);
+    return !plugin || coversKind(plugin, routeKind);
+  }
+
+  /** A plugin that is not found may be unreadable, or in other files. */
   #mayRestrict(name: string, namespace: string): boolean {
-    const plugin = name.includes(':')
+    const plugin = this.#pluginOf(name, namespace);
+    return plugin ? plugin.restriction !== undefined : this.#mayHaveKong;
+  }
+
+  /** `namespace:name` refers to another namespace. */
+  #pluginOf(name: string, namespace: string): ForeignPolicy | undefined {
+    return name.includes(':')
       ? this.#plugins.get(name.replace(':', '/'))
       : (this.#plugins.get(`${namespace}/${name}`) ?? this.#plugins.get(`/${name}`));
-    return plugin ? plugin.restriction !== undefined : this.#mayHaveKong;
   }
 }
 
