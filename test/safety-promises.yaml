@@ -7,6 +7,9 @@ concepts/authentication.md:
   Authentication fails closed:
     - denies every client while the service is gone
     - denies when the service is gone
+concepts/streams.md:
+  its listeners fail closed:
+    - closes the listeners of a list that cannot be loaded
 concepts/caching.md:
   leaves the cache as it is:
     - is neither stored from nor revalidated for a request with

@@ -116,6 +116,11 @@ export function controlFieldsOf(
   });
 }
 
+/** The controls that need only the client's address, and so can apply to TCP, TLS and UDP. */
+export const ADDRESS_CONTROLS = CONTROLS.filter(
+  ({ policy }: ControlDefinition) => policy?.checksAddress !== undefined,
+);
+
 /** Whether the control of a policy field lets `explain` show the value at this path. */
 export function isPublicField(path: string): boolean {
   const [field] = path.split('.', 1);

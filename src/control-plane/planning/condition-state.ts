@@ -10,7 +10,9 @@ const NEGATIVE: ReadonlySet<string> = new Set([
 
 /** The condition informs, and requires no action. */
 export function isNote({ type }: Condition): boolean {
-  return ['SharedAddress', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode'].includes(type);
+  return ['SharedAddress', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode', 'HTTPOnly'].includes(
+    type,
+  );
 }
 
 export function isBad({ type, status }: Condition): boolean {

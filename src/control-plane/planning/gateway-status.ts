@@ -6,6 +6,8 @@ import { scopeOfAddress } from '../graph/addresses/address-scope.js';
 import { gatewayConditions } from '../graph/conditions/gateway.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
 import type { ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
+import { httpOnlyParameters } from '../graph/nodes/class-controls.js';
+import { carriesStreams } from '../graph/nodes/listener-node.js';
 import { socketKeysOf } from '../graph/addresses/socket.js';
 import type { GatewayStatus, ListenerStatus } from './status-plan.js';
 import type { TlsOverlaps } from './tls-overlaps.js';
@@ -83,9 +85,20 @@ export function listenerStatusOf(
       programmedListener(listener, gateway),
       ...(overlap ? [overlap] : []),
       ...(listener.http3 ? [listener.http3] : []),
+      ...unappliedControls(listener, gateway),
     ],
     sockets: served ? socketKeysOf(node, gateway.address) : [],
   };
+}
+
+/** The restrictions of the class and the Gateway that a TCP, TLS or UDP listener does not get. */
+function unappliedControls({ node }: ResolvedListener, gateway: ResolvedGateway): readonly Condition[] {
+  if (!carriesStreams(node)) return [];
+  const httpOnly = httpOnlyParameters(gateway.node.parameters);
+  return [
+    ...(httpOnly.length > 0 ? [listenerConditions.httpOnly(httpOnly)] : []),
+    ...(node.tls?.skippedValidation ? [node.tls.skippedValidation] : []),
+  ];
 }
 
 function programmedListener(

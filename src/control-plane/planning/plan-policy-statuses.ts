@@ -1,15 +1,19 @@
 import { detailed, joinMessages, type Message, problemsIn } from '../../shared/causes/problem-message.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import { allListeners } from '../graph/all-listeners.js';
 import { backendTlsConditions } from '../graph/conditions/backend-tls-policy.js';
 import { tricksterTrafficConditions } from '../graph/conditions/trickster-traffic-policy.js';
 import type { Graph } from '../graph/graph.js';
 import { DerivedMap } from '../graph/memory/derived-map.js';
 import type { Lookup } from '../graph/memory/lookup.js';
 import { StableValues } from '../graph/memory/memo.js';
+import { reuseMap } from '../graph/memory/reuse-map.js';
+import { carriesStreams } from '../graph/nodes/listener-node.js';
 import type { XBackendNode } from '../graph/nodes/backend-node.js';
 import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
 import type { AttachedPolicy, Placement } from '../graph/policies/attached-policies.js';
@@ -17,7 +21,7 @@ import type { BackendTlsNode, BackendTlsTarget } from '../graph/policies/backend
 import type { BackendUse } from '../graph/policies/backend-use.js';
 import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
 import type { Policies } from '../graph/policies/policies.js';
-import { describeTarget, type PolicyTarget, wholeKeyOf } from '../graph/policies/policy-target.js';
+import { describeTarget, type PolicyTarget, sectionOf, wholeKeyOf } from '../graph/policies/policy-target.js';
 import { type BackendTlsResolution, winnerOfTarget } from '../graph/policies/resolve-backend-tls.js';
 import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
@@ -33,7 +37,11 @@ import {
   type ReachRows,
 } from './policy-statuses.js';
 import type { AncestorStatus, PlannedStatus } from './status-plan.js';
-import { disabledFiltersKey } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
+import {
+  disabledFiltersKey,
+  streamReachKey,
+  targetsAbove,
+} from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import { withEffect } from '../graph/conditions/condition.js';
 
 /** The API server takes no more of them. */
@@ -42,6 +50,8 @@ const MAX_ANCESTORS = 16;
 interface TrafficRows extends ReachRows {
   /** By policy ID. */
   readonly loginConflicts: string;
+  /** By target key: the names of its TCP, TLS and UDP listeners. */
+  readonly streamListeners: string;
 }
 
 interface InstallationRows {
@@ -84,6 +94,7 @@ export class PolicyStatusPlanner {
     ),
   );
   readonly #reachedBackends = new JoinedMaps<true>();
+  #streamListeners: ReadonlyMap<string, string> = new Map();
   readonly #lists = {
     tls: new PolicyList(),
     cache: new PolicyList(),
@@ -97,10 +108,8 @@ export class PolicyStatusPlanner {
   }
 
   /** One for each kind. `calledTargets` are the Services and ports that the gateway itself sends requests to. */
-  plan(
-    { policies, backends: xbackends, hasOtherInstallations }: Graph,
-    calledTargets: readonly string[],
-  ): readonly PlannedPolicies[] {
+  plan(graph: Graph, calledTargets: readonly string[]): readonly PlannedPolicies[] {
+    const { policies, backends: xbackends, hasOtherInstallations } = graph;
     const { cache, cacheReach, tricksterTraffic: traffic } = policies;
     const called = calledTargets.filter((key) => policies.backends.byTarget.has(key));
     const backends = this.#reachedBackends.of(
@@ -118,6 +127,10 @@ export class PolicyStatusPlanner {
           reached: traffic.reached,
           backends,
           loginConflicts: traffic.loginConflicts,
+          streamListeners: (this.#streamListeners = reuseMap(
+            this.#streamListeners,
+            streamListenersOf(graph),
+          )),
           installations,
         }),
       ),
@@ -253,16 +266,50 @@ function tricksterTrafficAncestors(
     const absence = missing[index] && detailed(missing[index], { effect: closed ? 'closed' : 'ignored' });
     const verdict = verdictOf(refused, target, absence);
     const cap = node.bodyCaps.find(({ key }) => reach.find('reached', key));
-    const warnings = cap ? [...general, cap.warning] : general;
+    const missed = !refused && node.httpOnlyFields.length > 0 && reach.find('streamListeners', target.key);
+    const warnings = [
+      ...general,
+      ...(cap ? [cap.warning] : []),
+      ...(missed ? [tricksterTrafficConditions.httpOnly(node.httpOnlyFields, missed)] : []),
+    ];
     const effective = reach.find('reached', disabledFiltersKey(node.id))
       ? tricksterTrafficConditions.filtersDisabled()
-      : effectiveOf(closed, target, verdict, reach);
+      : effectiveOf({ node, closed }, target, verdict, reach);
     return [verdict, effective, resolvedRefs, ...warnings];
   });
 }
 
 function isClosing({ key, node }: Placement<TricksterTrafficNode>, reach: Lookup<ReachRows>): boolean {
-  return node.closes && (reach.find('reached', key) ?? reach.find('backends', key)) === true;
+  return node.closes && isReached(node, key, reach);
+}
+
+function isReached(node: TricksterTrafficNode, target: string, reach: Lookup<ReachRows>): boolean {
+  return (
+    (reach.find('reached', target) ?? reach.find('backends', target)) === true ||
+    reachesStreams(node, target, reach)
+  );
+}
+
+function reachesStreams({ id }: TricksterTrafficNode, target: string, reach: Lookup<ReachRows>): boolean {
+  return reach.find('reached', streamReachKey(id, target)) === true;
+}
+
+/** A Gateway can have thousands of listeners, and a condition has a maximum length. */
+const MAX_NAMED_LISTENERS = 64;
+
+/** Names the TCP, TLS and UDP listeners of each target that has a policy. */
+function streamListenersOf(graph: Graph): ReadonlyMap<string, string> {
+  const { byTarget } = graph.policies.tricksterTraffic;
+  const entries = (byTarget.size > 0 ? allListeners(graph) : [])
+    .filter(({ node }) => carriesStreams(node))
+    .flatMap(({ node }) => targetsAbove(node).flatMap((key) => (byTarget.has(key) ? { key, node } : [])));
+  return new Map(
+    [...groupBy(entries, ({ key }) => key)].map(([key, all]) => {
+      const names = all.slice(0, MAX_NAMED_LISTENERS).map(({ node }) => sectionOf(node));
+      const more = all.length > names.length ? ` and ${all.length - names.length} more` : '';
+      return [key, `${all.length === 1 ? 'listener' : 'listeners'} ${names.join(', ')}${more}`];
+    }),
+  );
 }
 
 /** A policy in the wrong namespace lacks its Secrets and its target, so the target is named too. */
@@ -281,20 +328,23 @@ function verdictOf(
 
 /** Distinguishes a policy that has no effect from a working one, and from one that denies every request. */
 function effectiveOf(
-  closed: Placement<TricksterTrafficNode> | undefined,
+  {
+    node,
+    closed,
+  }: { readonly node: TricksterTrafficNode; readonly closed: Placement<TricksterTrafficNode> | undefined },
   target: PolicyTarget,
   verdict: Condition,
-  reach: Lookup<ReachRows>,
+  reach: Lookup<TrafficRows>,
 ): Condition {
-  const isReached = reach.find('reached', target.key) ?? reach.find('backends', target.key);
   if (closed) {
     const what = closed.key === target.key ? describeTarget(target) : `${target.kind} ${target.id}`;
-    return tricksterTrafficConditions.closed(what);
+    return tricksterTrafficConditions.closed(what, reachesStreams(node, closed.key, reach));
   }
   if (verdict.status !== 'True') return tricksterTrafficConditions.notAccepted();
-  return isReached
-    ? tricksterTrafficConditions.effective()
-    : tricksterTrafficConditions.notClaimed(describeTarget(target));
+  if (isReached(node, target.key, reach)) return tricksterTrafficConditions.effective();
+  const needsHttp =
+    !node.checksAddress && !node.settings.backends && reach.find('streamListeners', target.key) !== undefined;
+  return tricksterTrafficConditions.notClaimed(describeTarget(target), needsHttp);
 }
 
 /** An entry for each Gateway whose routes send to what the policy targets, sorted. */

@@ -51,6 +51,8 @@ const OWNED = {
     'ResolvedRefs',
     'Conflicted',
     'OverlappingTLSConfig',
+    'HTTPOnly',
+    'ClientCertificateNotRequired',
     'Detached',
     'Ready',
   ]),

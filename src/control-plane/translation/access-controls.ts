@@ -2,6 +2,7 @@ import { parseNamespacedName } from '../../shared/formats/object-keys.js';
 import { withoutAuthentication, withoutCredentials } from '../../controls/authentication/definition.js';
 import type { ControlDefinition, PolicyContext, ServiceSettings } from '../../controls/control-definition.js';
 import {
+  ADDRESS_CONTROLS,
   controlFieldsOf,
   CONTROLS,
   descriptionOf,
@@ -12,6 +13,7 @@ import { isBelowPath } from '../../shared/formats/http/paths.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { Compression, HttpRule } from '../../shared/ir/http.js';
+import type { StreamApplication } from '../../shared/ir/listener.js';
 import {
   authenticates,
   controlsOf,
@@ -103,6 +105,31 @@ export function guardRules(
     return ordered;
   });
   return { rules: guarded, controls, requests: upstreams.requests, orderWarnings };
+}
+
+export interface StreamGuards {
+  readonly fields: Pick<StreamApplication, 'accessControls' | 'closure'>;
+  /** The controls that policies produced. */
+  readonly controls: readonly AccessControl[];
+}
+
+/** The address checks of a TCP, TLS or UDP listener. As for a rule, no level overrides another. */
+export function guardStream(
+  ofClass: readonly string[],
+  policies: readonly TricksterTrafficNode[],
+  upstreams: UpstreamNames,
+): StreamGuards {
+  const closure = refusalOf({ policies });
+  if (closure !== undefined) return { fields: { closure }, controls: [] };
+  const request = { stage: 'access', upstreams, keepsPath: true } as const;
+  const controls = policies.flatMap((policy) => {
+    const own = toPolicyControls(policy, request, ADDRESS_CONTROLS);
+    // For requests, `satisfy: any` builds another list under the same key: the one that replaces credentials.
+    const isShared = policy.settings.authentication?.satisfy !== 'any';
+    return isShared ? own : own.map((control) => ({ ...control, key: `${control.key}/streams` }));
+  });
+  const accessControls = [...ofClass, ...controls.map(({ key }) => key)];
+  return { fields: accessControls.length > 0 ? { accessControls } : {}, controls };
 }
 
 interface RuleSources {

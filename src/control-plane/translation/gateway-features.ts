@@ -1,4 +1,4 @@
-import { controlsOfClass } from '../graph/nodes/class-controls.js';
+import { addressControlsOfClass, controlsOfClass } from '../graph/nodes/class-controls.js';
 import { DEFAULT_CLASS_PARAMETERS } from '../graph/nodes/class-parameters.js';
 import type { Graph } from '../graph/graph.js';
 import { reuseMap } from '../graph/memory/reuse-map.js';
@@ -22,6 +22,8 @@ export interface GatewayFeatures extends UpstreamFeatures {
   readonly allowsFilters?: boolean;
   /** Keys of the controls that the class puts before every rule; absent: none. */
   readonly accessControls?: readonly string[];
+  /** Those of them that also apply to TCP, TLS and UDP. */
+  readonly addressControls?: readonly string[];
 }
 
 /**
@@ -40,7 +42,10 @@ export class GatewayFeatureTable {
       const gatewayFeatures: GatewayFeatures = {
         routingMode,
         ...(node.clientCertificate && { clientCertificate: node.clientCertificate.key }),
-        ...(accessControls.length > 0 && { accessControls }),
+        ...(accessControls.length > 0 && {
+          accessControls,
+          addressControls: addressControlsOfClass(node.parameters),
+        }),
         ...(timeoutMs !== DEFAULT_CLASS_PARAMETERS.timeoutMs && { answerMs: timeoutMs }),
         ...(optionalTelemetry && { optionalTelemetry }),
         ...(node.parameters.filters && { allowsFilters: true }),

@@ -6,13 +6,17 @@ import type {
   BackendCoverage,
   RuleBackendSettings,
 } from '../graph/policies/backends/backend-settings-resolver.js';
+import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { PlannedEvent } from '../planning/events.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { VirtualHost } from '../../shared/ir/http.js';
 import type { Listener, ListenerSettings, Server } from '../../shared/ir/listener.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import { KeptOrder } from '../../shared/util/collections/kept-order.js';
+import { guardStream, type StreamGuards } from './access-controls.js';
 import type { RoutesByHostname } from './attached-routes.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
+import type { GatewayFeatures } from './gateway-features.js';
 import { HttpServerDrafter } from './http-server-drafter.js';
 import type { RoutesOfListener } from './http-servers.js';
 import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
@@ -20,7 +24,7 @@ import { draftStreamServers, loserEvents, toStreamApplication, type StreamServer
 import { type ListenerFeatures, toListenerFeatures } from './listener-features.js';
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
-import { UpstreamNames, type UpstreamRequest, type UpstreamFeatures } from './upstream-request.js';
+import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
 import type { List } from '../../shared/util/collections/list.js';
 
 /** What the listeners of a pass consist of. */
@@ -29,7 +33,9 @@ interface ListenerParts {
   readonly routesOf: (listener: ListenerNode) => RoutesByHostname;
   /** Whether policies target the listener or its ListenerSet. */
   readonly isTargeted: (listener: ListenerNode) => boolean;
-  readonly featuresOf: (gateway: string) => UpstreamFeatures;
+  /** The policies that decide the connections of a TCP, TLS or UDP listener. */
+  readonly addressPoliciesOf: (listener: ListenerNode) => readonly TricksterTrafficNode[];
+  readonly featuresOf: (gateway: string) => GatewayFeatures;
   readonly settingsOf: (socket: Socket) => ListenerSettings;
   /** For clients of HTTPS ports whose SNI name matches no listener. */
   readonly defaultServer: Server | undefined;
@@ -47,6 +53,8 @@ interface WrittenListeners {
   readonly hosts: List<HostWithRoutes>;
   /** Upstreams of stream applications and of listener filters. */
   readonly requests: readonly UpstreamRequest[];
+  /** The controls that policies apply to streams. One may occur several times. */
+  readonly controls: readonly AccessControl[];
   /** About routes whose matches are never reached. */
   readonly events: readonly PlannedEvent[];
 }
@@ -54,6 +62,7 @@ interface WrittenListeners {
 interface StreamServer {
   readonly server: Server;
   readonly requests: readonly UpstreamRequest[];
+  readonly controls: readonly AccessControl[];
   /** Whether the hostname is the listener's, not only that of a route. */
   readonly isOwn: boolean;
   readonly events: readonly PlannedEvent[];
@@ -84,15 +93,17 @@ export class ListenerWriter {
     const listeners: Listener[] = [];
     const written: WrittenServer[] = [];
     const requests: UpstreamRequest[] = [];
+    const controls: AccessControl[] = [];
     const events: PlannedEvent[] = [];
     for (const socket of parts.sockets) {
       const servers = new Map<string, Server>();
-      for (const { server, requests: needed, isOwn, events: ofServer } of this.#writeStreams(socket, parts)) {
+      for (const { server, isOwn, ...stream } of this.#writeStreams(socket, parts)) {
         // A listener's own hostname beats the same hostname of another listener's route.
         if (servers.has(server.hostname) && !isOwn) continue;
         servers.set(server.hostname, server);
-        requests.push(...needed);
-        events.push(...ofServer);
+        requests.push(...stream.requests);
+        controls.push(...stream.controls);
+        events.push(...stream.events);
       }
       const members = socket.members.filter(carriesHttp).map((listener) => this.#describe(listener, parts));
       for (const { features } of members) if (features) requests.push(...features.requests);
@@ -113,6 +124,7 @@ export class ListenerWriter {
       virtualHosts: this.#hostOrder.sort(virtualHosts),
       hosts: this.#hosts.of(written.map(({ hosts }) => hosts)),
       requests,
+      controls,
       events,
     };
   }
@@ -168,8 +180,15 @@ export class ListenerWriter {
       const features = parts.featuresOf(listener.gateway);
       const key = `${socket.key}|${hostname}|${listener.key}`;
       const [settings] = (route && parts.backends.get(listener.gateway)?.get(route.key)) ?? [];
-      return this.#streamServers.get(key, [listener, route, features, settings, ...losers], () =>
-        toStreamServer(draft, new UpstreamNames(features, this.#healthChecks), settings),
+      const policies = parts.addressPoliciesOf(listener);
+      return this.#streamServers.get(
+        key,
+        [listener, route, features, settings, ...losers, ...policies],
+        () => {
+          const upstreams = new UpstreamNames(features, this.#healthChecks);
+          const guards = route && guardStream(features.addressControls ?? [], policies, upstreams);
+          return toStreamServer(draft, upstreams, settings, guards);
+        },
       );
     });
   }
@@ -179,6 +198,7 @@ function toStreamServer(
   draft: StreamServerDraft,
   upstreams: UpstreamNames,
   settings: RuleBackendSettings | undefined,
+  guards: StreamGuards | undefined,
 ): StreamServer {
   const { hostname, listener } = draft;
   const tls = listener.tls && toServerTls(listener.tls);
@@ -186,11 +206,12 @@ function toStreamServer(
     hostname,
     listeners: [listener.key],
     ...(tls && { tls }),
-    application: toStreamApplication(draft, upstreams, settings),
+    application: { ...toStreamApplication(draft, upstreams, settings), ...guards?.fields },
   };
   return {
     server,
     requests: upstreams.requests,
+    controls: guards?.controls ?? [],
     isOwn: hostname === listener.hostname,
     events: loserEvents(draft),
   };

@@ -27,7 +27,10 @@ import { Memo, StableValues } from '../graph/memory/memo.js';
 import { serviceKeysOf } from '../graph/policies/backends/backend-settings-resolver.js';
 import { controlsOfClass } from '../graph/nodes/class-controls.js';
 import { SelectedTargets } from '../graph/policies/selected-targets.js';
-import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
+import {
+  addressPoliciesOf,
+  hasOwnPolicies,
+} from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { GraphSettings } from '../graph/settings.js';
 import type { DefaultCertificate } from '../ingress/default-certificate.js';
 import { IngressTranslation } from '../ingress/ingress-translation.js';
@@ -144,6 +147,7 @@ class TranslatorState {
   readonly #listeners: ListenerWriter;
   readonly #upstreams: UpstreamWriter;
   readonly #outside = new OutsideUpstreams();
+  readonly #stableControls = new StableValues<AccessControl>();
   readonly #events = new EventSet();
   readonly #cacheWarnings = new CacheWarnings();
   readonly #noEndpoints = new NoEndpointsEvents();
@@ -227,6 +231,7 @@ class TranslatorState {
       sockets,
       routesOf: ({ key, isClosed }) => (isClosed ? undefined : attached.get(key)) ?? NO_ROUTES,
       isTargeted: (listener) => hasOwnPolicies(listener, graph.policies.tricksterTraffic.byTarget),
+      addressPoliciesOf: (listener) => addressPoliciesOf(listener, graph.policies.tricksterTraffic.byTarget),
       featuresOf: (gateway) => features.get(gateway) ?? { routingMode: 'endpoint' },
       settingsOf: (socket) => this.#socketSettings.of(socket, nginxClients),
       defaultServer: defaultServer?.server,
@@ -260,13 +265,21 @@ class TranslatorState {
         virtualHosts: hosts.virtualHosts,
         routes: routes.routes,
         policies: routes.policies,
-        accessControls: routes.controls,
+        accessControls: withElements(routes.controls, this.#streamControls(listeners.controls)),
       },
       requests: withElements(routes.requests, listeners.requests),
       infrastructure: this.#infrastructure.plan(graph),
       obsoleteServices: obsolete.services,
       planHostRecord: () => this.#hostRecord.plan(graph, cluster),
     };
+  }
+
+  /** Each once, and the same object while it is unchanged, whichever listeners use it. */
+  #streamControls(used: readonly AccessControl[]): readonly AccessControl[] {
+    const distinct = new Map(used.map((control) => [control.key, control]));
+    const controls = [...distinct].map(([key, control]) => this.#stableControls.keep(key, control));
+    this.#stableControls.endGeneration();
+    return controls;
   }
 
   /** Only the controls that a class selects, so that a long unused list is not sent to the workers. */

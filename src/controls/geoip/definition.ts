@@ -70,6 +70,7 @@ export const geoip = defineControl({
     schema: policySchema,
     publicFields: [/^geoIP\./],
     warning: warningOf,
+    checksAddress: (spec) => rulesOf(spec).some(restricts),
     resolve: resolveGeo,
     build: (settings, { id }) => [{ key: `geoip/${id}`, type: 'geoip', ...settings }],
   }),

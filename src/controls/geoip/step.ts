@@ -5,9 +5,9 @@ import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exc
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { removeEverySpelling } from '../../engine/pipeline/exchange/message/field-spellings.js';
 import { MAIN_FIELDS } from '../../shared/ir/geoip.js';
-import { type GeoControl, restricts } from './config.js';
+import { type GeoControl, type GeoRule, restricts } from './config.js';
 
-/** Allows or denies requests by the client's country and autonomous system. */
+/** Allows or denies requests and connections by the client's country and autonomous system. */
 class GeoGuard implements CompiledControl {
   readonly #control: GeoControl;
   readonly #allowed: ReadonlySet<string>;
@@ -22,22 +22,38 @@ class GeoGuard implements CompiledControl {
 
   admit(exchange: StepExchange): StepOutcome {
     const { key, rules, status } = this.#control;
-    let isAllowed = this.#allowed.size === 0;
-    let isDenied = false;
-    for (const rule of rules) {
-      const found = locate(exchange.client, MAIN_FIELDS[rule.database]);
-      const value = found ?? '';
-      if (found === undefined && restricts(rule)) {
-        exchange.refuse('invalid-configuration', `${key} has no usable ${rule.database} database`);
-        return RESPONDED;
-      }
-      if (rule.header !== undefined) passOn(exchange, rule.header.toLowerCase(), value);
-      isAllowed ||= this.#allowed.has(value);
-      isDenied ||= this.#denied.has(value);
+    const values = this.#locate(exchange.client);
+    if (!Array.isArray(values)) {
+      exchange.refuse('invalid-configuration', `${key} has no usable ${values.database} database`);
+      return RESPONDED;
     }
-    if (isAllowed && !isDenied) return CONTINUE;
+    rules.forEach(({ header }, index) => {
+      if (header !== undefined) passOn(exchange, header.toLowerCase(), values[index] ?? '');
+    });
+    if (this.#allows(values)) return CONTINUE;
     exchange.refuse('location-denied', `the client's location is denied by ${key}`, { status });
     return RESPONDED;
+  }
+
+  allowsAddress(address: string): boolean | undefined {
+    const values = this.#locate({ address });
+    return Array.isArray(values) ? this.#allows(values) : undefined;
+  }
+
+  /** Returns the client's value for each rule, or a rule that restricts access and has no usable database. */
+  #locate(client: { readonly address: string }): string[] | GeoRule {
+    const values: string[] = [];
+    for (const rule of this.#control.rules) {
+      const found = locate(client, MAIN_FIELDS[rule.database]);
+      if (found === undefined && restricts(rule)) return rule;
+      values.push(found ?? '');
+    }
+    return values;
+  }
+
+  #allows(values: readonly string[]): boolean {
+    const isAllowed = this.#allowed.size === 0 || values.some((value) => this.#allowed.has(value));
+    return isAllowed && !values.some((value) => this.#denied.has(value));
   }
 }
 

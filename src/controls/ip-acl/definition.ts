@@ -195,6 +195,7 @@ export const ipAcl = defineControl({
     },
     warning: (spec) =>
       deniesNobody(spec, spec.allowFrom, spec.denyFrom) ? aboutField('spec.ipACL', DENIES_NOBODY) : undefined,
+    checksAddress: () => true,
     resolve: resolveIpAcl,
     build: (settings, { id }) => [toIpAcl(`ip-acl/${id}`, settings)],
   }),

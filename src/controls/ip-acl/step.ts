@@ -4,16 +4,16 @@ import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/pipeline/exc
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { addressFilterOf, closureOf, type IpAcl } from './config.js';
 
-/** Allows or denies requests by IP address. */
+/** Allows or denies requests and connections by IP address. */
 export class AddressGuard implements CompiledControl {
   readonly #acl: IpAcl;
-  readonly #allows: (address: string) => boolean;
+  readonly allowsAddress: (address: string) => boolean;
   readonly #cause: RefusalId;
   readonly #detail: string;
 
   constructor(acl: IpAcl) {
     this.#acl = acl;
-    this.#allows = addressFilterOf(acl);
+    this.allowsAddress = addressFilterOf(acl);
     const closure = closureOf(acl);
     this.#cause = closure ? 'ingress-closed' : 'ip-denied';
     this.#detail = closure?.reason ?? `the client IP is denied by ${acl.key}`;
@@ -21,7 +21,7 @@ export class AddressGuard implements CompiledControl {
 
   isAllowed(exchange: StepExchange): boolean {
     const isPeer = this.#acl.source === 'peer';
-    return this.#allows(isPeer ? exchange.context.remoteAddress : exchange.client.address);
+    return this.allowsAddress(isPeer ? exchange.context.remoteAddress : exchange.client.address);
   }
 
   admit(exchange: StepExchange): StepOutcome {

@@ -84,6 +84,14 @@ export const CONNECTION_CAUSES = {
     text: 'the trailers of the request cannot be encoded for an HTTP/1.1 backend',
     fix: 'Make the client send smaller trailers.',
   },
+  'address-denied': {
+    text: 'the client IP of a TCP or TLS connection or a UDP session is not allowed',
+    fix: 'Check the IP ACL or GeoIP rule that the log names. Behind a load balancer, use the PROXY protocol, or preserve the client IP.',
+  },
+  'address-list-invalid': {
+    text: 'an IP ACL or GeoIP rule of the TCP, TLS or UDP listener cannot be applied, so the listener fails closed',
+    fix: 'Correct the policy, file or database that the log names. `status` has details.',
+  },
   'tcp-no-backend': {
     text: 'the TCP or TLS route has no valid backend with an endpoint',
     fix: 'Check the conditions of the route, and that its Service has ready endpoints.',

@@ -63,6 +63,9 @@ const BY_REASON = {
   ),
   Conflicted: ignored(CONFLICT),
   ConflictingPolicy: degraded('Change one of the two policies, as the message describes.'),
+  DefaultIsForHTTPS: degraded(
+    'Add the port to spec.tls.frontend.perPort: with a validation to require certificates, or with tls: {} to keep it open.',
+  ),
   EndpointsFailing: degraded('Check the backend’s logs, and the health check in its policy.'),
   FilterNotFound: closed('Create or correct the TricksterFilter in the namespace of the route.'),
   FiltersDisabled: closed('Set the class parameter filters to true, or remove the filter.'),
@@ -142,6 +145,9 @@ const BY_REASON = {
   },
   Stale: degraded(API_SERVER),
   StatusNotWritten: degraded(API_SERVER),
+  StreamListener: degraded(
+    'If such a listener is not meant to be public, restrict it with ipACL, geoIP or client certificates.',
+  ),
   TLSSecret: degraded('Put a valid certificate for this hostname into the Secret.'),
   TargetNotFound: closed('Create the target, or correct the name in the reference.'),
   Unavailable: degraded('Free the UDP port and use a runtime with QUIC, or turn off HTTP/3.'),

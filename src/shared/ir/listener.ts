@@ -114,4 +114,8 @@ export interface StreamApplication {
    * round-robin.
    */
   readonly isByClient?: boolean;
+  /** Keys into `ProxyConfiguration.accessControls`. Each must allow the client of a new connection or session. */
+  readonly accessControls?: readonly string[];
+  /** Why every new connection or session is refused. Those that are open continue. */
+  readonly closure?: string;
 }

@@ -142,9 +142,8 @@ export class Behaviors {
   }
 
   /** Of a TCP, TLS or UDP route. `others` are the remaining settings of its listener. */
-  ofStream(backends: readonly WeightedBackend[], others: object): Behavior {
-    const rule = { index: 0, matches: [], filters: [], timeouts: {}, backends };
-    const behavior = this.#describe(rule);
+  ofStream(stream: Pick<HttpRule, 'backends' | 'accessControls' | 'refusal'>, others: object): Behavior {
+    const behavior = this.#describe({ index: 0, matches: [], filters: [], timeouts: {}, ...stream });
     return { ...behavior, groups: { ...behavior.groups, 'stream settings': settingsOf(others) } };
   }
 

@@ -93,13 +93,15 @@ function streamOf({
   const application = server?.server.application;
   if (application?.type !== 'stream' || application.route === undefined) return undefined;
   const others = {
-    ...without(application, ['route', 'backends']),
+    ...without(application, ['route', 'backends', 'accessControls', 'closure']),
     terminatesTls: server?.server.tls !== undefined,
   };
-  const behavior = side.behaviors.ofStream(application.backends, others);
+  const { backends, accessControls = [], closure } = application;
+  const closed = closure === undefined ? {} : { refusal: { status: 500, reason: closure } as const };
+  const behavior = side.behaviors.ofStream({ backends, accessControls, ...closed }, others);
   return {
     route: describeObjectKey(application.route),
-    behavior: { ...behavior, guards: certificateGuards(server) },
+    behavior: { ...behavior, guards: [...certificateGuards(server), ...behavior.guards] },
   };
 }
 

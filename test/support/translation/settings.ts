@@ -48,7 +48,7 @@ export function testSettings(overrides: Partial<TranslationSettings> = {}): Tran
       negativeCaches: new Set(['default']),
       tracers: new Set(['otel']),
       healthChecks: new Set(['ping']),
-      controls: new Set(TEST_CONTROLS.keys()),
+      controls: new Set([...TEST_CONTROLS.keys(), 'rate_limiters/fair']),
     },
     listenerSettings: () => DEFAULT_LISTENER_SETTINGS,
     bodyLimits: new Map([['8099', 1024]]),

@@ -1,5 +1,6 @@
 import { aboutField, detailed, type Message } from '../../../shared/causes/problem-message.js';
-import { patternsOfControls } from '../../../controls/definitions.js';
+import type { ControlDefinition } from '../../../controls/control-definition.js';
+import { ADDRESS_CONTROLS, controlFieldsOf, patternsOfControls } from '../../../controls/definitions.js';
 import {
   ACCESS_CONTROL_FIELDS,
   TRAFFIC_POLICY_TARGETS,
@@ -17,6 +18,10 @@ export interface TricksterTrafficCheck extends PolicyCheck {
   readonly targets: readonly PolicyTarget[];
   /** The policy has an access control, or an unknown field that may be one: any fault makes it fail closed. */
   readonly restricts: boolean;
+  /** The same for the controls that need only an address. The policy then applies to TCP, TLS and UDP listeners. */
+  readonly checksAddress: boolean;
+  /** Its access controls that need HTTP. */
+  readonly httpOnlyFields: readonly string[];
 }
 
 export function checkTricksterTrafficPolicy(
@@ -32,7 +37,27 @@ export function checkTricksterTrafficPolicy(
       unread !== undefined ||
       unknownFields(policy).length > 0 ||
       ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(policy.spec, field)),
+    checksAddress: mayCheckAddress(policy),
+    httpOnlyFields: ACCESS_CONTROL_FIELDS.filter(
+      (field) => Object.hasOwn(policy.spec, field) && !isAddressField(field),
+    ),
   };
+}
+
+function isAddressField(field: string): boolean {
+  return ADDRESS_CONTROLS.some(({ policy }: ControlDefinition) => policy?.field === field);
+}
+
+/** What could not be read may be an address list, unless it is part of another known field. */
+function mayCheckAddress(policy: TricksterTrafficPolicy): boolean {
+  const { spec, invalidField, prunedFields = [] }: KubernetesObject & TricksterTrafficPolicy = policy;
+  const known = TricksterTrafficPolicySchema.properties.spec.properties;
+  const unread = [...unknownFields(policy), ...prunedFields].map((path) => path.split(/[.[]/)[1] ?? '');
+  return (
+    invalidField !== undefined ||
+    unread.some((field) => isAddressField(field) || !Object.hasOwn(known, field)) ||
+    controlFieldsOf(spec).some(([field, value]) => field.checksAddress?.(value) === true)
+  );
 }
 
 function describeInvalid({ invalidField }: KubernetesObject): Message | undefined {

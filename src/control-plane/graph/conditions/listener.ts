@@ -1,4 +1,4 @@
-import type { Message } from '../../../shared/causes/problem-message.js';
+import { detailed, type Message } from '../../../shared/causes/problem-message.js';
 import type { Condition } from '../../apis/meta.js';
 import { condition, reporter, reporting } from './condition.js';
 
@@ -85,6 +85,26 @@ export const listenerConditions = {
     ),
   addressPending: (): Condition =>
     condition('Programmed', 'False', 'Pending', 'The Gateway has no usable address yet'),
+
+  /** A note: Gateways with both kinds of listeners are normal. */
+  httpOnly: (parameters: readonly string[]): Condition =>
+    reporting(
+      'HTTPOnly',
+      'True',
+      'StreamListener',
+      `Only HTTP requests are subject to ${parameters.join(', ')} of the class, and not the traffic of this listener`,
+    ),
+  /** A warning. */
+  clientCertificateNotRequired: (port: number): Condition =>
+    reporting(
+      'ClientCertificateNotRequired',
+      'True',
+      'DefaultIsForHTTPS',
+      detailed(
+        `spec.tls.frontend.default of the Gateway applies only to HTTPS, so port ${port} accepts clients without a certificate`,
+        { field: 'spec.tls.frontend.default' },
+      ),
+    ),
 
   overlappingHostnames: (hostnames: readonly string[]): Condition =>
     reporting(

@@ -67,6 +67,17 @@ export const tricksterTrafficConditions = {
         'checks neither the issuer nor the claim tid, so it accepts the tokens of every Entra ID tenant',
       ),
     ),
+  /** A note: Gateways with both kinds of listeners are normal. */
+  httpOnly: (fields: readonly string[], listeners: string): Condition =>
+    reporting(
+      'HTTPOnly',
+      'True',
+      'StreamListener',
+      detailed(
+        `Only HTTP requests are subject to ${fields.map((field) => `spec.${field}`).join(', ')}, and not the TCP, TLS or UDP traffic of ${listeners}`,
+        { field: `spec.${fields[0] ?? ''}` },
+      ),
+    ),
   loginConflict: reporter('LoginConflict', 'True', 'ConflictingPolicy'),
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   filtersDisabled: (): Condition =>
@@ -76,22 +87,25 @@ export const tricksterTrafficConditions = {
       'FiltersDisabled',
       'Requests get 500 at Gateways whose class lacks the parameter filters: true',
     ),
-  closed: (target: string): Condition =>
+  closed: (target: string, hasStreams: boolean): Condition =>
     condition(
       'Effective',
       'False',
       'Closed',
-      `The policy restricts access but cannot be applied, so requests for ${target} get 500; see its Accepted condition`,
+      `The policy restricts access but cannot be applied, so requests for ${target} get 500${hasStreams ? ', and new TCP, TLS and UDP connections are refused' : ''}; see its Accepted condition`,
     ),
   notAccepted: (): Condition =>
     condition('Effective', 'False', 'NotAccepted', 'The policy is not in effect; see its Accepted condition'),
-  notClaimed: (target: string): Condition =>
+  notClaimed: (target: string, needsHttp: boolean): Condition =>
     reporting(
       'Effective',
       'False',
       'NotClaimed',
-      detailed(`No route served by this controller uses ${target}; check spec.targetRefs`, {
-        field: 'spec.targetRefs',
-      }),
+      detailed(
+        `No ${needsHttp ? 'HTTPRoute or GRPCRoute' : 'route'} served by this controller uses ${target}; check spec.targetRefs`,
+        {
+          field: 'spec.targetRefs',
+        },
+      ),
     ),
 } as const;

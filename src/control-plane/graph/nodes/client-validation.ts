@@ -16,11 +16,12 @@ import type { ClientValidationNode } from './client-validation-node.js';
 const FRONTEND = 'spec.tls.frontend of the Gateway';
 
 interface ResolvedClientValidation {
-  readonly validation?: ClientValidationNode;
+  readonly clientValidation?: ClientValidationNode;
   /** The first reference that is bad. */
   readonly resolvedRefs?: Condition;
   /** No reference is valid. The listener fails closed, because it would otherwise accept every client. */
   readonly accepted?: Condition;
+  readonly skippedValidation?: Condition;
 }
 
 /** The client certificate that a listener requires. */
@@ -28,18 +29,33 @@ interface ClientCertificateRequirement extends NonNullable<FrontendTlsConfig['va
   readonly field: string;
 }
 
-/** The `tls.frontend` entry for a port: that of `perPort` replaces the default, they are not merged. */
+/**
+ * The `tls.frontend` entry for a terminating listener: that of `perPort` replaces the default, they are not merged. The
+ * Gateway API defines the default only for HTTPS.
+ */
 function requirementOf(
   gateway: Gateway,
   { port, protocol, tls }: Listener,
 ): ClientCertificateRequirement | undefined {
   const former = tls?.frontendValidation;
   if (former) return { ...former, mode: 'AllowValidOnly', field: 'tls.frontendValidation' };
-  const frontend = gateway.spec.tls?.frontend;
-  // It is for listeners that carry HTTP.
-  if (!frontend || protocol !== 'HTTPS') return undefined;
-  const { validation } = frontend.perPort?.find((entry) => entry.port === port)?.tls ?? frontend.default;
+  const { validation } =
+    entryOfPort(gateway, port) ??
+    (protocol === 'HTTPS' ? gateway.spec.tls?.frontend?.default : undefined) ??
+    {};
   return validation && { ...validation, field: FRONTEND };
+}
+
+function entryOfPort({ spec }: Gateway, port: number): FrontendTlsConfig | undefined {
+  return spec.tls?.frontend?.perPort?.find((entry) => entry.port === port)?.tls;
+}
+
+/** The owner of a Gateway that requires certificates by default probably expects that of every terminating listener. */
+function skippedValidationOf(gateway: Gateway, { port }: Listener): ResolvedClientValidation {
+  return gateway.spec.tls?.frontend?.default.validation?.mode === 'AllowValidOnly' &&
+    !entryOfPort(gateway, port)
+    ? { skippedValidation: listenerConditions.clientCertificateNotRequired(port) }
+    : {};
 }
 
 /** Whether any port of the Gateway accepts clients with an invalid or missing certificate. */
@@ -60,7 +76,7 @@ export function resolveClientValidation(
     return { accepted: listenerConditions.unsupportedValue(message) };
   }
   const validation = requirementOf(gateway, listener);
-  if (!validation) return {};
+  if (!validation) return skippedValidationOf(gateway, listener);
 
   const found = validation.caCertificateRefs.map((ref) =>
     resolveCaBundle(ref, validation.field, gateway, scope),
@@ -84,7 +100,7 @@ export function resolveClientValidation(
     return { ...resolvedRefs, accepted: listenerConditions.unsupportedValue(message) };
   }
   const mode = validation.mode === 'AllowValidOnly' ? 'require' : 'insecure-fallback';
-  return { ...resolvedRefs, validation: { mode, caBundle: bundles.join('\n') } };
+  return { ...resolvedRefs, clientValidation: { mode, caBundle: bundles.join('\n') } };
 }
 
 /** The PEM text, or what is wrong with the reference. */

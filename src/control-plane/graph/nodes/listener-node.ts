@@ -40,6 +40,11 @@ export interface ListenerNode {
   readonly servable: boolean;
 }
 
+/** Whether the listener relays bytes or datagrams, and so has no HTTP requests. */
+export function carriesStreams({ protocol, tls }: ListenerNode): boolean {
+  return protocol === 'tcp' || protocol === 'udp' || tls?.carries === 'stream';
+}
+
 /** The protocol family of a port. Listeners can share a port only within one family. */
 export type PortProtocol = 'http' | 'tls' | 'tcp' | 'udp';
 
@@ -61,4 +66,6 @@ export interface TerminationSpec {
   readonly parameters?: TlsParameters;
   /** Whether it can offer HTTP/3 if it gets the UDP port; absent where HTTP/3 is off. */
   readonly http3?: Condition;
+  /** Set if the Gateway requires client certificates by default, which does not apply to this listener. */
+  readonly skippedValidation?: Condition;
 }

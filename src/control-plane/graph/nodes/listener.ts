@@ -133,7 +133,7 @@ function resolveTls(listener: Listener, owner: ListenerOwner, scope: GatewayScop
     return { tls: { mode: 'passthrough', carries, certificates: [] }, servable: true };
   }
   const resolved = resolveListenerCertificates(listener, owner, scope);
-  const clients = resolveClientValidation(scope.gateway, listener, scope);
+  const { accepted, resolvedRefs, ...ofClients } = resolveClientValidation(scope.gateway, listener, scope);
   const { certificates } = resolved;
   const { parameters } = readTlsParameters(listener.tls?.options, 'server');
   const http3 = carries === 'http' && resolveHttp3(listener.port, parameters, scope);
@@ -142,15 +142,15 @@ function resolveTls(listener: Listener, owner: ListenerOwner, scope: GatewayScop
     carries,
     certificates,
     ...certificateNamespacesOf(listener, owner),
-    ...(clients.validation && { clientValidation: clients.validation }),
+    ...ofClients,
     ...(parameters && { parameters }),
     ...(http3 && { http3 }),
   };
   return {
     tls,
-    ...unresolved(resolved.problem ?? clients.resolvedRefs),
-    ...(clients.accepted && { notAccepted: clients.accepted }),
-    servable: certificates.length > 0 && clients.accepted === undefined,
+    ...unresolved(resolved.problem ?? resolvedRefs),
+    ...(accepted && { notAccepted: accepted }),
+    servable: certificates.length > 0 && accepted === undefined,
   };
 }
 

@@ -38,6 +38,8 @@ export interface CompiledControl {
   ownsBackend?(exchange: PipelineExchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: PipelineExchange): StepOutcome;
+  /** The verdict of `admit` for a connection or session that has no requests. Undefined if it cannot be determined. */
+  allowsAddress?(address: string): boolean | undefined;
   /**
    * Called once all controls have allowed the request. Removes data that the control needed and the backend must not
    * see.

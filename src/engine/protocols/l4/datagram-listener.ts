@@ -8,7 +8,7 @@
  * Each worker has its own socket (`reusePort`). The kernel selects the socket by a hash of both addresses and
  * ports, so the datagrams of a client reach the same worker while the set of workers is unchanged.
  */
-import { reportCause } from '../../../shared/causes/report-cause.js';
+import { type CausePeer, reportCause } from '../../../shared/causes/report-cause.js';
 import { isUnavailable } from '../../pipeline/exchange/backend/upstream.js';
 import type { Listener, ListenerSettings } from '../../../shared/ir/listener.js';
 import type {
@@ -102,10 +102,11 @@ export class DatagramListener implements DatagramHandler {
     { listener: { settings }, stream: destination }: DatagramRuntime,
   ): DatagramSession | undefined {
     const { transport, wheel, counts, upstreams } = this.#services;
+    const peer = { listener: this.#listener, remoteAddress: client.address };
+    if (isDenied(destination, peer)) return undefined;
     const upstream = destination?.next(client.address);
     const endpoint =
       upstream === undefined ? undefined : upstreams.get(upstream)?.choose(undefined, undefined, client);
-    const peer = { listener: this.#listener, remoteAddress: client.address };
     if (!destination || upstream === undefined || !endpoint || isUnavailable(endpoint)) {
       reportCause('udp-no-endpoint', peer);
       return undefined;
@@ -152,4 +153,14 @@ export class DatagramListener implements DatagramHandler {
     this.#bytes[SENT] = (this.#bytes[SENT] ?? 0) + datagram.length;
     this.#socket.sendTo(datagram, client);
   }
+}
+
+/** Also reports the cause. */
+function isDenied(
+  destination: StreamDestination | undefined,
+  peer: CausePeer & { readonly remoteAddress: string },
+): boolean {
+  const denial = destination?.checkAddress?.(peer.remoteAddress);
+  if (denial) reportCause(denial.cause, peer, denial.detail);
+  return denial !== undefined;
 }

@@ -5,13 +5,13 @@ import { IdleWatch, type Carrier } from '../../base/time/idle-watch.js';
 import { Timer } from '../../base/time/timer-wheel.js';
 import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
 import { Attempts, type Sender } from '../../pipeline/exchange/attempts/attempts.js';
-import type { Shortage } from '../../pipeline/exchange/throttle.js';
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../../backends/upstream/balanced-upstream.js';
 import { RECEIVED, SENT, type ForwardedBytes } from '../../transport/forwarder.js';
 import { stalledMsOf } from '../../transport/tcp-info.js';
 import { isExhaustion } from '../../transport/transport-faults.js';
 import { PENDING, type Connection, type TransportError } from '../../transport/transport.js';
+import type { StreamRefusal } from './address-check.js';
 import type { RelayServices } from './relay-services.js';
 import { RelaySide, type RelayOwner } from './relay-side.js';
 import type { EndpointUser, Membership, StreamEndpoint } from '../../backends/upstream/stream-endpoint.js';
@@ -40,8 +40,8 @@ export interface RelayInit {
   readonly idleMs: number;
   /** If undefined, the client is rejected. */
   readonly upstream: BalancedUpstream<StreamEndpoint> | undefined;
-  /** Set if the namespace of the backend is throttled. */
-  readonly shortage?: Shortage | undefined;
+  /** Set if the client is denied, or the namespace of the backend is throttled. */
+  readonly refusal?: StreamRefusal | undefined;
   readonly onOver: (relay: Relay) => void;
 }
 
@@ -88,8 +88,8 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
 
   start(): void {
     this.#client.connection.pause();
-    const { upstream, shortage } = this.#init;
-    if (shortage) this.close(shortage === 'memory' ? 'memory-limit' : 'open-files-share');
+    const { upstream, refusal } = this.#init;
+    if (refusal) this.close(refusal.cause, refusal.detail);
     else if (!upstream || this.#attempts.begin(upstream)) this.close('tcp-no-backend');
   }
 

@@ -5,14 +5,18 @@ import { hashText } from '../../../shared/util/hash.js';
 import { backendIdentities } from '../../pipeline/exchange/attempts/endpoint-names.js';
 import { MaglevTable } from '../../backends/upstream/maglev.js';
 import { WeightedBackends } from '../../backends/upstream/weighted-backends.js';
+import type { AddressCheck } from './address-check.js';
 
 /** Chooses a backend by weight for each connection or session of a stream server. */
 export class StreamDestination {
+  /** Decides a new connection or session before `next` is called. Undefined if every client is allowed. */
+  readonly checkAddress: AddressCheck | undefined;
   readonly #backends: WeightedBackends<WeightedBackend>;
   /** Set if a client keeps the same backend. */
   readonly #table: MaglevTable<NamedBackend> | undefined;
 
-  constructor({ backends, isByClient = false }: StreamApplication) {
+  constructor({ backends, isByClient = false }: StreamApplication, checkAddress?: AddressCheck) {
+    this.checkAddress = checkAddress;
     this.#backends = new WeightedBackends(backends);
     if (isByClient && backends.length > 1) this.#table = new MaglevTable(named(backends));
   }

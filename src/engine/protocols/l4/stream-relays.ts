@@ -8,6 +8,7 @@ import { parseObjectKey } from '../../../shared/formats/object-keys.js';
 import type { Listener } from '../../../shared/ir/listener.js';
 import type { Throttle } from '../../pipeline/exchange/throttle.js';
 import type { Connection } from '../../transport/transport.js';
+import type { StreamRefusal } from './address-check.js';
 import type { RelayServices } from './relay-services.js';
 import { Relay, type Arrival } from './relay.js';
 import type { StreamDestination } from './stream-destination.js';
@@ -44,9 +45,11 @@ export class StreamRelays {
     destination: StreamDestination | undefined,
     arrival: Arrival,
   ): void {
-    const key = destination?.next(arrival.ends.source.address);
+    const client = arrival.ends.source.address;
+    const denial = destination?.checkAddress?.(client);
+    const key = denial ? undefined : destination?.next(client);
     const namespace = key === undefined ? undefined : parseObjectKey(key).namespace;
-    const shortage = this.throttle?.(namespace ?? '');
+    const refusal = denial ?? this.#shortageOf(namespace ?? '');
     const upstream = key === undefined ? undefined : this.#services.upstreams.get(key);
     const onOver = (over: Relay): void => {
       this.#relays.delete(over);
@@ -54,12 +57,17 @@ export class StreamRelays {
     const idleMs = settings.streamIdleTimeoutMs;
     const relay = new Relay(
       this.#services,
-      { listener, idleMs, upstream, shortage, onOver },
+      { listener, idleMs, upstream, refusal, onOver },
       connection,
       arrival,
     );
     this.#relays.set(relay, namespace);
     relay.start();
+  }
+
+  #shortageOf(namespace: string): StreamRefusal | undefined {
+    const shortage = this.throttle?.(namespace);
+    return shortage && { cause: shortage === 'memory' ? 'memory-limit' : 'open-files-share' };
   }
 
   /** Ends every relay at once. */

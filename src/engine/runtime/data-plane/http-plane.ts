@@ -2,6 +2,7 @@ import type { Certificate } from '../../../shared/ir/tls.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
 import type { Steps } from '../../../shared/util/async/steps.js';
 import { AccessControls } from '../../pipeline/access/access-controls.js';
+import type { ControlSlots } from '../../pipeline/access/control-slot.js';
 import type { ResponseCache } from '../../pipeline/exchange/caching/response-cache.js';
 import type { Throttle } from '../../pipeline/exchange/throttle.js';
 import type { ExchangeServices } from '../../pipeline/exchange/exchange-services.js';
@@ -96,6 +97,10 @@ export class HttpPlane {
     this.#router = new TableRouter(new RoutingTables(new Map()), guardMerger(this.#controls, ruleServices));
     this.#routing = new RoutingCompiler((rule, route) => rules.compile(rule, route));
     this.protocols = new ProtocolServer({ runner: this.#createRunner(init), wheel, buffers }, services);
+  }
+
+  get controlSlots(): ControlSlots {
+    return this.#controls.slotsFor();
   }
 
   /** Compiles the rules of the tables. Their upstreams must already exist. */

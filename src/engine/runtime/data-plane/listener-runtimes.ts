@@ -4,6 +4,8 @@ import { messageOf } from '../../../shared/util/errors.js';
 import type { Steps } from '../../../shared/util/async/steps.js';
 import { TrustedProxies } from '../../pipeline/exchange/client-address/trusted-proxies.js';
 import type { ListenerRuntime, TlsServer } from '../listeners/connection-acceptor.js';
+import type { ControlSlot } from '../../pipeline/access/control-slot.js';
+import { addressCheckOf } from '../../protocols/l4/address-check.js';
 import { StreamDestination } from '../../protocols/l4/stream-destination.js';
 import { HostTable } from '../../pipeline/routing/host-table.js';
 import { CertificateChoice } from '../../transport/tls/certificate-choice.js';
@@ -26,6 +28,8 @@ const HTTP_ALPN = ['h2', 'http/1.1', 'http/1.0'];
 
 export interface ListenerRuntimeOptions {
   readonly contexts: SecureContexts;
+  /** Streams use the same compiled access controls as requests. */
+  readonly slotOf: (control: string) => ControlSlot;
   /**
    * Called for servers whose certificates TLS rejects. They fail handshakes and do not affect other servers.
    */
@@ -73,7 +77,12 @@ export class ListenerRuntimes {
       if (!known?.certificates.every((each, index) => each === all.get(keys[index] ?? ''))) {
         if (server.tls && ++made % FEW_SERVERS === 0) yield;
         const certificates = keys.map((key) => all.get(key));
-        known = { server, certificates, tls: this.#tlsOf(server, all), stream: streamOf(server) };
+        known = {
+          server,
+          certificates,
+          tls: this.#tlsOf(server, all),
+          stream: streamOf(server, this.#options),
+        };
         this.#servers.set(server, known);
       }
       compiled.push(known);
@@ -121,8 +130,13 @@ function runtimeOf(listener: Listener, servers: readonly TlsServer[]): ListenerR
   };
 }
 
-function streamOf({ application }: Server): StreamDestination | undefined {
-  return application.type === 'stream' ? new StreamDestination(application) : undefined;
+function streamOf(
+  { application }: Server,
+  { slotOf }: ListenerRuntimeOptions,
+): StreamDestination | undefined {
+  return application.type === 'stream'
+    ? new StreamDestination(application, addressCheckOf(application, slotOf))
+    : undefined;
 }
 
 function clientCertificateOf(

@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import type { CauseId } from '../../../shared/causes/causes.js';
 import { reportCause } from '../../../shared/causes/report-cause.js';
 import { canonicalAddress } from '../../../shared/formats/network/canonical-address.js';
@@ -133,7 +135,10 @@ export class ConnectionAcceptor {
       wheel: this.#services.wheel,
       timeoutMs: runtime.listener.settings.readHeaderTimeoutMs,
       done: (header, rest) => {
-        this.#greet(connection, runtime, peerFrom(header, connection, runtime), rest);
+        // A load balancer may send the header long after it has connected.
+        const current = this.#services.runtime(listener) ?? runtime;
+        const chosen = runtime.listener.protocol === 'tcp' && current.stream ? current : runtime;
+        this.#greet(connection, chosen, peerFrom(header, connection, runtime), rest);
       },
       refused,
     });
@@ -378,7 +383,16 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
 
   #relay(destination: StreamDestination, received: Buffer): void {
     const ends = endsOf(this.#runtime, this.#peer);
-    this.#services.streams.relay(this.#connection, this.#runtime.listener, destination, { ends, received });
+    const current = this.#currentStream() ?? destination;
+    this.#services.streams.relay(this.#connection, this.#runtime.listener, current, { ends, received });
+  }
+
+  /** An edit during the handshake may have replaced the backends and controls. They apply if the handshake is still valid. */
+  #currentStream(): StreamDestination | undefined {
+    const runtime = this.#services.runtime(this.#runtime.listener.key);
+    if (!runtime || runtime === this.#runtime) return undefined;
+    const now = tlsServerFor(runtime, this.#serverName);
+    return isDeepStrictEqual(now?.server.tls, this.#chosen?.server.tls) ? now?.stream : undefined;
   }
 
   #secure(server: TlsServer, tls: ServerTlsOptions, received: Buffer): void {

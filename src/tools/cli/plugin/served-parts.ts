@@ -5,7 +5,7 @@
 import { describeObjectKey, parseObjectKey } from '../../../shared/formats/object-keys.js';
 import { isImplied } from '../../../control-plane/apis/ingress/implied-names.js';
 import type { HttpRule, WeightedBackend } from '../../../shared/ir/http.js';
-import type { Server } from '../../../shared/ir/listener.js';
+import type { Listener, Server } from '../../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
 import { routeId } from '../../../operations/diagnostics/object-ids.js';
 import { locationOf } from '../../../shared/formats/http/location-pattern.js';
@@ -54,16 +54,51 @@ export function servedParts(configuration: ProxyConfiguration): readonly ServedP
         .flatMap((host) =>
           host.routes.flatMap((key) => ofRoute(key, `${host.hostname || '*'} on ${socket}`)),
         );
-    const { route, backends } = application;
+    const { route, backends, closure } = application;
+    const refusals = ofBackends(backends).map((refusal) => closure ?? refusal);
     return route === undefined
       ? []
-      : withRefusals(subjectOf(route), `${hostname || '*'} on ${socket}`, ofBackends(backends));
+      : withRefusals(subjectOf(route), `${hostname || '*'} on ${socket}`, refusals);
   };
 
-  return configuration.listeners.flatMap(({ address, port, publicPort = port, servers }) => {
-    const socket = `port ${publicPort}${address === '::' ? '' : ` of ${address}`}`;
-    return servers.flatMap((server) => [...ofListeners(server, socket), ...ofApplication(server, socket)]);
+  return configuration.listeners.flatMap((listener) => {
+    const socket = describeSocket(listener);
+    return listener.servers.flatMap((server) => [
+      ...ofListeners(server, socket),
+      ...ofApplication(server, socket),
+    ]);
   });
+}
+
+/** What restricts the clients of TCP, TLS and UDP routes: a sentence for each listener and control. */
+export function streamRestrictions({ listeners }: ProxyConfiguration): readonly string[] {
+  const sentences = listeners.flatMap((listener) =>
+    listener.servers.flatMap((server) => {
+      const { application, tls } = server;
+      if (application.type !== 'stream' || application.route === undefined) return [];
+      const socket = `${listener.transport.toUpperCase()} ${describeSocket(listener)}`;
+      const [{ subject, part } = { subject: subjectOf(application.route), part: socket }] = ofListeners(
+        server,
+        socket,
+      );
+      const clients = [
+        ...(application.accessControls ?? []).map((key) => `that ${describeControl(key)} denies`),
+        ...(tls?.clientValidation?.mode === 'require' ? ['without a valid certificate'] : []),
+      ];
+      return clients.map((which) => `${subject}: ${part} would refuse clients ${which}`);
+    }),
+  );
+  return [...new Set(sentences)];
+}
+
+/** The key is `section/name` for the configuration file, and `type/namespace/name` for a policy. */
+function describeControl(key: string): string {
+  const { kind, namespace, name } = parseObjectKey(key);
+  return namespace === '' ? `${kind}.${name} of the class` : `TricksterTrafficPolicy ${namespace}/${name}`;
+}
+
+function describeSocket({ address, port, publicPort = port }: Listener): string {
+  return `port ${publicPort}${address === '::' ? '' : ` of ${address}`}`;
 }
 
 /** Each backend is a part, so that one that fails already hides no other. */

@@ -40,7 +40,7 @@ import { Kubectl, type KubectlFlags } from './kubectl.js';
 import { type LiveCluster, readInstallation, readLiveCluster } from './live-cluster.js';
 import { type PodFlags, PodForwards } from './pod-forwards.js';
 import { checkPodMemory } from './pod-memory.js';
-import { type ServedPart, servedParts } from './served-parts.js';
+import { type ServedPart, servedParts, streamRestrictions } from './served-parts.js';
 import { plannedProblems } from '../../../control-plane/planning/planned-problems.js';
 import { secretScope } from '../../../control-plane/secrets/secret-scope.js';
 import { lostSecrets } from './lost-secrets.js';
@@ -89,16 +89,8 @@ export async function compareWithLive(
     (kind) => `you may not list ${kind} in all namespaces, so its objects are left out`,
   );
   const next = translateLive(live.cluster, options, flags.gatewayNamespace, warnings);
-  const planned = servedParts(next.configuration);
-  const served = await readConfiguration()
-    .then((configuration) => servedParts(configuration).filter(({ refusal }) => refusal === undefined))
-    .catch((error: unknown) => {
-      warnings.push(
-        `no pod's configuration can be read, so rules that fail already are listed too, and lost hostnames may be missed: ${messageOf(error)}`,
-      );
-      return planned;
-    });
-  const lost = lostParts(served, planned);
+  const served = await compareRunning(readConfiguration, next, warnings);
+  const lost = lostParts(served, servedParts(next.configuration));
   const losses = [
     ...newFaults(next, live, options.kubernetes.controllerName),
     ...causesOf(lost, next),
@@ -132,6 +124,31 @@ export async function compareWithLive(
     ),
     exitCode: isFine ? EXIT.fine : EXIT.input,
   };
+}
+
+/**
+ * Returns what a pod serves now, and warns of each restriction that would begin to apply to a TCP, TLS or UDP listener.
+ * That is no certain loss, because only the operator knows whether a port is public on purpose.
+ */
+async function compareRunning(
+  readConfiguration: () => Promise<ProxyConfiguration>,
+  { configuration: next }: Translation,
+  warnings: string[],
+): Promise<readonly ServedPart[]> {
+  const restrictions = streamRestrictions(next);
+  try {
+    const running = await readConfiguration();
+    const served = servedParts(running).filter(({ refusal }) => refusal === undefined);
+    const known = new Set(streamRestrictions(running));
+    warnings.push(...restrictions.filter((sentence) => !known.has(sentence)));
+    return served;
+  } catch (error) {
+    warnings.push(
+      `no pod's configuration can be read, so rules that fail already are listed too, and lost hostnames may be missed: ${messageOf(error)}`,
+      ...restrictions,
+    );
+    return servedParts(next);
+  }
 }
 
 /** A closed rule is a loss, but names only its first cause. */

@@ -105,6 +105,35 @@ describe('validate --cluster', () => {
     expect(exitCode).to.equal(1);
   });
 
+  describe('with a TCP listener under an address list', () => {
+    const ssh = [
+      gatewayManifest('shop/git', { listeners: [{ name: 'ssh', port: 22, protocol: 'TCP' }] }),
+      k8s.dated('TCPRoute', 'shop/ssh', { parentRefs: [{ name: 'git' }], rules: [k8s.ruleTo('web')] }),
+    ];
+    const list = (ipACL: object) =>
+      k8s.trafficPolicy('shop/office', { kind: 'Gateway', name: 'git' }, { ipACL });
+    const listed = [...ssh, list({ allow: ['10.0.0.0/8'] })];
+
+    it('warns if the running version does not apply the list, or cannot be read', async () => {
+      for (const served of [ssh, undefined])
+        expect((await validate(served, listed)).text).to.contain(
+          'warning: Gateway shop/git: listener ssh on TCP port 22 would refuse clients that TricksterTrafficPolicy shop/office denies',
+        );
+    });
+
+    it('does not warn if the list applies already', async () => {
+      expect((await validate(listed, listed)).text).not.to.contain('would refuse');
+    });
+
+    it('names the route if the list cannot be loaded', async () => {
+      const { text, exitCode } = await validate(ssh, [...ssh, list({ allowFrom: { name: 'absent' } })]);
+      expect(text).to.contain(
+        'TCPRoute shop/ssh\n  * on port 22 would fail: TricksterTrafficPolicy shop/office',
+      );
+      expect(exitCode).to.equal(1);
+    });
+  });
+
   it('names a route that a plugin of Kong would close', async () => {
     const metadata = { annotations: { 'konghq.com/plugins': 'keys' } };
     const guarded = routeManifest('shop/web', 'shop.test', ['infra/edge'], { metadata, rules: [{}] });

@@ -25,7 +25,8 @@ import type { WithUnmatchedSelectors } from '../selected-targets.js';
 import { readTrafficSettings, type TrafficSettings } from './traffic-settings.js';
 
 /** A TricksterTrafficPolicy with its references resolved, before it is compared with others. */
-export interface TricksterTrafficNode extends Aged {
+export interface TricksterTrafficNode
+  extends Aged, Pick<TricksterTrafficCheck, 'checksAddress' | 'httpOnlyFields'> {
   readonly ref: ObjectRef;
   readonly generation: number;
   readonly targets: readonly PolicyTarget[];
@@ -53,7 +54,7 @@ export function resolveTricksterTraffic(
 ): TricksterTrafficNode {
   const { metadata } = policy;
   const check = policy.check ?? checkTricksterTrafficPolicy(policy, scope.libraries);
-  const { targets, restricts } = check;
+  const { targets, restricts, checksAddress, httpOnlyFields } = check;
   const { settings, unresolved, skipped = [], missing = unresolved } = readTrafficSettings(policy, scope);
   const fault =
     unresolved ??
@@ -72,6 +73,8 @@ export function resolveTricksterTraffic(
         ? tricksterTrafficConditions.resolvedRefs(skipped[0])
         : tricksterTrafficConditions.refNotFound(missing),
     restricts,
+    checksAddress,
+    httpOnlyFields,
     bodyCaps: findBodyCaps(policy, scope.settings),
     warnings: authenticationWarnings(policy.spec),
     ineffective: ineffectiveParts(policy, fault, skipped),

@@ -125,7 +125,7 @@ export class TricksterTrafficResolver {
       (route, gateway) =>
         route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute'
           ? applyToRoute(route, gateway, policiesByTarget)
-          : undefined,
+          : applyToStream(route, gateway, policiesByTarget),
     );
     return {
       ...attached,
@@ -202,6 +202,42 @@ function applyToRoute(
   for (const key of disabledFilterKeys(route, gateway, rules)) reached.add(key);
   const conflicts = rules.flatMap(({ policies }) => loginConflictKeys(policies));
   return reached.size === 0 ? undefined : { rules, reached: [...reached], conflicts };
+}
+
+/** The keys of the targets whose policies apply to a listener, least specific first. */
+export function targetsAbove(listener: ListenerNode): readonly string[] {
+  return [`Gateway/${listener.gateway}`, ...knownListenerKeys(listener)];
+}
+
+/** The policies that decide the connections or sessions of a TCP, TLS or UDP listener. */
+export function addressPoliciesOf(
+  listener: ListenerNode,
+  applicable: TricksterTraffic['byTarget'],
+): readonly TricksterTrafficNode[] {
+  const policies = targetsAbove(listener).flatMap((key) => applicable.get(key) ?? []);
+  return [...new Set(policies.filter(({ checksAddress }) => checksAddress))];
+}
+
+/** Among the `reached` keys if the policy applies to a TCP, TLS or UDP route through this target. */
+export function streamReachKey(policy: string, target: string): string {
+  return `stream/${policy}/${target}`;
+}
+
+/** Translation takes the controls from the listeners, so a stream route only makes their policies effective. */
+function applyToStream(
+  { parents }: RouteNode,
+  gateway: string,
+  applicable: TricksterTraffic['byTarget'],
+): Affected<RuleTraffic, 'reached' | 'conflicts'> | undefined {
+  const reached = parents
+    .flatMap(({ attached }) => attached)
+    .flatMap(({ listener }) => (listener.gateway === gateway ? targetsAbove(listener) : []))
+    .flatMap((key) =>
+      (applicable.get(key) ?? []).flatMap(({ id, checksAddress }) =>
+        checksAddress ? streamReachKey(id, key) : [],
+      ),
+    );
+  return reached.length === 0 ? undefined : { rules: [], reached: [...new Set(reached)], conflicts: [] };
 }
 
 /** Among the `reached` keys if the policy has filters and applies at a Gateway whose class does not allow them. */

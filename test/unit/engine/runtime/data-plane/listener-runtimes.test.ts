@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { ControlSlot } from '../../../../../src/engine/pipeline/access/control-slot.js';
 import { ListenerRuntimes } from '../../../../../src/engine/runtime/data-plane/listener-runtimes.js';
 import { SecureContexts } from '../../../../../src/engine/transport/tls/secure-contexts.js';
 import type { ServerContextOptions } from '../../../../../src/engine/transport/tls/server-context.js';
@@ -43,10 +44,12 @@ function listener(mode: ClientValidation['mode'] | undefined): Listener {
   };
 }
 
+const slotOf = (key: string): ControlSlot => new ControlSlot(key);
+
 describe('ListenerRuntimes', () => {
   it('reads certificates only for servers that come and those that have another one, with pauses', () => {
     const contexts = new RecordingContexts();
-    const runtimes = new ListenerRuntimes({ contexts, onFault: () => undefined });
+    const runtimes = new ListenerRuntimes({ contexts, slotOf, onFault: () => undefined });
     const base = listener(undefined);
     const servers = Array.from({ length: 10 }, (_, index) => ({
       ...base.servers[0]!,
@@ -73,6 +76,7 @@ describe('ListenerRuntimes', () => {
       const faults: string[] = [];
       const runtimes = new ListenerRuntimes({
         contexts,
+        slotOf,
         onFault: (server, problem) => faults.push(`${server}: ${problem}`),
       });
       const one = listener(mode);

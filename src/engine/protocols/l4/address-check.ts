@@ -1,0 +1,32 @@
+import type { CauseId } from '../../../shared/causes/causes.js';
+import { canonicalAddress } from '../../../shared/formats/network/canonical-address.js';
+import type { StreamApplication } from '../../../shared/ir/listener.js';
+import type { ControlSlot } from '../../pipeline/access/control-slot.js';
+
+/** Why a new connection or session is not served. */
+export interface StreamRefusal {
+  readonly cause: CauseId;
+  readonly detail?: string;
+}
+
+/** Returns undefined if the client is allowed. */
+export type AddressCheck = (client: string) => StreamRefusal | undefined;
+
+/** Applies the access controls of a TCP, TLS or UDP listener. Undefined if it has none. */
+export function addressCheckOf(
+  { accessControls, closure }: StreamApplication,
+  slotOf: (key: string) => ControlSlot,
+): AddressCheck | undefined {
+  if (closure !== undefined) return () => ({ cause: 'address-list-invalid', detail: closure });
+  const slots = accessControls?.map(slotOf);
+  if (!slots) return undefined;
+  return (client) => {
+    const address = canonicalAddress(client) ?? client;
+    for (const { key, control } of slots) {
+      const isAllowed = control?.allowsAddress?.(address);
+      if (isAllowed === undefined) return { cause: 'address-list-invalid', detail: `${key} is unusable` };
+      if (!isAllowed) return { cause: 'address-denied', detail: `the client is denied by ${key}` };
+    }
+    return undefined;
+  };
+}

@@ -1,0 +1,188 @@
+/** What `test/integration/settings` cannot show of address lists on streams: PROXY headers, failures, causes and notes. */
+import { connect } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+
+import { expect } from 'chai';
+
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
+import { BASIC_OBJECTS } from '../../support/basic-objects.js';
+import { selfSigned } from '../../support/certificates.js';
+import { StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
+import { UdpPeer } from '../../support/engine/udp-peer.js';
+import { freePorts } from '../../support/free-ports.js';
+import * as k8s from '../../support/manifests.js';
+import { sendRequest } from '../../support/send-request.js';
+import { TestGateway } from '../../support/start-gateway.js';
+import { once, until } from '../../support/until.js';
+
+const [OFFICE, STRANGER] = ['192.0.2.1', '198.51.100.1'];
+const CERTIFICATE = selfSigned(['db.test']);
+const LOGIN = { basic: { usersFrom: { name: 'users' } } };
+
+describe('address lists on TCP, TLS and UDP listeners', () => {
+  const gateway = new TestGateway();
+  const clients: StreamPeer[] = [];
+  let origin: StreamOrigin;
+  let udpOrigin: UdpPeer;
+  let [tcp, tls] = [0, 0];
+
+  const site = (spec?: object, sectionName?: string): readonly object[] => {
+    const route = (kind: string, name: string, service: string, more = {}) =>
+      k8s.manifest(kind, `shop/${name}`, {
+        parentRefs: [{ name: 'gw', sectionName: name }],
+        rules: [k8s.ruleTo(service)],
+        ...more,
+      });
+    return [
+      ...BASIC_OBJECTS,
+      k8s.tlsSecret('shop/db', CERTIFICATE),
+      k8s.secret('shop/users', { auth: 'ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' }),
+      k8s.gateway('shop/gw', [
+        { name: 'http', port: gateway.ports.http, protocol: 'HTTP' },
+        { name: 'tcp', port: tcp, protocol: 'TCP' },
+        { name: 'udp', port: tcp, protocol: 'UDP' },
+        {
+          name: 'tls',
+          port: tls,
+          protocol: 'TLS',
+          tls: { certificateRefs: [{ name: 'db' }], mode: 'Terminate' },
+        },
+      ]),
+      route('HTTPRoute', 'http', 'db'),
+      route('TCPRoute', 'tcp', 'db'),
+      route('TLSRoute', 'tls', 'db', { hostnames: ['db.test'] }),
+      route('UDPRoute', 'udp', 'dns'),
+      k8s.serviceAt('shop/db', origin.port),
+      k8s.serviceAt('shop/dns', udpOrigin.port, { protocol: 'UDP' }),
+      ...(spec ? [k8s.trafficPolicy('shop/office', { kind: 'Gateway', name: 'gw', sectionName }, spec)] : []),
+    ];
+  };
+
+  before(async () => {
+    [origin, udpOrigin] = [await StreamOrigin.echo('hi'), await UdpPeer.responding((datagram) => datagram)];
+    [tcp = 0, tls = 0] = await freePorts(2);
+    const proxied = { proxy_protocol: true, proxy_protocol_headers: 'none' };
+    await gateway.start({
+      objects: () => site(),
+      config: {
+        listeners: { [tcp]: proxied, [tls]: proxied },
+        geoip: { country_database: 'test/support/geoip/city.mmdb' },
+      },
+    });
+  });
+
+  after(async () => {
+    for (const { socket } of clients) socket.destroy();
+    await Promise.all([gateway.stop(), origin.stop(), udpOrigin.close()]);
+  });
+
+  const headerOf = (client: string, port: number): string =>
+    `PROXY TCP4 ${client} 127.0.0.1 1234 ${port}\r\n`;
+
+  async function greeted(peer: StreamPeer): Promise<boolean> {
+    clients.push(peer);
+    await until(() => peer.closed || peer.text === 'hi');
+    return peer.text === 'hi';
+  }
+
+  /** Whether the client reaches the backend over TCP, and over TLS. */
+  async function reaches(client: string): Promise<readonly boolean[]> {
+    const results: boolean[] = [];
+    for (const port of [tcp, tls]) {
+      const socket = connect(port, '127.0.0.1');
+      await new Promise((resolve) => socket.write(headerOf(client, port), resolve));
+      const secured =
+        port === tls && connectTls({ socket, servername: 'db.test', ca: CERTIFICATE.certificate });
+      results.push(await greeted(new StreamPeer(secured || socket)));
+    }
+    return results;
+  }
+
+  async function failures(cause: string): Promise<number> {
+    const { body } = await sendRequest(gateway.ports.metrics, { path: '/metrics' });
+    return Number(new RegExp(`trickster_failures_total{cause="${cause}"} (\\d+)`).exec(body)?.[1] ?? 0);
+  }
+
+  /** A refused datagram has no response, so its cause shows that it has arrived. */
+  async function expectDropped(cause: string): Promise<void> {
+    const [peer, before, received] = [
+      await UdpPeer.silent(),
+      await failures(cause),
+      udpOrigin.datagrams.length,
+    ];
+    peer.send('?', tcp);
+    await until(async () => (await failures(cause)) === before + 1);
+    expect(udpOrigin.datagrams).to.have.length(received);
+    await peer.close();
+  }
+
+  function validate(): ReturnType<typeof validateCommand> {
+    return validateCommand([gateway.files.source], { config: gateway.files.config, strict: true });
+  }
+
+  for (const spec of [{ ipACL: { allow: [OFFICE] } }, { geoIP: { allowCountries: ['DE'] } }])
+    it(`applies ${Object.keys(spec).join()} to the address of the PROXY header, and counts refusals`, async () => {
+      await gateway.edit(site(spec));
+      const [before, connections] = [await failures('address-denied'), origin.peers.length];
+      expect(await reaches(STRANGER)).to.deep.equal([false, false]);
+      expect(await reaches(OFFICE)).to.deep.equal([true, true]);
+      expect(origin.peers).to.have.length(connections + 2);
+      expect(await failures('address-denied')).to.equal(before + 2);
+      await expectDropped('address-denied');
+    });
+
+  it('closes the listeners of a list that cannot be loaded, and keeps what is open', async () => {
+    await gateway.edit(site());
+    await reaches(OFFICE);
+    const [open, session] = [clients.at(-1)!, await UdpPeer.silent()];
+    session.send('?', tcp);
+    await until(() => session.datagrams.length === 1);
+    await gateway.edit(site({ ipACL: { allowFrom: { name: 'absent' } } }));
+    expect(await reaches(OFFICE)).to.deep.equal([false, false]);
+    await expectDropped('address-list-invalid');
+    open.socket.write('?');
+    session.send('?', tcp);
+    await until(() => open.text === 'hi?' && session.datagrams.length === 2);
+    await session.close();
+  });
+
+  it('keeps the listeners open if only a login cannot be applied', async () => {
+    await gateway.edit(site({ authentication: { basic: { usersFrom: { name: 'absent' } } } }));
+    expect((await sendRequest(gateway.ports, { path: '/' })).status).to.equal(500);
+    expect(await reaches(STRANGER)).to.deep.equal([true, true]);
+  });
+
+  it('applies a list that is added before the PROXY header or the ClientHello arrives', async () => {
+    await gateway.edit(site());
+    const [plain, socket] = [connect(tcp, '127.0.0.1'), connect(tls, '127.0.0.1')];
+    await Promise.all([once(plain, 'connect'), once(socket, 'connect')]);
+    socket.write(headerOf(STRANGER, tls));
+    await gateway.edit(site({ ipACL: { allow: [OFFICE] } }));
+    plain.write(headerOf(STRANGER, tcp));
+    const secured = connectTls({ socket, servername: 'db.test', ca: CERTIFICATE.certificate });
+    expect(await Promise.all([plain, secured].map((one) => greeted(new StreamPeer(one))))).to.deep.equal([
+      false,
+      false,
+    ]);
+  });
+
+  it('does not let a deny list for streams replace the login of an exempt path', async () => {
+    const authentication = { ...LOGIN, satisfy: 'any', exceptPaths: ['/'] };
+    await gateway.edit(site({ ipACL: { deny: [STRANGER] }, authentication }));
+    expect([await reaches(OFFICE), await reaches(STRANGER)].flat()).to.deep.equal([true, true, false, false]);
+    expect((await sendRequest(gateway.ports, { path: '/' })).status).to.equal(403);
+  });
+
+  it('names the listeners that a login misses in a note, which passes --strict', async () => {
+    await gateway.edit(site({ authentication: LOGIN }));
+    const { text, exitCode } = validate();
+    expect(text).to.match(/note: .*spec\.authentication.* listeners tcp, udp, tls\n/);
+    expect(exitCode, text).to.equal(0);
+  });
+
+  it('reports a list on a TCP listener as effective, and leaves the other listeners open', async () => {
+    await gateway.edit(site({ ipACL: { allow: [OFFICE] } }, 'tcp'));
+    expect(await reaches(STRANGER)).to.deep.equal([false, true]);
+    expect(validate().text).to.match(/^\d+ objects, no problem\n$/);
+  });
+});
