@@ -239,20 +239,22 @@ function refusalByAge(history: History, fetch: Fetch, exchange: Exchange): strin
   // Requests that waited for the fetch share its response, also if it arrives stale.
   const freshForMs = Math.max(0, lifetimeMs - resource.age * 1000);
   const leastAgeMs = exchange.startedAt - storedBy(fetch);
-  const isReload = ['no-cache', 'max-age=0'].includes(request.cacheControl);
   const allows = (use: StaleUse): boolean => allowsStale(resource, fetch, request, use);
   if (allows('ifError') && hasFailed(history, exchange)) return undefined;
-  if (isReload && leastAgeMs > 0) return 'the client asked for a reload';
-  if (
-    resource.route.freshness === 'maxTTL' &&
-    resource.route.stale !== 'whileRevalidate' &&
-    leastAgeMs > 1000
-  )
-    return 'the response is older than maxTTL';
+  const limit = exceededLimit(resource, request, leastAgeMs);
+  if (limit) return limit;
   if ((lifetimeMs > 0 && leastAgeMs < freshForMs) || allows('whileRevalidate')) return undefined;
   if (lifetimeMs < lifetimeOf(resource) * 1000) return "the policy's lifetime does not hold with credentials";
   if (freshForMs <= 0) return 'the response was never fresh, and the origin did not confirm this request';
   return says(request, 'max-stale') && !forbidsStale(resource) ? undefined : 'the response is stale';
+}
+
+/** These limits hold whatever the response allows. The short `maxTTL` is one second. */
+function exceededLimit({ route }: Resource, request: Request, ageMs: number): string | undefined {
+  if (['no-cache', 'max-age=0'].includes(request.cacheControl) && ageMs > 0)
+    return 'the client asked for a reload';
+  const isLimited = route.freshness === 'maxTTL' && route.stale !== 'whileRevalidate';
+  return isLimited && ageMs > 1000 ? 'the response is older than maxTTL' : undefined;
 }
 
 type StaleUse = 'whileRevalidate' | 'ifError';

@@ -152,7 +152,7 @@ export function planOf(seed: number): Plan {
   );
   const plain = Array.from({ length: POPULAR_OBJECTS }, (_, index) => plainRoute(ROUTES + index));
   const popular = plain.map((route, index) => popularScenario(dice, COLD_OBJECTS + index, route));
-  const logins = LOGINS.map(({ cacheControl: _, ...login }, index): Route => ({
+  const logins = LOGINS.map((login, index): Route => ({
     ...plainRoute(ROUTES + POPULAR_OBJECTS + index),
     ...login,
   }));
