@@ -16,7 +16,8 @@ const MAX_RANGES = 16;
  */
 export function parseRanges(field: string, length: number): readonly ByteRange[] | 'ignored' {
   const spec = /^bytes=(.*)$/i.exec(field)?.[1];
-  if (spec === undefined) return 'ignored';
+  // Some clients send a range with every request. Like nginx, respond with the whole of an empty body.
+  if (spec === undefined || length === 0) return 'ignored';
   const parts = spec.split(',').map(trimOws);
   if (parts.length > MAX_RANGES) return 'ignored';
   const ranges: ByteRange[] = [];
@@ -39,7 +40,7 @@ function parseRange(part: string, length: number): ByteRange | undefined | 'igno
 }
 
 function suffixRange(suffix: number, length: number): ByteRange | undefined {
-  return suffix === 0 || length === 0 ? undefined : { first: Math.max(0, length - suffix), last: length - 1 };
+  return suffix === 0 ? undefined : { first: Math.max(0, length - suffix), last: length - 1 };
 }
 
 /** Overlapping ranges make a response larger than the body. */

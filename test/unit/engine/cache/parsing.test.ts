@@ -164,9 +164,9 @@ describe('parseRanges', () => {
     });
   }
 
-  it('finds nothing in an empty body', () => {
-    expect(parseRanges('bytes=0-', 0)).to.deep.equal([]);
-    expect(parseRanges('bytes=-1', 0)).to.deep.equal([]);
+  it('ignores the ranges of an empty body', () => {
+    expect(parseRanges('bytes=0-', 0)).to.equal('ignored');
+    expect(parseRanges('bytes=-1', 0)).to.equal('ignored');
   });
 });
 
