@@ -1472,8 +1472,8 @@ spec:
                           properties:
                             key:
                               description: Requests that agree on all of these share a decision, unless they lack every listed cookie,
-                                header and parameter. A key without host, method and path suits only a service
-                                that ignores them.
+                                header and parameter, or have cookies but no listed one. A key without host,
+                                method and path suits only a service that ignores them.
                               minItems: 1
                               maxItems: 16
                               x-kubernetes-list-type: atomic

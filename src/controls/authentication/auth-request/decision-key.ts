@@ -21,7 +21,8 @@ export function targetKeyOf(exchange: SnippetExchange): string {
  * Returns the same key for all requests that have these parts in common. The key reveals nothing about them.
  *
  * A request without any of the key's credentials has no key. The service may know its user by something else, as
- * oauth2-proxy does after it has split a large session into cookies with other names.
+ * oauth2-proxy does after it has split a large session into cookies with other names. For the same reason, a request
+ * with only unlisted cookies has no key, even if it has a listed header, which may name just a tenant.
  *
  * @param claims the client's `Proxy-Authorization`, and its values of the headers that the service returns.
  */
@@ -30,8 +31,10 @@ export function decisionKeyOf(
   exchange: SnippetExchange,
   claims: FieldList | undefined,
 ): string | undefined {
-  const credentials = parts.filter(isCredential);
-  if (credentials.length > 0 && !credentials.some((part) => isPresent(part, exchange, claims)))
+  const lacksAll = (listed: readonly RequestPart[]): boolean =>
+    listed.length > 0 && !listed.some((part) => isPresent(part, exchange, claims));
+  if (lacksAll(parts.filter(isCredential))) return undefined;
+  if (exchange.request.fields.has('cookie') && lacksAll(parts.filter(({ type }) => type === 'cookie')))
     return undefined;
   // The service may decide by the claims, which a key that was written without them would not tell apart.
   const values = [...parts.map((part) => valuesOf(part, exchange)), claims?.toFlat() ?? []];

@@ -117,7 +117,7 @@ export const serviceSchema = Type.Optional(
             key: requestPartList(
               ['header', 'cookie', 'query'],
               ['client_ip', 'host', 'method', 'path'],
-              'Requests that agree on all of these share a decision, unless they lack every listed cookie, header and parameter. A key without host, method and path suits only a service that ignores them.',
+              'Requests that agree on all of these share a decision, unless they lack every listed cookie, header and parameter, or have cookies but no listed one. A key without host, method and path suits only a service that ignores them.',
             ),
             durations: Type.Optional(
               atomicList(durations, {

@@ -337,6 +337,12 @@ describe('an authentication service queried about each request', () => {
       'empty credentials': { key: ALL, first: { target: '/?t=', headers: { cookie: 's=', 'x-token': '' } } },
       'a cleared cookie': { key: ALL, first: cookie('s=""') },
       'a split cookie': { key: [COOKIE], first: cookie('s_0=a; s_1=b'), second: {} },
+      'a split cookie beside a shared header': {
+        key: ALL,
+        first: { headers: { cookie: 's_0=a; s_1=b', 'x-token': 'tenant' } },
+        second: { headers: { 'x-token': 'tenant' } },
+      },
+      'a header and no cookies': { key: ALL, first: { headers: { 'x-token': 'a' } }, isShared: true },
       'a repeated cookie': { key: [COOKIE], first: cookie('s=x; s=a'), second: cookie('s=x') },
       'a repeated parameter': { key: [QUERY], first: { target: '/?t=x&t=a' }, second: { target: '/?t=x' } },
       'no identity': { key: [COOKIE], first: cookie('s=x'), identity: [] },
