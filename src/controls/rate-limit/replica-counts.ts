@@ -1,6 +1,7 @@
 import type { PublishedCounts, UnpublishedCount } from './published-counts.js';
 import { publishCounts, publishTimes } from './redis-counts.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
+import { isOffline } from '../../engine/cache/tiers/redis/redis-fault.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { ProblemLog } from '../../engine/cache/tiers/problem-log.js';
 import type { RedisClient } from '../../engine/cache/tiers/redis/create-client.js';
@@ -98,7 +99,9 @@ export class ReplicaCounts {
       this.#client = createClient(this.#options);
       this.#connectedAt = performance.now();
       // The client reconnects by itself.
-      this.#client.on('error', (error) => (this.#lastError = messageOf(error)));
+      this.#client.on('error', (error) => {
+        if (!isOffline(error)) this.#lastError = messageOf(error);
+      });
     }
     const now = performance.now();
     if (this.#client.status === 'ready') {

@@ -85,7 +85,11 @@ const KEYS = {
     }),
   ),
   password: Type.Optional(value(readName, { meaning: 'The password in plaintext. Prefer `password_file`.' })),
-  db: value(integerWithin(0, 65_535), { default: 0, meaning: 'The database number.' }),
+  db: value(integerWithin(0, 65_535), {
+    default: 0,
+    meaning:
+      'The database number. If Redis refuses it, as a cluster does for any but 0, Redis counts as unavailable.',
+  }),
   key_prefix: value(readName, {
     default: 'trickster',
     meaning: 'The prefix of every key. Clusters that share one Redis need different prefixes.',

@@ -98,6 +98,34 @@ describeWithRedis('replicas share a cache by Redis', () => {
     });
   });
 
+  it('in the configured database', async () => {
+    await expectShared({ endpoints: [{ host: '127.0.0.1', port: (await start()).port }], db: 1 });
+  });
+
+  for (const client of ['standard', 'cluster'] as const)
+    it(`but never in database 0 if a ${client} server refuses the configured one`, async () => {
+      const { port } = client === 'cluster' ? await startCluster() : await start('--databases', '1');
+      const [tier, admin] = [
+        tierOf({ client, endpoints: [{ host: '127.0.0.1', port }], db: 1 }),
+        new Redis({ port }),
+      ];
+      const connections = async (): Promise<number> =>
+        Number(/total_connections_received:(\d+)/.exec(await admin.info('stats'))?.[1]);
+      try {
+        const before = await connections();
+        await until(async () => {
+          const writing = tier.write(ADDRESS, { bytes: BYTES, usefulMs: 60_000 });
+          expect(await writing.catch(() => 'failed')).to.equal('failed');
+          return (await connections()) > before + 12;
+        });
+        expect(tier.problem).to.match(/DB index is out of range|SELECT is not allowed/);
+        expect(await admin.dbsize()).to.equal(0);
+      } finally {
+        admin.disconnect();
+        await tier.close();
+      }
+    });
+
   it('that sentinels name', async () => {
     const sentinel = await RedisServer.startSentinel(await start(), folder);
     servers.push(sentinel);

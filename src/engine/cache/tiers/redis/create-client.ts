@@ -12,6 +12,7 @@ export type RedisClient = Redis | Cluster;
 type ConnectionSettings = Pick<
   ClientOptions,
   | 'protocol'
+  | 'db'
   | 'connectTimeout'
   | 'commandTimeout'
   | 'socketTimeout'
@@ -70,7 +71,6 @@ function createSingle(options: RedisOptions): Redis {
   const redis: Redis = new Redis({
     ...commonSettings(options),
     ...(options.client === 'sentinel' ? sentinelSettings(options) : serverSettings(options)),
-    db: options.db,
     enableOfflineQueue: false,
     reconnectOnError: reconnectWhenDemoted(),
     retryStrategy: (times) => {
@@ -78,6 +78,7 @@ function createSingle(options: RedisOptions): Redis {
       return pauseOf(options, times);
     },
   });
+  requireDatabase(redis);
   if (options.client === 'sentinel') watchSentinelCredentials(redis, options);
   return redis;
 }
@@ -104,6 +105,7 @@ function createCluster(options: RedisOptions): Cluster {
   });
   // The client copies its settings once, and then those of a node for each connection to it.
   cluster.on('+node', (node: Redis) => {
+    requireDatabase(node);
     let text = node.options.password;
     Object.defineProperty(node.options, 'password', {
       enumerable: true,
@@ -112,6 +114,13 @@ function createCluster(options: RedisOptions): Cluster {
   });
   reportNodeErrors(cluster);
   return cluster;
+}
+
+/** The client reports a refused SELECT, but would go on in database 0, which may belong to another installation. */
+function requireDatabase(redis: Redis): void {
+  redis.on('error', (error: Error & { readonly command?: { readonly name: string } }) => {
+    if (error.command?.name === 'select') dropConnection(redis);
+  });
 }
 
 /** If an endpoint responds but the nodes that it announces fail, the client starts over without an error event. */
@@ -145,6 +154,7 @@ function commonSettings(options: RedisOptions): ConnectionSettings {
   return {
     // Every server with streams supports RESP 2.
     protocol: 2,
+    db: options.db,
     disableClientInfo: true,
     connectTimeout: connectTimeoutMs,
     commandTimeout: writeTimeoutMs,

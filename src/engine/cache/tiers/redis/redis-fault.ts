@@ -20,6 +20,11 @@ export function describeFault(error: unknown): string {
     : message;
 }
 
+/** The client refuses a command because it has no connection. That says nothing about the cause. */
+export function isOffline(error: unknown): boolean {
+  return messageOf(error).includes('enableOfflineQueue');
+}
+
 export function isCertificateFault(error: unknown): boolean {
   return error instanceof Error && 'code' in error && /CERT(?:_|$)|LEAF_SIGNATURE/.test(String(error.code));
 }

@@ -1,5 +1,4 @@
 import type { Logger } from '../../../../shared/telemetry/logger.js';
-import { messageOf } from '../../../../shared/util/errors.js';
 import type { StoredResponse } from '../../stored-response.js';
 import type { Purge } from '../../stores/purge.js';
 import { MAIN_LOG } from '../log-position.js';
@@ -14,7 +13,7 @@ import { createClient, describeEndpoints, dropConnection, type RedisClient } fro
 import { FetchLocks } from './fetch-locks.js';
 import { PurgeSync } from './purge-sync.js';
 import { RecordSweep } from './record-sweep.js';
-import { describeFault, isCertificateFault, redisFault } from './redis-fault.js';
+import { describeFault, isCertificateFault, isOffline, redisFault } from './redis-fault.js';
 import { RedisKeys } from './redis-keys.js';
 import { RedisRecords } from './redis-records.js';
 
@@ -56,7 +55,7 @@ export class RedisTier implements TierBacking {
     this.#endpoints = describeEndpoints(options);
     this.#client = createClient(options);
     this.#client.on('error', (error: unknown) => {
-      this.#report(UNREACHABLE, error);
+      if (!isOffline(error) || !this.#log.is(UNREACHABLE)) this.#report(UNREACHABLE, error);
     });
     // The commands for one such node of a cluster fail only with "Connection is closed".
     this.#client.on('node error', (error: unknown) => {
@@ -86,7 +85,7 @@ export class RedisTier implements TierBacking {
       },
       onError: (error) => {
         // The subscriber may still be connecting, which is no failure.
-        if (!messageOf(error).includes('enableOfflineQueue')) this.#fail(error);
+        if (!isOffline(error)) this.#fail(error);
       },
     });
     this.#retry = setInterval(() => void this.#retryFailed(), RETRY_MS);
