@@ -369,7 +369,7 @@ export function permitDecoded({ grounds }: ServePermit, decoded: StoredObject): 
 }
 
 /** Whether a response can ever be served without a backend request of its own. If not, no request waits for it. */
-export function isReusable({ terms }: Description, policy: CachePolicy): boolean {
+export function isReusable({ terms }: Description, policy: StalePolicy): boolean {
   if (!isNeverFresh(terms, policy)) return true;
   return graceMs(terms, policy, 'staleWhileRevalidateMs') > 0 && longestUseMs(policy) > 0;
 }

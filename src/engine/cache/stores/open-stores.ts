@@ -1,5 +1,6 @@
 import { messageOf } from '../../../shared/util/errors.js';
-import type { StoredResponse } from '../stored-response.js';
+import { isReusable } from '../sharing/gate.js';
+import { fieldOf, type StoredResponse } from '../stored-response.js';
 import type { LowerTier } from '../tiers/lower-tier.js';
 import { DiskFiles } from '../disk/disk-files.js';
 import { TierLink } from '../tiers/tier-link.js';
@@ -87,7 +88,9 @@ export class TieredStore extends SharedStore {
 
   override replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined {
     const object = super.replace(old, next, since);
-    return old instanceof SharedObject ? this.#keep(old.key, object) : object;
+    if (!(old instanceof SharedObject) || (this.below.isShared && isRecordCurrent(old.response, next)))
+      return object;
+    return this.#keep(old.key, object);
   }
 
   override remove(object: StoredObject): void {
@@ -118,6 +121,23 @@ export class TieredStore extends SharedStore {
     if (object) this.below.keep({ key: key.text, uri: object.response.uri });
     return object;
   }
+}
+
+/** Far below the time for which Redis keeps a stale record. */
+const REWRITE_MS = 60_000;
+const DECIDING_FIELDS = ['cache-control', 'cdn-cache-control', 'etag', 'last-modified'];
+
+/**
+ * A record in Redis is one value, so a new description would take the body with it. A response that every request revalidates
+ * gains nothing from a newer date, and is written again only once in each period, before its record expires.
+ */
+function isRecordCurrent(old: StoredResponse, next: StoredResponse): boolean {
+  return (
+    [old, next].every((response) => !isReusable(response, {}) && !response.terms.isPurged) &&
+    Math.floor(old.arrivedAtMs / REWRITE_MS) === Math.floor(next.arrivedAtMs / REWRITE_MS) &&
+    DECIDING_FIELDS.every((name) => fieldOf(old, name) === fieldOf(next, name)) &&
+    old.tags.join() === next.tags.join()
+  );
 }
 
 function filesOf(link: TierLink, tier: TierOptions): DiskFiles | undefined {

@@ -1,5 +1,8 @@
 import { expect } from 'chai';
-import { openStores } from '../../../../src/engine/cache/stores/open-stores.js';
+import type { StoredResponse } from '../../../../src/engine/cache/stored-response.js';
+import { openStores, TieredStore } from '../../../../src/engine/cache/stores/open-stores.js';
+import { createStoreMemory } from '../../../../src/engine/cache/stores/shared/create-store-memory.js';
+import type { LowerTier } from '../../../../src/engine/cache/tiers/lower-tier.js';
 import { SharedCaches } from '../../../../src/engine/cache/stores/shared/shared-caches.js';
 import { found, store, storedOf } from '../../../support/engine/cache-store-contract.js';
 
@@ -27,5 +30,43 @@ describe('openStores', () => {
     expect(second!.reported.has('large')).to.equal(false);
     expect(shortages).to.deep.equal(['tiny']);
     expect(first!.stores.has('tiny')).to.equal(false);
+  });
+});
+
+describe('a revalidated response', () => {
+  const FRESH = storedOf('k', 1);
+  const NO_CACHE = { ...FRESH, terms: { ...FRESH.terms, alwaysValidate: true } };
+  const NO_LIFETIME = { ...FRESH, terms: { ...FRESH.terms, lifetimeMs: 0 } };
+
+  function isWritten(response: StoredResponse, change: Partial<StoredResponse>, isShared = true): boolean {
+    let writes = 0;
+    const below = { isShared, keep: () => writes++ } as unknown as LowerTier;
+    const memory = createStoreMemory(1_000_000, 1)!;
+    const tiered = new TieredStore({ memory, thread: 0, maxObjectBytes: 1_000 }, below);
+    const old = store(tiered, 'k', { response, body: 'x' })!;
+    const next = { ...response, arrivedAtMs: 59_000, ...change };
+    expect(tiered.replace(old, next, tiered.moment)?.response.arrivedAtMs).to.equal(next.arrivedAtMs);
+    return writes > 1;
+  }
+
+  it('is sent to Redis only once a minute if every request revalidates it', () => {
+    for (const response of [NO_CACHE, NO_LIFETIME])
+      expect([{}, { arrivedAtMs: 60_000 }].map((change) => isWritten(response, change))).to.deep.equal([
+        false,
+        true,
+      ]);
+  });
+
+  it('is written at once if other replicas could serve it, or would treat it differently', () => {
+    expect(isWritten(FRESH, {})).to.equal(true);
+    expect(isWritten({ ...FRESH, terms: { ...NO_LIFETIME.terms, staleWhileRevalidateMs: 1 } }, {})).to.equal(
+      true,
+    );
+    for (const change of [{ terms: FRESH.terms }, { fields: ['etag', '"2"'] }, { tags: ['new'] }])
+      expect(isWritten(NO_CACHE, change), JSON.stringify(change)).to.equal(true);
+  });
+
+  it('is always written to a disk, which keeps the body', () => {
+    expect(isWritten(NO_CACHE, {}, false)).to.equal(true);
   });
 });
