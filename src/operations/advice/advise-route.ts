@@ -10,7 +10,7 @@ import type { Obstacle, RouteAdvice, Savings } from '../management/api/advice.js
 import { percentText } from '../management/api/format.js';
 import { canListHeaders, objectPolicy, seriesPolicy } from './policy-text.js';
 import type { RouteTraffic } from './sample-store.js';
-import { keyUnder, lifetimeUnder, refusalUnder, type Scenario } from './scenario.js';
+import { keyUnder, lacksPublic, lifetimeUnder, refusalUnder, type Scenario } from './scenario.js';
 import { sharingRisk } from './sharing-risk.js';
 import { SimulatedCache } from './simulated-cache.js';
 
@@ -287,6 +287,10 @@ function simulate(
     const { atMs, isReload, hasValidator, digest } = sample;
     const key = keyUnder(scenario, sample);
     if (cache.lookUp(key, atMs) && !isReload) continue;
+    if (lacksPublic(sample)) {
+      if (!isReload) misses.push(sample);
+      continue;
+    }
     const isUnchanged = hasValidator && cache.has(key) && (digest === 0 || digests.get(key) === digest);
     cache.store(key, sample.bytes, atMs + lifetimeUnder(scenario, sample));
     if (digest !== 0) digests.set(key, digest);

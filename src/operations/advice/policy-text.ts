@@ -41,7 +41,7 @@ export function objectPolicy(route: string, scenario: Scenario, samples: readonl
     ...(scenario.ignoresVary && { vary: 'Ignore' }),
   };
   const bypass = {
-    ...(scenario.bypassesCookies && { cookies: ['*'] }),
+    ...(scenario.bypassesCookies ? { cookies: ['*'] } : { requestCookies: 'RequirePublic' }),
     ...(headers.length > 0 && { headers }),
     ...(scenario.ignoresSetCookie && { setCookie: 'Ignore' }),
   };
@@ -49,7 +49,7 @@ export function objectPolicy(route: string, scenario: Scenario, samples: readonl
     ...(Object.keys(key).length > 0 && { key }),
     ...(Object.keys(strip).length > 0 && { strip }),
     ...(scenario.hasDefaultTtl && { freshness: { defaultTTL: `${SUGGESTED_TTL_MS / 1000}s` } }),
-    ...(Object.keys(bypass).length > 0 && { bypass }),
+    bypass,
   });
 }
 

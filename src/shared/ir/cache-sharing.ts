@@ -21,7 +21,7 @@ export interface SharedResponse {
   readonly setsCookie: boolean;
   /** An image, font, style sheet or script. */
   readonly isStatic: boolean;
-  /** It has `public` or `s-maxage`. */
+  /** It has `public`. Next.js sends `s-maxage` for pages behind a login. */
   readonly isPublic: boolean;
   /** Undefined if the backend gives none. */
   readonly lifetimeMs: number | undefined;

@@ -124,6 +124,13 @@ describeWithLoopbackRange('advise', function () {
     });
   }
 
+  it('says in each policy what happens to requests with cookies', () => {
+    const policies = [...advice.values()].flatMap(({ policy }) => policy ?? []);
+    expect(policies).to.have.length.above(2);
+    for (const policy of policies)
+      expect(policy).to.match(/requestCookies: RequirePublic|cookies:\s+- "\*"|headers:\s+- cookie/);
+  });
+
   it('names each obstacle with the gain of its remedy', () => {
     const remedies = (name: Name) =>
       advice.get(name)?.obstacles.flatMap(({ remedy, gain = 0 }) => (gain > 0.1 ? [remedy] : []));

@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import type { TrafficSample } from '../../../shared/ir/traffic-sample.js';
 import { selectorsOf } from '../../cache/keys/vary.js';
 import { initialAge } from '../../cache/semantics/lifetime.js';
-import { isShared, predictTerms, type StoringRules } from '../../cache/sharing/gate.js';
+import { predictTerms, type StoringRules } from '../../cache/sharing/gate.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { RELAY, type TapVerdict } from '../../pipeline/exchange/steps/step-outcome.js';
 import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
@@ -59,7 +59,7 @@ function responseFacts({ status, fields }: ResponseHead, request: Fields, seed: 
   return {
     refusal: type.startsWith('text/event-stream') ? 'stream' : refusalOf(terms, status),
     lifetimeMs,
-    isPublic: isShared(cacheControlOf(fields).directives),
+    isPublic: cacheControlOf(fields).directives.has('public'),
     isDenied: status === 401 || status === 403,
     hasValidator: fields.has('etag') || fields.has('last-modified'),
     setsCookie: fields.has('set-cookie'),

@@ -80,6 +80,16 @@ describe('cache advice', () => {
     });
   });
 
+  it('stores the response to a request with cookies only if it is public, as the printed policy does', () => {
+    const hitRatioOf = (isPublic: boolean, cookies: readonly boolean[]): number => {
+      const samples = cookies.map((hasCookie, atMs) => ({ ...SAMPLE, atMs, hasCookie, isPublic }));
+      return predict(trafficOf(samples), {}, 2 ** 20).hitRatio;
+    };
+    expect(hitRatioOf(true, [true, true])).to.equal(0.5);
+    expect(hitRatioOf(false, [true, true])).to.equal(0);
+    expect(hitRatioOf(false, [false, true])).to.equal(0.5);
+  });
+
   it('counts a revalidation as a hit, as the cache command does, but not as a saved request', () => {
     const traffic = trafficOf(
       [1, 1, 1, 2].map((digest, atMs) => ({ ...SAMPLE, atMs, digest, lifetimeMs: 0, hasValidator: true })),
