@@ -132,7 +132,7 @@ function routingObjects(
     targetRefs: [{ kind: 'HTTPRoute', name: PROXY_NAME }],
     handler: 'proxycache',
     provider,
-    bypass: cookiesRequirePublic ? { requestCookies: 'RequirePublic' } : undefined,
+    bypass: { requestCookies: cookiesRequirePublic ? 'RequirePublic' : 'Allow' },
   };
   const listeners = listenersOf(settings);
   const parentsWith = (protocol: string): readonly object[] =>

@@ -1,11 +1,15 @@
-/** The warnings of `validate` about risky cache settings, each at the policy that has the setting. */
+/** The warnings and notes of `validate` about risky cache settings, each at the policy that has the setting. */
 import { ingressOfRoute } from '../../control-plane/apis/ingress/implied-names.js';
 import { isOfKind } from '../../control-plane/apis/objects.js';
 import type { FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { locate, type TrackedObject } from '../../control-plane/files/tracked-object.js';
 import { checkTricksterCachePolicy } from '../../control-plane/graph/checks/trickster-cache-policy.js';
-import type { CacheSettings } from '../../control-plane/graph/policies/cache-settings.js';
+import {
+  type CacheSettings,
+  handlerOf,
+  isSafeWithCookies,
+} from '../../control-plane/graph/policies/cache-settings.js';
 import { type PolicyTarget, targetKeysOf } from '../../control-plane/graph/policies/policy-target.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
@@ -21,20 +25,24 @@ interface Finding {
   readonly tracked: TrackedObject;
   readonly path: string;
   readonly message: string;
+  readonly severity?: 'note';
 }
 
 /** Checks the merged settings of each rule, because the safeguard may be in another policy than the risk. */
 export function unsafeCaching(state: FilesState, configuration: ProxyConfiguration): readonly FileProblem[] {
   const policies = cachePoliciesOf(state);
   const findings = [
-    ...cachedRulesOf(configuration).flatMap((cached) => checkRule(cached, policies, state)),
+    ...cachedRulesOf(configuration).flatMap((cached) => [
+      ...checkRule(cached, policies, state),
+      ...noteCookies(cached, policies, state),
+    ]),
     ...policies
       .filter((policy) => configuration.routes.length === 0 || lacksTargets(policy, state))
       .flatMap(checkAlone),
   ];
   const distinct = new Map(findings.map((one) => [`${one.tracked.key} ${one.path} ${one.message}`, one]));
-  return [...distinct.values()].map(({ tracked, path, message }) => ({
-    severity: 'warning',
+  return [...distinct.values()].map(({ tracked, path, message, severity }) => ({
+    severity: severity ?? 'warning',
     ...locate(tracked, path),
     path,
     message,
@@ -63,17 +71,49 @@ function cachedRulesOf({ routes, policies }: ProxyConfiguration): readonly Cache
 function checkRule(
   { route, rule, settings }: CachedRule,
   policies: readonly CachePolicyFile[],
-  { objects }: FilesState,
+  state: FilesState,
 ): readonly Finding[] {
   return risksOf(settings, rule).flatMap(({ field, isSetBy, message }) => {
     const candidates = policies.filter((one) => isSetBy(one.settings));
     const source = sourceOf(candidates, route, rule);
     if (source) return [{ tracked: source.tracked, path: `spec.${field}`, message }];
-    const ingress = objects.get(`Ingress/${route.namespace}/${ingressOfRoute(route.name)?.name ?? ''}`);
+    const ingress = ingressOf(route, state);
     return ingress && field === 'responseHeaders'
       ? [{ tracked: ingress, path: HEADERS_ANNOTATION, message }]
       : [];
   });
+}
+
+function ingressOf({ namespace, name }: HttpRoute, { objects }: FilesState): TrackedObject | undefined {
+  return objects.get(`Ingress/${namespace}/${ingressOfRoute(name)?.name ?? ''}`);
+}
+
+const COOKIES_NOTE =
+  'shares responses to requests with cookies unless they are marked private; set bypass.requestCookies in a cache policy to RequirePublic, or to Allow if the backend marks every personal response';
+
+/** The key of a time series has the client's credentials in it. */
+function saysNothingOfCookies(settings: CacheSettings): boolean {
+  const { provider, cookiesRequirePublic, bypassCookies = [] } = settings;
+  const isStated =
+    cookiesRequirePublic !== undefined || bypassCookies.length > 0 || isSafeWithCookies(settings);
+  return handlerOf(settings) === 'proxycache' && provider === undefined && !isStated;
+}
+
+/** The note is at the object that turns caching on. */
+function noteCookies(
+  { route, rule, settings }: CachedRule,
+  policies: readonly CachePolicyFile[],
+  state: FilesState,
+): readonly Finding[] {
+  if (!saysNothingOfCookies(settings)) return [];
+  const enabling = policies.filter((one) => handlerOf(one.settings) === 'proxycache');
+  const policy = sourceOf(enabling, route, rule)?.tracked;
+  const tracked = policy ?? ingressOf(route, state);
+  return tracked ? [cookiesNote(tracked, policy ? 'spec' : 'metadata.annotations')] : [];
+}
+
+function cookiesNote(tracked: TrackedObject, path: string): Finding {
+  return { tracked, path, message: COOKIES_NOTE, severity: 'note' };
 }
 
 function lacksTargets({ targets }: CachePolicyFile, { objects }: FilesState): boolean {
@@ -83,7 +123,10 @@ function lacksTargets({ targets }: CachePolicyFile, { objects }: FilesState): bo
 /** Without its routes, a policy is checked as if no other applied. */
 function checkAlone({ tracked, settings }: CachePolicyFile): readonly Finding[] {
   const risks = settings.handler === 'proxy' ? [] : risksOf(settings);
-  return risks.map(({ field, message }) => ({ tracked, path: `spec.${field}`, message }));
+  return [
+    ...risks.map(({ field, message }) => ({ tracked, path: `spec.${field}`, message })),
+    ...(saysNothingOfCookies(settings) ? [cookiesNote(tracked, 'spec')] : []),
+  ];
 }
 
 const HEADERS_ANNOTATION = 'metadata.annotations["trickstercache.org/response-headers"]';

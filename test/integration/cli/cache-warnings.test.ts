@@ -127,6 +127,43 @@ spec: {ingressClassName: trickster, defaultBackend: {service: {name: web, port: 
     );
   });
 
+  describe('that say nothing about cookies', () => {
+    const notesOf = (...documents: readonly string[]): readonly string[] =>
+      validateCommand(['-'], { standardInput: Buffer.from(documents.join('---')) }).text.match(
+        /(?<=note: )\w+ \S+(?=: .*requests with cookies)/g,
+      ) ?? [];
+
+    it('prints one note, which passes --strict', () => {
+      expect(notesOf(SITE, cached(''))).to.deep.equal(['TricksterCachePolicy default/cache']);
+      const standardInput = Buffer.from(`${SITE}---${cached('')}`);
+      expect(validateCommand(['-'], { standardInput, strict: true }).exitCode).to.equal(0);
+    });
+
+    it('notes a policy without its route, and the annotation of an Ingress', () => {
+      expect(notesOf(cached(''))).to.deep.equal(['TricksterCachePolicy default/cache']);
+      const ingress = `
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: blog, annotations: {trickstercache.org/handler: proxycache}}
+spec: {ingressClassName: trickster, defaultBackend: {service: {name: web, port: {number: 80}}}}
+`;
+      expect(notesOf(SITE.split('---')[2] ?? '', ingress)).to.deep.equal(['Ingress default/blog']);
+    });
+
+    for (const settings of [
+      'bypass: {requestCookies: RequirePublic}',
+      'bypass: {requestCookies: Allow}',
+      'bypass: {cookies: [session]}',
+      'provider: prometheus',
+    ])
+      it(`prints no note with ${settings}, also if that is inherited`, () => {
+        expect(notesOf(SITE, cached(settings))).to.deep.equal([]);
+        expect(notesOf(SITE, policy('all', 'kind: Gateway, name: edge', settings), cached(''))).to.deep.equal(
+          [],
+        );
+      });
+  });
+
   describe('and filters', function () {
     this.timeout(60_000);
     const onBackend = (code: string): string => `export function onBackendResponse(r, request) { ${code} }\n`;

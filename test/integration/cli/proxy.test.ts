@@ -126,7 +126,9 @@ describe('the command line without files', function () {
   it('requires public for requests with cookies, unless --cache-with-cookies is given [extended]', () => {
     const printed = (flag: string): string => command('proxy', '--to', 'app:3000', flag, '--print').stdout;
     expect(printed('--cache')).to.contain('requestCookies: RequirePublic');
-    expect(printed('--cache-with-cookies')).to.contain('handler: proxycache').and.not.contain('bypass');
+    expect(printed('--cache-with-cookies'))
+      .to.contain('handler: proxycache')
+      .and.contain('requestCookies: Allow');
   });
 
   it('exits with 3 if the management port is in use', () => {

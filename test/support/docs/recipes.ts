@@ -89,6 +89,14 @@ async function suppliesLifetime(site: RecipeSite): Promise<void> {
   expect(await fetchesOf(site, site.newPage('unmarked'))).to.equal(1);
 }
 
+/** Roundcube sends personal images with a lifetime and without `private`. */
+async function storesNoMembersPage(site: RecipeSite, host = 'shop.example.com'): Promise<void> {
+  for (const control of ANY_LIFETIME) {
+    const path = site.newPage(control);
+    for (const user of USERS) expect(await site.get(path, { ...user, host }), control).to.equal(user.gets);
+  }
+}
+
 async function keepsOtherPathsClosed(site: RecipeSite): Promise<void> {
   for (const headers of [[], ['cookie: _oauth2_proxy=invalid']]) {
     const atOnce = await Promise.all(['/healthz', '/cart'].map((path) => site.get(path, { headers })));
@@ -110,8 +118,14 @@ const CACHES: readonly Recipe[] = [
   ...[BASIC_CACHE, '../README.md#Install in a cluster', 'guides/rollouts.md#Turn it on'].map((section) => ({
     sections: [section],
     visitors: MEMBERS,
+    check: storesNoMembersPage,
   })),
-  { sections: ['guides/ingress.md#Create an Ingress'], host: 'store.example.com', visitors: MEMBERS },
+  {
+    sections: ['guides/ingress.md#Create an Ingress'],
+    host: 'store.example.com',
+    visitors: MEMBERS,
+    check: (site) => storesNoMembersPage(site, 'store.example.com'),
+  },
   {
     sections: ['guides/caching.md#Raise the hit ratio'],
     visitors: [...MEMBERS, ...KEY_HOLDERS],
