@@ -10,6 +10,7 @@ import { PENDING } from '../../transport/transport.js';
 import type { Coding } from '../query/accepted-codings.js';
 import type { ClientQuery } from '../query/client-query.js';
 import { MIN_PINNED_BYTES, pinBuffers } from '../store/pinned-buffers.js';
+import { zlibOutput } from '../zlib-output.js';
 
 /** A shorter response fits into one packet as it is. */
 const MIN_COMPRESSED_BYTES = 1400;
@@ -119,7 +120,7 @@ const ZSTD = { params: { [constants.ZSTD_c_compressionLevel]: 1 } } as const;
 /** Calls back, at once for a small body. */
 function compress(body: Buffer, coding: Coding, done: (compressed: Buffer) => void): void {
   if (body.length < SMALL_BYTES) {
-    done(coding === 'gzip' ? gzipSync(body, GZIP) : zstdCompressSync(body, ZSTD));
+    done(coding === 'gzip' ? zlibOutput(gzipSync, body, GZIP) : zlibOutput(zstdCompressSync, body, ZSTD));
     return;
   }
   const receive = (error: Error | null, compressed: Buffer): void => {
