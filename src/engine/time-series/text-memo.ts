@@ -11,6 +11,10 @@ export class TextMemo<T> {
     this.#maxEntries = maxEntries;
   }
 
+  has(text: string): boolean {
+    return this.#values.has(text);
+  }
+
   get(text: string, compute: (text: string) => T): T {
     const known = this.#values.get(text);
     if (known !== undefined) return known;

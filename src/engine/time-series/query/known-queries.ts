@@ -1,6 +1,8 @@
 import type { CachePlan } from '../../cache/cache-plan.js';
+import { cacheKeyOf, RecentKeys } from '../../cache/stores/cache-key.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Provider, Reading } from '../provider.js';
+import { unpooledCopy } from '../store/unpooled-copy.js';
 import { TextMemo } from '../text-memo.js';
 import type { ClientQuery, SeriesIdentity } from './client-query.js';
 import { queryRequestOf } from './query-request.js';
@@ -16,9 +18,14 @@ export interface KnownQuery {
 }
 
 const KEPT_QUERIES = 1024;
+const RECENT_REQUESTS = 16_384;
 
-/** Caches parsed queries, because the viewers of a dashboard send the same ones. */
+/**
+ * Caches parsed queries, because the viewers of a dashboard send the same ones. A query is cached at its second request:
+ * those of a single viewer never recur, and would only fill the old generation.
+ */
 export class KnownQueries {
+  readonly #recent = new RecentKeys(RECENT_REQUESTS);
   readonly #plans = new WeakMap<CachePlan, TextMemo<KnownQuery>>();
 
   find(
@@ -26,11 +33,11 @@ export class KnownQueries {
     body: Buffer | undefined,
     requestedAtMs: number,
   ): KnownQuery {
-    const read = (): KnownQuery => ({
-      reading: readQuery(provider, queryRequestOf(exchange, body, requestedAtMs)),
-      times: 0,
+    const read = (form: Buffer | undefined): KnownQuery => ({
+      reading: readQuery(provider, queryRequestOf(exchange, form, requestedAtMs)),
+      times: 1,
     });
-    if (provider.isTimeless !== true) return { ...read(), times: 1 };
+    if (provider.isTimeless !== true) return read(body);
     const { request, context, originalAuthority } = exchange;
     const queries = this.#of(plan);
     // Only the body can contain a line feed.
@@ -43,7 +50,8 @@ export class KnownQueries {
       exchange.cacheDirectives?.filterKey ?? '',
       textOf(exchange, body),
     ].join('\n');
-    const known = queries.get(text, read);
+    if (!queries.has(text) && !this.#recent.isRepeated(cacheKeyOf(text))) return read(body);
+    const known = queries.get(text, () => read(body && unpooledCopy(body)));
     known.times += 1;
     return known;
   }

@@ -6,6 +6,7 @@ import { describeStored, SERIES_VERSION } from '../describe-stored.js';
 import { loadFromTier } from './load-from-tier.js';
 import { decodeBlock, encodeBlock, type SeriesBlock } from './series-block.js';
 import type { JoinedPart, SeriesPart } from './series-part.js';
+import { unpooledCopy } from './unpooled-copy.js';
 
 /** The maximum size of the decoded blocks that a thread caches beside the store, whose memory is slow to read. */
 const NEAR_BYTES = 32 * 1024 * 1024;
@@ -111,15 +112,15 @@ export class BlockStore {
     // The random fraction distinguishes two writes within the same ms.
     const dateMs = this.#now() + Math.random();
     const record = { arrivedAtMs, dateMs, terms, query, fields: [] };
+    // The new version is decoded when it is read, because the next refresh may reach another worker and replace it there.
+    this.#takeNear(blockKey(key, name).text);
     // The first chunk is written last, so a reader that finds it also finds the others.
     for (let chunk = count - 1; chunk >= 0; chunk--) {
       const body = bytes.subarray(chunk * room, (chunk + 1) * room);
       const length = CHUNK_HEAD_BYTES + body.length;
       const writer = store.begin(chunkKey(key, name, chunk), { length, since });
       if (!writer?.write(head) || !writer.write(body)) return;
-      const stored = writer.commit(describeStored(identity, { ...record, length }));
-      if (!stored) return;
-      if (chunk === 0) this.#keepNear(blockKey(key, name).text, decoded(stored, bytes));
+      if (!writer.commit(describeStored(identity, { ...record, length }))) return;
     }
   }
 
@@ -132,7 +133,7 @@ export class BlockStore {
     let count = 1;
     for (let chunk = 0; chunk < count; chunk++) {
       const stored = chunk === 0 ? first : store.lookup(chunkKey(key, name, chunk))[0];
-      const bytes = stored && copyOf(store, stored);
+      const bytes = stored && copyOf(store, stored, unpooledCopy);
       // Evicted, or from another write.
       if (!bytes || (chunks[0] && bytes.compare(chunks[0], 0, CHUNK_HEAD_BYTES, 0, CHUNK_HEAD_BYTES) !== 0))
         return NOTHING;
@@ -193,10 +194,14 @@ function chunkCount(store: CacheStore, first: StoredObject): number {
 }
 
 /** The body of an object, or undefined if it is gone. */
-export function copyOf(store: CacheStore, stored: StoredObject): Buffer | undefined {
+export function copyOf(
+  store: CacheStore,
+  stored: StoredObject,
+  copy = (bytes: Buffer): Buffer => Buffer.from(bytes),
+): Buffer | undefined {
   const leased = store.lease(stored);
   if (!leased) return undefined;
-  const bytes = Buffer.from(leased.subarray(0, stored.response.length));
+  const bytes = copy(leased.subarray(0, stored.response.length));
   store.release(stored, leased);
   return bytes;
 }

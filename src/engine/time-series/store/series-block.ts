@@ -46,7 +46,7 @@ export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Bu
     }),
   }));
   const text = Buffer.from(JSON.stringify(description));
-  const target = Buffer.allocUnsafeSlow(LENGTH_BYTES + text.length + length);
+  const target = Buffer.allocUnsafe(LENGTH_BYTES + text.length + length);
   target.writeUInt32LE(text.length);
   let at = copyBytes(text, target, LENGTH_BYTES);
   for (const { series } of parts)
