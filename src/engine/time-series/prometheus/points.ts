@@ -7,15 +7,26 @@ import type { PointFormat } from '../provider.js';
 
 const OPENING = 0x5b;
 const COMMA = 0x2c;
+const ZERO = 0x30;
+const NINE = 0x39;
 const OPEN_HISTOGRAM = 0x7b;
 const CLOSE_HISTOGRAM = 0x7d;
 
 /** The maximum length of a timestamp, in characters. */
 export const MAX_TIME_LENGTH = 32;
+/** A number with this many digits is exact. */
+const MAX_EXACT_DIGITS = 15;
 
 /** The time in ms of the point that begins at `at`; undefined if none does. */
 export function timeOfPoint(points: Buffer, at: number): number | undefined {
-  const comma = points[at] === OPENING ? points.indexOf(COMMA, at) : -1;
+  if (points[at] !== OPENING) return undefined;
+  // Nearly all timestamps are whole seconds, which need no string.
+  let whole = 0;
+  let end = at + 1;
+  for (let byte = points[end] ?? 0; byte >= ZERO && byte <= NINE; byte = points[++end] ?? 0)
+    whole = whole * 10 + (byte - ZERO);
+  if (points[end] === COMMA && end - at - 1 <= MAX_EXACT_DIGITS) return whole * 1000;
+  const comma = points.indexOf(COMMA, end);
   if (comma < 0 || comma - at - 1 > MAX_TIME_LENGTH) return undefined;
   const seconds = Number(points.toString('latin1', at + 1, comma));
   return Number.isFinite(seconds) ? Math.round(seconds * 1000) : undefined;
@@ -28,8 +39,9 @@ export function lastTime(points: Buffer): number | undefined {
 
 /** The points from one time to another, both included: a view, without commas around it. */
 export function cropPoints(points: Buffer, fromMs: number, toMs: number): Buffer {
-  const start = firstPointFrom(points, fromMs);
-  const end = firstPointFrom(points, toMs + 1);
+  // Most crops cut only one end.
+  const start = (timeOfPoint(points, 0) ?? fromMs) >= fromMs ? 0 : firstPointFrom(points, fromMs);
+  const end = (lastTime(points) ?? Infinity) <= toMs ? points.length : firstPointFrom(points, toMs + 1);
   // A comma precedes the first point that is left out.
   return points.subarray(start, end === points.length ? end : Math.max(start, end - 1));
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 import { BypassTap } from '../../cache/fetch/bypass-tap.js';
 import { cacheUriOf, keyPart } from '../../cache/keys/cache-keys.js';
@@ -68,7 +68,7 @@ export function identityOf({ exchange, plan, store, permit }: ClientQuery, query
 }
 
 function digestOf(text: string): string {
-  return SERIES_KEY_PREFIX + createHash('sha256').update(text).digest('base64url');
+  return SERIES_KEY_PREFIX + hash('sha256', text, 'base64url');
 }
 
 /** Passes an uncacheable query to the backend. Cache-Status gives the reason. */

@@ -11,6 +11,7 @@ const PARAMETER_NAME = /[?&]([^?&=]*)=/g;
 
 /** Names are compared decoded, as the databases and the cache keys read them. */
 export function hasCredentialParameter(path: string): boolean {
+  if (!path.includes('?') && !path.includes('&')) return false;
   return [...path.matchAll(PARAMETER_NAME)].some(([, name = '']) =>
     CREDENTIAL_PARAMETERS.has(unescape(name)),
   );
