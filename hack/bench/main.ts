@@ -6,7 +6,7 @@
  * ROUNDS (4), SECONDS_EACH (3) and WARM_SECONDS (4) are the effort; `production` and `rollout` have their own, and RATE is their
  * requests per second. CONTENDERS limits who takes part, TRANSPORT chooses the product's, and
  * BASELINE=DIRECTORY has another build of the product (a `dist`) take part as `baseline`.
- * `series-refresh` has a fixed effort and its own report, `build/bench/series-refresh.md`.
+ * `series-refresh` takes half an hour, and has its own report, `build/bench/series-refresh.md`.
  * With INTERLEAVE=1 contenders whose CPU time is compared take short turns within each round.
  */
 import { writeFileSync } from 'node:fs';

@@ -44,7 +44,7 @@ function insert(port: number, metrics: readonly object[]): Promise<void> {
   return post(port, '/api/v1/otlp/v1/metrics', body, 'application/json');
 }
 
-export function currentPrometheus(): Promise<string> {
+function currentPrometheus(): Promise<string> {
   return goProgram({
     name: 'github.com/prometheus/prometheus/cmd/prometheus',
     version: 'v0.316.0',

@@ -1,6 +1,7 @@
 /**
- * A generated cluster, and the requests that Grafana sends for a dashboard of it. The mix is that of popular Kubernetes
- * dashboards: of 34 requests, 18 are range queries, 10 instant queries, 5 for exemplars and one for label values.
+ * A generated cluster, and the requests that Grafana sends for its dashboards. The mix is that of popular Kubernetes
+ * dashboards, where most panels show one hour of a few series: of 118 requests, 54 are range queries, 46 instant queries,
+ * 17 for exemplars and one for label values.
  */
 const HOUR = 3600;
 const SCRAPE_SECONDS = 15;
@@ -17,6 +18,8 @@ const PODS = labelled(60, (pod) => `namespace="team-${pod % 6}",node="node-${pod
 const MODES = ['idle', 'user', 'system', 'iowait'];
 const BOUNDS = ['0.01', '0.1', '0.5', '1', '5', '+Inf'];
 
+const SERVICE_METRICS = labelled(12, (metric) => `service_operation_${metric}_total`);
+
 /** The metrics of the host have a day of history more than the others. */
 const METRICS: Readonly<Record<string, readonly string[]>> = {
   host_cpu_seconds_total: MODES.flatMap((mode) => labelled(2, (cpu) => `cpu="${cpu}",mode="${mode}"`)),
@@ -25,6 +28,12 @@ const METRICS: Readonly<Record<string, readonly string[]>> = {
   pod_cpu_seconds_total: PODS,
   pod_memory_bytes: PODS,
   pod_sent_bytes_total: PODS,
+  ...Object.fromEntries(
+    SERVICE_METRICS.map((name) => [
+      name,
+      labelled(4, (pod) => `instance="10.0.0.${pod}:9153",job="service"`),
+    ]),
+  ),
   request_seconds_bucket: BOUNDS.flatMap((bound) =>
     labelled(5, (handler) => `handler="/${handler}",le="${bound}"`),
   ),
@@ -62,15 +71,23 @@ const OF_A_DAY = [
   'host_memory_bytes{kind="cached"}',
   'rate(host_disk_bytes_total[5m])',
 ];
-const WITH_EXEMPLARS = [...usage('namespace'), ...LATENCIES];
+const ofService = (queryOf: (selector: string) => string): readonly string[] =>
+  SERVICE_METRICS.map((name) => queryOf(`${name}{job="service",instance=~".+"}`));
+const RATES = ofService((selector) => `sum(rate(${selector}[1m]))`);
+const WITH_EXEMPLARS = [...usage('namespace'), ...LATENCIES, ...RATES];
 const OF_AN_HOUR = [
   ...WITH_EXEMPLARS,
+  ...ofService((selector) => `sum by (instance) (rate(${selector}[1m]))`),
+  ...ofService((selector) => `max(increase(${selector}[5m]))`),
   ...usage('pod', TEAM),
   ...usage('node').map((query, index) => (index > 0 ? `sort_desc(${query})` : query)),
 ];
 const INSTANT = [
   ...usage('namespace'),
   ...usage('pod', TEAM),
+  ...RATES,
+  ...ofService((selector) => `sum by (instance) (${selector})`),
+  ...ofService((selector) => `count(${selector})`),
   'count(pod_memory_bytes)',
   'count(count by (cpu) (host_cpu_seconds_total))',
   'sum(host_memory_bytes)',
