@@ -28,7 +28,7 @@ const DEFINITION = `
     repeated HeaderValueOption headers = 2; repeated string headers_to_remove = 5;
     repeated HeaderValueOption response_headers_to_add = 6; repeated QueryParameter query_parameters_to_set = 7;
   }
-  message CheckResponse { Status status = 1; Denied denied_response = 2; Ok ok_response = 3; fixed64 later = 99; }
+  message CheckResponse { Status status = 1; Denied denied_response = 2; Ok ok_response = 3; Denied error_response = 5; fixed64 later = 99; }
 `;
 
 const { root } = protobuf.parse(DEFINITION);

@@ -133,10 +133,24 @@ describe('external authorization over gRPC', () => {
     });
   });
 
-  it("replaces a client's request ID", async () => {
-    await run(new FakeExchange({ headers: { 'x-request-id': 'forged' } }));
-    expect(seen?.attributes.request.http.headers['x-request-id']).to.match(/^[0-9a-f]{32}$/);
-  });
+  for (const trusted of [false, true])
+    it(`gives the backend the request ID and x-envoy headers that the service saw, from ${trusted ? 'a trusted proxy' : 'a client'}`, async () => {
+      const headers = { 'x-request-id': 'forged', 'x-envoy-internal': 'true', 'x-envoy-original-path': '/a' };
+      const exchange = new FakeExchange({ headers }, { context: { remoteAddress: '192.0.2.7', trusted } });
+      await run(exchange);
+      const checked = Object.entries(seen?.attributes.request.http.headers ?? {});
+      const { 'x-request-id': id, ...others } = fieldsOf(exchange.request.fields);
+      expect(checked.filter(([name]) => !name.startsWith(':'))).to.have.deep.members(
+        Object.entries(fieldsOf(exchange.request.fields)),
+      );
+      expect(id).to.match(trusted ? /^forged$/ : /^[0-9a-f]{32}$/);
+      expect(
+        Object.fromEntries(Object.entries(others).filter(([name]) => name.includes('envoy'))),
+      ).to.deep.equal({
+        'x-envoy-external-address': '192.0.2.7',
+        ...(trusted && { 'x-envoy-original-path': '/a' }),
+      });
+    });
 
   it('tells only the allowed headers', async () => {
     const exchange = new FakeExchange({ headers: { authorization: 'x', cookie: 'secret', 'x-token': 't' } });
@@ -161,6 +175,9 @@ describe('external authorization over gRPC', () => {
             headerOf('x-tag', 'three', { append: { value: true } }),
             headerOf('x-if-absent', 'new', { appendAction: 1 }),
             headerOf('x-if-there', 'new', { appendAction: 3 }),
+            headerOf('x-late', 'appended', { append: { value: true } }),
+            headerOf('x-late', 'set'),
+            headerOf('cookie', 'set and removed'),
             headerOf('host', 'evil.test'),
           ],
           headersToRemove: ['Cookie', 'host'],
@@ -171,8 +188,12 @@ describe('external authorization over gRPC', () => {
     const exchange = new FakeExchange({ headers });
     const { responseSteps } = await run(exchange);
     expect(fieldsOf(exchange.request.fields)).to.deep.equal({
-      'x-tag': 'one | two | three',
-      'x-if-absent': 'old',
+      'x-envoy-external-address': exchange.client.address,
+      'x-request-id': seen?.attributes.request.http.id,
+      'x-tag': 'one,two,three',
+      'x-late': 'set,appended',
+      'x-if-absent': 'new',
+      'x-if-there': 'new',
       'x-user': 'alice',
     });
     const head = new PlainResponseHead(200, new FieldList(['set-cookie', 'own=1']));
@@ -198,7 +219,11 @@ describe('external authorization over gRPC', () => {
     const exchange = new FakeExchange();
     await run(exchange);
     expect([exchange.proceeded, exchange.status, exchange.body]).to.deep.equal([0, 401, 'who are you?']);
-    expect(exchange.sent).to.deep.equal({ 'www-authenticate': 'Basic', 'content-length': '12' });
+    expect(exchange.sent).to.deep.equal({
+      'www-authenticate': 'Basic',
+      'content-type': 'text/plain',
+      'content-length': '12',
+    });
   });
 
   const denials: readonly (readonly [string, Readonly<Record<string, unknown>>, number])[] = [
@@ -207,6 +232,9 @@ describe('external authorization over gRPC', () => {
     ['without a status, but with a denial', { deniedResponse: { status: { code: 429 } } }, 429],
     ['that says OK as well', { status: { code: 0 }, deniedResponse: {} }, 403],
     ['that says nothing', {}, 403],
+    ['with an error', { status: { code: 13 }, errorResponse: { status: { code: 503 } } }, 503],
+    ['with an error without a status', { status: { code: 13 }, errorResponse: {} }, 403],
+    ['with an error that says OK as well', { status: { code: 0 }, errorResponse: {} }, 403],
   ];
   for (const [title, response, status] of denials) {
     it(`denies at a response ${title}`, async () => {

@@ -131,7 +131,7 @@ function verdictOn(
 ): Promise<Verdict> | undefined {
   if (!grant) return undefined;
   const request = edit(grant);
-  if (grant.authorization.isSame(grant.request, request)) return verdictOn(exchange, later, edit);
+  if (grant.authorization.isSame(exchange, grant.request, request)) return verdictOn(exchange, later, edit);
   return Promise.resolve(grant.authorization.check(exchange, request)).then((verdict) => {
     if (exchange.closed) return CLIENT_LEFT;
     if (!verdict.allowed) {

@@ -118,10 +118,11 @@ export function decodeCheckResponse(bytes: Buffer): AuthorizedChanges | Denial |
   const status = messageIn(fields, 1);
   const denied = messageIn(fields, 2);
   const ok = messageIn(fields, 3);
-  if (status === 'broken' || denied === 'broken' || ok === 'broken') return undefined;
+  const error = messageIn(fields, 5);
+  if (status === 'broken' || denied === 'broken' || ok === 'broken' || error === 'broken') return undefined;
   const isOkStatus = status ? numberIn(status, 1) === 0 : ok !== undefined;
-  const hasErrorResponse = lastOf(fields, 5) !== undefined;
-  return isOkStatus && !denied && !hasErrorResponse ? allowance(ok ?? []) : denial(denied ?? []);
+  const refusal = error ?? denied;
+  return isOkStatus && !refusal ? allowance(ok ?? []) : denial(refusal ?? []);
 }
 
 function allowance(ok: readonly ProtoField[]): AuthorizedChanges | undefined {
@@ -133,7 +134,15 @@ function allowance(ok: readonly ProtoField[]): AuthorizedChanges | undefined {
   const requestHeadersToRemove = ok
     .filter(({ field }) => field === 5)
     .map(({ bytes }) => textOf(bytes).toLowerCase());
-  return { allowed: true, requestHeaders, requestHeadersToRemove, responseHeaders };
+  return {
+    allowed: true,
+    // Envoy ignores `append_action` for the request, so a client's value never stays in place of the service's.
+    requestHeaders: requestHeaders.map((one) =>
+      one.action === 'append' ? one : { ...one, action: 'overwrite' },
+    ),
+    requestHeadersToRemove,
+    responseHeaders,
+  };
 }
 
 function denial(denied: readonly ProtoField[]): Denial | undefined {

@@ -13,6 +13,7 @@ import { changedHeaders } from '../../exchange/steps/request-edits.js';
 import type { StepOutcome } from '../../exchange/steps/step-outcome.js';
 import type { UpstreamTarget } from '../../exchange/backend/upstream.js';
 import type { AuthExchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
 import { GrpcAuthorization } from './grpc-authorization.js';
 import { HttpAuthorization } from './http-authorization.js';
@@ -20,6 +21,8 @@ import { HttpAuthorization } from './http-authorization.js';
 export interface AuthorizationService extends Authenticator {
   /** @param request replaces that of the exchange. */
   authenticate(exchange: AuthExchange, request?: RequestHead): Verdict | Promise<Verdict>;
+  /** Replaces the headers that the service never gets as they were sent. Applying it twice changes nothing. */
+  readonly sanitize?: (exchange: AuthExchange, fields: Fields) => void;
 }
 
 export function authorizationService(
@@ -77,7 +80,7 @@ export class ExternalAuthorization implements RequestStep {
   check(exchange: AuthExchange, request: RequestHead): Verdict | Promise<Verdict> {
     if (exchange.closed) return CLIENT_LEFT;
     const earlier = this.#verdicts.get(exchange) ?? [];
-    const known = earlier.find(([checked]) => this.isSame(checked, request));
+    const known = earlier.find(([checked]) => this.isSame(exchange, checked, request));
     if (known) return known[1];
     const verdict = this.#service.authenticate(exchange, request);
     this.#verdicts.set(exchange, [...earlier, [request, verdict]]);
@@ -89,10 +92,17 @@ export class ExternalAuthorization implements RequestStep {
   }
 
   /** Whether the service cannot distinguish two requests. */
-  isSame(a: RequestHead, b: RequestHead): boolean {
+  isSame(exchange: AuthExchange, a: RequestHead, b: RequestHead): boolean {
+    const { sanitize } = this.#service;
+    const seen = ({ fields }: RequestHead): Fields => {
+      if (!sanitize) return fields;
+      const copy = fields.toList();
+      sanitize(exchange, copy);
+      return copy;
+    };
     return (
       (['method', 'scheme', 'authority', 'path'] as const).every((part) => a[part] === b[part]) &&
-      !changedHeaders(a.fields, b.fields).some((name) => receivesHeader(this.filter, name))
+      !changedHeaders(seen(a), seen(b)).some((name) => receivesHeader(this.filter, name))
     );
   }
 

@@ -79,16 +79,18 @@ export class GrpcAuthorization implements Authenticator {
       if (unavailable) done(failed({ status: unavailable.status, detail: unavailable.reason }));
     });
     if (exchange.closed) return CLIENT_LEFT;
-    return 'detail' in result ? result : toAdmission(request.fields, result);
+    return 'detail' in result ? result : toAdmission(exchange, request.fields, result);
   }
+
+  /** As in Envoy, neither the service nor the backend gets a client's `x-envoy-*` or request ID. */
+  readonly sanitize = sanitize;
 
   #allowedHeaders(fields: Fields): ReadonlyMap<string, string> {
     const headers = new Map<string, string>();
     fields.forEach((name, value) => {
       if (!receivesHeader(this.#filter, name)) return;
       const before = headers.get(name);
-      // RFC 9110 section 5.3; RFC 9113 section 8.2.3 for cookies.
-      headers.set(name, before === undefined ? value : `${before}${name === 'cookie' ? '; ' : ','}${value}`);
+      headers.set(name, before === undefined ? value : joined(name, [before, value]));
     });
     return headers;
   }
@@ -97,18 +99,29 @@ export class GrpcAuthorization implements Authenticator {
 /** Envoy never takes these from its peer, and a trusted load balancer passes on the values of its clients. */
 const SET_BY_ENVOY = /^x-envoy-(?:internal|external-address|auth-partial-body)$/;
 
-/** The headers as Envoy would report them: with those that the codecs consume, and without a client's `x-envoy-*`. */
-function envoyFields(exchange: AuthExchange, request: RequestHead): Fields {
-  const { client, context, credentials } = exchange;
-  const flat = ['x-envoy-external-address', client.address];
-  if (request.upgrade !== '') flat.push('connection', 'Upgrade', 'upgrade', request.upgrade);
-  if (request.acceptsTrailers) flat.push('te', 'trailers');
-  fieldsForService(request, credentials).forEach((name, value) => {
-    const isForged = context.trusted ? SET_BY_ENVOY.test(name) : name.startsWith('x-envoy-');
-    if (!isForged) flat.push(name, value);
+function sanitize(exchange: AuthExchange, fields: Fields): void {
+  const { client, context } = exchange;
+  const forged: string[] = [];
+  fields.forEach((name) => {
+    if (context.trusted ? SET_BY_ENVOY.test(name) : name.startsWith('x-envoy-')) forged.push(name);
   });
-  const fields = new FieldList(flat);
+  for (const name of forged) fields.remove(name);
+  fields.set('x-envoy-external-address', client.address);
   if (!context.trusted || !fields.has('x-request-id')) fields.set('x-request-id', checkIdOf(exchange));
+}
+
+/** The headers as Envoy would report them, with those that the codecs consume. */
+function envoyFields(exchange: AuthExchange, request: RequestHead): Fields {
+  const fields = new FieldList();
+  if (request.upgrade !== '') {
+    fields.add('connection', 'Upgrade');
+    fields.add('upgrade', request.upgrade);
+  }
+  if (request.acceptsTrailers) fields.add('te', 'trailers');
+  fieldsForService(request, exchange.credentials).forEach((name, value) => {
+    fields.add(name, value);
+  });
+  sanitize(exchange, fields);
   return fields;
 }
 
@@ -194,18 +207,30 @@ class GrpcCall extends ServiceCall {
     } else {
       const fields = new FieldList();
       change(fields, response.headers);
+      if (response.body.length > 0 && !fields.has('content-type')) fields.add('content-type', 'text/plain');
       this.#done(denied({ status: response.status, fields, body: response.body }));
     }
   }
 }
 
-function toAdmission(request: Fields, changes: AuthorizedChanges): Admission {
+/** RFC 9110 section 5.3; RFC 9113 section 8.2.3 for cookies. */
+function joined(name: string, values: readonly string[]): string {
+  return values.join(name === 'cookie' ? '; ' : ',');
+}
+
+function toAdmission(exchange: AuthExchange, request: Fields, changes: AuthorizedChanges): Admission {
   const { requestHeaders, requestHeadersToRemove, responseHeaders } = changes;
-  const overwritten = requestHeaders.filter(({ action }) => action === 'overwrite').map(({ name }) => name);
+  const forwardable = requestHeaders.filter(({ name }) => isForwardable(name));
+  // Envoy's order: it sets headers, then appends to them, and then removes them.
   const editRequest = (fields: Fields): void => {
-    for (const name of forwardableNames([...requestHeadersToRemove, ...overwritten]))
+    sanitize(exchange, fields);
+    for (const { name, value } of forwardable.filter(({ action }) => action !== 'append')) {
       removeEverySpelling(fields, name);
-    change(fields, requestHeaders);
+      fields.add(name, value);
+    }
+    for (const { name, value } of forwardable.filter(({ action }) => action === 'append'))
+      fields.set(name, joined(name, [...fields.getAll(name), value]));
+    for (const name of forwardableNames(requestHeadersToRemove)) removeEverySpelling(fields, name);
   };
   // The service may append to a header, so the identity is known only from the result.
   const edited = request.toList();

@@ -187,8 +187,8 @@ describe('verdicts of ext_authz', () => {
     ['nothing', {}, 'overwrite'],
     ['append', { append: { value: true } }, 'append'],
     ['append: false', { append: { value: false }, appendAction: 1 }, 'overwrite'],
-    ['append_action 1', { appendAction: 1 }, 'add-if-absent'],
-    ['append_action 3', { appendAction: 3 }, 'overwrite-if-exists'],
+    ['append_action 1', { appendAction: 1 }, 'overwrite'],
+    ['append_action 3', { appendAction: 3 }, 'overwrite'],
     ['an unknown append_action', { appendAction: 9 }, 'overwrite'],
   ] as const) {
     it(`change a header of the request as requested: ${title}`, () => {
