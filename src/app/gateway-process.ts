@@ -18,6 +18,8 @@ import { readUsableControls } from '../options/access-controls/read-usable-contr
 import { ClassSessionKeys } from '../control-plane/secrets/class-session-keys.js';
 import { connectFiles } from './environment/connect-files.js';
 import { readDefaultCertificate } from '../control-plane/secrets/default-certificate.js';
+import { replicaName } from './environment/replica-name.js';
+import { awaitShutdownDelay } from './shutdown-delay.js';
 import { DemoOrigin } from './demo-origin.js';
 import { failingBackendEvents } from '../control-plane/status/failing-backends.js';
 import { openManagementPort, openMetricsPort } from './management-port.js';
@@ -276,9 +278,18 @@ export class GatewayProcess {
     this.#diskCatchUp.stop();
     const acmeStopped = this.#acme?.stop();
     this.#logger.info({}, 'draining');
-    const clock = this.#container.get(TOKENS.Clock);
-    if (shutdownDelayMs > 0) engine.bus.publish(SHUTDOWN_BEGUN, { delayMs: shutdownDelayMs });
-    await clock.sleep(shutdownDelayMs, immediately);
+    await awaitShutdownDelay(
+      {
+        delayMs: shutdownDelayMs,
+        clock: this.#container.get(TOKENS.Clock),
+        self: replicaName(),
+        replicas: this.#environment.replicas,
+        handOver: (delayMs) => {
+          engine.bus.publish(SHUTDOWN_BEGUN, { delayMs });
+        },
+      },
+      immediately,
+    );
     if (!immediately.aborted) {
       await Promise.race([engine.drain(drainTimeoutMs), once(immediately, 'abort')]);
     }

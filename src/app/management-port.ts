@@ -1,5 +1,3 @@
-import { hostname } from 'node:os';
-
 import type { Container } from 'inversify';
 
 import type { PassOutcome } from '../control-plane/aggregation/control-pass.js';
@@ -35,6 +33,7 @@ import type { CachePurger } from '../shared/ir/purge-request.js';
 import { openThreadedPort } from './management-thread/open-threaded-port.js';
 import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
 import { RuleFailures } from '../operations/diagnostics/rule-failures.js';
+import { replicaName } from './environment/replica-name.js';
 
 /** The state of the process that the management port shows. */
 export interface ProcessState extends Pick<ManagementView, 'readiness' | 'statuses'> {
@@ -62,7 +61,7 @@ export async function openManagementPort(
   const observations = new WafObservations(engine.bus, state.outcome);
   const diagnostics = createDiagnostics(container, state, firewall);
   const history = new TrafficHistory(() => trafficTotals(engine), clock);
-  const name = process.env['POD_NAME'] ?? hostname();
+  const name = replicaName();
   const [version, startedAtMs] = [productVersion(), clock.now()];
   const server = await ManagementServer.listen({
     address: options.address,

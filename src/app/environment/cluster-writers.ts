@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
+
 import type { Observable } from 'rxjs';
 
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
@@ -34,6 +35,7 @@ import { tracedClient } from '../../control-plane/status/traced-client.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import type { OutcomeWriters } from './environment.js';
+import { replicaName } from './replica-name.js';
 
 /** Writes to the API server while this replica leads, and nothing before. */
 export class ClusterWriters implements OutcomeWriters {
@@ -97,7 +99,7 @@ export class ClusterWriters implements OutcomeWriters {
           statuses,
           findKind: () => discovery.find('CachePurge'),
           leadership$,
-          replica: process.env['POD_NAME'] ?? hostname(),
+          replica: replicaName(),
           replicas: async () => options.publishedService && replicaNames(client, options.publishedService),
           recorder: this.#recorder,
           clock,

@@ -1,5 +1,3 @@
-import { hostname } from 'node:os';
-
 import { EMPTY, map, merge, combineLatest, shareReplay, startWith } from 'rxjs';
 
 import type { Kind } from '../../control-plane/apis/kinds.js';
@@ -28,6 +26,7 @@ import { apiProblem, type Environment, type ObjectSources } from './environment.
 import { RolloutCheck } from './rollout-check.js';
 import { PurgeTimes } from '../../control-plane/purges/purge-times.js';
 import { listReplicas } from '../../control-plane/purges/replica-names.js';
+import { replicaName } from './replica-name.js';
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
 export function connectCluster(connection: ClusterConnection, client = httpClient(connection)): Environment {
@@ -44,7 +43,7 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
     metrics,
   });
   const replicas = async () => options.publishedService && listReplicas(client, options.publishedService);
-  const rollout = new RolloutCheck(process.env['POD_NAME'] ?? hostname(), replicas);
+  const rollout = new RolloutCheck(replicaName(), replicas);
   const writers = new ClusterWriters(connection, access);
   return {
     sources: clusterSources(connection, access, writers),

@@ -50,7 +50,7 @@ export const managementSection = section(
       default: '0s',
       isLive: true,
       meaning:
-        'After SIGTERM, how long the process reports unready but still accepts connections. HTTP clients are asked in turn to reconnect.',
+        'After SIGTERM, how long the process reports unready but still accepts connections. HTTP clients are asked in turn to reconnect, unless no other pod of `kubernetes.published_service` is ready. Without that Service, leave it at 0 for a single instance.',
     }),
     shutdown_drain_timeout: value(readDuration, {
       default: '30s',

@@ -1,0 +1,60 @@
+import { expect } from 'chai';
+
+import { awaitShutdownDelay, type ShutdownDelay } from '../../../src/app/shutdown-delay.js';
+import type { Replica } from '../../../src/control-plane/purges/replica-names.js';
+import { ManualClock } from '../../support/manual-clock.js';
+
+const SELF: Replica = { name: 'self', address: '10.0.0.1' };
+const READY: Replica = { name: 'other', address: '10.0.0.2' };
+const UNREADY: Replica = { ...READY, isUnready: true };
+
+/** Returns each list once, and the last one from then on. */
+function lists(...results: readonly (readonly Replica[] | Error | undefined)[]): ShutdownDelay['replicas'] {
+  let calls = 0;
+  return () => {
+    const result = results[Math.min(calls++, results.length - 1)];
+    return result instanceof Error ? Promise.reject(result) : Promise.resolve(result);
+  };
+}
+
+describe('a shutdown delay of 15 s', () => {
+  for (const [title, replicas, expected] of [
+    ['hands over in a rollout of one replica', lists([{ ...SELF, isUnready: true }, READY]), [15_000]],
+    ['keeps the clients of the only replica, which is still listed as ready', lists([SELF]), []],
+    ['keeps the clients while the other replica is not ready', lists([SELF, UNREADY]), []],
+    ['keeps the clients if a later list fails', lists([SELF], new Error('refused')), []],
+    ['hands over once a replacement is ready', lists([SELF], [UNREADY], [UNREADY], [READY]), [12_000]],
+    ['hands over without a cluster', undefined, [15_000]],
+    ['hands over if the replicas are unknown', lists(undefined), [15_000]],
+    ['hands over if the list is forbidden', lists(new Error('403')), [15_000]],
+    ['hands over if the API server hangs', () => new Promise<never>(() => undefined), [14_000]],
+  ] as const)
+    it(title, async () => {
+      const clock = new ManualClock();
+      const handovers: number[] = [];
+      let isOver = false;
+      const delay = {
+        delayMs: 15_000,
+        clock,
+        self: 'self',
+        replicas,
+        handOver: (ms: number) => handovers.push(ms),
+      };
+      void awaitShutdownDelay(delay, new AbortController().signal).then(() => (isOver = true));
+      await clock.advance(14_999);
+      expect(isOver).to.equal(false);
+      await clock.advance(1);
+      expect([isOver, handovers, clock.sleeping]).to.deep.equal([true, expected, 0]);
+    });
+
+  it('ends at a second signal while it waits for a replacement', async () => {
+    const [clock, signal] = [new ManualClock(), new AbortController()];
+    const handOver = (): never => expect.fail('no replica can take over');
+    const delay = { delayMs: 15_000, clock, self: 'self', replicas: lists([SELF]), handOver };
+    const ended = awaitShutdownDelay(delay, signal.signal);
+    await clock.advance(1_500);
+    signal.abort();
+    await ended;
+    expect(clock.sleeping).to.equal(0);
+  });
+});
