@@ -56,6 +56,7 @@ export class FakeQuicConnection implements QuicConnection {
   readonly control = new FakeQuicStream(3);
   closeCode: number | undefined;
   isAbandoned = false;
+  mayBeBlocked = false;
   wakes = 0;
 
   acceptStream(): QuicStream | undefined {

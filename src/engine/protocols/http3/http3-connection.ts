@@ -9,6 +9,7 @@ import type { DownstreamContext } from '../../pipeline/exchange/downstream/downs
 import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
 import { MAX_HEADER_LENGTH } from '../http2/header-assembler.js';
 import type { QuicConnection, QuicHandler, QuicStream } from '../quic/quic.js';
+import { MARK, quicLease, roomBelow } from '../quic/quic-memory.js';
 import { ControlStreams } from './control-streams.js';
 import { ERROR, frame, GOAWAY, SETTINGS, varints } from './frames.js';
 import { decodeSection } from './qpack/section-decoder.js';
@@ -21,6 +22,10 @@ import { Http3RequestStream, type RequestHost } from './request-stream.js';
  */
 export const MAX_WASTED_REQUESTS = 1000;
 const WASTED_PER_MS = 0.1;
+/** How many requests may be open beyond `maxConcurrentStreams`. See `#hasRoom`. */
+export const MAX_EXTRA_REQUESTS = 1000;
+/** What each of those counts for: the chunk of its body that a slow backend has not accepted. */
+const EXTRA_REQUEST_BYTES = 64 * 1024;
 /** Time after GOAWAY and the last response, for the client to read them and close the connection itself. */
 const LINGER_MS = 500;
 /** How long a client has to acknowledge GOAWAY. */
@@ -49,6 +54,7 @@ export class Http3Connection implements QuicHandler, RequestHost {
     this.fail(code);
   });
   readonly #requests = new Set<Http3RequestStream>();
+  readonly #extraMemory = quicLease();
   #nextRequestId = 0;
   #wasted = 0;
   /** `announced`: new requests may still be in transit. `final`: the client has been sent the last stream ID. */
@@ -97,6 +103,8 @@ export class Http3Connection implements QuicHandler, RequestHost {
     for (const request of this.#requests) request.onClock(now);
     if (this.#control?.isStopped) this.fail(ERROR.closedCriticalStream);
     this.#refill(now);
+    // Other connections may have freed the memory for an extra request.
+    if (this.#extraRequests >= 0 && this.#hasRoom()) this.#quic.wake();
     if (this.#deliveredBytes > 0) {
       const readMs = this.#deliveredBytes / SLOW_READER.bytesPerMs;
       this.#readBy = Math.min(Math.max(this.#readBy, now) + readMs, now + SLOW_READER.maxMs);
@@ -168,6 +176,7 @@ export class Http3Connection implements QuicHandler, RequestHost {
 
   forget(request: Http3RequestStream, isWasted: boolean): void {
     this.#requests.delete(request);
+    this.#chargeExtraRequests();
     this.#count(isWasted);
     if (!isWasted) this.#deliveredBytes += request.responseBytes;
     this.wake(request);
@@ -214,12 +223,7 @@ export class Http3Connection implements QuicHandler, RequestHost {
 
   /** Streams beyond the limits wait in the transport, which gives the client no credit for more. */
   #acceptStreams(): void {
-    const { maxConcurrentStreams } = this.context.settings;
-    while (
-      !this.#isClosed &&
-      this.#requests.size < maxConcurrentStreams &&
-      this.#wasted < MAX_WASTED_REQUESTS
-    ) {
+    while (!this.#isClosed && this.#wasted < MAX_WASTED_REQUESTS && this.#hasRoom()) {
       const stream = this.#quic.acceptStream();
       if (!stream) return;
       if (stream.id % 4 !== 0) {
@@ -230,9 +234,36 @@ export class Http3Connection implements QuicHandler, RequestHost {
     }
   }
 
+  /**
+   * OpenSSL lets a client open 100 streams more than were accepted, and their data uses up the window of the whole
+   * connection. Only reading returns that credit. If open requests need it, the waiting ones are therefore accepted
+   * regardless of the limit.
+   */
+  #hasRoom(): boolean {
+    const extra = this.#extraRequests;
+    if (extra < 0) return true;
+    if (extra >= MAX_EXTRA_REQUESTS || !this.#quic.mayBeBlocked) return false;
+    return (
+      [...this.#requests].some(({ awaitsInput }) => awaitsInput) &&
+      roomBelow(MARK.growth) >= EXTRA_REQUEST_BYTES
+    );
+  }
+
+  /** Negative below the limit. */
+  get #extraRequests(): number {
+    return this.#requests.size - this.context.settings.maxConcurrentStreams;
+  }
+
+  #chargeExtraRequests(): void {
+    const change = Math.max(this.#extraRequests, 0) * EXTRA_REQUEST_BYTES - this.#extraMemory.bytes;
+    if (change > 0) this.#extraMemory.force(change);
+    else if (change < 0) this.#extraMemory.shrink(-change);
+  }
+
   #open(stream: QuicStream): void {
     const request = new Http3RequestStream(this, stream);
     this.#requests.add(request);
+    this.#chargeExtraRequests();
     this.#nextRequestId = Math.max(this.#nextRequestId, stream.id + 4);
     this.#emptySince = undefined;
     this.#advance(request);

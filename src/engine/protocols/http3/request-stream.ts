@@ -94,6 +94,11 @@ export class Http3RequestStream implements DownstreamStream {
     return this.#output.written;
   }
 
+  /** The stream reads whatever arrives, and the client has more to send. */
+  get awaitsInput(): boolean {
+    return this.#isLingering() || (!this.#isPaused && !this.#isFinished && this.#wantsInput());
+  }
+
   advance(): void {
     const output = this.#output;
     this.#discardUpload();

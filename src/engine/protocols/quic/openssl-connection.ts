@@ -53,6 +53,10 @@ export class OpenSslConnection implements QuicConnection {
     return this.#streams.received;
   }
 
+  get mayBeBlocked(): boolean {
+    return this.received.mayBeBlocked;
+  }
+
   /** What its end returns to the memory budget, besides send buffers. */
   get heldBytes(): number {
     return CONNECTION_BYTES + this.received.heldBytes;

@@ -40,6 +40,11 @@ export class ReceiveAccount {
     return this.#hasAbandoned && this.#arrived - this.#read > MAX_LOST_BYTES;
   }
 
+  /** It errs towards true, because every byte of every datagram counts until it is read. */
+  get mayBeBlocked(): boolean {
+    return this.#arrived - this.#read > INITIAL_WINDOW_BYTES / 2;
+  }
+
   get heldBytes(): number {
     return this.#memory.bytes;
   }

@@ -20,6 +20,7 @@ import {
 } from '../../../../../src/engine/protocols/http3/frames.js';
 import {
   Http3Connection,
+  MAX_EXTRA_REQUESTS,
   MAX_WASTED_REQUESTS,
 } from '../../../../../src/engine/protocols/http3/http3-connection.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../../../src/engine/transport/transport.js';
@@ -265,6 +266,28 @@ describe('Http3Connection', () => {
     fixture.connection.onActivity();
     expect(stream.isReleased).to.equal(true);
   });
+
+  for (const [title, mayBeBlocked, isUploading, extra] of [
+    ['keeps its limit of requests while the window has room', false, true, 0],
+    ['keeps its limit of requests while none of them needs the window', true, false, 0],
+    [
+      'accepts a bounded number of further requests if their data would block the open uploads',
+      true,
+      true,
+      MAX_EXTRA_REQUESTS,
+    ],
+  ] as const)
+    it(title, () => {
+      const { maxConcurrentStreams } = DEFAULT_LISTENER_SETTINGS;
+      const before = memoryBudget.usedBytes('http3');
+      fixture.quic.mayBeBlocked = mayBeBlocked;
+      for (let count = 0; count < maxConcurrentStreams + MAX_EXTRA_REQUESTS + 5; count++)
+        fixture.open([requestFrame('/', POST)], !isUploading);
+      expect(fixture.seen).to.have.length(maxConcurrentStreams + extra);
+      expect(memoryBudget.usedBytes('http3') - before).to.equal(extra * 64 * 1024);
+      fixture.connection.onClose();
+      expect(memoryBudget.usedBytes('http3')).to.equal(before);
+    });
 
   it('times out a slow head and an unread response, but not a request that waits for its backend', () => {
     const streams = [
