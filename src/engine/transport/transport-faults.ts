@@ -40,6 +40,11 @@ export function isExhaustion({ code }: Pick<TransportError, 'code'>): boolean {
   return EXHAUSTIONS.has(code);
 }
 
+/** Whether a connect has failed through no fault of the peer. Local ports run out for each destination separately. */
+export function isLocalFault(error: Pick<TransportError, 'code'> | undefined): boolean {
+  return error !== undefined && (isExhaustion(error) || error.code === 'EADDRNOTAVAIL');
+}
+
 const EXHAUSTIONS: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM']);
 
 /** The initial handler of a connection. It consumes no bytes and is never resumed. */

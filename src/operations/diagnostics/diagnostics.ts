@@ -196,6 +196,7 @@ const CRASHES = 'Check the backend’s logs for crashes and restarts.';
 const FIXES: Readonly<Record<EndpointFailure['kind'], string>> = {
   connect: UNREACHABLE,
   exhausted: UNREACHABLE,
+  unsupported: UNREACHABLE,
   tls: 'Check the CA and the hostname in the BackendTLSPolicy, and the backend’s certificate.',
   timeout: 'Check the backend’s load, or raise timeouts in the rule.',
   early: CRASHES,

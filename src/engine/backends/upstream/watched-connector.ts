@@ -1,11 +1,12 @@
 /**
- * Wraps the connector of a watched endpoint. Calls and callbacks pass through, and the outcome of each
- * request goes to the endpoint's report. Only upstreams with their own settings pay for it.
+ * Wraps the connector of a watched endpoint. Calls and callbacks pass through, and the response to each
+ * request, or the verdict of its `Attempt`, goes to the endpoint's report. Only upstreams with their own settings pay for it.
  */
 
 import { isGrpcServerError } from '../../../shared/formats/http/grpc-status.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import { lacksOpenFiles } from '../../pipeline/exchange/attempts/backend-connections.js';
+import type { Attempt, AttemptWatcher } from '../../pipeline/exchange/attempts/attempt.js';
+import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type {
   EndpointConnector,
@@ -18,8 +19,7 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { TunnelEnd } from '../../pipeline/exchange/tunnel.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';
-import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';
-import { AttemptClock } from './attempt-clock.js';
+import { FAILED, type WriteOutcome } from '../../transport/transport.js';
 import type { EndpointReport } from './endpoint-report.js';
 import { type ErrorKind, GRPC_STATUS } from './endpoint-state.js';
 
@@ -39,9 +39,10 @@ export class WatchedConnector implements EndpointConnector {
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
-    const attempt = new WatchedAttempt(this.#report, this.#wheel, handler, request.chunk.last);
-    attempt.begin(this.#connector.open(request, attempt));
-    return attempt;
+    if (!request.attempt) return this.#connector.open(request, handler);
+    const watched = new WatchedAttempt(this.#report, this.#wheel, handler, request.attempt);
+    watched.begin(this.#connector.open(request, watched));
+    return watched;
   }
 
   retire(): void {
@@ -55,27 +56,18 @@ export class WatchedConnector implements EndpointConnector {
   }
 }
 
-/** Undefined means that the failure is not the endpoint's fault. */
-const ERROR_OF: Readonly<Record<UpstreamFailure['kind'], ErrorKind | undefined>> = {
-  connect: 'connection failed',
-  exhausted: undefined,
-  tls: 'connection failed',
-  early: 'invalid response',
-  timeout: 'response timeout',
-  protocol: 'invalid response',
-  truncated: 'invalid response',
-};
-
 /** The longest time in ms that a request stays open for its verdict after the client has left. */
 const MAX_ABANDONED_MS = 10_000;
 
 /** The timer runs only with `slowerThan`, or after the client has left. */
-class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
+class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream, AttemptWatcher {
   readonly #report: EndpointReport;
   readonly #wheel: TimerWheel;
   /** Undefined once the client has left. */
   #handler: UpstreamHandler | undefined;
-  readonly #clock: AttemptClock;
+  readonly #attempt: Attempt;
+  /** The endpoint's latency at which the timer is due. */
+  #dueMs = 0;
   #stream: UpstreamStream | undefined;
   #isOver = false;
   #isAbandoned = false;
@@ -86,10 +78,11 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   #isTunnel = false;
   #open = 1;
 
-  constructor(report: EndpointReport, wheel: TimerWheel, handler: UpstreamHandler, isComplete: boolean) {
+  constructor(report: EndpointReport, wheel: TimerWheel, handler: UpstreamHandler, attempt: Attempt) {
     super();
     this.#wheel = wheel;
-    this.#clock = new AttemptClock(performance.now(), isComplete);
+    this.#attempt = attempt;
+    attempt.watcher = this;
     this.#report = report;
     this.#handler = handler;
   }
@@ -97,19 +90,32 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   begin(stream: UpstreamStream): void {
     this.#stream = stream;
     this.#report.begin();
-    this.#awaitHead();
+    if (this.#attempt.isComplete) this.#awaitHead();
   }
 
   /** `slowerThan` runs from the last byte of the request. */
   #awaitHead(): void {
     const { slowMs } = this.#report;
-    if (slowMs !== Infinity && this.#clock.isComplete && !this.#isOver) this.#wheel.arm(this, slowMs);
+    if (slowMs === Infinity || this.#headMs >= 0 || this.#isOver) return;
+    this.#dueMs = slowMs;
+    this.#wheel.arm(this, slowMs);
+  }
+
+  onVerdict(fault: UpstreamFailure['kind'] | undefined): void {
+    if (fault === undefined) this.#isEvaluated = true;
+    else if (fault === 'timeout') this.#failed('response timeout');
+    else this.#failed(isUnreachable(fault) ? 'connection failed' : 'invalid response');
   }
 
   override expire(): void {
     if (this.#headMs >= 0) return;
-    const isSlow = !this.#isAbandoned || this.#clock.latencyMs(performance.now()) >= this.#report.slowMs;
-    this.#failed(isSlow ? 'too slow' : 'response timeout');
+    // A stall of the gateway is not part of the latency.
+    const leftMs = this.#dueMs - this.#attempt.latencyMs;
+    if (leftMs > 0) {
+      this.#wheel.arm(this, leftMs);
+      return;
+    }
+    this.#failed(this.#dueMs >= this.#report.slowMs ? 'too slow' : 'response timeout');
     if (!this.#handler) this.abort();
     else if (this.#isAbandoned) this.halfClose(0);
   }
@@ -143,21 +149,15 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   sendData(chunk: BodyChunk): WriteOutcome {
     const { last } = chunk;
     const outcome = this.#inner().sendData(chunk);
-    this.#sent(last, outcome === PENDING);
+    if (last) this.#awaitHead();
     // For an ordinary request, the response is still outstanding.
     if (last && this.#isTunnel) this.#endDirection();
     return outcome;
   }
 
   sendTrailers(fields: Fields): void {
-    this.#sent(true, false);
-    this.#inner().sendTrailers(fields);
-  }
-
-  #sent(isLast: boolean, isBlocked: boolean): void {
-    if (this.#headMs >= 0) return;
-    this.#clock.sent(performance.now(), isLast, isBlocked);
     this.#awaitHead();
+    this.#inner().sendTrailers(fields);
   }
 
   resume(): void {
@@ -169,7 +169,6 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   }
 
   abort(isLate = false): void {
-    if (isLate && this.#clock.isEndpointLate(performance.now())) this.#failed('response timeout');
     this.#end();
     this.#inner().abort(isLate);
   }
@@ -188,16 +187,16 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
 
   /** The client has left. Returns true if the request stays open to show whether the endpoint hangs. */
   #awaitsVerdict(timeoutMs: number): boolean {
-    const now = performance.now();
-    const fairMs = this.#clock.isEndpointLate(now) ? timeoutMs : Infinity;
-    const dueMs = Math.min(fairMs, this.#report.slowMs - this.#clock.latencyMs(now));
-    const isUndecided = !this.#isOver && !this.#isEvaluated && this.#headMs < 0 && this.#clock.isComplete;
-    if (isUndecided && dueMs > MAX_ABANDONED_MS)
-      this.#report.abandoned(this.#wheel, dueMs, this.#clock.latencyMs(now));
-    if (!isUndecided || dueMs > MAX_ABANDONED_MS || !this.#report.wantsAbandoned) return false;
+    if (this.#isOver || this.#isEvaluated || this.#headMs >= 0) return false;
+    const { latencyMs } = this.#attempt;
+    const dueMs = Math.min(latencyMs + timeoutMs, this.#report.slowMs);
+    const leftMs = dueMs - latencyMs;
+    if (leftMs > MAX_ABANDONED_MS) this.#report.abandoned(this.#wheel, leftMs, latencyMs);
+    if (leftMs > MAX_ABANDONED_MS || !this.#report.wantsAbandoned) return false;
+    this.#dueMs = dueMs;
     this.#isAbandoned = true;
     this.#report.abandonedRequests++;
-    this.#wheel.arm(this, Math.max(dueMs, 0));
+    this.#wheel.arm(this, Math.max(leftMs, 0));
     return true;
   }
 
@@ -208,10 +207,9 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   }
 
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    const now = performance.now();
-    this.#headMs = this.#clock.latencyMs(now);
+    this.#headMs = this.#attempt.latencyMs;
     this.#report.dropVerdicts();
-    if (head.status >= 500 && this.#clock.isClientStalled(now)) this.#isEvaluated = true;
+    if (head.status >= 500 && !this.#attempt.isError(head.status)) this.#isEvaluated = true;
     this.#evaluateHead(head, chunk.last);
     if (!this.#handler) {
       if (chunk.last) this.#end();
@@ -237,7 +235,6 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   }
 
   onUpstreamDrain(): void {
-    this.#clock.drained(performance.now());
     this.#handler?.onUpstreamDrain();
   }
 
@@ -246,17 +243,9 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   }
 
   onUpstreamFailure(failure: UpstreamFailure): void {
-    const error = lacksOpenFiles(failure) || this.#isExcused(failure) ? undefined : ERROR_OF[failure.kind];
-    if (error !== undefined) this.#failed(error);
-    this.#isEvaluated = true;
     this.#end();
-    this.#handler?.onUpstreamFailure(failure);
-  }
-
-  /** A backend may close a connection that was idle, or whose client has stalled. A reset call counts like its status. */
-  #isExcused({ kind, grpcCode }: UpstreamFailure): boolean {
-    if (grpcCode !== undefined && !isGrpcServerError(grpcCode)) return true;
-    return kind === 'early' && (this.reused || this.#clock.isClientStalled(performance.now()));
+    if (this.#handler) this.#handler.onUpstreamFailure(failure);
+    else this.#attempt.failed({ failure, reused: this.reused });
   }
 
   #inner(): UpstreamStream {
@@ -287,7 +276,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   #failed(error: number | ErrorKind): void {
     if (this.#isEvaluated) return;
     this.#isEvaluated = true;
-    this.#report.failed(this.#headMs < 0 ? this.#clock.latencyMs(performance.now()) : this.#headMs, error);
+    this.#report.failed(this.#headMs < 0 ? this.#attempt.latencyMs : this.#headMs, error);
   }
 
   /** The rest is not needed, and the codec abandons it without a further callback. */

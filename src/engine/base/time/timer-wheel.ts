@@ -37,6 +37,8 @@ const QUIET_TICKS = 5;
 const TOLERANCE_MS = 2;
 /** The number of late ticks that are remembered, which covers the duration of most timers. */
 const MAX_STALLS = 1024;
+/** If a tick is later than this, the thread may not have seen what its sockets received since the previous one. */
+const STALL_MS = 250;
 
 /**
  * All timeouts of a worker on one coarse clock, without a runtime timer per request. Postponing a timer,
@@ -57,6 +59,10 @@ export class TimerWheel {
   /** When the next tick is due. */
   #dueMs = Infinity;
   #dueTick = 0;
+  /** When the next tick was scheduled. */
+  #awaitedAt = 0;
+  /** The sum of the stalls before that. */
+  #stalledMs = 0;
   #longestDelayMs = 0;
   /** The delay of each late tick, keyed by the preceding tick. */
   readonly #stalls = new Map<number, number>();
@@ -81,6 +87,14 @@ export class TimerWheel {
     return this.#tick * this.#tickMs;
   }
 
+  /**
+   * A clock that stops while the thread stalls. The start of a stall is unknown, so all the time since the last tick counts.
+   * That can set the clock back.
+   */
+  runningMs(now = this.now()): number {
+    return (now - this.#dueMs > STALL_MS ? this.#awaitedAt : now) - this.#stalledMs;
+  }
+
   /** Begins to tick. The wheel does not keep the process alive. */
   start(): void {
     if (!this.#clock && !this.#isAsleep) this.#awaitTick(this.#tick + 1);
@@ -89,6 +103,7 @@ export class TimerWheel {
   stop(): void {
     clearTimeout(this.#clock);
     this.#clock = undefined;
+    this.#dueMs = Infinity;
     this.#isAsleep = false;
   }
 
@@ -102,6 +117,8 @@ export class TimerWheel {
   #awaitTick(tick: number): void {
     const now = this.now();
     const ms = Math.max(Math.ceil(this.#originMs + tick * this.#tickMs - now), 1);
+    if (now - this.#dueMs > STALL_MS) this.#stalledMs += now - this.#awaitedAt;
+    this.#awaitedAt = now;
     this.#dueMs = now + ms;
     this.#dueTick = tick;
     this.#clock = tick === Infinity ? undefined : setTimeout(onTick, ms, this).unref();

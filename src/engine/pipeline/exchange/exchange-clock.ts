@@ -17,7 +17,7 @@ interface TimedExchange extends Pick<StepExchange, 'request' | 'rule' | 'backend
   readonly fetch: {
     readonly stream: Pick<UpstreamStream, 'stalledMs'> | undefined;
     requestTimedOut(isClientDeadline: boolean): void;
-    attemptTimedOut(detail: string): void;
+    attemptTimedOut(detail: string, timeoutMs: number): void;
   };
 }
 
@@ -37,6 +37,8 @@ export class ExchangeClock implements WheelEntry {
   #head = 0;
   /** The deadline for the backend to accept more of the body. */
   #drain = 0;
+  /** See `startAttempt`. */
+  #maxHeadMs = 0;
   /** When the request timeout was restarted. */
   #restartedAt = 0;
   /**
@@ -92,6 +94,7 @@ export class ExchangeClock implements WheelEntry {
   startAttempt(now: number, maxHeadMs: number): void {
     const backendMs = this.#exchange.rule?.backendRequestMs ?? 0;
     const headMs = earlier(this.#headMs(), maxHeadMs);
+    this.#maxHeadMs = maxHeadMs;
     this.#drain = 0;
     this.#attempt = backendMs > 0 ? now + backendMs : 0;
     this.#head = headMs > 0 ? now + headMs : 0;
@@ -144,6 +147,17 @@ export class ExchangeClock implements WheelEntry {
     if (!this.#mayBeQuiet) this.#idleWatch = new IdleWatch(carrier, this.#wheel, idleMs);
   }
 
+  /** The shorter of the rule's two timeouts, or 0. */
+  get ruleTimeoutMs(): number {
+    const { rule } = this.#exchange;
+    return rule ? earlier(rule.requestMs, rule.backendRequestMs) : 0;
+  }
+
+  /** The client's `grpc-timeout` if that ends before the rule's timeout, or else 0. */
+  get clientTimeoutMs(): number {
+    return this.#isClientDeadline ? Math.round(this.#request - this.#exchange.startedAt) : 0;
+  }
+
   /**
    * The time left until the route's timeouts expire for the response head, or `Infinity`. The client's
    * `grpc-timeout` is ignored.
@@ -170,10 +184,10 @@ export class ExchangeClock implements WheelEntry {
     }
     if (isDue(this.#head, now) && this.#awaitsBody()) this.#head = now + this.#headMs();
     if (isDue(this.#drain, now)) this.#drain = now + Math.max(this.#sendMs() - this.#stalledMs(), 0);
-    const detail = this.#lateness(now);
-    if (detail !== undefined) this.endAttempt();
+    const late = this.#lateness(now);
+    if (late) this.endAttempt();
     this.#arm(now);
-    if (detail !== undefined) fetch.attemptTimedOut(detail);
+    if (late) fetch.attemptTimedOut(...late);
   }
 
   /**
@@ -196,10 +210,12 @@ export class ExchangeClock implements WheelEntry {
     return backend?.upstream?.sendTimeoutMs ?? rule?.sendTimeoutMs ?? 0;
   }
 
-  #lateness(now: number): string | undefined {
-    if (isDue(this.#attempt, now)) return 'the backend request timed out';
-    if (isDue(this.#drain, now)) return 'timed out sending the request body to the backend';
-    return isDue(this.#head, now) ? "timed out waiting for the backend's response" : undefined;
+  #lateness(now: number): readonly [detail: string, timeoutMs: number] | undefined {
+    if (isDue(this.#attempt, now))
+      return ['the backend request timed out', this.#exchange.rule?.backendRequestMs ?? 0];
+    if (isDue(this.#drain, now)) return ['timed out sending the request body to the backend', this.#sendMs()];
+    if (!isDue(this.#head, now)) return undefined;
+    return ["timed out waiting for the backend's response", earlier(this.#headMs(), this.#maxHeadMs)];
   }
 
   /** How long a response may take to begin. */

@@ -52,6 +52,8 @@ export interface ExchangeRecord extends ReceivedRequest {
   readonly responseBytes: number;
   readonly upstreamStartedAt: number;
   readonly upstreamHeadAt: number;
+  /** The latest attempt says nothing about its endpoint, whatever the status. */
+  readonly isAttemptForgotten?: boolean;
   readonly responseHeadAt: number;
   readonly endedAt: number;
   /** The status in `X-Trickster-Result` (`hit`, `kmiss`, …), or `''` if the cache was not consulted. */
@@ -89,7 +91,7 @@ export interface ExchangeObserver {
    * reported together with a client's request, as for a background fetch. It is 0 if the fetch was cancelled.
    */
   onFetchEnd?(record: ExchangeRecord, ownStatus: number | undefined): void;
-  /** An attempt at `record.endpoint` got no response. The exchange may go on with a retry or a stale response. */
+  /** An attempt at `record.endpoint` got no response, and counts against it. The exchange may go on with a retry or a stale response. */
   onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
   /** Called when a request fails because of a configuration error. */
   onMisconfigured?(rule: RuleInfo, failure: Failure): void;

@@ -251,6 +251,10 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     return this.#fetch?.isOnOtherVersion === true;
   }
 
+  get isAttemptForgotten(): boolean {
+    return this.#fetch?.attempt?.isForgotten === true;
+  }
+
   get shed(): Unavailable | undefined {
     return this.#fetch?.shed;
   }
@@ -345,7 +349,9 @@ export class HttpExchange implements ExchangeState, InboundExchange {
       return WRITTEN;
     }
     if (chunk.last) this.clock.requestSent();
+    const { last } = chunk;
     const outcome = upstream.sendData(chunk);
+    fetch.attempt?.sent(last, outcome === PENDING);
     if (outcome !== PENDING) return outcome;
     this.#owesResume = true;
     if (!chunk.last && !fetch.isCommitted) this.clock.awaitDrain();
@@ -360,6 +366,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
     this.body.receiveTrailers(trailers, new BodyChunk().clear(true));
     if (!upstream) return;
     this.clock.requestSent();
+    this.#fetch?.attempt?.sent(true, false);
     upstream.sendTrailers(trailers);
   }
 

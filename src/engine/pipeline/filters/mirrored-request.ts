@@ -1,5 +1,6 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { Attempts, reportFailure, type Sender } from '../exchange/attempts/attempts.js';
+import { Attempt } from '../exchange/attempts/attempt.js';
+import { Attempts, type Sender } from '../exchange/attempts/attempts.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { BodyStore } from '../exchange/body/body-store.js';
 import {
@@ -33,6 +34,7 @@ export class MirroredRequest
   /** Bytes that the connection has accepted but not sent yet. */
   readonly #unsent: MemoryLease;
   #stream: UpstreamStream | undefined;
+  #attempt: Attempt | undefined;
   readonly #head: RequestHead;
   readonly #attempts: Attempts<EndpointConnector>;
   /** The body that a new connection was given, until that connection is known to be open. */
@@ -76,8 +78,11 @@ export class MirroredRequest
     const sent = this.#replay?.join() ?? NOTHING;
     const chunk = new BodyChunk().set(sent, 0, sent.length, this.#isEndSent);
     const reuse = this.#attempts.reuse(CERTAIN);
-    connector.reachability?.requested();
-    this.#stream = connector.open({ head: this.#head, chunk, reuse, namespace: this.#namespace }, this);
+    const attempt = (this.#attempt = new Attempt(connector, this.#wheel, this.#isEndSent));
+    this.#stream = connector.open(
+      { head: this.#head, chunk, reuse, namespace: this.#namespace, attempt },
+      this,
+    );
     if (this.#isBlocked) this.#sendQueued();
   }
 
@@ -94,16 +99,12 @@ export class MirroredRequest
   }
 
   override expire(): void {
-    if (this.#awaitsResponse) this.#attempts.current?.reachability?.unanswered();
+    if (!this.#hasResponse) this.#attempt?.timedOut(TIMEOUT_MS, true);
     this.#drop();
   }
 
-  /** An endpoint that still waits for the body is not to blame. */
-  get #awaitsResponse(): boolean {
-    return this.#isEndSent && !this.#hasResponse;
-  }
-
   onUpstreamDrain(): void {
+    this.#attempt?.drained();
     this.#forgetReplay();
     this.#sendQueued();
   }
@@ -124,7 +125,7 @@ export class MirroredRequest
 
   onUpstreamHead({ status }: ResponseHead, chunk: BodyChunk): WriteOutcome {
     this.#hasResponse = true;
-    this.#attempts.current?.reachability?.responded(status);
+    this.#attempt?.responded(status);
     return this.onUpstreamData(chunk);
   }
 
@@ -140,7 +141,7 @@ export class MirroredRequest
 
   onUpstreamFailure(failure: UpstreamFailure): void {
     const outcome = { failure, method: this.#head.method, reused: this.#stream?.reused ?? false };
-    if (this.#awaitsResponse) reportFailure(this.#attempts.current, outcome);
+    this.#attempt?.failed(outcome);
     const mayRepeat = !this.#isOver && !this.#hasResponse && this.#sentBytes === (this.#replay?.bytes ?? 0);
     if (!mayRepeat || !this.#attempts.repeatAfter(outcome)) this.#end(false);
   }
@@ -155,12 +156,14 @@ export class MirroredRequest
     this.#sentBytes += bytes.length;
     this.#isEndSent = isLast;
     this.#isBlocked = this.#stream?.sendData(chunk) === PENDING;
+    this.#attempt?.sent(isLast, this.#isBlocked);
     if (this.#isBlocked && !this.#isOver && !this.#unsent.grow(bytes.length)) this.#drop();
     if (this.#sentBytes > MAX_QUEUED_BYTES || this.#replay?.add(chunk) === false) this.#forgetReplay();
   }
 
   #drop(): void {
     if (this.#isOver) return;
+    this.#attempt?.forget();
     this.#stream?.abort();
     this.#end(false);
   }

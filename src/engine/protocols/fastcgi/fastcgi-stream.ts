@@ -5,7 +5,8 @@ import * as counter from '../../../shared/telemetry/engine-counters.js';
 import { isMoving } from '../../base/time/idle-connections.js';
 import { connectFailureOf, connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
 import { connectCauseOf } from '../../pipeline/exchange/attempts/failure-causes.js';
-import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
+import type { Attempt } from '../../pipeline/exchange/attempts/attempt.js';
+import { isLocalFault } from '../../transport/transport-faults.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type {
   ConnectLimits,
@@ -77,6 +78,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   /** Opened only when there is something to send, because a connection occupies an application process. */
   #connection: Connection | undefined;
   readonly #limits: ConnectLimits;
+  readonly #attempt: Attempt | undefined;
   #isConnected = false;
   readonly #buffer: ResponseBuffer;
   /** The handler has not finished with the last chunk that it was given. */
@@ -102,6 +104,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.#handler = handler;
     this.namespace = request.namespace;
     this.#limits = { connectLimitMs: request.connectLimitMs, timeoutMs: request.timeoutMs };
+    this.#attempt = request.attempt;
     this.#onOver = onOver;
     this.sendData(request.chunk);
   }
@@ -235,7 +238,8 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     }
     const { reachability, tls } = this.#options;
     const kind = connectFailureOf(error, tls !== undefined);
-    if (this.#handler && isUnreachable(kind)) reachability?.failed();
+    const isLocal = isLocalFault(error);
+    if (this.#handler && !isLocal) reachability?.failed();
     reachability?.endConnecting();
     if (!this.#handler) return;
     this.#count(counter.UPSTREAM_CONNECT_FAILURES, 1);
@@ -243,6 +247,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
       kind,
       cause: connectCauseOf(kind, error),
       detail,
+      isLocal,
       unsentBody: this.#request.collectedBody(),
     });
   }
@@ -255,6 +260,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
       if (!this.#handler) return;
       const { sender } = this.#request;
       if (sender) sender.cause = refusal;
+      this.#attempt?.forget();
       this.#onPart({ ...gatewayResponse(statusOfCause(refusal)), isLast: true });
     });
   }

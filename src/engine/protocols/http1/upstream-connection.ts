@@ -43,7 +43,7 @@ import {
   CLOSING,
   SHED,
 } from '../../pipeline/exchange/attempts/backend-connections.js';
-import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
+import { isLocalFault } from '../../transport/transport-faults.js';
 
 const REFUSED_TRAILERS: UpstreamFailure = {
   kind: 'early',
@@ -357,8 +357,9 @@ export class Http1UpstreamConnection
     else if (this.#state === CONNECTING) {
       this.#worker.count(counter.UPSTREAM_CONNECT_FAILURES, 1);
       const kind = this.#owner.kindOf(error);
-      if (isUnreachable(kind)) this.#owner.reachability?.failed();
-      this.#failWith({ kind, cause: connectCauseOf(kind, error), detail: error?.message ?? code });
+      const isLocal = isLocalFault(error);
+      if (!isLocal) this.#owner.reachability?.failed();
+      this.#failWith({ kind, cause: connectCauseOf(kind, error), detail: error?.message ?? code, isLocal });
     } else if (this.#isIdle()) this.#drop();
     else if (!this.#response.begun) this.#fail('early', code);
     else this.#fail('truncated', code);

@@ -14,7 +14,7 @@ import type {
 } from '../../pipeline/exchange/backend/upstream.js';
 import { isMoving } from '../../base/time/idle-connections.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
-import { isExhaustion } from '../../transport/transport-faults.js';
+import { isExhaustion, isLocalFault } from '../../transport/transport-faults.js';
 import type { Connection, TransportError } from '../../transport/transport.js';
 import { ConnectionWatch, type WatchLimits } from './connection-watch.js';
 import { errorNameOf } from './error-codes.js';
@@ -43,8 +43,8 @@ import { Http2UpstreamStream, type UpstreamStreamOwner } from './upstream-stream
 import {
   type BackendConnection,
   backendConnections,
+  SHED,
 } from '../../pipeline/exchange/attempts/backend-connections.js';
-import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 
 /** The maximum number of streams opened on one connection, even if the backend allows more. */
 const MAX_STREAMS = 256;
@@ -103,9 +103,8 @@ interface GoAway {
 }
 
 const NO_TUNNELS: UpstreamFailure = {
-  kind: 'protocol',
+  kind: 'unsupported',
   detail: 'the backend does not support upgrades over HTTP/2',
-  isLocal: true,
 };
 
 const chunk = new BodyChunk();
@@ -258,7 +257,11 @@ export class Http2UpstreamConnection
     } else {
       // Fail asynchronously, because `open` must not call the handler before it returns.
       setImmediate(() => {
-        stream.onUnconnected({ kind: 'connect', detail: 'too many requests are waiting for a stream' });
+        stream.onUnconnected({
+          kind: 'connect',
+          detail: 'too many requests are waiting for a stream',
+          isLocal: true,
+        });
       });
     }
     return stream;
@@ -582,8 +585,9 @@ export class Http2UpstreamConnection
   /** If the connection was never established, nothing was sent. */
   protected override onEnded(detail: string, cause: CauseId | undefined): void {
     this.#leavePool(cause);
+    const unsent: UpstreamFailure = { kind: 'connect', detail, isLocal: cause === SHED.cause };
     if (!this.#connected) {
-      this.#loseWaiting(this.#unconnected ?? { kind: 'connect', detail });
+      this.#loseWaiting(this.#unconnected ?? unsent);
       return;
     }
     const goAway = cause === undefined ? this.#goAway : undefined;
@@ -591,12 +595,12 @@ export class Http2UpstreamConnection
     // progress.
     if (goAway?.code === NO_ERROR && this.streams.size > 0) this.#reportGoAway(goAway);
     super.onEnded(goAway ? goAwayDetailOf(goAway.code) : detail, cause);
-    this.#loseWaiting({ kind: 'connect', detail });
+    this.#loseWaiting(unsent);
   }
 
   override onClose(error: TransportError | undefined): void {
     if (!this.#connected && error) this.#unconnected ??= toFailure(error);
-    if (!this.isOptional && isUnreachable(this.#unconnected?.kind)) this.#owner.onUnreachable();
+    if (!this.isOptional && this.#unconnected && !isLocalFault(error)) this.#owner.onUnreachable();
     super.onClose(error);
   }
 
@@ -628,5 +632,5 @@ const SYSTEM_ERRORS = /^(?:E(?!PROTO)[A-Z0-9]+|ERR_UNKNOWN)$/;
 function toFailure(error: TransportError): UpstreamFailure {
   if (isExhaustion(error)) return { kind: 'exhausted', detail: error.code };
   const kind = SYSTEM_ERRORS.test(error.code) ? 'connect' : 'tls';
-  return { kind, cause: connectCauseOf(kind, error), detail: error.code };
+  return { kind, cause: connectCauseOf(kind, error), detail: error.code, isLocal: isLocalFault(error) };
 }

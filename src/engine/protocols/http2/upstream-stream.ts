@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { CauseId } from '../../../shared/causes/causes.js';
 import type { FieldList, Fields } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
+import { SHED } from '../../pipeline/exchange/attempts/backend-connections.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
 import { mayBuffer } from '../../pipeline/exchange/body/buffering.js';
@@ -325,9 +326,15 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   override onLost(detail: string, why: Loss, cause?: CauseId): void {
     if (why === 'unprocessed' && this.#mayRestart()) this.#owner.restart(this, this.#head.value);
     else if (why === 'unprocessed' && !this.#hasHead) this.onUnconnected({ kind: 'connect', detail });
-    else if (why === 'fault') this.#fail('protocol', detail, cause);
+    else if (why === 'fault')
+      this.#failWith({ kind: 'protocol', detail, cause, status: this.#response?.status });
     else if (this.remoteClosed) this.keepInput();
-    else this.#fail(this.#hasHead ? 'truncated' : 'early', detail);
+    else {
+      const kind = this.#hasHead ? 'truncated' : 'early';
+      // Another connection may have room for the requests of one that was closed to free its descriptor.
+      const blame = cause === SHED.cause ? ({ isLocal: true, mayRetry: true } as const) : undefined;
+      this.#failWith({ kind, detail, status: this.#response?.status, ...blame });
+    }
   }
 
   onSilent(): void {
@@ -343,10 +350,6 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#failWith(
       this.#isReplayable && this.#sent ? { ...failure, unsentBody: this.#sent.join() } : failure,
     );
-  }
-
-  #fail(kind: UpstreamFailure['kind'], detail: string, cause?: CauseId): void {
-    this.#failWith({ kind, detail, cause, status: this.#response?.status });
   }
 
   #failWith(failure: UpstreamFailure): void {

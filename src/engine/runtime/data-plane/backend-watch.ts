@@ -1,6 +1,5 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import { lacksOpenFiles } from '../../pipeline/exchange/attempts/backend-connections.js';
 import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
@@ -26,7 +25,8 @@ interface Attempt {
   readonly endpoint: UpstreamEndpoint | undefined;
 }
 
-type Finished = Attempt & Pick<ExchangeRecord, 'status' | 'upstreamHeadAt' | 'termination'>;
+type Finished = Attempt &
+  Pick<ExchangeRecord, 'status' | 'upstreamHeadAt' | 'termination' | 'isAttemptForgotten'>;
 
 interface Suspect {
   serverErrors: number;
@@ -64,7 +64,7 @@ export class BackendWatch {
 
   /** Also called when a retry or a stale response hides the failure from the client. */
   recordFailure({ backend, endpoint }: Attempt, failure: EndpointFailure): void {
-    if (!backend?.upstream || !endpoint || lacksOpenFiles(failure)) return;
+    if (!backend?.upstream || !endpoint) return;
     const event = { backend: backend.upstream.key, endpoint: textOf(endpoint), failure };
     const suspect = this.#suspect(event.backend, event.endpoint);
     if (failure.kind === 'status' && ++suspect.serverErrors < SERVER_ERRORS) return;
@@ -84,6 +84,7 @@ export class BackendWatch {
     const backend = record.backend?.upstream?.key;
     if (backend === undefined || !endpoint || record.upstreamHeadAt === 0 || record.termination === 'gateway')
       return;
+    if (record.isAttemptForgotten) return;
     if (status >= 500) this.recordFailure(record, { kind: 'status', detail: `repeated ${status} responses` });
     else this.#recordSuccess(backend, endpoint);
   }

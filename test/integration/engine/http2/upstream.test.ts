@@ -454,7 +454,7 @@ describe('HTTP/2 backend connection', () => {
 
   it('fails an upgrade when the settings do not allow it', async () => {
     const early = await new UpstreamRecorder(connector, upgrade).over();
-    expect(early.failure).to.include({ kind: 'protocol' });
+    expect(early.failure).to.include({ kind: 'unsupported' });
     const late = await new UpstreamRecorder(connector, upgrade).over();
     expect(late.failure?.detail).to.match(/does not support upgrades/);
     expect(peers[0]?.of(frame.HEADERS)).to.deep.equal([]);

@@ -3,7 +3,6 @@ import { pino } from 'pino';
 
 import { BackendFailures } from '../../../../src/operations/diagnostics/backend-failures.js';
 import { BACKEND_EVENTS, BackendWatch } from '../../../../src/engine/runtime/data-plane/backend-watch.js';
-import { SHED } from '../../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
 import { BusNode } from '../../../../src/engine/base/threads/message-bus.js';
 import { workerBusOf } from '../../../support/linked-buses.js';
 
@@ -39,11 +38,12 @@ describe('backend failures without health checks', () => {
     expect(log).to.deep.equal(['backend endpoint is unreachable', 'backend endpoint has recovered']);
   });
 
-  it('exclude requests that failed because the gateway lacks open files', () => {
-    first!.recordFailure(at(1), SHED);
-    first!.recordFailure(at(2), { kind: 'exhausted', detail: 'EMFILE' });
-    first!.recordFailure(at(3), { kind: SHED.kind, detail: 'ECONNRESET' });
-    expect(failing()).to.deep.equal(['192.0.2.1:3 ECONNRESET']);
+  it('exclude the errors of attempts that were forgotten', () => {
+    for (let count = 0; count < 5; count++) {
+      first!.record({ ...response(1, 503), isAttemptForgotten: true });
+      first!.record(response(2, 503));
+    }
+    expect(failing()).to.deep.equal(['192.0.2.1:2 repeated 503 responses']);
   });
 
   it('do not end with a success of another endpoint', () => {

@@ -22,12 +22,9 @@ import {
   attemptsOf,
   decideRetry,
   DEFAULT_BACKOFF_MS,
-  isIdempotent,
   isRetriedStatus,
-  isUnanswered,
-  isUnreachable,
+  failsOverFreely,
   type RetryDecision,
-  statusOf,
 } from './retry-rules.js';
 
 /**
@@ -258,7 +255,7 @@ export class Attempts<C extends Reachable> {
   #isFree({ failure }: FailedAttempt): boolean {
     const now = performance.now();
     this.#firstFailureAt ??= now;
-    if (this.#sender.retryPolicy || !this.#tried || !isUnreachable(failure.kind)) return false;
+    if (this.#sender.retryPolicy || !this.#tried || !failsOverFreely(failure)) return false;
     return this.#freeAttempts < MAX_FREE_ATTEMPTS && now - this.#firstFailureAt < QUICK_MS;
   }
 
@@ -268,7 +265,7 @@ export class Attempts<C extends Reachable> {
    */
   repeatAfter(outcome: FailedAttempt, failed: C | undefined = this.current): boolean {
     const isUnconnected = outcome.failure.kind === 'connect';
-    if (isUnconnected) failed?.reachability?.pauseConnecting();
+    if (isUnconnected && outcome.failure.isLocal !== true) failed?.reachability?.pauseConnecting();
     const mayWait = isUnconnected && this.#hasTimeToWait();
     if (this.#isFree(outcome)) this.#freeAttempts++;
     if (this.follow(this.decide(outcome), failed)) return true;
@@ -354,20 +351,4 @@ export class Attempts<C extends Reachable> {
 
 function mayConnect(choice: Reachable | Unavailable): boolean {
   return !isUnavailable(choice) && choice.reachability?.mayConnect !== false;
-}
-
-/** Updates an endpoint's passive health state after a fully sent request has failed. */
-export function reportFailure(
-  failed: Reachable | undefined,
-  { failure, method, reused }: FailedAttempt,
-  sentAt = Infinity,
-): void {
-  const endpoint = failed?.reachability;
-  // A failure that the gateway caused says nothing about the endpoint.
-  if (!endpoint || failure.isLocal) return;
-  const { kind } = failure;
-  if (isUnanswered(failure, reused)) endpoint.unanswered(kind === 'timeout' ? sentAt : Infinity);
-  else if (kind === 'early' && !isIdempotent(method)) endpoint.suspect();
-  // An invalid response is still a response: the endpoint is not silent.
-  else if (kind === 'protocol') endpoint.responded(statusOf(failure));
 }

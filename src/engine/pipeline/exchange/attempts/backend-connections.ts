@@ -31,14 +31,6 @@ export const SHED: UpstreamFailure = {
   isLocal: true,
 };
 
-/** Whether a request failed because the gateway ran short of open files, which says nothing about the endpoint. */
-export function lacksOpenFiles({
-  kind,
-  cause,
-}: { readonly kind: string } & Pick<UpstreamFailure, 'cause'>): boolean {
-  return kind === 'exhausted' || cause === SHED.cause;
-}
-
 export const CLOSING: UpstreamFailure = {
   kind: 'truncated',
   detail: 'the gateway is closing its connections',

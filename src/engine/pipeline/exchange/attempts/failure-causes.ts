@@ -9,6 +9,7 @@ const BY_KIND: Readonly<Record<UpstreamFailure['kind'], RefusalId>> = {
   connect: 'backend-connect-failed',
   exhausted: 'no-sockets',
   tls: 'backend-tls',
+  unsupported: 'backend-invalid-response',
   early: 'backend-closed',
   timeout: 'backend-timeout',
   protocol: 'backend-invalid-response',

@@ -187,6 +187,11 @@ export class Reachability {
     if (this.#unanswered >= UNANSWERED_LIMIT) this.failed();
   }
 
+  /** Takes back `requested`, for an attempt that says nothing about the endpoint. */
+  withdrawn(sentAt: number): void {
+    if (sentAt >= this.#respondedAt && this.#requests > 0) this.#requests--;
+  }
+
   responded(status = 200, now = this.#now()): void {
     this.#errors = status >= 400 ? this.#errors + 1 : 0;
     this.#respondedAt = now;
@@ -201,7 +206,7 @@ export class Reachability {
   }
 
   /**
-   * Records that the endpoint received a whole request, and then closed the connection or timed out.
+   * Records that the endpoint closed the connection before its response, or timed out.
    * @param sentAt when a timed-out request was sent. The timeout is ignored if the endpoint has responded
    * since.
    */

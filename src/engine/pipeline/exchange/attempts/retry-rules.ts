@@ -80,8 +80,8 @@ export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOut
   }
   if (attempts >= attemptsOf(policy)) return 'give-up';
   if (!isRetriable(outcome)) return 'give-up';
-  if (policy) return 'retry';
-  return isUnreachable(failure.kind) || isDropped(failure) ? 'failover' : 'give-up';
+  if (policy && failure.kind !== 'unsupported') return 'retry';
+  return failsOverFreely(failure) || isDropped(failure) ? 'failover' : 'give-up';
 }
 
 /**
@@ -99,19 +99,24 @@ export function isRepeatable({ method, isQuery }: Pick<AttemptOutcome, 'method' 
   return isQuery === true || isIdempotent(method);
 }
 
-/** Whether the connection could not be opened through the endpoint's fault, rather than the gateway's. */
+/** Whether no connection could be opened to the endpoint, although the gateway has sockets. */
 export function isUnreachable(kind: UpstreamFailure['kind'] | undefined): boolean {
   return kind === 'connect' || kind === 'tls';
 }
 
-/** Whether the endpoint has ended the attempt without a usable response. */
-function isDropped({ kind, isLocal }: UpstreamFailure): boolean {
-  return isLocal !== true && (kind === 'early' || kind === 'protocol' || kind === 'truncated');
+/** Whether nothing was sent, and another endpoint may take the request. */
+export function failsOverFreely({ kind }: UpstreamFailure): boolean {
+  return isUnreachable(kind) || kind === 'unsupported';
 }
 
-/** Whether the attempt failed before a connection was open, so that nothing was sent. */
-export function isUnsent({ kind }: UpstreamFailure): boolean {
-  return isUnreachable(kind) || kind === 'exhausted';
+/** Whether the attempt has ended without a usable response, and another one may get it. */
+function isDropped({ kind, isLocal, mayRetry }: UpstreamFailure): boolean {
+  return (mayRetry ?? isLocal !== true) && (kind === 'early' || kind === 'protocol' || kind === 'truncated');
+}
+
+/** Whether the attempt failed before anything was sent. */
+export function isUnsent(failure: UpstreamFailure): boolean {
+  return failsOverFreely(failure) || failure.kind === 'exhausted';
 }
 
 /**
@@ -132,34 +137,16 @@ export function isRetriedStatus(
   return !policy.onlyIdempotent || isIdempotent(method);
 }
 
-/**
- * Whether the failure counts as the endpoint not responding. A close of a reused connection does not count,
- * because it may be an idle timeout. Nor does an invalid response, which one URL can cause on every endpoint.
- */
-export function isUnanswered({ kind }: UpstreamFailure, reused: boolean): boolean {
-  return kind === 'timeout' || (kind === 'early' && !reused);
-}
-
 /** The default status for the client. A failed connection results in 503, where nginx would send 502. */
 export function statusOf(failure: UpstreamFailure): number {
   switch (failure.kind) {
     case 'timeout':
       return 504;
+    case 'unsupported':
     case 'protocol':
     case 'truncated':
       return 502;
     default:
       return 503;
   }
-}
-
-/**
- * A shorter `grpc-timeout` does not count against the endpoint. Otherwise any client could get endpoints
- * ejected by setting tiny deadlines.
- */
-const MIN_CLIENT_DEADLINE_MS = 1_000;
-
-/** Whether a request that timed out after `elapsedMs` counts against the endpoint. `routeMs` is the route's timeout, or 0. */
-export function isFairTimeout(routeMs: number, elapsedMs: number): boolean {
-  return elapsedMs >= MIN_CLIENT_DEADLINE_MS || (routeMs > 0 && Math.ceil(elapsedMs) >= routeMs);
 }

@@ -15,7 +15,8 @@ import {
   type UpstreamTarget,
 } from '../backend/upstream.js';
 import { BodyStore } from '../body/body-store.js';
-import { Attempts, reportFailure, type Sender } from './attempts.js';
+import { Attempt } from './attempt.js';
+import { Attempts, type Sender } from './attempts.js';
 import { HedgeBudget } from './hedge-budget.js';
 import { attemptsOf, isRepeatable } from './retry-rules.js';
 import { PROXY_AUTHENTICATE } from '../../../base/http/known-fields.js';
@@ -47,26 +48,23 @@ export interface ServiceCallOptions extends Pick<OutboundRequest, 'isExclusive'>
 }
 
 /** One attempt of a call. Several may be open, until one of them has a response head. */
-class Attempt implements UpstreamHandler {
+class CallAttempt extends Attempt implements UpstreamHandler {
   readonly stream: UpstreamStream;
-  readonly sentAt = performance.now();
 
   constructor(
     readonly call: ServiceCall,
     readonly connector: EndpointConnector,
+    wheel: TimerWheel,
     request: OutboundRequest,
   ) {
-    connector.reachability?.requested();
-    this.stream = connector.open(request, this);
+    super(connector, wheel, true);
+    this.stream = connector.open({ ...request, attempt: this }, this);
   }
 
-  /**
-   * Aborts the attempt and counts a timeout against its endpoint. With `sentAt`, the timeout does not count
-   * if the endpoint has responded to another request since then.
-   */
-  timeOut(sentAt?: number): void {
+  /** See `Attempt.timedOut`. */
+  timeOut(timeoutMs: number, isFinal?: boolean): void {
+    this.timedOut(timeoutMs, isFinal);
     this.stream.abort(true);
-    this.connector.reachability?.unanswered(sentAt);
   }
 
   onUpstreamInformational(head: ResponseHead): void {
@@ -114,11 +112,11 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   #request: ServiceRequest | undefined;
   #method = '';
   /** The most recently started attempt. */
-  #latest: Attempt | undefined;
+  #latest: CallAttempt | undefined;
   /** The attempts in progress, oldest first. */
-  #open: readonly Attempt[] = [];
+  #open: readonly CallAttempt[] = [];
   /** The attempt whose response is used. */
-  #winner: Attempt | undefined;
+  #winner: CallAttempt | undefined;
   /** Undefined if the call is not hedged. */
   #budget: HedgeBudget | undefined;
   #shareMs = 0;
@@ -157,7 +155,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     const head = headFor(connector.endpoint);
     this.#method = head.method;
     this.#options.onAttempt?.(connector.endpoint);
-    this.#latest = new Attempt(this, connector, {
+    this.#latest = new CallAttempt(this, connector, this.#options.wheel, {
       head,
       chunk: body ? new BodyChunk().set(body, 0, body.length, true) : new BodyChunk().clear(true),
       reuse: this.#attempts.reuse(CERTAIN),
@@ -191,7 +189,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
       if (this.#latest && this.#mayHedge()) this.#attempts.follow('failover');
       return;
     }
-    for (const attempt of this.#open) attempt.timeOut();
+    for (const attempt of this.#open) attempt.timeOut(this.#shareMs, true);
     if (this.#attempts.isWaiting) this.#fail(503, 'timed out waiting for an endpoint');
     else this.#fail(504, 'timed out waiting for a response');
   }
@@ -223,15 +221,16 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     return status >= 500 || status < 200;
   }
 
-  onAttemptUpgraded(attempt: Attempt): void {
+  onAttemptUpgraded(attempt: CallAttempt): void {
+    attempt.responded(101);
     attempt.stream.abort();
     if (this.#settle(attempt, true)) this.#fail(503, 'the service responded with a protocol upgrade');
   }
 
-  onAttemptHead(attempt: Attempt, head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+  onAttemptHead(attempt: CallAttempt, head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (!this.#isRetried(head.status) && this.#settle(attempt, this.isError(head)))
       return this.onUpstreamHead(head, chunk);
-    attempt.connector.reachability?.responded(head.status);
+    attempt.responded(head.status);
     if (chunk.last) return WRITTEN;
     attempt.stream.abort();
     return FAILED;
@@ -252,9 +251,9 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
   /**
    * Returns whether this attempt's response is used. The first response wins, except that an error is ignored
    * while an earlier attempt is still open (with `failsOpen`, any other attempt). Of the losing attempts,
-   * only those that began before the winner count against their endpoints.
+   * only those that began before the winner can count against their endpoints: each has a share of the timeout.
    */
-  #settle(attempt: Attempt, isError: boolean): boolean {
+  #settle(attempt: CallAttempt, isError: boolean): boolean {
     const open = this.#open;
     const position = open.indexOf(attempt);
     if (isError && (position > 0 || (open.length > 1 && this.#options.failsOpen === true))) {
@@ -266,12 +265,15 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     if (!isError && now - attempt.sentAt < this.#shareMs) this.#budget?.respondedPromptly(now);
     if (open.length === 1) return true;
     this.#open = [attempt];
-    for (const earlier of open.slice(0, position)) earlier.timeOut(earlier.sentAt);
-    for (const later of open.slice(position + 1)) later.stream.abort();
+    for (const earlier of open.slice(0, position)) earlier.timeOut(this.#shareMs);
+    for (const later of open.slice(position + 1)) {
+      later.forget();
+      later.stream.abort();
+    }
     return true;
   }
 
-  onAttemptFailed(attempt: Attempt, failure: UpstreamFailure): void {
+  onAttemptFailed(attempt: CallAttempt, failure: UpstreamFailure): void {
     if (this.#isOver) return;
     const { status, kind, cause } = failure;
     // Any failure but a timeout sets `isDropped`. That includes `connect`, which in HTTP/2 is also reported
@@ -279,7 +281,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
     this.isDropped ||= kind !== 'timeout' && cause !== 'backend-connect-timeout';
     const { isQuery } = this.#options;
     const outcome = { failure, method: this.#method, isQuery, reused: attempt.stream.reused };
-    reportFailure(attempt.connector, outcome, attempt.sentAt);
+    attempt.failed(outcome);
     if (!this.#winner && this.#isDenial(status)) this.#settle(attempt, false);
     this.#open = this.#open.filter((one) => one !== attempt);
     const mayRepeat = !this.#winner && (attempt === this.#latest || this.#open.length === 0);
@@ -298,7 +300,7 @@ export abstract class ServiceCall extends Timer implements Sender<EndpointConnec
 
   /** Ends the call with a response. @returns false if it had already ended. */
   protected end(): boolean {
-    if (!this.#isOver) this.#winner?.connector.reachability?.responded();
+    if (!this.#isOver) this.#winner?.responded();
     return this.#stop();
   }
 

@@ -4,15 +4,9 @@ import type { RetryPolicy } from '../../../../shared/ir/upstream.js';
 import { UPSTREAM_RETRIES_TOTAL } from '../../../../shared/telemetry/engine-counters.js';
 import { IS_CHECKING_MODE } from '../../../transport/pool.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
-import { Attempts, Pause, reportFailure, type Sender } from '../attempts/attempts.js';
-import {
-  isFairTimeout,
-  isIdempotent,
-  isSafe,
-  isUnsent,
-  mayReplay,
-  statusOf,
-} from '../attempts/retry-rules.js';
+import { Attempt } from '../attempts/attempt.js';
+import { Attempts, Pause, type Sender } from '../attempts/attempts.js';
+import { isIdempotent, isSafe, isUnsent, mayReplay, statusOf } from '../attempts/retry-rules.js';
 import { TERMINATING_HEAD_MS, type VersionAttempt, VersionSearch } from '../attempts/version-search.js';
 import { BodyChunk } from '../body/body-chunk.js';
 import type { Retention } from '../body/inbound-body.js';
@@ -50,7 +44,15 @@ const ABANDONED_CHECK_MS = 1_000;
  */
 const HALF_CLOSE_AFTER_MS = 2_000;
 
+/**
+ * A shorter `grpc-timeout` is treated like a client that leaves. Otherwise any client could get endpoints ejected by
+ * setting tiny deadlines.
+ */
+const MIN_CLIENT_DEADLINE_MS = 1_000;
+
 const LARGE_BODY_BYTES = 64 * 1024;
+
+const SILENT: UpstreamFailure = { kind: 'timeout', detail: 'the host no longer acknowledges packets' };
 
 /** Reused to avoid an allocation per request. A callee must not keep it after it returns. */
 const scratch = new BodyChunk();
@@ -59,6 +61,8 @@ const scratch = new BodyChunk();
 export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler {
   /** The attempt in progress. */
   stream: UpstreamStream | undefined = undefined;
+  /** The latest attempt, also after its end. */
+  attempt: Attempt | undefined = undefined;
   /** Set if the backend's queue has rejected the request. */
   shed: Unavailable | undefined = undefined;
   /**
@@ -183,7 +187,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
       }
       this.#useUpstream(this.#queueEntry.target);
     }
-    this.#recordAttempt(connector);
+    const attempt = this.#recordAttempt(connector);
     const { body, request: head, rule } = exchange;
     body.fill(scratch);
     const reuse = this.#attempts.reuse(isIdempotent(head.method) ? ANY : CERTAIN);
@@ -197,6 +201,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
         connectLimitMs,
         timeoutMs: attemptTimeoutMs(rule),
         sender: exchange,
+        attempt,
       },
       this,
     );
@@ -214,18 +219,18 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     else body.forget();
   }
 
-  #recordAttempt({ endpoint, reachability }: EndpointConnector): void {
+  #recordAttempt(connector: EndpointConnector): Attempt {
     const exchange = this.#exchange;
     const now = exchange.now();
-    reachability?.requested(now);
     if (this.#state === 'unsent') {
       this.#enter('sent');
       this.#uncountedStatus = 0;
     } else exchange.count(UPSTREAM_RETRIES_TOTAL, 1);
     if (exchange.attempts++ === 0) exchange.backend?.retryBudget?.recordRequest();
-    exchange.endpoint = endpoint;
+    exchange.endpoint = connector.endpoint;
     exchange.upstreamStartedAt = now;
     exchange.clock.startAttempt(now, this.#search?.isOnTerminatingPod ? TERMINATING_HEAD_MS : 0);
+    return (this.attempt = new Attempt(connector, exchange.services.wheel, exchange.body.done, now));
   }
 
   /** Whether the next chunk of the request body must be kept. */
@@ -253,6 +258,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   onUpstreamDrain(): void {
+    this.attempt?.drained();
     if (this.#isSendingWhole) this.#exchange.clock.bodySent();
     this.#forgetSent();
     this.#exchange.onBodyDrain();
@@ -282,26 +288,40 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   onUpstreamFailure(failure: UpstreamFailure): void {
     const exchange = this.#exchange;
-    const reused = this.stream?.reused ?? false;
+    const reused = (this.stream ?? this.#abandoned?.stream)?.reused ?? false;
     this.stream = undefined;
+    const isPastDeadline = failure.grpcCode !== undefined && exchange.clock.isPastClientDeadline;
+    this.#judge(failure, reused, isPastDeadline);
     this.#endAbandoned();
     if (exchange.closed) return;
     if (failure.unsentBody) exchange.body.restore(failure.unsentBody);
-    if (failure.grpcCode !== undefined && exchange.clock.isPastClientDeadline) this.requestTimedOut(true);
+    if (isPastDeadline) this.requestTimedOut(true);
     else if (!this.isCommitted) this.#attemptFailed(failure, reused);
     else if (this.isSeparate) exchange.abandonFetch();
     else this.#response.breakOff(failureOfAttempt(failure, 502));
   }
 
+  #judge(failure: UpstreamFailure, reused: boolean, isPastDeadline = false): void {
+    // The request head is released when its client leaves.
+    const method = this.#exchange.closed ? undefined : this.#exchange.request.method;
+    if (isPastDeadline) this.attempt?.forget();
+    else this.#report(this.attempt?.failed({ failure, reused, method }), failure);
+  }
+
+  /** Shows a failure in `status`, if it counts against the endpoint. */
+  #report(counts: boolean | undefined, failure: UpstreamFailure): void {
+    if (counts) this.#exchange.services.observer.onAttemptFailed?.(this.#exchange, failure);
+  }
+
   onUpstreamSilent(): void {
-    const { body, closed, request, preferred, upstreamStartedAt } = this.#exchange;
+    const { body, closed, request, preferred } = this.#exchange;
     if (closed || this.isCommitted || this.#search || !body.done || !body.isComplete) return;
     // Only safe methods are sent again. The kernel may still deliver the first copy later, and a late PUT or
     // DELETE could undo a newer write.
     if (!isSafe(request.method)) return;
     this.#attempts.leaveSilent(preferred !== undefined, () => {
+      this.#report(this.attempt?.wentSilent(), SILENT);
       this.#abortStream(true);
-      this.#attempts.current?.reachability?.unanswered(upstreamStartedAt);
     });
   }
 
@@ -313,27 +333,29 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
       this.#response.breakOff(failure, 'timeout');
       return;
     }
-    const isFair = isFairTimeout(exchange.rule?.requestMs ?? 0, performance.now() - exchange.startedAt);
-    if (this.stream && exchange.body.done) {
-      if (!isClientDeadline)
-        exchange.services.observer.onAttemptFailed?.(exchange, { kind: 'timeout', detail });
-      if (isFair) this.#attempts.current?.reachability?.unanswered();
-    }
-    this.#abortStream(isFair);
+    const { clientTimeoutMs, ruleTimeoutMs } = exchange.clock;
+    const isTiny = isClientDeadline && clientTimeoutMs < MIN_CLIENT_DEADLINE_MS;
+    if (isTiny) this.attempt?.abandon(clientTimeoutMs, Infinity);
+    const counts =
+      !isTiny && this.attempt?.timedOut(isClientDeadline ? clientTimeoutMs : ruleTimeoutMs, true);
+    this.#report(counts, { kind: 'timeout', detail });
+    this.#abortStream(counts);
     this.#giveUp(failure);
   }
 
-  attemptTimedOut(detail: string): void {
+  attemptTimedOut(detail: string, timeoutMs: number): void {
     if (this.isCommitted) {
       this.#response.breakOff(failureOf('backend-timeout', detail), 'timeout');
       return;
     }
     // A request that is still connecting was never sent. Report a connect failure, whichever timeout expired,
     // so that it can go to another endpoint.
-    const failure: UpstreamFailure =
-      this.stream?.isConnecting === true
-        ? { kind: 'connect', cause: 'backend-connect-timeout', detail }
-        : { kind: 'timeout', detail };
+    const isConnecting = this.stream?.isConnecting === true;
+    const failure: UpstreamFailure = isConnecting
+      ? { kind: 'connect', cause: 'backend-connect-timeout', detail }
+      : { kind: 'timeout', detail };
+    if (isConnecting) this.#judge(failure, false);
+    else this.#report(this.attempt?.timedOut(timeoutMs), failure);
     this.#abortStream(true);
     this.#attemptFailed(failure, false, 504);
   }
@@ -342,11 +364,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const exchange = this.#exchange;
     const { body } = exchange;
     if (!isUnsent(failure)) this.#forgetSent();
-    // A pooled connection that closed before the response is probably an idle timeout, not an endpoint
-    // failure.
-    if (failure.kind !== 'early' || !reused) exchange.services.observer.onAttemptFailed?.(exchange, failure);
     const outcome = { failure, reused, method: exchange.request.method };
-    if (body.done) reportFailure(this.#attempts.current, outcome, exchange.upstreamStartedAt);
     const search = this.#search;
     if (search && this.#attempts.decide(outcome) !== 'replace' && this.#tryVersion(search.afterFailure()))
       return;
@@ -402,7 +420,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     this.#noteStatus(status);
     if (exchange.trace) exchange.trace.backendStatus = status;
     exchange.clock.headReceived();
-    this.#attempts.current?.reachability?.responded(status, exchange.upstreamHeadAt);
+    this.attempt?.responded(status, exchange.upstreamHeadAt);
     this.#forgetSent();
     if (this.#isRepeated(head, chunk.last)) return FAILED;
     if (exchange.filterEffects && !this.#passesFilters(head, chunk.last)) return FAILED;
@@ -557,6 +575,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
   }
 
   #abortStream(isLate = false): void {
+    if (this.stream) this.attempt?.forget();
     this.stream?.abort(isLate);
     this.stream = undefined;
   }
@@ -568,7 +587,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
     const { body, clock, upstreamHeadAt, upstreamStartedAt } = this.#exchange;
     const leftMs = clock.timeLeftMs();
     const awaitsHead = body.done && upstreamHeadAt < upstreamStartedAt;
-    if (awaitsHead) this.#attempts.current?.reachability?.abandoned(leftMs);
+    this.attempt?.abandon(clock.ruleTimeoutMs, leftMs);
     if (awaitsHead && this.#keepsSlot(stream)) this.#keepAbandoned(stream, leftMs);
     else if (stream.onClientLeft) stream.onClientLeft(leftMs);
     else return;
@@ -602,7 +621,9 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
         halfCloseAt = Infinity;
         stream.halfClose?.(leftMs - HALF_CLOSE_AFTER_MS);
       } else {
-        stream.abort(restMs <= 0 && leftMs <= MAX_ABANDONED_MS);
+        const isLate = restMs <= 0 && leftMs <= MAX_ABANDONED_MS;
+        if (isLate) this.attempt?.timedOut(this.#exchange.clock.ruleTimeoutMs);
+        stream.abort(isLate);
         this.#endAbandoned();
       }
     });
@@ -612,7 +633,7 @@ export class BackendFetch implements Sender<EndpointConnector>, UpstreamHandler 
 
   #discardLate({ status }: ResponseHead, isOver: boolean): WriteOutcome {
     if (!this.#abandoned) return FAILED;
-    this.#attempts.current?.reachability?.responded(status);
+    this.attempt?.responded(status);
     if (!isOver) this.#abandoned.stream.abort();
     this.#endAbandoned();
     return FAILED;

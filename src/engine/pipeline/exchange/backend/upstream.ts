@@ -1,6 +1,7 @@
 import type { CauseId, RefusalId } from '../../../../shared/causes/causes.js';
 import type { RetryPolicy, UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import type { WriteOutcome } from '../../../transport/transport.js';
+import type { Attempt } from '../attempts/attempt.js';
 import type { Reachability } from '../attempts/reachability.js';
 import type { Client } from '../client-address/client.js';
 import type { DownstreamContext } from '../downstream/downstream.js';
@@ -70,6 +71,8 @@ export interface OutboundRequest extends ConnectLimits {
   readonly namespace: string | undefined;
   /** Absent if the gateway itself originates the request. */
   readonly sender?: RequestSender;
+  /** Absent if the outcome is not held against the endpoint, as for a health check. */
+  readonly attempt?: Attempt;
 }
 
 /** The request's time limits, which apply if it has to open a new connection. */
@@ -114,8 +117,8 @@ export interface UpstreamStream {
   /** After a 101, returns the backend's connection for a tunnel. See `DownstreamStream.tunnelEnd`. */
   tunnelEnd(): TunnelEnd | undefined;
   /**
-   * Abandons the request at once. The handler gets no further calls. `isLate` means that it timed out, which
-   * counts against the endpoint.
+   * Abandons the request at once. The handler gets no further calls. `isLate` means that it timed out, so
+   * the endpoint's other idle connections may be dead too.
    */
   abort(isLate?: boolean): void;
   /**
@@ -160,19 +163,23 @@ export interface UpstreamHandler {
  *   The backend has not processed the request.
  * - `exhausted`: the gateway has no socket left to connect with, which is no fault of the endpoint.
  * - `tls`: the handshake or the verification of the certificate failed; no byte of the request was sent.
+ * - `unsupported`: the endpoint cannot take this kind of request, so it was not sent.
  * - `early`: the connection or stream ended before the first byte of a response.
  * - `timeout`: the backend did not respond in time.
  * - `protocol`: the response breaks its framing.
  * - `truncated`: the connection or stream ended within the response.
  */
 export interface UpstreamFailure {
-  readonly kind: 'connect' | 'exhausted' | 'tls' | 'early' | 'timeout' | 'protocol' | 'truncated';
+  readonly kind:
+    'connect' | 'exhausted' | 'tls' | 'unsupported' | 'early' | 'timeout' | 'protocol' | 'truncated';
   /** More exact than the cause that `kind` implies. The exchange reports it if the request fails. */
   readonly cause?: CauseId | undefined;
   /** For the access log and `grpc-message`: `ECONNREFUSED`, `bad chunk size`, … */
   readonly detail: string;
   /** The gateway itself ended the request, so the endpoint is not at fault. */
   readonly isLocal?: boolean;
+  /** The request is retried as if the endpoint had dropped it. By default, one that the gateway has ended is not. */
+  readonly mayRetry?: true;
   /** The status of a response that failed before its head was delivered. */
   readonly status?: number | undefined;
   /** The status of a gRPC call that the backend has reset. */

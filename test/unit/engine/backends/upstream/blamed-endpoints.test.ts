@@ -1,7 +1,9 @@
 import { expect } from 'chai';
 
 import { SHED } from '../../../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
+import { Attempt } from '../../../../../src/engine/pipeline/exchange/attempts/attempt.js';
 import type {
+  OutboundRequest,
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
@@ -19,7 +21,6 @@ import type { Transport, TransportError } from '../../../../../src/engine/transp
 import { FakeConnection } from '../../../../support/engine/fake-connection.js';
 import { streamUpstream } from '../../../../support/engine/stream-fixture.js';
 import { StreamServices } from '../../../../support/engine/stream-services.js';
-import { UpstreamRecorder } from '../../../../support/engine/upstream-recorder.js';
 
 const ENDPOINT = { address: '127.0.0.1', port: 1 };
 const KEY = 'Service/ns/a/80/relay';
@@ -35,7 +36,7 @@ describe('an endpoint that could not be reached', () => {
     report = new EndpointReport(state, undefined, () => undefined);
   });
 
-  function failRequest(kind: UpstreamFailure['kind'], cause?: UpstreamFailure['cause']): void {
+  function failRequest(kind: UpstreamFailure['kind'], isLocal = false): void {
     let handler: UpstreamHandler | undefined;
     const stream = { reused: false, endpoint: ENDPOINT } as UpstreamStream;
     const connector = {
@@ -47,8 +48,14 @@ describe('an endpoint that could not be reached', () => {
       retire: () => undefined,
       close: () => undefined,
     };
-    new UpstreamRecorder(new WatchedConnector(connector, report, new TimerWheel()));
-    handler?.onUpstreamFailure({ kind, cause, detail: '' });
+    const wheel = new TimerWheel();
+    const attempt = new Attempt(connector, wheel, true);
+    const sender = {
+      onUpstreamFailure: (failure: UpstreamFailure) =>
+        void attempt.failed({ failure, reused: false, method: 'GET' }),
+    } as UpstreamHandler;
+    new WatchedConnector(connector, report, wheel).open({ attempt } as OutboundRequest, sender);
+    handler?.onUpstreamFailure({ kind, isLocal, detail: '' });
   }
 
   function endpointOf(services: StreamServices): StreamEndpoint {
@@ -102,7 +109,7 @@ describe('an endpoint that could not be reached', () => {
 
   it('is blamed for a truncated response, unless the gateway closed the connection to free a descriptor', () => {
     const before = state.lastError;
-    failRequest(SHED.kind, SHED.cause);
+    failRequest(SHED.kind, SHED.isLocal);
     expect(state.lastError).to.equal(before);
     failRequest(SHED.kind);
     expect(state.lastError).to.equal('invalid response').and.not.to.equal(before);

@@ -2,7 +2,7 @@ import { mock } from 'node:test';
 
 import { expect } from 'chai';
 
-import { Attempts, reportFailure } from '../../../../../../src/engine/pipeline/exchange/attempts/attempts.js';
+import { Attempts } from '../../../../../../src/engine/pipeline/exchange/attempts/attempts.js';
 import type { Reachable } from '../../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
 import { Reachability } from '../../../../../../src/engine/pipeline/exchange/attempts/reachability.js';
@@ -87,23 +87,6 @@ describe('Attempts, without a retry policy', () => {
         isRepeated = attempts.repeatAfter({ failure: { kind, detail: '' }, method: 'GET', reused: false });
       }
       expect(sent).to.equal(expected);
-    });
-  }
-});
-
-describe('reportFailure', () => {
-  for (const [what, isLocal, reused, expected] of [
-    ['suspects an endpoint that drops a POST', false, true, 'suspect'],
-    ['does not suspect an endpoint if the gateway ends a POST on a pooled connection', true, true, 'healthy'],
-    ['does not suspect an endpoint if the gateway ends a POST on a new connection', true, false, 'healthy'],
-  ] as const) {
-    it(what, () => {
-      const reachability = new Reachability({ now: () => 1_000 });
-      reportFailure(
-        { endpoint: { address: '10.0.0.1', port: 80 }, reachability },
-        { failure: { kind: 'early', detail: '', isLocal }, method: 'POST', reused },
-      );
-      expect(reachability.state).to.equal(expected);
     });
   }
 });

@@ -3,7 +3,6 @@ import {
   decideRetry,
   isRetriedStatus,
   isSafe,
-  isUnanswered,
   statusOf,
   type AttemptOutcome,
 } from '../../../../../../src/engine/pipeline/exchange/attempts/retry-rules.js';
@@ -21,11 +20,6 @@ const outcome = (kind: UpstreamFailure['kind'], extra: Partial<AttemptOutcome> =
 const policy = { attempts: 1, codes: [500] };
 
 describe('retry rules', () => {
-  it('does not count an invalid response against the endpoint, because one URL can cause it on all', () => {
-    const kinds = ['timeout', 'early', 'protocol', 'truncated'] as const;
-    expect(kinds.filter((kind) => isUnanswered({ kind, detail: '' }, false))).to.eql(['timeout', 'early']);
-  });
-
   it('does not treat idempotent writes as safe', () => {
     expect(['GET', 'HEAD', 'PUT', 'DELETE', 'POST'].filter(isSafe)).to.eql(['GET', 'HEAD']);
   });
@@ -33,6 +27,14 @@ describe('retry rules', () => {
   const cases: readonly (readonly [string, typeof policy | undefined, AttemptOutcome, string])[] = [
     ['a dead kept connection, idempotent', undefined, outcome('early', { reused: true }), 'replace'],
     ['the same for POST', undefined, outcome('early', { reused: true, method: 'POST' }), 'give-up'],
+    ['an unsupported upgrade', undefined, outcome('unsupported'), 'failover'],
+    ['the same with a policy', policy, outcome('unsupported'), 'failover'],
+    [
+      'a shed HTTP/2 connection',
+      undefined,
+      outcome('early', { failure: { kind: 'early', detail: '', isLocal: true, mayRetry: true } }),
+      'failover',
+    ],
     ['only once', undefined, outcome('early', { reused: true, replaced: true }), 'failover'],
     ['a fresh connection that dies', undefined, outcome('early'), 'failover'],
     ['the same too often', undefined, outcome('early', { attempts: 3 }), 'give-up'],

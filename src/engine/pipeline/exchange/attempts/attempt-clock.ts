@@ -47,9 +47,13 @@ export class AttemptClock {
     return this.#starvedMs(now) >= STALL_MS;
   }
 
-  /** Whether a timeout is the fault of the endpoint: it is not waiting for the client, and had at least half the time. */
-  isEndpointLate(now: number): boolean {
-    return this.#starvedSince === undefined && 2 * this.#clientMs <= now - this.#startedAt;
+  elapsedMs(now: number): number {
+    return now - this.#startedAt;
+  }
+
+  /** Whether the endpoint is not waiting for the client, and has had the request for at least half of a timeout. */
+  hadHalfOf(timeoutMs: number, now: number): boolean {
+    return this.#starvedSince === undefined && 2 * (this.elapsedMs(now) - this.#clientMs) >= timeoutMs;
   }
 
   #starvedMs(now: number): number {

@@ -1,13 +1,12 @@
 import { expect } from 'chai';
 
-import { isFairTimeout } from '../../../../../src/engine/pipeline/exchange/attempts/retry-rules.js';
-import { AttemptClock } from '../../../../../src/engine/backends/upstream/attempt-clock.js';
+import { AttemptClock } from '../../../../../../src/engine/pipeline/exchange/attempts/attempt-clock.js';
 
 describe('the time of an attempt', () => {
   it('belongs to the endpoint when the request is complete from the start', () => {
     const clock = new AttemptClock(0, true);
     clock.drained(5);
-    expect([clock.latencyMs(1500), clock.isEndpointLate(1500), clock.isClientStalled(1500)]).to.deep.equal([
+    expect([clock.latencyMs(1500), clock.hadHalfOf(1500, 1500), clock.isClientStalled(1500)]).to.deep.equal([
       1500,
       true,
       false,
@@ -24,7 +23,7 @@ describe('the time of an attempt', () => {
     const clock = new AttemptClock(0, false);
     clock.sent(10, false, true);
     clock.drained(20);
-    expect([clock.latencyMs(1500), clock.isEndpointLate(1500), clock.isClientStalled(1500)]).to.deep.equal([
+    expect([clock.latencyMs(1500), clock.hadHalfOf(1500, 1500), clock.isClientStalled(1500)]).to.deep.equal([
       0,
       false,
       true,
@@ -34,22 +33,12 @@ describe('the time of an attempt', () => {
   it('belongs to an endpoint that does not take the body', () => {
     const clock = new AttemptClock(0, false);
     clock.sent(10, false, true);
-    expect([clock.isEndpointLate(1000), clock.isClientStalled(2000)]).to.deep.equal([true, false]);
+    expect([clock.hadHalfOf(1000, 1000), clock.isClientStalled(2000)]).to.deep.equal([true, false]);
   });
 
   it('does not blame the endpoint for a timeout just after the last byte', () => {
     const clock = new AttemptClock(0, false);
     clock.sent(990, true, false);
-    expect([clock.isEndpointLate(1000), clock.isEndpointLate(2000)]).to.deep.equal([false, true]);
-  });
-
-  it('does not blame the endpoint for a very short deadline of a gRPC client', () => {
-    const verdicts = [
-      isFairTimeout(0, 20),
-      isFairTimeout(500, 20),
-      isFairTimeout(20, 20),
-      isFairTimeout(0, 1000),
-    ];
-    expect(verdicts).to.deep.equal([false, false, true, true]);
+    expect([clock.hadHalfOf(1000, 1000), clock.hadHalfOf(2000, 2000)]).to.deep.equal([false, true]);
   });
 });

@@ -1,0 +1,165 @@
+/**
+ * Decides whose fault the failure of an attempt is. Failover (`Reachability`), outlier ejection (`AttemptWatcher`) and
+ * `status` all act on this one verdict.
+ *
+ * An attempt counts against its endpoint only if the endpoint refused it, broke it off, returned an error, or had the
+ * request for half its timeout without responding. Every other attempt is forgotten, as if it had not been sent.
+ */
+import { isGrpcServerError } from '../../../../shared/formats/http/grpc-status.js';
+import type { TimerWheel } from '../../../base/time/timer-wheel.js';
+import type { Reachable, UpstreamFailure } from '../backend/upstream.js';
+import { AttemptClock } from './attempt-clock.js';
+import type { Reachability } from './reachability.js';
+import { type AttemptOutcome, isIdempotent, statusOf } from './retry-rules.js';
+
+/** Gets the verdict on an attempt at an endpoint whose state all workers share. */
+export interface AttemptWatcher {
+  /** `fault` is undefined if the attempt is forgotten. */
+  onVerdict(fault: UpstreamFailure['kind'] | undefined): void;
+}
+
+interface Failed extends Pick<AttemptOutcome, 'failure' | 'reused'> {
+  /** Not needed once the client has left. */
+  readonly method?: string | undefined;
+}
+
+/** `abandoned`: the client has left, and the deadline will decide. `judged`: it counts against the endpoint. */
+type AttemptState = 'open' | 'abandoned' | 'responded' | 'judged' | 'forgotten';
+
+/** One attempt to send an HTTP request to an endpoint. The methods that end it return whether it counts. */
+export class Attempt {
+  watcher: AttemptWatcher | undefined = undefined;
+  readonly sentAt: number;
+  readonly #reachability: Reachability | undefined;
+  readonly #wheel: TimerWheel;
+  /** It runs on `TimerWheel.runningMs`, so a stall of the gateway is nobody's time. */
+  readonly #clock: AttemptClock;
+  #state: AttemptState = 'open';
+
+  /** `isComplete` means that the whole request is sent at once. `now` saves reading the clock. */
+  constructor({ reachability }: Reachable, wheel: TimerWheel, isComplete: boolean, now?: number) {
+    this.sentAt = now ?? performance.now();
+    this.#reachability = reachability;
+    this.#wheel = wheel;
+    this.#clock = new AttemptClock(wheel.runningMs(now), isComplete);
+    reachability?.requested(now);
+  }
+
+  get isForgotten(): boolean {
+    return this.#state === 'forgotten';
+  }
+
+  /** The endpoint has been given the whole request. */
+  get isComplete(): boolean {
+    return this.#clock.isComplete;
+  }
+
+  /** See `AttemptClock.latencyMs`. */
+  get latencyMs(): number {
+    return Math.max(this.#clock.latencyMs(this.#wheel.runningMs()), 0);
+  }
+
+  /** Records more of the body. `isBlocked` means that the endpoint has not accepted it yet. */
+  sent(isLast: boolean, isBlocked: boolean): void {
+    if (this.#state === 'open') this.#clock.sent(this.#wheel.runningMs(), isLast, isBlocked);
+  }
+
+  drained(): void {
+    if (this.#state === 'open') this.#clock.drained(this.#wheel.runningMs());
+  }
+
+  /** Whether a status counts. An endpoint may respond with an error to a client that has stalled. */
+  isError(status: number): boolean {
+    return status >= 500 && this.#state !== 'forgotten' && !this.#isClientStalled;
+  }
+
+  get #isClientStalled(): boolean {
+    return this.#state === 'open' && this.#clock.isClientStalled(this.#wheel.runningMs());
+  }
+
+  responded(status = 200, now?: number): void {
+    this.#reachability?.responded(status, now);
+    if (this.#state !== 'forgotten')
+      this.#state = status < 500 || this.isError(status) ? 'responded' : 'forgotten';
+  }
+
+  /** The connector has reported a failure. */
+  failed({ failure, reused, method }: Failed): boolean {
+    const { kind } = failure;
+    if (this.#isExcused(failure)) return this.forget();
+    if (mayBeRoutine(failure, reused)) return this.#lost(kind, method);
+    // Failover has had its verdict once the client has left, or the response has begun.
+    if (this.#state === 'open' && kind === 'early') this.#reachability?.unanswered();
+    // An invalid response is still a response, and one URL can cause it on every endpoint.
+    if (this.#state === 'open' && kind === 'protocol') this.#reachability?.responded(statusOf(failure));
+    return this.#count(kind);
+  }
+
+  /** That is no fault, but the next requests that cannot be repeated prefer an endpoint that has lost none. */
+  #lost(kind: UpstreamFailure['kind'], method = 'GET'): false {
+    if (this.#state === 'open' && kind === 'early' && !isIdempotent(method)) this.#reachability?.suspect();
+    return this.forget();
+  }
+
+  /** Whether the gateway or the client has caused the failure. */
+  #isExcused({ kind, cause, isLocal }: UpstreamFailure): boolean {
+    if (isLocal === true || kind === 'exhausted' || kind === 'unsupported') return true;
+    if (kind === 'early') return this.#isClientStalled;
+    return cause === 'backend-connect-timeout' && this.#hasMostlyStalled();
+  }
+
+  #hasMostlyStalled(): boolean {
+    return 2 * this.#clock.elapsedMs(this.#wheel.runningMs()) < performance.now() - this.sentAt;
+  }
+
+  /**
+   * A timeout of `timeoutMs` has expired. Failover disregards it if the endpoint has responded to another request
+   * meanwhile, unless the timeout is that of the whole request (`isFinal`).
+   */
+  timedOut(timeoutMs: number, isFinal = false): boolean {
+    if (!this.#clock.hadHalfOf(timeoutMs, this.#wheel.runningMs())) return this.forget();
+    return this.wentSilent(isFinal);
+  }
+
+  /** The endpoint's host no longer acknowledges packets, which breaks the attempt off. */
+  wentSilent(isFinal = false): boolean {
+    if (this.#state === 'open') this.#reachability?.unanswered(isFinal ? Infinity : this.sentAt);
+    return this.#count('timeout');
+  }
+
+  /**
+   * The client has left `leftMs` before the deadline. Unless the endpoint responds to any request by then, the attempt
+   * counts as if it had timed out.
+   */
+  abandon(timeoutMs: number, leftMs: number): void {
+    if (this.#state !== 'open') return;
+    if (this.isComplete && this.#clock.hadHalfOf(timeoutMs, this.#wheel.runningMs() + leftMs)) {
+      this.#state = 'abandoned';
+      this.#reachability?.abandoned(leftMs);
+    } else this.forget();
+  }
+
+  /** The gateway has ended the attempt. An earlier verdict stands. */
+  forget(): false {
+    if (this.#state === 'open') {
+      this.#state = 'forgotten';
+      this.#reachability?.withdrawn(this.sentAt);
+    }
+    this.watcher?.onVerdict(undefined);
+    return false;
+  }
+
+  /** After its response has begun, an attempt can still count for ejection, because a gRPC status comes last. */
+  #count(fault: UpstreamFailure['kind']): boolean {
+    if (this.#state === 'forgotten' || this.#state === 'judged') return false;
+    const isOpen = this.#state === 'open';
+    this.#state = 'judged';
+    this.watcher?.onVerdict(fault);
+    return isOpen;
+  }
+}
+
+/** A backend may close an idle connection just as a request arrives. A reset call counts like its status. */
+function mayBeRoutine({ kind, grpcCode }: UpstreamFailure, reused: boolean): boolean {
+  return (kind === 'early' && reused) || (grpcCode !== undefined && !isGrpcServerError(grpcCode));
+}
