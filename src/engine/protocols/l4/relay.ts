@@ -9,7 +9,7 @@ import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-
 import type { BalancedUpstream } from '../../backends/upstream/balanced-upstream.js';
 import { RECEIVED, SENT, type ForwardedBytes } from '../../transport/forwarder.js';
 import { stalledMsOf } from '../../transport/tcp-info.js';
-import { isExhaustion } from '../../transport/transport-faults.js';
+import { isLocalFault } from '../../transport/transport-faults.js';
 import { PENDING, type Connection, type TransportError } from '../../transport/transport.js';
 import type { StreamRefusal } from './address-check.js';
 import type { RelayServices } from './relay-services.js';
@@ -201,7 +201,7 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     count(this.#services.counters, counter.UPSTREAM_CONNECT_FAILURES, 1);
     const failed = this.#endpoint;
     // A client that disconnects meanwhile also ends the attempt.
-    if (!this.#client.closed && !(error && isExhaustion(error))) {
+    if (!this.#client.closed && !isLocalFault(error)) {
       failed?.reachability.failed();
       failed?.report?.failed(performance.now() - this.#connectingSince, 'connection failed');
       this.#recordConnection(error?.message ?? 'connection failed');

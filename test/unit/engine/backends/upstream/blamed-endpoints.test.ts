@@ -132,6 +132,7 @@ describe('an endpoint that could not be reached', () => {
       },
       () => {
         failRelay(EXHAUSTED);
+        failRelay({ code: 'EADDRNOTAVAIL', message: 'address not available' });
       },
     ],
     [
