@@ -1,8 +1,8 @@
-/** Express with sessions and its default headers, behind `proxy --cache`. */
+/** Express with its default headers, and with users from its own sessions or from a login at the gateway. */
 import assert from 'node:assert/strict';
-import { utimesSync } from 'node:fs';
 
 import { freePort } from '../../test/support/free-port.js';
+import { checkDocuments, checkSite } from './express-tasks.js';
 import { checkPersonalApi, signIn, startCachedProxy, Visitor } from './support/cached-proxy.js';
 import { installNpm } from './support/packages.js';
 import type { Application } from './support/test-run.js';
@@ -28,6 +28,11 @@ express()
     if (waiting.length >= Number(request.get('x-clients'))) for (const send of waiting.splice(0)) send();
   })
   .get('/api/file', ({ session: { user } }, response) => response.download('files/' + user))
+  .get('/documents/:name', ({ headers, params }, response) => {
+    const user = headers['x-remote-user'];
+    if (user) response.sendFile(user + '/' + params.name, { root: 'documents' });
+    else response.sendStatus(401);
+  })
   .get('/about', (request, response) => response.send('About us'))
   .listen(process.env.PORT, '127.0.0.1');
 `;
@@ -52,13 +57,8 @@ export const express: Application = {
       leastHitRatio: 30,
     });
     await checkPersonalApi(run, origin);
-
-    await run.check('users whose files have equal ETags each get their own', async () => {
-      for (const user of ['ann', 'bob', 'cyd']) {
-        utimesSync(run.directory.write(`files/${user}`, user), 1, 1);
-        assert.equal((await (await signIn(origin, user)).request('/api/file')).text, user);
-      }
-    });
+    await checkSite(run, port);
+    await checkDocuments(run, port);
 
     await run.check('a session is renewed on a page that is stored for anonymous clients', async () => {
       await new Visitor(origin).request('/about');

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 
+import { checkCaching } from './cache-check/check-caching.js';
 import { startApache } from './support/apache.js';
 import { Gateway } from './support/gateway.js';
 import { installDebian } from './support/packages.js';
@@ -31,9 +32,8 @@ export const git: Application = {
     const site = `SetEnv GIT_PROJECT_ROOT ${run.directory.at('data')}
 SetEnv GIT_HTTP_EXPORT_ALL 1
 ScriptAlias / ${(await exec('--exec-path')).trim()}/git-http-backend/`;
-    await gateway.start({
-      backendPort: await startApache(run, ['alias', 'cgi', 'env'], site),
-    });
+    const backendPort = await startApache(run, ['alias', 'cgi', 'env'], site);
+    await gateway.start({ backendPort });
 
     const settings = {
       'user.name': 'Test',
@@ -62,5 +62,16 @@ ScriptAlias / ${(await exec('--exec-path')).trim()}/git-http-backend/`;
           assert.equal(await exec('-C', 'clone', 'rev-parse', 'HEAD'), commit);
         });
     }
+
+    await checkCaching(run, {
+      backendPort,
+      work: async ({ site: { origin }, stranger }) => {
+        const url = `${origin}/${repositoryOf('HTTP/2')}`;
+        // Clients of the dumb protocol read these files.
+        for (const file of ['HEAD', 'info/refs']) await stranger.visit(`${url}/${file}`);
+        await exec('-c', 'protocol.version=0', 'ls-remote', url);
+        await exec('-C', 'work', 'push', url, 'main:release');
+      },
+    });
   },
 };

@@ -11,10 +11,12 @@ import type { Browser, Page } from 'playwright-core';
 
 import { merged } from '../../test/support/merged.js';
 import { until } from '../../test/support/until.js';
+import { checkCaching } from './cache-check/check-caching.js';
 import { Gateway } from './support/gateway.js';
 import { CLIENT_SECRET, KeycloakRealm, PASSWORD } from './support/keycloak-realm.js';
 import { fromManual, type Manifest, parseManifests, service } from './support/manifests.js';
 import type { Application, TestRun } from './support/test-run.js';
+import { Visitor } from './support/visitor.js';
 
 const MANY_GROUPS = Array.from({ length: 200 }, () => randomUUID());
 const BACK_CHANNEL_PATH = '/oauth2/backchannel-logout';
@@ -39,6 +41,7 @@ export const keycloak: Application = {
     await checkLogout(run, site);
     await checkSettings(run, site);
     await checkBearerTokens(run, site);
+    await checkAccounts(run, site);
   },
 };
 
@@ -198,6 +201,29 @@ async function checkBearerTokens(run: TestRun, site: Site): Promise<void> {
   await run.check('an ID token is no bearer token, even with the right audience', async () => {
     await site.gateway.apply(site.setup(policy({ '[account]': '[shop]' })));
     assert.match(await send((await tokensOf('bob')).id_token), /^401 .*ID token/);
+  });
+}
+
+/** Keycloak itself behind a cache. */
+function checkAccounts(run: TestRun, { realm }: Site): Promise<void> {
+  const below = (path: string): string => `/realms/shop/${path}`;
+  return checkCaching(run, {
+    backendPort: realm.port,
+    logIn: async (site, name) => {
+      const form = {
+        username: name === 'alice' ? 'eve' : name,
+        client_id: 'shop',
+        client_secret: CLIENT_SECRET,
+      };
+      const { access_token: token } = await realm.tokens('shop', form);
+      return new Visitor(site, {}, [['authorization', `Bearer ${token}`]]);
+    },
+    work: async ({ alice, bob, stranger }) => {
+      for (const path of ['.well-known/openid-configuration', 'protocol/openid-connect/certs', 'account/'])
+        await stranger.visit(below(path));
+      for (const user of [alice, bob]) await user.visit(below('protocol/openid-connect/userinfo'));
+      await realm.admin('POST', '/client-scopes', { name: 'orders', protocol: 'openid-connect' });
+    },
   });
 }
 

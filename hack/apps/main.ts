@@ -17,6 +17,7 @@ import { limits } from './limits.js';
 import { oauth2Proxy } from './oauth2-proxy.js';
 import { prometheus } from './prometheus.js';
 import { registry } from './registry.js';
+import { roundcube } from './roundcube.js';
 import { wordpress } from './wordpress.js';
 import { webdav } from './webdav.js';
 import { tus } from './tus.js';
@@ -29,6 +30,7 @@ const APPLICATIONS: readonly Application[] = [
   uploads,
   wordpress,
   mediawiki,
+  roundcube,
   express,
   nextjs,
   registry,

@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync } from 'node:fs';
 
+import { checkCaching } from './cache-check/check-caching.js';
 import { logIn, PASSWORD, register, TASKS, type Wiki } from './mediawiki-tasks.js';
 import { assertSeparate, recordTasks } from './support/comparison.js';
 import { Gateway } from './support/gateway.js';
 import { blockOfManual, fromManual } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
-import { assertHit, assertPrivate, startPhpSite, withEndpoints } from './support/php-site.js';
+import { assertHit, startPhpSite, withEndpoints } from './support/php-site.js';
 import type { Application, TestRun } from './support/test-run.js';
 import { basic, POD_NETWORK, type Site } from './support/visitor.js';
 import { checkHitRatio } from './support/visits.js';
@@ -77,17 +78,13 @@ export const mediawiki: Application = {
 
     const user = await register({ origin }, 'Alice');
     await run.check('anonymous pages are hits', () => assertHit(origin, PAGE));
-    await run.check('pages of a logged-in user are not shared', async () => {
-      for (const path of [PAGE, '/index.php?title=Special:Preferences'])
-        await assertPrivate(origin, user, path, '"wgUserName":"Alice"');
-    });
     await run.check('scripts are hits for a logged-in user', async () => {
       const script = '/load.php?lang=en&modules=startup&only=scripts&raw=1&skin=vector';
       await user.open(script);
       assert.equal((await user.open(script)).isHit, true);
     });
     const direct = { origin, port: http };
-    await run.check("nobody gets another's page", async () => {
+    await run.check('irregular and simultaneous logins get their own pages', async () => {
       const bob = await register({ origin }, 'Bob');
       await assertSeparate(direct, {
         path: PAGE,
@@ -112,7 +109,17 @@ export const mediawiki: Application = {
         shows,
       });
     });
-    const compare = await recordTasks(run, TASKS, await wikiAt(direct, 'Direct'));
+    const compare = await checkCaching(run, {
+      backendPort: http,
+      origin,
+      recipes: { recipe: { objects: withEndpoints(objects, { mediawiki: [80, http] }) } },
+      logIn: (site, name) => register(site, `Reader-${name}`),
+      work: async ({ site, alice, stranger, browse }) => {
+        for (const reader of [alice, stranger]) await (await browse(reader, PAGE)).close();
+        await alice.visit('/index.php?title=Special:Preferences');
+        return recordTasks(run, TASKS, await wikiAt(site, 'Direct'));
+      },
+    });
     await compare('recipe', await wikiAt({ origin }, 'Recipe'));
   },
 };

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import * as k8s from '../../test/support/manifests.js';
 import { until } from '../../test/support/until.js';
 import { type Page, signIn, Visitor } from './support/cached-proxy.js';
-import { Gateway } from './support/gateway.js';
+import { Gateway, type GatewaySetup } from './support/gateway.js';
 import { fromManual, type Manifest, sampleManifests } from './support/manifests.js';
 import type { Server, TestRun } from './support/test-run.js';
 
@@ -38,9 +38,14 @@ function setupWith(...slices: readonly Manifest[]): { readonly objects: readonly
   return { objects: [...detached, ...recipe, ...slices] };
 }
 
-/** Starts a gateway with the recipe in front of one pod, and returns its origin. */
+/** The recipe in front of one pod. */
+export function recipeFor(port: number): GatewaySetup {
+  return setupWith(sliceOf('pod', { port }));
+}
+
+/** Returns the origin of the gateway. */
 export async function startRecipe(run: TestRun, port: number): Promise<string> {
-  return (await Gateway.start(run, setupWith(sliceOf('pod', { port })))).url('http');
+  return (await Gateway.start(run, recipeFor(port))).url('http');
 }
 
 function scriptsOf({ text }: Page): readonly string[] {

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 
 import { until } from '../../test/support/until.js';
+import { checkCaching } from './cache-check/check-caching.js';
+import { recipeFor } from './nextjs-rollout.js';
 import { assertSeparate, recordTasks, type Tasks } from './support/comparison.js';
 import type { TestRun } from './support/test-run.js';
 import { basic, find, type Header, json, PIXEL, type Site, Visitor } from './support/visitor.js';
@@ -18,6 +20,7 @@ export const FEATURE_FILES = {
     async function save(form) { 'use server'; process.env.NOTE = await form.get('note').text(); revalidatePath('/note'); }
     export default () => <form action={save}><h1>{process.env.NOTE}</h1><input type="file" name="note" /></form>;`,
   'app/price/page.js': `import { revalidateTag, unstable_cache } from 'next/cache';
+    export const revalidate = 3600;
     const price = unstable_cache(async () => process.env.PRICE ?? '', [], { tags: ['price'] });
     async function save(form) { 'use server'; process.env.PRICE = form.get('price'); revalidateTag('price', { expire: 0 }); }
     export default async () => <form action={save}><h1>{await price()}</h1><input name="price" /></form>;`,
@@ -116,7 +119,19 @@ const TASKS: Tasks<Site> = {
 };
 
 export async function checkTasks(run: TestRun, direct: Required<Site>): Promise<void> {
-  const compare = await recordTasks<Site>(run, TASKS, direct);
+  const compare = await checkCaching(run, {
+    backendPort: direct.port,
+    recipes: { recipe: { ...recipeFor(direct.port), promisedAge: '5m', limitsBackend: true } },
+    // `RequirePublic` serves stored responses to requests with cookies too, so an editor gets the published page.
+    statedLimits: { README: [/^\/article: the sender gets the response for a stranger/m] },
+    logIn: (site, name) => new Visitor(site, { user: name }),
+    work: async ({ site, alice, bob, stranger, browse }) => {
+      for (const user of [alice, bob, stranger]) await (await browse(user, '/account')).close();
+      await alice.visit('/api/me');
+      find(await alice.send('GET', '/members?_rsc', [['rsc', '1']]), /Members only/);
+      return recordTasks<Site>(run, TASKS, site);
+    },
+  });
   await compare('recipe', { origin: direct.origin });
   const logins: readonly (readonly [Header, Header])[] = [
     [
@@ -130,7 +145,7 @@ export async function checkTasks(run: TestRun, direct: Required<Site>): Promise<
     ],
   ];
   for (const [alice, bob] of logins)
-    await run.check(`nobody gets another's page with a login in ${alice[0]}`, async () => {
+    await run.check(`irregular and simultaneous logins in ${alice[0]} get their own pages`, async () => {
       for (const path of ['/members', '/account'])
         await assertSeparate(direct, { path, alice, bob, shows: HEADING });
     });

@@ -79,19 +79,6 @@ export const nextjs: Application = {
       assert.equal((await new Visitor(origin).request('/members')).status, 307);
     });
 
-    await run.check("a page behind middleware stays closed after a member's visit", async () => {
-      const ann = await signIn(origin, 'ann');
-      for (const [target, headers] of [
-        ['/members', {}],
-        ['/members?_rsc', { rsc: '1' }],
-      ] as const) {
-        const page = await ann.request(target, headers);
-        assert.match(page.text, /Members only/);
-        assert.match(page.headers.get('cache-control') ?? '', /^s-maxage=/);
-        assert.equal((await new Visitor(origin).request(target, headers)).status, 307);
-      }
-    });
-
     await run.check('a prerendered page and its scripts are hits, also for members', async () => {
       const ann = await signIn(origin, 'ann');
       const { text } = await new Visitor(origin).request('/');

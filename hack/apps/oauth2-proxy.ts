@@ -12,16 +12,23 @@ import { parse } from 'yaml';
 
 import { codeBlocks, proseOf } from '../../test/support/docs/pages.js';
 import { freePort } from '../../test/support/free-port.js';
-import { Gateway } from './support/gateway.js';
+import { checkCaching, type UserName } from './cache-check/check-caching.js';
+import { Gateway, type GatewaySetup } from './support/gateway.js';
 import { serveHttp } from './support/http-server.js';
 import { fromManual, service } from './support/manifests.js';
 import { installConda } from './support/packages.js';
 import type { Application, TestRun } from './support/test-run.js';
+import { Visitor } from './support/visitor.js';
 
 const CLIENT_SECRET = 'secret-of-the-tests';
 /** These make a session larger than one cookie. */
 const MANY_GROUPS = Array.from({ length: 40 }, () => randomUUID());
 const TARGET = '/cart?item=1&size=a%26b';
+/** Personal responses with the headers that Roundcube and Express send. */
+const PERSONAL_FILES: Readonly<Record<string, object>> = {
+  '/photo': { 'cache-control': 'max-age=86400' },
+  '/report': { 'cache-control': 'public, max-age=0', etag: '"1"' },
+};
 const EARLIER_CACHE =
   "cache: { key: ['cookie:_oauth2_proxy'], durations: [{ statuses: [202], duration: 30s }] }";
 
@@ -36,11 +43,11 @@ export const oauth2Proxy: Application = {
   name: 'oauth2-proxy',
   async test(run) {
     const gateway = await Gateway.create(run);
-    const backendPort = await serveHttp(run, ({ headers }, response) => {
+    const backendPort = await serveHttp(run, ({ url = '', headers }, response) => {
       const page = headers.cookie?.includes('_oauth2_proxy')
         ? 'session cookie'
         : (headers['x-auth-request-user'] ?? 'nobody');
-      response.writeHead(200, { 'content-type': 'text/plain' }).end(page);
+      response.writeHead(200, { 'content-type': 'text/plain', ...PERSONAL_FILES[url] }).end(page);
     });
     const site = {
       gateway,
@@ -102,6 +109,7 @@ async function checkPolicy(run: TestRun, site: Site): Promise<void> {
     });
   };
   await checkVisitors('the recipe');
+  await checkPersonalFiles(run, site, setup(), { alice, bob });
   await gateway.apply(setup({ 'signIn:': `${EARLIER_CACHE}\n      signIn:` }));
   await checkVisitors('with the cache of earlier releases');
   await run.check('signing out ends only that session', async () => {
@@ -110,6 +118,28 @@ async function checkPolicy(run: TestRun, site: Site): Promise<void> {
       [await fetchAll(alice, '/cart'), await fetchAll(bob, '/cart')],
       [['status 401'], ['bob']],
     );
+  });
+}
+
+async function checkPersonalFiles(
+  run: TestRun,
+  { gateway, shop }: Site,
+  setup: GatewaySetup,
+  pages: Readonly<Record<UserName, Page>>,
+): Promise<void> {
+  await checkCaching(run, {
+    // Only the gateway can verify these sessions, so the one without a cache stands for the application.
+    backendPort: gateway.ports.http,
+    setup,
+    logIn: async (recorded, name) => {
+      const cookies = await pages[name].context().cookies(shop);
+      return new Visitor(recorded, Object.fromEntries(cookies.map((one) => [one.name, one.value])));
+    },
+    work: async (users) => {
+      for (const file of Object.keys(PERSONAL_FILES))
+        for (const name of ['alice', 'bob'] as const)
+          assert.equal((await users[name].visit(file)).text, name);
+    },
   });
 }
 

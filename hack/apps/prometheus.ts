@@ -4,11 +4,14 @@ import { get, type IncomingMessage, type ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 
 import { freePort } from '../../test/support/free-port.js';
+import { checkCaching } from './cache-check/check-caching.js';
 import { Gateway } from './support/gateway.js';
 import { serveHttp } from './support/http-server.js';
 import { fromManual } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
+import { withEndpoints } from './support/php-site.js';
 import type { Application } from './support/test-run.js';
+import { Visitor } from './support/visitor.js';
 
 const CREDENTIALS = { authorization: 'Bearer ', cookie: 'session=', 'x-scope-orgid': '' };
 const END = Math.floor(Date.now() / 60_000) * 60 - 7200;
@@ -33,6 +36,18 @@ export const prometheus: Application = {
     });
     const backendPort = await serveHttp(run, (request, response) => {
       forwardAsTenant(port, request, response);
+    });
+    const recipe = fromManual('guides/time-series.md', 'Create a route and a policy', {
+      'prometheus.example.com': 'localhost',
+    });
+    await checkCaching(run, {
+      backendPort,
+      recipes: { recipe: { objects: withEndpoints(recipe, {}) } },
+      logIn: (site, name) => new Visitor(site, { session: name }),
+      work: async ({ alice, bob }) => {
+        await alice.visit(range(1));
+        await bob.visit(`/api/v1/query?query=vector(1)&time=${END}`);
+      },
     });
     const gateway = await Gateway.create(run);
     for (const [variant, edits] of Object.entries(VARIANTS)) {

@@ -5,15 +5,16 @@ import { statSync } from 'node:fs';
 
 import { freePort } from '../../test/support/free-port.js';
 import { until } from '../../test/support/until.js';
+import { checkCaching } from './cache-check/check-caching.js';
 import { writeImage } from './container-registry.js';
-import { runSkopeo, TASKS } from './registry-tasks.js';
+import { type Repository, runSkopeo, TASKS } from './registry-tasks.js';
 import { assertSeparate, recordTasks } from './support/comparison.js';
 import { Gateway } from './support/gateway.js';
 import { fromManual, type Manifest } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
 import { assertHit, withEndpoints } from './support/php-site.js';
 import type { Application, Server, TestRun } from './support/test-run.js';
-import { basic } from './support/visitor.js';
+import { basic, Visitor } from './support/visitor.js';
 
 const CLIENTS = 4;
 /** The first layer is larger than the memory cache. */
@@ -39,10 +40,10 @@ export const registry: Application = {
     const skopeo = runSkopeo.bind(undefined, run);
 
     writeImage(run, [0.5]);
-    const compare = await recordTasks(run, TASKS, {
-      run,
-      site: { origin: `http://127.0.0.1:${port}` },
-      name: 'direct',
+    const compare = await checkCaching(run, {
+      backendPort: port,
+      recipes: { recipe: { objects: withEndpoints(objects, { registry: [5000, port] }) } },
+      work: ({ site }) => recordTasks<Repository>(run, TASKS, { run, site, name: 'direct' }),
     });
     await compare('recipe', { run, site: { origin: gateway.url('http') }, name: 'recipe' });
 
@@ -84,7 +85,25 @@ async function checkLogins(
   );
   const auth = { htpasswd: { realm: 'registry', path: run.directory.write('htpasswd', users.join('')) } };
   const { port } = await startRegistry(run, 'private.yaml', { storage, auth });
-  const gateway = await Gateway.start(run, { objects: withEndpoints(objects, { registry: [5000, port] }) });
+  const recipe = { objects: withEndpoints(objects, { registry: [5000, port] }) };
+  await checkCaching(run, {
+    title: 'private',
+    backendPort: port,
+    recipes: { recipe },
+    logIn: (site, name) => new Visitor(site, {}, [basic(name, 'secret')]),
+    work: ({ site }) => {
+      const image = `docker://${new URL(site.origin).host}/team/app:latest`;
+      return runSkopeo(
+        run,
+        'copy',
+        '--src-tls-verify=false',
+        '--src-creds=alice:secret',
+        image,
+        'dir:private',
+      );
+    },
+  });
+  const gateway = await Gateway.start(run, recipe);
   await assertSeparate(
     { origin: gateway.url('http'), port },
     { path, alice: basic('alice', 'secret'), bob: basic('bob', 'secret'), shows: /^[^]{0,40}/ },

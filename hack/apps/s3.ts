@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
+import { checkCaching } from './cache-check/check-caching.js';
 import { Gateway } from './support/gateway.js';
 import { installConda, installPython } from './support/packages.js';
 import type { Application } from './support/test-run.js';
@@ -25,12 +26,20 @@ export const s3: Application = {
       },
     });
     const gateway = await Gateway.start(run, { backendPort: port });
-    const args = [path.join(import.meta.dirname, 's3.py'), gateway.url(), gateway.caFile, secret];
     const env = { PYTHONPATH: installPython('boto3==1.45.8'), AWS_EC2_METADATA_DISABLED: 'true' };
-    const results = (await run.exec('python3', args, { env })).trim().split('\n');
+    const client = (url: string, bucket: string): Promise<string> =>
+      run.exec('python3', [path.join(import.meta.dirname, 's3.py'), url, gateway.caFile, secret, bucket], {
+        env,
+      });
+    const results = (await client(gateway.url(), 'shop')).trim().split('\n');
     for (const [index, title] of CASES.entries())
       await run.check(title, () => {
         assert.equal(results[index], 'True');
       });
+    await checkCaching(run, {
+      backendPort: port,
+      credentialHeaders: ['x-amz-date', 'x-amz-content-sha256'],
+      work: ({ site }) => client(site.origin, 'cached'),
+    });
   },
 };

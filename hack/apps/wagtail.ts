@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 
 import { freePort } from '../../test/support/free-port.js';
+import { checkCaching } from './cache-check/check-caching.js';
 import { installPython } from './support/packages.js';
 import type { Application } from './support/test-run.js';
 import { checkTuning, type User } from './support/tuned-firewall.js';
+import { Visitor } from './support/visitor.js';
 
 /** The project of `wagtail start`, with the rich text field of its tutorial. */
 const MODELS = `
@@ -38,7 +40,7 @@ Locale.objects.create(language_code="en")
 Collection.add_root(name="Root")
 home = Page.add_root(title="Root", slug="root").add_child(instance=HomePage(title="Home", slug="home"))
 Site.objects.create(hostname="localhost", root_page=home, is_default_site=True)
-User.objects.create_superuser("editor", password="secret")
+for name in ["editor", "alice", "bob"]: User.objects.create_superuser(name, password="secret")
 `;
 
 /** For each editor: a title, the first text of the page, and its revision. */
@@ -140,6 +142,20 @@ export const wagtail: Application = {
       openPath: '/search/',
       tunedPath: '/admin/pages/4/edit/',
       work: (user) => edit(user, `page-${++pages}`),
+    });
+    await checkCaching(run, {
+      backendPort: port,
+      logIn: async (site, username) => {
+        const user = new Visitor(site);
+        await user.submit('/admin/login/', { username, password: 'secret' });
+        return user;
+      },
+      work: async ({ site, alice, bob, stranger, browse }) => {
+        await (await browse(alice, '/admin/images/')).close();
+        await bob.visit('/admin/account/');
+        await stranger.open('/news/');
+        await edit({ number: 0, origin: site.origin, headers: {} }, 'news');
+      },
     });
   },
 };

@@ -1,6 +1,7 @@
 /** The litmus suite against Apache's mod_dav. */
 import assert from 'node:assert/strict';
 
+import { checkCaching } from './cache-check/check-caching.js';
 import { startApache } from './support/apache.js';
 import { Gateway } from './support/gateway.js';
 import { installDebian } from './support/packages.js';
@@ -23,5 +24,6 @@ export const webdav: Application = {
       assert.equal(direct.length, 5);
       assert.deepEqual(await summaries(gateway.url('http')), direct);
     });
+    await checkCaching(run, { backendPort, work: ({ site }) => summaries(site.origin) });
   },
 };

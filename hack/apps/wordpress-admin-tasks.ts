@@ -7,7 +7,7 @@ import type { Tasks } from './support/comparison.js';
 import type { TestRun } from './support/test-run.js';
 import { find, type Page, Visitor } from './support/visitor.js';
 import { ajax, api, type Blog, field, idOf, logIn, read } from './wordpress-blog.js';
-import { CSS, DESCRIPTION, PASSWORD } from './wordpress-texts.js';
+import { CSS, DESCRIPTION, PASSWORD, TAGLINE } from './wordpress-texts.js';
 
 async function zip(run: TestRun, directory: string): Promise<File> {
   const name = `${directory}.zip`;
@@ -113,7 +113,7 @@ export const ADMIN_TASKS: Tasks<Blog> = {
   },
   'save the settings and the permalinks': async ({ admin }) => {
     const screens = {
-      general: { blogdescription: 'Tips & tricks; find more' },
+      general: { blogdescription: TAGLINE },
       writing: { default_category: '1' },
       reading: { posts_per_page: '9' },
       discussion: { disallowed_keys: 'casino\r\n[url=' },

@@ -33,8 +33,8 @@ export async function logIn(site: Site, log: string, pwd = 'secret'): Promise<Vi
   return user;
 }
 
-export async function openBlog(run: TestRun, site: Site, name: string): Promise<Blog> {
-  const admin = await logIn(site, 'admin');
+export async function openBlog(run: TestRun, site: Site, name: string, given?: Visitor): Promise<Blog> {
+  const admin = given ?? (await logIn(site, 'admin'));
   return { run, site, name, admin, nonce: (await admin.visit(`${AJAX}?action=rest-nonce`)).text };
 }
 

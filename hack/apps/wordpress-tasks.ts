@@ -16,7 +16,17 @@ import {
   publish,
   read,
 } from './wordpress-blog.js';
-import { COMMENTS, CONTENT, CSS, DESCRIPTION, PARAGRAPH, PASSWORD, xmlRpcPost } from './wordpress-texts.js';
+import {
+  ALTERNATIVE_TEXT,
+  COMMENTS,
+  CONTENT,
+  CSS,
+  DESCRIPTION,
+  PARAGRAPH,
+  PASSWORD,
+  TAGLINE,
+  xmlRpcPost,
+} from './wordpress-texts.js';
 
 async function statusesOf(visitor: Visitor, targets: readonly string[]): Promise<readonly string[]> {
   const statuses = [];
@@ -33,6 +43,16 @@ export const CONTENT_TASKS: Tasks<Blog> = {
       /wp-json/oembed/1.0/embed?url=${site.origin}/hello-world/ /xmlrpc.php?rsd /wp-includes/wlwmanifest.xml
       /wp-includes/js/tinymce/wp-tinymce.php /wp-admin /wp-admin/ /login /wp-content/uploads/`.split(/\s+/),
     ),
+  'search and preview a draft after a login': async ({ admin }) => [
+    find(await admin.visit('/?s=hello'), /id="wpadminbar"/),
+    find(await admin.visit('/?p=90'), /not announced/),
+  ],
+  'comment, and be remembered': async ({ site, name }) => {
+    const [reader, email] = [new Visitor(site), `ann-${name}@example.com`];
+    const comment = { comment_post_ID: '1', author: 'Ann', email, comment: name };
+    await reader.open('/wp-comments-post.php', { ...comment, 'wp-comment-cookies-consent': 'yes' });
+    find(await reader.visit('/hello-world/?comments'), new RegExp(email));
+  },
   'open every screen of the menu': async ({ admin }) => {
     const menu = find(await admin.visit('/wp-admin/'), /id="adminmenu"([^]*?)id="collapse-menu"/);
     const links = new Set(
@@ -95,6 +115,8 @@ export const CONTENT_TASKS: Tasks<Blog> = {
       /tricks: what/,
     );
   },
+  'write a quick draft': async ({ admin }) =>
+    find(await admin.submit('/wp-admin/', { post_title: TAGLINE, content: TAGLINE }), /tricks; find more/),
   'schedule a post': async (blog) => {
     const slug = `announcement-${blog.name}`;
     await publish(blog, { slug, status: 'future', date: '2099-01-01T09:00:00', content: 'On time' });
@@ -158,8 +180,15 @@ export const CONTENT_TASKS: Tasks<Blog> = {
       id: idOf(image),
       nonce: find(image, /"update":"(\w+)/),
       'changes[description]': DESCRIPTION,
+      'changes[alt]': ALTERNATIVE_TEXT,
     };
     find(await ajax(blog, 'save-attachment', change), /"success":true/);
+    await api(blog, 'PUT', `media/${idOf(image)}`, { alt_text: ALTERNATIVE_TEXT });
+    const screen = `/wp-admin/post.php?post=${idOf(image)}&action=edit&classic`;
+    find(
+      await blog.admin.submit(screen, { _wp_attachment_image_alt: ALTERNATIVE_TEXT }),
+      /Media file updated/,
+    );
     find(await api(blog, 'DELETE', `media/${idOf(image)}?force=true`), /"deleted":true/);
     const form = new FormData();
     form.append('file', new File(['Some words'], 'notes; final.txt'));
@@ -238,6 +267,8 @@ export const CONTENT_TASKS: Tasks<Blog> = {
     );
     return [variations.length, absent.status];
   },
+  'change the tagline in the Site Editor': async (blog) =>
+    find(await api(blog, 'PUT', 'settings?_locale=user', { description: TAGLINE }), /tricks; find more/),
   'open files, preview blocks and search in the editors': async ({ admin, nonce }) => {
     const style =
       'attributes[style][color][text]=var(--wp--preset--color--base)&attributes[style][spacing][padding][top]=var:preset|spacing|40';

@@ -7,6 +7,9 @@ export const CONTENT = `<!-- wp:paragraph --><p>It's <a href="https://example.co
 export const [PARAGRAPH = ''] = CONTENT.split('\n');
 export const DESCRIPTION =
   'Pat\'s <em>best</em> tips & tricks (2020), from <a href="https://example.com/">our shop</a>.';
+/** After a semicolon, `find` and `time` look like shell commands. */
+export const TAGLINE = 'Tips & tricks; find more';
+export const ALTERNATIVE_TEXT = 'A station clock; time to leave';
 export const CSS =
   '/* Brand */ @import url("../../fonts.css"); a > b { color: var(--wp--preset--color--base); }';
 export const PASSWORD = 'x$(id)`ls`;<!--9';

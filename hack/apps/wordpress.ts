@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 
 import { freePort } from '../../test/support/free-port.js';
-import { assertSeparate, recordTasks } from './support/comparison.js';
+import { checkCaching, type Users } from './cache-check/check-caching.js';
+import { assertSeparate, recordTasks, type Repetition } from './support/comparison.js';
 import { Gateway } from './support/gateway.js';
-import { blockOfManual, fromManual } from './support/manifests.js';
+import { blockOfManual, fromManual, type Manifest } from './support/manifests.js';
 import { installDebian } from './support/packages.js';
-import { assertHit, assertPrivate, startPhpSite, withEndpoints } from './support/php-site.js';
+import { assertHit, startPhpSite, withEndpoints } from './support/php-site.js';
 import type { Application, TestRun } from './support/test-run.js';
 import { find, type Header, json, POD_NETWORK, Visitor } from './support/visitor.js';
 import { checkHitRatio } from './support/visits.js';
@@ -98,7 +99,7 @@ async function install(run: TestRun, origin: string): Promise<void> {
 }
 
 async function checkCache(blog: Blog, port: number, variant: string): Promise<void> {
-  const { run, site, admin } = blog;
+  const { run, site } = blog;
   const { origin } = site;
   const check = (title: string, test: () => unknown): Promise<void> =>
     run.check(`${variant}: ${title}`, test);
@@ -110,23 +111,7 @@ async function checkCache(blog: Blog, port: number, variant: string): Promise<vo
     for (const path of ['/hello-world/', '/wp-json/wp/v2/posts', '/wp-includes/css/dashicons.min.css'])
       await assertHit(origin, path);
   });
-  await check('pages of a logged-in user and drafts are not shared', async () => {
-    await assertPrivate(origin, admin, '/?s=hello', 'id="wpadminbar"');
-    await assertPrivate(origin, admin, '/wp-admin/profile.php', 'admin@example.com');
-    await assertPrivate(origin, admin, '/?p=90', 'not announced');
-  });
-  await check("a commenter's address is not shared", async () => {
-    const ann = new Visitor({ origin });
-    const comment = {
-      comment_post_ID: '1',
-      author: 'Ann',
-      email: `ann-${blog.name}@example.com`,
-      comment: variant,
-    };
-    await ann.open('/wp-comments-post.php', { ...comment, 'wp-comment-cookies-consent': 'yes' });
-    await assertPrivate(origin, ann, '/hello-world/?comments', `ann-${blog.name}@example.com`);
-  });
-  await check("nobody gets another's response", async () => {
+  await check('irregular and simultaneous logins get their own responses', async () => {
     const [alice, bob] = [await logIn(site, 'alice'), await logIn(site, 'bob')];
     await assertSeparate(
       { origin, port },
@@ -228,6 +213,21 @@ const EDIT_AND_SAVE = `(async () => {
   return state.didPostSaveRequestSucceed() && !state.isEditedPostDirty();
 })()`;
 
+const EDITOR_IS_READY = "window.wp?.data?.select('core/editor').getCurrentPostId() > 0";
+
+/** Returns the function that repeats the tasks through a recipe. */
+async function workDirectly(
+  run: TestRun,
+  { site, alice, bob, stranger, browse }: Users,
+): Promise<Repetition<Blog>> {
+  const blog = await openBlog(run, site, 'direct', alice);
+  for (const reader of [bob, stranger]) await (await browse(reader, '/hello-world/')).close();
+  const editor = await browse(alice, '/wp-admin/post.php?post=90&action=edit');
+  await editor.waitForFunction(EDITOR_IS_READY);
+  await editor.close();
+  return recordTasks(run, TASKS, blog);
+}
+
 async function checkFirewall(run: TestRun, gateway: Gateway): Promise<void> {
   const origin = gateway.url('http');
   const page = await (await gateway.launchChromium()).newPage();
@@ -263,7 +263,7 @@ async function checkFirewall(run: TestRun, gateway: Gateway): Promise<void> {
   await check('the block editor saves a post with HTML and code, and the purge arrives', async () => {
     await assertHit(origin, '/hello-world/');
     await page.goto(`${origin}/wp-admin/post.php?post=1&action=edit`);
-    await page.waitForFunction("window.wp?.data?.select('core/editor').getCurrentPostId() === 1");
+    await page.waitForFunction(EDITOR_IS_READY);
     assert.equal(await page.evaluate(EDIT_AND_SAVE), true);
     assert.ok((await assertHit(origin, '/hello-world/')).text.includes('console.log(1)'));
   });
@@ -301,6 +301,27 @@ async function checkRefusals(run: TestRun, blog: Blog): Promise<void> {
   await run.check('firewall: the limits are as stated', () => assertBlocked(blog, LIMITS));
 }
 
+function recipesFor(
+  root: string,
+  http: number,
+  fastCgi: number,
+): Readonly<Record<'Over HTTP' | 'Over FastCGI', Manifest[]>> {
+  const own = { 'blog.example.com': 'localhost', ...POD_NETWORK };
+  return {
+    'Over HTTP': withEndpoints(fromManual('guides/wordpress.md', 'Over HTTP', own), {
+      wordpress: [80, http],
+    }),
+    'Over FastCGI': withEndpoints(
+      fromManual('guides/wordpress.md', 'Over FastCGI', { ...own, '/var/www/html': root }),
+      {
+        'wordpress-php': [9000, fastCgi],
+        'wordpress-permalinks': [9000, fastCgi],
+        'wordpress-files': [80, http],
+      },
+    ),
+  };
+}
+
 export const wordpress: Application = {
   name: 'wordpress',
   async test(run) {
@@ -309,20 +330,7 @@ export const wordpress: Application = {
     await install(run, origin);
     const directives = blockOfManual('guides/wordpress.md', 'Over HTTP', 'apache', POD_NETWORK);
     const { http, fastCgi } = await startPhpSite(run, root, directives);
-    const own = { 'blog.example.com': 'localhost', ...POD_NETWORK };
-    const variants = {
-      'Over HTTP': withEndpoints(fromManual('guides/wordpress.md', 'Over HTTP', own), {
-        wordpress: [80, http],
-      }),
-      'Over FastCGI': withEndpoints(
-        fromManual('guides/wordpress.md', 'Over FastCGI', { ...own, '/var/www/html': root }),
-        {
-          'wordpress-php': [9000, fastCgi],
-          'wordpress-permalinks': [9000, fastCgi],
-          'wordpress-files': [80, http],
-        },
-      ),
-    };
+    const variants = recipesFor(root, http, fastCgi);
     await checkHitRatio(run, {
       backendPort: http,
       pages: ['/', '/hello-world/'],
@@ -333,7 +341,18 @@ export const wordpress: Application = {
       leastHitRatio: 80,
     });
     await gateway.start({ objects: variants['Over HTTP'] });
-    const compare = await recordTasks(run, TASKS, await openBlog(run, { origin, port: http }, 'direct'));
+    const compare = await checkCaching(run, {
+      backendPort: http,
+      origin,
+      recipes: Object.fromEntries(
+        Object.entries(variants).map(([variant, objects]) => [variant, { objects, promisedAge: '10m' }]),
+      ),
+      // WordPress gives this page a lifetime without `Vary`, and `RequirePublic` serves stored responses to users too.
+      statedLimits: { README: [/moderation-hash=.* gets the response for a stranger/] },
+      credentialHeaders: ['x-wp-nonce'],
+      logIn: (site, name) => logIn(site, name === 'alice' ? 'admin' : name),
+      work: workDirectly.bind(undefined, run),
+    });
     for (const [index, [variant, objects]] of Object.entries(variants).entries()) {
       await gateway.start({ objects });
       const blog = await openBlog(run, { origin }, `recipe${index}`);

@@ -7,12 +7,14 @@ import { type Header, type Page, type Site, Visitor } from './visitor.js';
 /** Tasks run in order. Each rejects if it fails, and returns what its user sees. */
 export type Tasks<Context> = Readonly<Record<string, (context: Context) => Promise<unknown>>>;
 
+export type Repetition<Context> = (recipe: string, context: Context) => Promise<void>;
+
 /** Runs the tasks directly, and returns a function that repeats them through a recipe. */
 export async function recordTasks<Context>(
   run: TestRun,
   tasks: Tasks<Context>,
   direct: Context,
-): Promise<(recipe: string, context: Context) => Promise<void>> {
+): Promise<Repetition<Context>> {
   const expected = new Map<string, unknown>();
   for (const [title, task] of Object.entries(tasks))
     await run.check(`direct: ${title}`, async () => expected.set(title, await task(direct)));

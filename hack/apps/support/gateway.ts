@@ -2,7 +2,7 @@ import { hash, X509Certificate } from 'node:crypto';
 import { renameSync } from 'node:fs';
 import path from 'node:path';
 
-import { type Browser, chromium } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import { stringify } from 'yaml';
 
 import { TestAuthority } from '../../../test/support/certificates.js';
@@ -11,8 +11,8 @@ import { gatewayCommand } from '../../../test/support/launch-gateway.js';
 import * as k8s from '../../../test/support/manifests.js';
 import { merged } from '../../../test/support/merged.js';
 import { until } from '../../../test/support/until.js';
+import { launchChromium } from './chromium.js';
 import { fromManual, type Manifest, sampleManifests, service } from './manifests.js';
-import { installDebian } from './packages.js';
 import type { Server, TestRun } from './test-run.js';
 
 /** Chromium resolves every name under example.com to loopback. Other clients use `localhost`. */
@@ -120,25 +120,14 @@ export class Gateway {
   }
 
   /** Starts a Chromium that trusts this gateway and can reach only loopback. It is closed with the test run. */
-  async launchChromium(protocol: 'h2' | 'h3' = 'h2'): Promise<Browser> {
-    const executablePath = process.env['CHROMIUM'];
-    if (executablePath === undefined) installDebian('chromium');
+  launchChromium(protocol: 'h2' | 'h3' = 'h2'): Promise<Browser> {
     const { publicKey } = new X509Certificate(this.certificate.certificate);
     const keyHash = hash('sha256', publicKey.export({ type: 'spki', format: 'der' }), 'base64');
-    const browser = await chromium.launch({
-      executablePath: executablePath ?? '/usr/bin/chromium',
-      args: [
-        '--host-resolver-rules=MAP *.example.com 127.0.0.1, MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
-        '--no-proxy-server',
-        `--ignore-certificate-errors-spki-list=${keyHash}`,
-        // Unless it is forced, Chromium uses QUIC only with certificates of public CAs.
-        protocol === 'h3'
-          ? `--origin-to-force-quic-on=shop.example.com:${this.ports.https}`
-          : '--disable-quic',
-      ],
-    });
-    this.#run.onClose(() => browser.close());
-    return browser;
+    return launchChromium(this.#run, 'MAP *.example.com 127.0.0.1, MAP localhost 127.0.0.1', [
+      `--ignore-certificate-errors-spki-list=${keyHash}`,
+      // Unless it is forced, Chromium uses QUIC only with certificates of public CAs.
+      protocol === 'h3' ? `--origin-to-force-quic-on=shop.example.com:${this.ports.https}` : '--disable-quic',
+    ]);
   }
 
   #writeObjects({ backendPort, objects = [] }: GatewaySetup): void {

@@ -62,16 +62,3 @@ export async function assertHit(origin: string, path: string): Promise<Page> {
   assert.deepEqual([path, page.status, page.isHit], [path, 200, true]);
   return page;
 }
-
-/** `owner` sees the text before and after a stranger has requested the page, and the stranger never does. */
-export async function assertPrivate(
-  origin: string,
-  owner: Visitor,
-  path: string,
-  text: string,
-): Promise<void> {
-  for (let round = 0; round < 2; round++) {
-    assert.ok((await owner.open(path)).text.includes(text), `the owner does not see "${text}"`);
-    assert.ok(!(await new Visitor({ origin }).open(path)).text.includes(text), `a stranger sees "${text}"`);
-  }
-}

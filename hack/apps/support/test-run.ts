@@ -63,6 +63,16 @@ export class TestRun {
     this.#cleanups.unshift(cleanup);
   }
 
+  /** Stops whatever `work` has started as soon as it ends. */
+  async scoped<Result>(work: () => Promise<Result>): Promise<Result> {
+    const outer = this.#cleanups.length;
+    try {
+      return await work();
+    } finally {
+      for (const cleanup of this.#cleanups.splice(0, this.#cleanups.length - outer)) await cleanup();
+    }
+  }
+
   /** Runs a command to its end and returns its stdout. Rejects with its output if it fails. */
   exec(program: string, args: readonly string[], options: ExecFileOptions = {}): Promise<string> {
     const defaults = { cwd: this.directory.path, timeout: COMMAND_TIMEOUT_MS, maxBuffer: 2 ** 28 };

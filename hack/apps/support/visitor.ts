@@ -48,14 +48,22 @@ export class Visitor {
   readonly address = `127.1.${Math.floor(visitors / 250)}.${(visitors++ % 250) + 1}`;
   readonly #site: Site;
   readonly #cookies: Map<string, string>;
+  readonly #login: readonly Header[];
 
-  constructor(site: Site, cookies: Readonly<Record<string, string>> = {}) {
+  /** @param login headers for every request, such as `Authorization`. */
+  constructor(site: Site, cookies: Readonly<Record<string, string>> = {}, login: readonly Header[] = []) {
+    this.#login = login;
     this.#site = site;
     this.#cookies = new Map(Object.entries(cookies));
   }
 
   get cookie(): string {
     return [...this.#cookies].map((pair) => pair.join('=')).join('; ');
+  }
+
+  /** The headers that identify this visitor. */
+  get credentials(): readonly Header[] {
+    return this.cookie === '' ? this.#login : [...this.#login, ['cookie', this.cookie]];
   }
 
   /** Does not follow redirects. */
@@ -68,7 +76,7 @@ export class Visitor {
       host: url.host,
       accept: '*/*',
       'user-agent': 'Mozilla/5.0',
-      ...(this.cookie !== '' && { cookie: this.cookie }),
+      ...Object.fromEntries(this.credentials),
       ...((body !== undefined || method.startsWith('P')) && { 'content-length': String(bytes.length) }),
     }).filter(([name]) => !headers.some(([given]) => given === name));
     const sent = request({
