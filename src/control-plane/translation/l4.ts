@@ -2,6 +2,7 @@ import { compareAge } from '../graph/conflicts/precedence.js';
 import type { BackendNode } from '../graph/nodes/http-rule.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
+import { coversHostname } from '../graph/references/hostname.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
@@ -34,6 +35,37 @@ export function draftStreamServers(
     );
     return { hostname, listener, ...(route && { route }), losers };
   });
+}
+
+/** Routes can bring one hostname to several listeners of a socket. The most specific listener serves it. */
+export function oneForEachHostname(drafts: readonly StreamServerDraft[]): readonly StreamServerDraft[] {
+  const chosen = new Map<string, StreamServerDraft>();
+  for (const draft of drafts) {
+    const other = chosen.get(draft.hostname);
+    const isOwn = draft.hostname === draft.listener.hostname;
+    if (!other || isOwn || isMoreSpecific(draft.listener, other)) chosen.set(draft.hostname, draft);
+  }
+  return [...chosen.values()];
+}
+
+/** The listeners whose policies apply to a hostname. A route on a broader listener must not evade those of a wildcard. */
+export function guardingListeners(
+  draft: StreamServerDraft,
+  wildcards: readonly ListenerNode[],
+): readonly ListenerNode[] {
+  const { listener, hostname } = draft;
+  const covering = wildcards.filter(
+    (one) =>
+      one.gateway === listener.gateway &&
+      coversHostname(one.hostname, hostname) &&
+      isMoreSpecific(one, draft),
+  );
+  return [listener, ...covering.toSorted((a, b) => b.hostname.length - a.hostname.length).slice(0, 1)];
+}
+
+/** For a listener that covers the draft's hostname too. */
+function isMoreSpecific(one: ListenerNode, { listener, hostname }: StreamServerDraft): boolean {
+  return listener.hostname !== hostname && one.hostname.length > listener.hostname.length;
 }
 
 /** Status must say that they are accepted, so this is the only place where their authors read it. */

@@ -20,7 +20,14 @@ import type { GatewayFeatures } from './gateway-features.js';
 import { HttpServerDrafter } from './http-server-drafter.js';
 import type { RoutesOfListener } from './http-servers.js';
 import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
-import { draftStreamServers, loserEvents, toStreamApplication, type StreamServerDraft } from './l4.js';
+import {
+  draftStreamServers,
+  guardingListeners,
+  loserEvents,
+  oneForEachHostname,
+  toStreamApplication,
+  type StreamServerDraft,
+} from './l4.js';
 import { type ListenerFeatures, toListenerFeatures } from './listener-features.js';
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
@@ -30,6 +37,8 @@ import type { List } from '../../shared/util/collections/list.js';
 /** What the listeners of a pass consist of. */
 interface ListenerParts {
   readonly sockets: readonly Socket[];
+  /** The terminating TLS listeners that cannot be served, for example because their certificate is missing. */
+  readonly unserved: readonly ListenerNode[];
   readonly routesOf: (listener: ListenerNode) => RoutesByHostname;
   /** Whether policies target the listener or its ListenerSet. */
   readonly isTargeted: (listener: ListenerNode) => boolean;
@@ -63,8 +72,6 @@ interface StreamServer {
   readonly server: Server;
   readonly requests: readonly UpstreamRequest[];
   readonly controls: readonly AccessControl[];
-  /** Whether the hostname is the listener's, not only that of a route. */
-  readonly isOwn: boolean;
   readonly events: readonly PlannedEvent[];
 }
 
@@ -81,6 +88,7 @@ export class ListenerWriter {
   readonly #described = new WeakMap<ListenerNode, RoutesOfListener>();
   readonly #features = this.#buffers.keep(new Memo<ListenerFeatures>());
   readonly #streamServers = this.#buffers.keep(new Memo<StreamServer>());
+  readonly #keptUpstreams = this.#buffers.keep(new Memo<readonly UpstreamRequest[]>());
   readonly #virtualHosts = new JoinedLists<VirtualHost>();
   readonly #hosts = new JoinedLists<HostWithRoutes>();
   readonly #hostOrder = new KeptOrder<VirtualHost>((a, b) => compareText(a.key, b.key));
@@ -97,10 +105,8 @@ export class ListenerWriter {
     const events: PlannedEvent[] = [];
     for (const socket of parts.sockets) {
       const servers = new Map<string, Server>();
-      for (const { server, isOwn, ...stream } of this.#writeStreams(socket, parts)) {
-        // A listener's own hostname beats the same hostname of another listener's route.
-        if (servers.has(server.hostname) && !isOwn) continue;
-        servers.set(server.hostname, server);
+      for (const stream of this.#writeStreams(socket, parts)) {
+        servers.set(stream.server.hostname, stream.server);
         requests.push(...stream.requests);
         controls.push(...stream.controls);
         events.push(...stream.events);
@@ -117,6 +123,7 @@ export class ListenerWriter {
       if (defaultServer && !servers.has('') && endsHttps(servers)) servers.set('', defaultServer);
       listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket)));
     }
+    requests.push(...parts.unserved.flatMap((listener) => this.#keepUpstreams(listener, parts)));
     this.#buffers.endGeneration();
     const virtualHosts = this.#virtualHosts.of(written.map((server) => server.virtualHosts));
     return {
@@ -127,6 +134,17 @@ export class ListenerWriter {
       controls,
       events,
     };
+  }
+
+  /** Connections that the listener accepted earlier last only while their backends have an upstream. */
+  #keepUpstreams(listener: ListenerNode, parts: ListenerParts): readonly UpstreamRequest[] {
+    const [routes, features] = [parts.routesOf(listener), parts.featuresOf(listener.gateway)];
+    return this.#keptUpstreams.get(listener.key, [listener, routes, features], () => {
+      const upstreams = new UpstreamNames(features);
+      for (const draft of draftStreamServers(listener, routes))
+        toStreamApplication(draft, upstreams, undefined);
+      return upstreams.requests;
+    });
   }
 
   /** The same object while its parts are. */
@@ -172,15 +190,17 @@ export class ListenerWriter {
   }
 
   #writeStreams(socket: Socket, parts: ListenerParts): readonly StreamServer[] {
-    const drafts = socket.members
-      .filter((listener) => !carriesHttp(listener))
-      .flatMap((listener) => draftStreamServers(listener, parts.routesOf(listener)));
-    return drafts.map((draft) => {
+    const listeners = socket.members.filter((listener) => !carriesHttp(listener));
+    const wildcards = listeners.filter(
+      (listener) => listener.hostname.startsWith('*') && parts.isTargeted(listener),
+    );
+    const drafts = listeners.flatMap((listener) => draftStreamServers(listener, parts.routesOf(listener)));
+    return oneForEachHostname(drafts).map((draft) => {
       const { hostname, listener, route, losers } = draft;
       const features = parts.featuresOf(listener.gateway);
       const key = `${socket.key}|${hostname}|${listener.key}`;
       const [settings] = (route && parts.backends.get(listener.gateway)?.get(route.key)) ?? [];
-      const policies = parts.addressPoliciesOf(listener);
+      const policies = [...new Set(guardingListeners(draft, wildcards).flatMap(parts.addressPoliciesOf))];
       return this.#streamServers.get(
         key,
         [listener, route, features, settings, ...losers, ...policies],
@@ -212,7 +232,6 @@ function toStreamServer(
     server,
     requests: upstreams.requests,
     controls: guards?.controls ?? [],
-    isOwn: hostname === listener.hostname,
     events: loserEvents(draft),
   };
 }

@@ -19,6 +19,7 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
 import type { PublishedPorts } from '../graph/addresses/address-outcome.js';
 import type { PublishedAddresses } from '../graph/addresses/gateway-address.js';
+import { allListeners } from '../graph/all-listeners.js';
 import { GraphBuilder } from '../graph/build-graph.js';
 import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
 import type { Graph } from '../graph/graph.js';
@@ -229,6 +230,11 @@ class TranslatorState {
     const sockets = this.#sockets.collect(graph);
     const listeners = this.#listeners.write({
       sockets,
+      unserved: allListeners(graph)
+        .filter(
+          ({ node, served }) => !served && node.tls?.mode === 'terminate' && node.tls.carries === 'stream',
+        )
+        .map(({ node }) => node),
       routesOf: ({ key, isClosed }) => (isClosed ? undefined : attached.get(key)) ?? NO_ROUTES,
       isTargeted: (listener) => hasOwnPolicies(listener, graph.policies.tricksterTraffic.byTarget),
       addressPoliciesOf: (listener) => addressPoliciesOf(listener, graph.policies.tricksterTraffic.byTarget),
