@@ -338,7 +338,10 @@ function effectiveOf(
 ): Condition {
   if (closed) {
     const what = closed.key === target.key ? describeTarget(target) : `${target.kind} ${target.id}`;
-    return tricksterTrafficConditions.closed(what, reachesStreams(node, closed.key, reach));
+    return tricksterTrafficConditions.closed(
+      what,
+      !closed.node.forStreams && reachesStreams(node, closed.key, reach),
+    );
   }
   if (verdict.status !== 'True') return tricksterTrafficConditions.notAccepted();
   if (isReached(node, target.key, reach)) return tricksterTrafficConditions.effective();

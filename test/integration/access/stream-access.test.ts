@@ -86,9 +86,9 @@ describe('address lists on TCP, TLS and UDP listeners', () => {
   }
 
   /** Whether the client reaches the backend over TCP, and over TLS. */
-  async function reaches(client: string): Promise<readonly boolean[]> {
+  async function reaches(client: string, ports = [tcp, tls]): Promise<readonly boolean[]> {
     const results: boolean[] = [];
-    for (const port of [tcp, tls]) {
+    for (const port of ports) {
       const socket = connect(port, '127.0.0.1');
       await new Promise((resolve) => socket.write(headerOf(client, port), resolve));
       const secured =
@@ -150,6 +150,53 @@ describe('address lists on TCP, TLS and UDP listeners', () => {
     await gateway.edit(site({ authentication: { basic: { usersFrom: { name: 'absent' } } } }));
     expect((await sendRequest(gateway.ports, { path: '/' })).status).to.equal(500);
     expect(await reaches(STRANGER)).to.deep.equal([true, true]);
+  });
+
+  it('applies a list whose policy also has a login that cannot be applied', async () => {
+    await gateway.edit(
+      site({ ipACL: { allow: [OFFICE] }, authentication: { basic: { usersFrom: { name: 'absent' } } } }),
+    );
+    expect((await sendRequest(gateway.ports, { path: '/' })).status).to.equal(500);
+    expect([await reaches(OFFICE), await reaches(STRANGER)].flat()).to.deep.equal([true, true, false, false]);
+  });
+
+  it('lets the most specific TLS listener decide, whatever its name, and whichever listeners the route uses', async () => {
+    for (const [broad, sectionName, listed, isRefused] of [
+      ['a', undefined, 'staff', true],
+      ['z', undefined, 'staff', true],
+      ['a', 'a', 'staff', true],
+      ['a', undefined, 'a', false],
+    ] as const) {
+      const common = {
+        port: tls,
+        protocol: 'TLS',
+        tls: { certificateRefs: [{ name: 'db' }], mode: 'Terminate' },
+      };
+      const spec = {
+        parentRefs: [{ name: 'tls', sectionName }],
+        hostnames: ['db.test'],
+        rules: [k8s.ruleTo('db')],
+      };
+      await gateway.edit([
+        ...BASIC_OBJECTS,
+        k8s.tlsSecret('shop/db', CERTIFICATE),
+        k8s.serviceAt('shop/db', origin.port),
+        k8s.gateway('shop/tls', [
+          { ...common, name: broad },
+          { ...common, name: 'staff', hostname: '*.test' },
+        ]),
+        k8s.manifest('TLSRoute', 'shop/db', spec),
+        k8s.trafficPolicy(
+          'shop/office',
+          { kind: 'Gateway', name: 'tls', sectionName: listed },
+          { ipACL: { allow: [OFFICE] } },
+        ),
+      ]);
+      expect([await reaches(OFFICE, [tls]), await reaches(STRANGER, [tls])].flat()).to.deep.equal([
+        true,
+        !isRefused,
+      ]);
+    }
   });
 
   it('applies a list that is added before the PROXY header or the ClientHello arrives', async () => {

@@ -1,5 +1,5 @@
 import { aboutField, type Message, problemsIn } from '../../../../shared/causes/problem-message.js';
-import { controlFieldsOf } from '../../../../controls/definitions.js';
+import { ADDRESS_CONTROLS, controlFieldsOf } from '../../../../controls/definitions.js';
 import {
   acceptsAllTenants,
   unrestrictedClaims,
@@ -46,6 +46,8 @@ export interface TricksterTrafficNode
   readonly closes: boolean;
   /** It has an access control, or an unknown field that may be one. */
   readonly restricts: boolean;
+  /** The policy for TCP, TLS and UDP listeners, if its only fault is a reference of a control that needs HTTP. */
+  readonly forStreams?: TricksterTrafficNode | undefined;
 }
 
 export function resolveTricksterTraffic(
@@ -79,7 +81,20 @@ export function resolveTricksterTraffic(
     warnings: authenticationWarnings(policy.spec),
     ineffective: ineffectiveParts(policy, fault, skipped),
     closes: restricts && fault !== undefined,
+    ...(unresolved !== undefined && addressPartOf({ ...policy, check }, scope)),
   };
+}
+
+/** A login whose Secret is missing must not close a port that the login does not cover. */
+function addressPartOf(
+  policy: TricksterTrafficPolicy & { readonly check: TricksterTrafficCheck },
+  scope: Scope,
+): Pick<TricksterTrafficNode, 'forStreams'> {
+  const { spec } = policy;
+  const own = controlFieldsOf(spec, ADDRESS_CONTROLS).map(([{ field }, value]) => [field, value] as const);
+  if (own.length === 0 || own.length === controlFieldsOf(spec).length) return {};
+  const part = resolveTricksterTraffic({ ...policy, spec: Object.fromEntries(own) }, scope);
+  return part.closes ? {} : { forStreams: part };
 }
 
 type Spec = TricksterTrafficPolicy['spec'];

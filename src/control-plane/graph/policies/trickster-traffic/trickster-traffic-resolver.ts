@@ -151,7 +151,7 @@ function placementsOf(
     const key = wholeKeyOf(target);
     if (!node.restricts || key === target.key) return [];
     const refused = node.refused ?? tricksterTrafficConditions.targetNotFound(absence);
-    return [{ key, node: { ...node, closes: true, refused } }];
+    return [{ key, node: { ...node, closes: true, refused, forStreams: undefined } }];
   });
 }
 
@@ -215,7 +215,9 @@ export function addressPoliciesOf(
   applicable: TricksterTraffic['byTarget'],
 ): readonly TricksterTrafficNode[] {
   const policies = targetsAbove(listener).flatMap((key) => applicable.get(key) ?? []);
-  return [...new Set(policies.filter(({ checksAddress }) => checksAddress))];
+  return [
+    ...new Set(policies.filter(({ checksAddress }) => checksAddress).map((one) => one.forStreams ?? one)),
+  ];
 }
 
 /** Among the `reached` keys if the policy applies to a TCP, TLS or UDP route through this target. */
