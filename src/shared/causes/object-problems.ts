@@ -64,7 +64,7 @@ const BY_REASON = {
   Conflicted: ignored(CONFLICT),
   ConflictingPolicy: degraded('Change one of the two policies, as the message describes.'),
   DefaultIsForHTTPS: degraded(
-    'Add the port to spec.tls.frontend.perPort: with a validation to require certificates, or with tls: {} to keep it open.',
+    'Add the port to spec.tls.frontend.perPort with a validation. An entry with tls: {} keeps it open instead, but also opens HTTPS listeners on that port, so move those first.',
   ),
   EndpointsFailing: degraded('Check the backend’s logs, and the health check in its policy.'),
   FilterNotFound: closed('Create or correct the TricksterFilter in the namespace of the route.'),
