@@ -84,8 +84,8 @@ export const jupyterlab: Application = {
       },
       work: async ({ site, alice, bob }) => {
         run.directory.write('files/report.py', 'first = 1');
-        for (const user of [alice, bob])
-          for (const path of ['/lab', '/api/contents', '/files/report.py']) await user.visit(path);
+        for (const user of [alice, bob]) for (const path of ['/lab', '/api/contents']) await user.visit(path);
+        await alice.visit('/files/report.py');
         await work({ number: 0, origin: site.origin, headers: {} });
       },
     });

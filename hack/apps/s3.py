@@ -28,6 +28,8 @@ print(round_trip("large", large[:15 << 20]) and round_trip("larger", large))
 s3.upload_fileobj(io.BytesIO(large), bucket, "parts")
 print(get("parts") == large)
 print(get("parts", Range="bytes=8388600-8388700") == large[8388600:8388701])
+if not url.startswith("https:"):
+    sys.exit()  # The last case tests the gateway, and the recorder of the cache check is in its place.
 try:
     s3.put_object(Bucket="absent", Key="large", Body=large[:5 << 20])
     print("accepted")
