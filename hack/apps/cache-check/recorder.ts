@@ -1,6 +1,5 @@
 /** A proxy between the users and the application. It sees the requests of every kind of client. */
 import { request as send } from 'node:http';
-import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 
 import { serveHttp } from '../support/http-server.js';
@@ -38,7 +37,7 @@ export function startRecorder(
     const forwarded = send({ ...connection, method, path: target, headers: lines }, (received) => {
       response.writeHead(received.statusCode ?? 502, received.rawHeaders);
       if (method !== 'GET' || received.headers['content-type']?.startsWith('text/event-stream')) {
-        pipeline(received, response, () => undefined);
+        received.on('error', () => response.destroy()).pipe(response);
         return;
       }
       const headers = Object.entries(request.headers).map(([name, value]): Header => [name, String(value)]);
@@ -49,6 +48,7 @@ export function startRecorder(
         })
         .catch(() => response.destroy());
     });
+    response.once('close', () => forwarded.destroy());
     request.pipe(forwarded.on('error', () => response.destroy()));
   });
 }
