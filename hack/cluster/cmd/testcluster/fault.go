@@ -31,8 +31,12 @@ func faultCommand(args []string) error {
 		key, value, _ := strings.Cut(setting, "=")
 		query.Set(key, value)
 	}
+	address, err := s.Control()
+	if err != nil {
+		return err
+	}
 	client := http.Client{Transport: &http.Transport{
-		DialContext: func(context.Context, string, string) (net.Conn, error) { return net.Dial("unix", s.Control()) },
+		DialContext: func(context.Context, string, string) (net.Conn, error) { return net.Dial("unix", address) },
 	}}
 	answer, err := client.Post("http://cluster/"+fs.Arg(0)+"?"+query.Encode(), "", nil)
 	if err != nil {

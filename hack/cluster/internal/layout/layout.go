@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -59,8 +60,16 @@ func (s State) Kubeconfig() string { return s.Path("kubeconfig") }
 // RelayKubeconfig is the same access through the relay that faults act on.
 func (s State) RelayKubeconfig() string { return s.Path("kubeconfig-relay") }
 
-// Control is the socket that takes fault commands.
-func (s State) Control() string { return s.Path("control.sock") }
+// Control returns the address of the socket that takes fault commands. An
+// address has at most 107 bytes, so it names the state folder by a descriptor,
+// which stays open until the process ends.
+func (s State) Control() (string, error) {
+	folder, err := syscall.Open(string(s), syscall.O_DIRECTORY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return "", fmt.Errorf("state folder %s: %w", s, err)
+	}
+	return fmt.Sprintf("/proc/self/fd/%d/control.sock", folder), nil
+}
 
 // Pods is the folder of the pods' logs and volumes.
 func (s State) Pods() string { return s.Path("pods") }

@@ -36,7 +36,11 @@ func (c *cluster) faults() map[string]fault {
 
 // serveControl takes fault commands on a socket of the state folder.
 func (c *cluster) serveControl(ctx context.Context) error {
-	listener, err := net.Listen("unix", c.settings.State.Control())
+	address, err := c.settings.State.Control()
+	if err != nil {
+		return err
+	}
+	listener, err := net.Listen("unix", address)
 	if err != nil {
 		return err
 	}
