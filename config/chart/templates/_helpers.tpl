@@ -12,7 +12,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- define "trickster-gateway.subject" -}}
 - kind: ServiceAccount
   name: {{ include "trickster-gateway.name" . }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
 {{- end }}
 
 {{- /* The file of config/manager with the values of this release, and `config` over it. */ -}}

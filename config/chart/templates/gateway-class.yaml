@@ -9,7 +9,7 @@ spec:
   parametersRef:
     group: ''
     kind: ConfigMap
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
     name: {{ .Values.gatewayClass.name }}-class
 ---
 apiVersion: v1
@@ -32,7 +32,7 @@ spec:
   parametersRef:
     group: ''
     kind: ConfigMap
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
     name: {{ .Values.gatewayClass.name }}-dedicated-class
 ---
 apiVersion: v1

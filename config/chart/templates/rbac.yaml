@@ -43,7 +43,7 @@ kind: {{ if $namespace }}Role{{ else }}ClusterRole{{ end }}
 metadata:
   name: {{ $role }}
   {{- if $namespace }}
-  namespace: {{ $namespace }}
+  namespace: {{ $namespace | quote }}
   {{- end }}
 rules: {{- toYaml $grant.rules | nindent 2 }}
 ---
@@ -52,7 +52,7 @@ kind: {{ if $namespace }}RoleBinding{{ else }}ClusterRoleBinding{{ end }}
 metadata:
   name: {{ $role }}
   {{- if $namespace }}
-  namespace: {{ $namespace }}
+  namespace: {{ $namespace | quote }}
   {{- end }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
