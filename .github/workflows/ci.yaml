@@ -39,8 +39,9 @@ jobs:
             persist-credentials: false,
           }
       - uses: actions/setup-go@v6
-        with: { go-version: stable, cache-dependency-path: gateway/hack/*/go.sum }
+        with: { go-version-file: gateway/hack/cluster/go.mod, cache-dependency-path: gateway/hack/*/go.sum }
       - uses: azure/setup-kubectl@v5
+        with: { version: v1.32.4 }
       - uses: mamba-org/setup-micromamba@v3
         with: { init-shell: none }
       - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven python3-venv

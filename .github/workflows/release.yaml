@@ -8,7 +8,17 @@ on:
 permissions:
   contents: read
 jobs:
+  # A wrong tag would otherwise be found only after the release check.
+  tag:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - run: |
+          expected=v$(jq -r .version package.json)
+          [ "$GITHUB_REF_NAME" = "$expected" ] || { echo "::error::The tag must be $expected, as in package.json."; exit 1; }
   check:
+    needs: tag
     uses: ./.github/workflows/ci.yaml
     with: { parts: release }
   release:
@@ -34,7 +44,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: '^24.24.0', package-manager-cache: false }
       - uses: actions/setup-go@v6
-        with: { go-version: stable, cache: false }
+        with: { go-version-file: hack/cluster/go.mod, cache: false }
       - run: sudo hack/install-packages.sh
       - run: make check-release IMAGE="$IMAGE"
       # The release check has used a stand-in for the base image.
