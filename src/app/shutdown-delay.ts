@@ -34,7 +34,7 @@ export async function awaitShutdownDelay(delay: ShutdownDelay, immediately: Abor
   await clock.sleep(leftMs(), immediately);
 }
 
-/** Undefined if there is no list within `timeoutMs`. */
+/** Undefined if there is no list within `timeoutMs`. A Service without any pod does not list the replicas. */
 async function findsNoOther(
   { self, replicas, clock }: ShutdownDelay,
   timeoutMs: number,
@@ -43,5 +43,6 @@ async function findsNoOther(
   const late = clock.sleep(timeoutMs, done.signal).then(() => undefined);
   const listed = await Promise.race([replicas?.().catch(() => undefined), late]);
   done.abort();
-  return listed?.every(({ name, isUnready }) => name === self || isUnready);
+  if (!listed?.length) return undefined;
+  return listed.every(({ name, isUnready }) => name === self || isUnready);
 }

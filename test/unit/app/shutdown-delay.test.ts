@@ -26,6 +26,7 @@ describe('a shutdown delay of 15 s', () => {
     ['hands over once a replacement is ready', lists([SELF], [UNREADY], [UNREADY], [READY]), [12_000]],
     ['hands over without a cluster', undefined, [15_000]],
     ['hands over if the replicas are unknown', lists(undefined), [15_000]],
+    ['hands over if the Service selects no pods', lists([]), [15_000]],
     ['hands over if the list is forbidden', lists(new Error('403')), [15_000]],
     ['hands over if the API server hangs', () => new Promise<never>(() => undefined), [14_000]],
   ] as const)
