@@ -88,16 +88,20 @@ export class Attempt {
     const { kind } = failure;
     if (this.#isExcused(failure)) return this.forget();
     if (mayBeRoutine(failure, reused)) return this.#lost(kind, method);
-    // Failover has had its verdict once the client has left, or the response has begun.
-    if (this.#state === 'open' && kind === 'early') this.#reachability?.unanswered();
+    if (this.#awaitsResponse && kind === 'early') this.#reachability?.unanswered();
     // An invalid response is still a response, and one URL can cause it on every endpoint.
-    if (this.#state === 'open' && kind === 'protocol') this.#reachability?.responded(statusOf(failure));
+    if (this.#awaitsResponse && kind === 'protocol') this.#reachability?.responded(statusOf(failure));
     return this.#count(kind);
+  }
+
+  /** Only then is a request lost for failover. A backend may break off an upload because it is too large. */
+  get #awaitsResponse(): boolean {
+    return this.#state === 'open' && this.isComplete;
   }
 
   /** That is no fault, but the next requests that cannot be repeated prefer an endpoint that has lost none. */
   #lost(kind: UpstreamFailure['kind'], method = 'GET'): false {
-    if (this.#state === 'open' && kind === 'early' && !isIdempotent(method)) this.#reachability?.suspect();
+    if (this.#awaitsResponse && kind === 'early' && !isIdempotent(method)) this.#reachability?.suspect();
     return this.forget();
   }
 

@@ -62,6 +62,14 @@ describe('the verdict on an attempt', () => {
       if (!counts) expect(reachability.backlog).to.equal(0);
     });
 
+  for (const reused of [false, true])
+    it(`steers no POST away from an endpoint that breaks off an upload on a ${reused ? 'pooled' : 'new'} connection`, () => {
+      const { attempt, reachability, wheel } = new Trial(false);
+      wheel.stop();
+      attempt.failed({ failure: failure('early'), reused, method: 'POST' });
+      expect(reachability.state).to.equal('healthy');
+    });
+
   it('counts a timeout, for all users alike and once, only if the endpoint had half of it', () => {
     const phase = fc.record({
       owner: fc.constantFrom('endpoint', 'client', 'gateway'),
