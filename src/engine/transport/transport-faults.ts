@@ -40,9 +40,16 @@ export function isExhaustion({ code }: Pick<TransportError, 'code'>): boolean {
   return EXHAUSTIONS.has(code);
 }
 
-/** Whether a connect has failed through no fault of the peer. Local ports run out for each destination separately. */
-export function isLocalFault(error: Pick<TransportError, 'code'> | undefined): boolean {
-  return error !== undefined && (isExhaustion(error) || error.code === 'EADDRNOTAVAIL');
+/**
+ * Whether a connect has failed through no fault of the peer. Local ports run out for each destination separately, so only
+ * for one that `hasConnected` before. For any other, EADDRNOTAVAIL means that its address family is unusable.
+ */
+export function isLocalFault(
+  error: Pick<TransportError, 'code'> | undefined,
+  peer: { readonly hasConnected: boolean } | undefined,
+): boolean {
+  if (!error) return false;
+  return isExhaustion(error) || (error.code === 'EADDRNOTAVAIL' && peer?.hasConnected === true);
 }
 
 const EXHAUSTIONS: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM']);

@@ -40,11 +40,12 @@ describe("a connector's failure", () => {
   const network = new NetTransport((fault) => expect.fail(fault.code));
 
   for (const protocol of ['http', 'h2c', 'fastcgi'] as const)
-    for (const [code, isLocal] of [
-      ['EADDRNOTAVAIL', true],
-      ['ECONNREFUSED', false],
+    for (const [code, hasConnected, isLocal] of [
+      ['EADDRNOTAVAIL', true, true],
+      ['EADDRNOTAVAIL', false, false],
+      ['ECONNREFUSED', true, false],
     ] as const)
-      it(`is ${isLocal ? 'local' : "the endpoint's"} after ${code} over ${protocol}, and fails over`, async () => {
+      it(`is ${isLocal ? 'local' : "the endpoint's"} after ${code} on a ${hasConnected ? 'later' : 'first'} connection over ${protocol}, and fails over`, async () => {
         const connect: Transport['connect'] = (_options, handler) => {
           const connection = new FakeConnection();
           connection.handler = handler;
@@ -54,6 +55,7 @@ describe("a connector's failure", () => {
           return connection;
         };
         const connector = connectorOf(protocol, { connect } as Transport, 1);
+        if (hasConnected) connector.reachability?.succeeded();
         expect(await outcomeOf(new UpstreamRecorder(connector))).to.deep.equal([isLocal, 'failover']);
         if (isLocal) expect(connector.reachability?.state).to.equal('healthy');
       });

@@ -238,7 +238,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     }
     const { reachability, tls } = this.#options;
     const kind = connectFailureOf(error, tls !== undefined);
-    const isLocal = isLocalFault(error);
+    const isLocal = isLocalFault(error, reachability);
     if (this.#handler && !isLocal) reachability?.failed();
     reachability?.endConnecting();
     if (!this.#handler) return;

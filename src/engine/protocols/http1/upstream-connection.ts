@@ -357,7 +357,7 @@ export class Http1UpstreamConnection
     else if (this.#state === CONNECTING) {
       this.#worker.count(counter.UPSTREAM_CONNECT_FAILURES, 1);
       const kind = this.#owner.kindOf(error);
-      const isLocal = isLocalFault(error);
+      const isLocal = isLocalFault(error, this.#owner.reachability);
       if (!isLocal) this.#owner.reachability?.failed();
       this.#failWith({ kind, cause: connectCauseOf(kind, error), detail: error?.message ?? code, isLocal });
     } else if (this.#isIdle()) this.#drop();

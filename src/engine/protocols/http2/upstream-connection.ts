@@ -60,6 +60,7 @@ export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
    * 1.
    */
   readonly maxStreams: number | undefined;
+  readonly reachability?: { readonly hasConnected: boolean } | undefined;
   onConnected(connection: Http2UpstreamConnection): void;
   /** Called before the requests fail, if the endpoint has refused or ignored the connection, or its handshake has failed. */
   onUnreachable(): void;
@@ -599,8 +600,9 @@ export class Http2UpstreamConnection
   }
 
   override onClose(error: TransportError | undefined): void {
-    if (!this.#connected && error) this.#unconnected ??= toFailure(error);
-    if (!this.isOptional && this.#unconnected && !isLocalFault(error)) this.#owner.onUnreachable();
+    const isLocal = isLocalFault(error, this.#owner.reachability);
+    if (!this.#connected && error) this.#unconnected ??= { ...toFailure(error), isLocal };
+    if (!this.isOptional && this.#unconnected && !isLocal) this.#owner.onUnreachable();
     super.onClose(error);
   }
 
@@ -632,5 +634,5 @@ const SYSTEM_ERRORS = /^(?:E(?!PROTO)[A-Z0-9]+|ERR_UNKNOWN)$/;
 function toFailure(error: TransportError): UpstreamFailure {
   if (isExhaustion(error)) return { kind: 'exhausted', detail: error.code };
   const kind = SYSTEM_ERRORS.test(error.code) ? 'connect' : 'tls';
-  return { kind, cause: connectCauseOf(kind, error), detail: error.code, isLocal: isLocalFault(error) };
+  return { kind, cause: connectCauseOf(kind, error), detail: error.code };
 }

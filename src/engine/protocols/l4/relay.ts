@@ -201,7 +201,7 @@ export class Relay extends Timer implements Sender<StreamEndpoint>, RelayOwner, 
     count(this.#services.counters, counter.UPSTREAM_CONNECT_FAILURES, 1);
     const failed = this.#endpoint;
     // A client that disconnects meanwhile also ends the attempt.
-    if (!this.#client.closed && !isLocalFault(error)) {
+    if (!this.#client.closed && !isLocalFault(error, failed?.reachability)) {
       failed?.reachability.failed();
       failed?.report?.failed(performance.now() - this.#connectingSince, 'connection failed');
       this.#recordConnection(error?.message ?? 'connection failed');

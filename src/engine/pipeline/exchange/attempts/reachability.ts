@@ -54,6 +54,8 @@ export interface ReachabilityOptions {
  * trial, and the first that succeeds ends the avoidance.
  */
 export class Reachability {
+  /** The endpoint has accepted a connection at some time. */
+  hasConnected = false;
   readonly #now: () => number;
   /** Consecutive requests without a response. */
   #unanswered = 0;
@@ -241,6 +243,7 @@ export class Reachability {
 
   /** The endpoint has accepted a connection. */
   succeeded(): void {
+    this.hasConnected = true;
     this.#count();
     this.#waitedMs = 0;
     this.#reconnectAt = 0;

@@ -68,7 +68,7 @@ describe('an endpoint that could not be reached', () => {
 
   function failRelay(error: TransportError): void {
     const services = new StreamServices();
-    endpointOf(services);
+    endpointOf(services).reachability.succeeded();
     const connect: Transport['connect'] = (_options, handler) => {
       const connection = new FakeConnection();
       connection.handler = handler;
