@@ -104,12 +104,15 @@ describeOverProtocols('TricksterFilter', function (protocol) {
     fixture.route('members', [{ filters: [using('share')] }]);
     fixture.traffic('members', { authentication: { basic: BASIC } });
     fixture.cache('members');
-    for (const name of ['files', 'shared-files', 'cookie-files', 'bucket'])
+    for (const name of ['files', 'shared-files', 'cookie-files', 'cookie-bucket', 'bucket'])
       fixture.route(name, [{ filters: [using('ttl')] }]);
     for (const name of ['files', 'shared-files']) fixture.traffic(name, { authentication: { basic: BASIC } });
     fixture.cache('files');
     fixture.cache('shared-files', { key: { authenticated: 'Shared' } });
-    fixture.cache('cookie-files', { bypass: { requestCookies: 'RequirePublic' } });
+    const bypass = { requestCookies: 'RequirePublic' };
+    fixture.route('cookie-header', [{ filters: [using('share')] }]);
+    for (const name of ['cookie-files', 'cookie-header']) fixture.cache(name, { bypass });
+    fixture.cache('cookie-bucket', { bypass, requestHeaders: { Authorization: 'Bearer gateway' } });
     fixture.cache('bucket', { requestHeaders: { Authorization: 'Bearer gateway' } });
     fixture.route('who');
     fixture.traffic('who', {
@@ -242,7 +245,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         );
       });
 
-      it('gives a CDN no longer lifetime for a request that bypasses the cache', async () => {
+      it('gives a CDN no longer lifetime for a request whose response is not stored', async () => {
         const [page, ann] = ['/cdn?h.content-type=text/html', { cookie: 'sid=ann' }];
         for (const [route, path, headers, expected] of [
           ['lifetime', page, ann, undefined],
@@ -250,6 +253,10 @@ describeOverProtocols('TricksterFilter', function (protocol) {
           ['lifetime', `${page}&h.cdn-cache-control=max-age=0`, ann, 'max-age=0'],
           ['lifetime', `${page}&h.cache-control=max-age=86400`, ann, 'max-age=60'],
           ['lifetime', `${page}&h.cache-control=max-age=10`, ann, undefined],
+          ['cookie-files', '/cdn', ann, undefined],
+          ['cookie-files', '/cdn?h.cache-control=public,max-age=0', ann, undefined],
+          ['cookie-files', '/cdn?h.cache-control=public,max-age=9', ann, 'max-age=600, public'],
+          ['cookie-header', '/cdn', ann, 'max-age=600, public'],
           ['bypassing', '/', ann, undefined],
           ['bypassing', '/', { 'x-token': 'ann' }, undefined],
           ['bypassing', '/', {}, 'max-age=600, public'],
@@ -399,6 +406,8 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         for (const [route, ann, bob] of [
           ['files', passwordOf('ann'), passwordOf('bob')],
           ['cookie-files', { cookie: 'sid=ann' }, { cookie: 'sid=bob' }],
+          ['cookie-header', { cookie: 'sid=ann' }, { cookie: 'sid=bob' }],
+          ['cookie-bucket', { cookie: 'sid=ann' }, { cookie: 'sid=bob' }],
           ['share', { authorization: 'Bearer ann' }, { authorization: 'Bearer bob' }],
         ] as const) {
           expect(await isShared(route, express, ann, bob), route).to.equal(false);

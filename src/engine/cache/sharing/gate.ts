@@ -121,9 +121,8 @@ export function permitStoring(
   if (version) terms.version = version;
   if (plan.scope.text) terms.scope = plan.scope.text;
   // A response may have expired in a cache behind the gateway.
-  const hasLifetime =
-    !isNeverFresh(terms, plan.policy) && priorAge(response, requestedAtMs) < terms.lifetimeMs;
-  return (hasLifetime ? terms : termsWithoutLifetime(request, response, terms)) as StoringTerms | CacheReason;
+  const isFresh = !isNeverFresh(terms, plan.policy) && priorAge(response, requestedAtMs) < terms.lifetimeMs;
+  return (isFresh ? terms : termsWithoutLifetime(request, response, terms)) as StoringTerms | CacheReason;
 }
 
 /** RFC 9111 §3.5. A backend that trusts the gateway's credentials may take the user from another header. */
@@ -202,6 +201,8 @@ export interface Recipient {
   readonly isAuthenticated: boolean;
   /** The only credential is a constant of the configuration, which names no user. */
   readonly hasGatewayCredential: boolean;
+  /** The request has cookies under `RequirePublic`, so it may be that of a user whom only the backend knows. */
+  readonly hasCookies: boolean;
   /** The cache policy stores responses without their cookies. */
   readonly ignoresSetCookie: boolean;
 }
@@ -211,12 +212,17 @@ export function isPrivate(fields: Fields, recipient: Recipient): boolean {
   const { directives } = cacheControlOf(fields);
   if (restrictionOf(directives) || (fields.has('set-cookie') && !recipient.ignoresSetCookie)) return true;
   if (forbidsSurrogates(fields)) return true;
+  if (recipient.hasCookies && directives.has('public') && !hasLifetime(fields)) return true;
   return recipient.isAuthenticated && !(isShared(directives) && marksCount(fields, recipient));
 }
 
 /** For a user, `public` counts only with a lifetime from the backend. Express sends `public, max-age=0` with every file. */
 export function marksCount(fields: Fields, { hasGatewayCredential }: Recipient): boolean {
-  if (hasGatewayCredential || declaredLifetimeMs(fields) > 0) return true;
+  return hasGatewayCredential || hasLifetime(fields);
+}
+
+function hasLifetime(fields: Fields): boolean {
+  if (declaredLifetimeMs(fields) > 0) return true;
   return (staleTerms(cacheControlOf(fields).directives).staleWhileRevalidateMs ?? 0) > 0;
 }
 

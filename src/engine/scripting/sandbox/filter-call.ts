@@ -8,6 +8,7 @@ import { hidesParentSegment } from '../../../shared/formats/http/path-readings.j
 import type { FilterHook } from '../../../shared/ir/filter-program.js';
 import { backendNameOf } from '../../../shared/ir/upstream.js';
 import { perObject } from '../../../shared/util/lazy.js';
+import { cacheControlOf } from '../../cache/semantics/cache-control.js';
 import { Bypass } from '../../cache/semantics/request-rules.js';
 import { hasOwnKey, RequesterRules } from '../../cache/sharing/requester-rules.js';
 import { isVerifiedHeader } from '../../pipeline/exchange/authentication/caller.js';
@@ -90,18 +91,22 @@ const requesterRulesOf = perObject(({ policy, constantHeaders }: BackendEntry) =
   rules: policy && new RequesterRules(policy, constantHeaders),
 }));
 
-export function audienceOf(subject: FilterSubject): Audience {
+/** Cookies count only for a response that is about to be stored. On delivery, a filter may give browsers any lifetime. */
+export function audienceOf(subject: FilterSubject, hook?: FilterHook): Audience {
   const { request, caller, backend, filterEffects } = subject;
-  const policy = backend?.policy;
+  const rules = backend && requesterRulesOf(backend).rules;
   const isUser = isIdentified(subject) || filterEffects?.hadAuthorization === true;
-  const hasAuthorization = request.fields.has('authorization');
-  const rules = hasAuthorization && !isUser && backend ? requesterRulesOf(backend).rules : undefined;
   return {
-    isAuthenticated: isUser || hasAuthorization,
-    hasGatewayCredential: rules?.hasOnlyConstant(request.fields, 'authorization') === true,
-    hasOwnKey: caller !== undefined && policy !== undefined && hasOwnKey(caller, policy),
-    ignoresSetCookie: policy?.storesWithoutCookies === true,
+    isAuthenticated: isUser || request.fields.has('authorization'),
+    hasGatewayCredential: !isUser && rules?.hasOnlyConstant(request.fields, 'authorization') === true,
+    hasCookies: hook === 'onBackendResponse' && needsPublic(request.fields, rules),
+    hasOwnKey: rules !== undefined && hasOwnKey(caller, rules.policy),
+    ignoresSetCookie: backend?.policy?.storesWithoutCookies === true,
   };
+}
+
+function needsPublic(fields: Fields, rules: RequesterRules | undefined): boolean {
+  return rules?.policy.cookiesRequirePublic === true && rules.hasCookies(fields);
 }
 
 /** The name of the Service or XBackend, as in `backendRefs`. */
@@ -144,13 +149,22 @@ export class FilterCall implements MessageHost {
     this.#finishKey();
     if (!response || !this.#original) return;
     const { fields } = response;
-    const audience = audienceOf(this.#subject);
-    if (this.#ttl !== undefined) setLifetime(fields, this.#ttl, audience);
+    const audience = audienceOf(this.#subject, this.#hook);
+    const ttl = this.#allowedTtl(this.#original, fields, audience);
+    if (ttl !== undefined) setLifetime(fields, ttl, audience);
     keepPrivacy(this.#original, fields, audience);
     // A cache policy may replace Cache-Control, and rely on the cookie alone to keep a response out of the cache.
     if (this.#hook === 'onBackendResponse' && losesCookie(this.#original, fields, audience))
       effectsOf(this.#subject).cache.refusal = 'set-cookie';
-    if (this.#ttl !== undefined && isStoredApart(fields, audience)) setLifetime(fields, this.#ttl, audience);
+    if (ttl !== undefined && isStoredApart(fields, audience)) setLifetime(fields, ttl, audience);
+  }
+
+  /** A response that this cache does not store for its request may be personal, so a CDN gets no longer lifetime for it. */
+  #allowedTtl(original: Fields, fields: Fields, { hasCookies }: Audience): number | undefined {
+    const ttl = this.#ttl;
+    if (ttl === undefined || ttl * 1000 <= declaredLifetimeMs(original)) return ttl;
+    const lacksPublic = hasCookies && !cacheControlOf(fields).directives.has('public');
+    return lacksPublic || bypassesCache(this.#subject) ? undefined : ttl;
   }
 
   #finishKey(): void {
@@ -239,7 +253,7 @@ export class FilterCall implements MessageHost {
 
   #readResponse(what: string, response: FilterResponse): string | undefined {
     if (what === 'status') return String(response.status);
-    const [fields, audience] = [this.#original ?? response.fields, audienceOf(this.#subject)];
+    const [fields, audience] = [this.#original ?? response.fields, audienceOf(this.#subject, this.#hook)];
     return isPrivate(fields, audience) && !isStoredApart(fields, audience) ? '' : undefined;
   }
 
@@ -387,10 +401,7 @@ export class FilterCall implements MessageHost {
     if (!/^\d{1,9}$/.test(value) || Number(value) > MAX_TTL_SECONDS)
       return `the TTL must be a whole number of seconds from 0 to ${MAX_TTL_SECONDS}`;
     this.#original ??= this.response?.fields.toList();
-    const seconds = Number(value);
-    // The response to a bypassed request may be personal, and a CDN would store it for the longer lifetime.
-    const lengthens = seconds * 1000 > (this.#original ? declaredLifetimeMs(this.#original) : 0);
-    this.#ttl = lengthens && bypassesCache(this.#subject) ? undefined : seconds;
+    this.#ttl = Number(value);
     return undefined;
   }
 }

@@ -175,6 +175,7 @@ describe('isPrivate', () => {
     gate.isPrivate(fields, {
       isAuthenticated: false,
       hasGatewayCredential: false,
+      hasCookies: false,
       ignoresSetCookie: false,
       ...audience,
     });

@@ -326,6 +326,7 @@ describe('Surrogate-Control', () => {
           isPrivate(new FieldList(Object.entries(headers).flat()), {
             isAuthenticated: false,
             hasGatewayCredential: false,
+            hasCookies: false,
             ignoresSetCookie: false,
           }),
         ).to.equal(!isStored);
