@@ -122,6 +122,35 @@ for (const { name, provider, target, response: body } of CASES)
     });
   });
 
+describe('a subquery whose response is not recorded [extended]', function () {
+  this.timeout(60_000);
+  const HEADS = { private: { 'cache-control': 'private' }, large: { 'content-length': 2 ** 27 } };
+  const EMPTY = '{"status":"success","data":{"resultType":"matrix","result":[]}}';
+  const subqueries: ServerResponse[] = [];
+  const pool = new CachingPool({
+    workers: 1,
+    policy: { provider: 'prometheus', selfCheck: false },
+    origin: ({ url = '' }, response) => {
+      if (url.includes('start=60&')) return void response.end(EMPTY);
+      subqueries.push(response);
+      response.writeHead(200, url.includes('private') ? HEADS.private : HEADS.large).write('{');
+    },
+  });
+
+  before(() => pool.start());
+  after(() => pool.close());
+
+  for (const kind of Object.keys(HEADS))
+    it(`is cancelled, and the client gets the response to its own query: ${kind}`, async () => {
+      const target = `/api/v1/query_range?query=${kind}&start=60&step=60`;
+      await pool.sendRequest(`${target}&end=600`);
+      expect((await pool.sendRequest(`${target}&end=1200`)).body).to.equal(EMPTY);
+      const sent = subqueries.splice(0);
+      expect(sent).to.have.length(1);
+      await until(() => sent.every(({ closed }) => closed));
+    });
+});
+
 describe('a response that another worker waits for [extended]', function () {
   this.timeout(60_000);
   let queries = 0;

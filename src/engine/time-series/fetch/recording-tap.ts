@@ -78,6 +78,8 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
   #hasClient: boolean;
   #coding = 'identity';
   #failure: Recorded = { type: 'lost' };
+  /** Ends the fetch. Set once it has no client. */
+  #cancel: (() => void) | undefined;
   #clientCheck: NodeJS.Timeout | undefined;
   #isOver = false;
 
@@ -171,6 +173,7 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
   }
 
   onDetached(cancel: () => void): void {
+    this.#cancel = cancel;
     this.#options.demand?.adopt(() => {
       this.#finish({ type: 'lost' });
       cancel();
@@ -218,6 +221,9 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
     this.#stopWatching();
     this.#chunks = [];
     if (recorded.type !== 'response') this.#lease.release();
+    // Nobody reads the rest. A response that has already arrived completes first, which keeps its connection.
+    if (this.#cancel && (recorded.type === 'refused' || recorded.type === 'too-large'))
+      setImmediate(this.#cancel);
     try {
       this.#options.done(recorded);
     } finally {
