@@ -21,6 +21,7 @@ import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { causeTables, proxyErrorTable } from './cause-tables.js';
 import { fieldRows } from './field-rows.js';
 import { liveKeys, optionRows } from './option-rows.js';
+import { SETTINGS_HEAD, settingsRows } from './settings-table.js';
 
 interface Boundary {
   readonly does: string;
@@ -82,6 +83,7 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
         ]),
       ),
   },
+  'docs/reference/what-applies-where.md': { settings: () => table(SETTINGS_HEAD, settingsRows()) },
   'docs/reference/causes.md': { causes: () => causeTables(table) },
   'docs/reference/proxy-status.md': { 'error types': () => proxyErrorTable(table) },
   'ARCHITECTURE.md': {

@@ -16,6 +16,7 @@ export const EXTENDED_FILES: readonly string[] = [
   'cli/diff-property',
   'engine/*-stress',
   'engine/time-series-crowds',
+  'settings/*',
   // Failing processes, disks and servers
   'access/waf-operation',
   'app/bad-renewal',

@@ -31,8 +31,8 @@ export async function startApplication(
   return { port: (server.address() as AddressInfo).port, stop: () => server.close() };
 }
 
-/** Responds to the one request of a connection. */
-export function serveCgi(socket: Socket, response: (call: CgiCall) => Buffer): void {
+/** Responds to the one request of a connection. Without a response, the connection stays open. */
+export function serveCgi(socket: Socket, response: (call: CgiCall) => Buffer | undefined): void {
   let rest = Buffer.alloc(0);
   const params: Buffer[] = [];
   const body: Buffer[] = [];
@@ -44,8 +44,9 @@ export function serveCgi(socket: Socket, response: (call: CgiCall) => Buffer): v
       rest = rest.subarray(8 + content.length);
       if (type === 4) params.push(content);
       if (type === 5) body.push(content);
-      if (type === 5 && content.length === 0)
-        socket.end(response({ variables: pairsOf(Buffer.concat(params)), body: Buffer.concat(body) }));
+      if (type !== 5 || content.length > 0) continue;
+      const sent = response({ variables: pairsOf(Buffer.concat(params)), body: Buffer.concat(body) });
+      if (sent) socket.end(sent);
     }
   });
 }

@@ -12,6 +12,10 @@ import { noteWait, once } from '../until.js';
 
 export interface QuicClientOptions {
   readonly serverName?: string;
+  /** The loopback address of the server. Default: 127.0.0.1. */
+  readonly address?: string;
+  /** How often OpenSSL's timers run, in ms. */
+  readonly pollMs?: number;
   readonly localAddress?: string;
   readonly localPort?: number;
   readonly certificate?: IssuedCertificate;
@@ -45,7 +49,8 @@ export class QuicClient {
   constructor(port: number, options: QuicClientOptions = {}) {
     const { openssl, q } = this.#library;
     const { c } = openssl;
-    const address = encodeAddress(loadSystemCalls(), { address: '127.0.0.1', port }) ?? Buffer.alloc(0);
+    const address =
+      encodeAddress(loadSystemCalls(), { address: options.address ?? '127.0.0.1', port }) ?? Buffer.alloc(0);
     const context = c.SSL_CTX_new(bind('uintptr_t OSSL_QUIC_client_method()')());
     const ssl = (this.#ssl = c.SSL_new(context));
     c.SSL_CTX_free(context);
@@ -63,7 +68,7 @@ export class QuicClient {
     this.#socket = this.#bind(options.localAddress, options.localPort);
     this.#timer = setInterval(() => {
       this.#pump();
-    }, POLL_MS);
+    }, options.pollMs ?? POLL_MS);
   }
 
   get isSecure(): boolean {
@@ -154,7 +159,8 @@ export class QuicClient {
     this.#queues.take(this.#output, (bytes, size) => {
       for (let at = 0; at < bytes.length; at += size) {
         const datagram = Buffer.from(bytes.subarray(at, at + size));
-        if (!this.#options.loses?.(datagram, false)) this.#socket.send(datagram, this.#port, '127.0.0.1');
+        if (!this.#options.loses?.(datagram, false))
+          this.#socket.send(datagram, this.#port, this.#options.address ?? '127.0.0.1');
       }
     });
   }

@@ -21,3 +21,7 @@ write("asn", 6, {"192.0.2.0/26": {"autonomous_system_number": 64500}, "198.51.10
 # 32.1.13.184 has the same first bits as 2001:db8::.
 write("flat-ipv4", 4, {"192.0.2.0/24": {"country_code": "FR", "asn": "AS64501"}, "32.1.13.184/32": {"country_code": "DE"}})
 write("combined", 6, {"192.0.2.0/24": {**city("NL", "Delft"), "traits": {"autonomous_system_number": 64502}}})
+write("loopback", 4, {
+    "127.0.0.2/32": {"country": {"iso_code": "DE"}, "autonomous_system_number": 64500},
+    "127.0.0.4/32": {"country": {"iso_code": "FR"}, "autonomous_system_number": 64501},
+})

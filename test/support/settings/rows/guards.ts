@@ -1,0 +1,179 @@
+/** Access controls and limits. */
+import { ALLOWED, STRANGER } from '../credentials.js';
+import {
+  admits,
+  backendGets,
+  backendSees,
+  clientGets,
+  type Probe,
+  refuses,
+  respondsWith,
+} from '../probes.js';
+import type { Rows } from '../row.js';
+import { HTTP_KINDS, STREAM_KINDS, TUNNELS, without } from '../traffic-kinds.js';
+
+export const FIREWALL_RULE = 'SecRule REQUEST_URI "@contains _bad" "id:1,phase:1,deny,status:403"';
+
+/** For the controls that need HTTP. */
+export const NEEDS_HTTP = { except: STREAM_KINDS, isReported: true } as const;
+/** A gRPC call gets the gRPC status that corresponds to the cause. */
+export const HTTP_STATUS = { kinds: HTTP_KINDS, except: ['grpc'] } as const;
+
+const STRANGE = { from: STRANGER };
+const BAD = { verb: 'bad' } as const;
+const BOT = { headers: { 'user-agent': 'bot' } };
+const UNRELATED = { deny: ['198.51.100.1'] };
+const LIMIT = { keys: ['host'], limit: 1, window: '24h' };
+const FIREWALL = { coreRuleSet: false, rules: FIREWALL_RULE };
+const denyBad = (status: number): string => `if ($uri ~ _bad) { return ${status}; }`;
+
+const refusesStranger = refuses(STRANGE);
+
+function secondRequest(check: (status: number) => boolean): Probe {
+  return async (cell) => {
+    cell.served(await cell.send());
+    return check((await cell.send()).status);
+  };
+}
+
+export const refusesWhileBusy: Probe = async (cell) => {
+  await cell.hold();
+  return !cell.works(await cell.send());
+};
+
+/** The response would take 100 s. */
+const throttles: Probe = async (cell) => {
+  const flow = await cell.hold({ verb: 'big' });
+  return cell.prevents(() => cell.isComplete(flow));
+};
+
+export const GUARDS: Rows = {
+  ipACL: {
+    value: { allow: [ALLOWED] },
+    edits: [{ allow: [ALLOWED] }, { allow: ['198.51.100.1'] }],
+    parameters: { ip_acl_name: 'sample' },
+    places: ['class', 'gateway', 'parent', 'listener', 'set', 'route', 'rule', 'selector'],
+    probe: refusesStranger,
+    details: {
+      deny: { base: UNRELATED, value: [STRANGER], probe: refusesStranger },
+      allowFrom: { base: UNRELATED, value: { name: 'values', key: 'allowed' }, probe: refusesStranger },
+      denyFrom: { base: UNRELATED, value: { name: 'values', key: 'stranger' }, probe: refusesStranger },
+      match: {
+        base: { allow: [ALLOWED, STRANGER], deny: [`${STRANGER}/30`] },
+        value: 'ordered',
+        probe: refusesStranger,
+      },
+      default: {
+        base: { ...UNRELATED, allow: [ALLOWED], default: 'allow' },
+        value: 'deny',
+        probe: refusesStranger,
+      },
+      source: {
+        value: 'peer',
+        kinds: HTTP_KINDS,
+        probe: admits({ headers: { 'x-forwarded-for': STRANGER } }),
+      },
+      status: { value: 418, ...HTTP_STATUS, probe: respondsWith(418, STRANGE) },
+    },
+  },
+  geoIP: {
+    value: { allowCountries: ['DE'] },
+    edits: [{ allowCountries: ['DE'] }, { allowCountries: ['FR'] }],
+    probe: refusesStranger,
+    details: {
+      denyCountries: { base: undefined, value: ['FR'], probe: refusesStranger },
+      allowASNs: { base: undefined, value: [64_500], probe: refusesStranger },
+      denyASNs: { base: undefined, value: [64_501], probe: refusesStranger },
+      countryHeader: { value: 'X-Sample', except: STREAM_KINDS, probe: backendGets('x-sample', /^DE$/) },
+      asnHeader: { value: 'X-Sample', except: STREAM_KINDS, probe: backendGets('x-sample', /^64500$/) },
+      status: { value: 418, ...HTTP_STATUS, probe: respondsWith(418, STRANGE) },
+    },
+  },
+  denyHeaders: {
+    value: [{ name: 'User-Agent', patterns: ['bot'] }],
+    edits: [[{ name: 'User-Agent', patterns: ['bot'] }], [{ name: 'Host', patterns: ['.*'] }]],
+    ...NEEDS_HTTP,
+    probe: refuses(BOT),
+  },
+  rateLimits: {
+    value: [LIMIT],
+    edits: [[{ limit: 1_000, window: '1m', connections: 100 }], [{ ...LIMIT, connections: 1 }]],
+    parameters: { rate_limiter_name: 'sample' },
+    harmlessParameters: { rate_limiter_name: 'wide' },
+    ...NEEDS_HTTP,
+    probe: secondRequest((status) => status === 429),
+    details: {
+      connections: { base: [{ ...LIMIT, limit: 100 }], value: 1, probe: refusesWhileBusy },
+      exceptAddresses: { value: [ALLOWED], probe: secondRequest((status) => status === 200) },
+      status: { value: 418, ...HTTP_STATUS, probe: secondRequest((status) => status === 418) },
+    },
+  },
+  requestBody: {
+    value: { maxSize: '1Ki' },
+    edits: [{ maxSize: '2Ki' }, { maxSize: '4Ki' }],
+    except: TUNNELS,
+    isReported: true,
+    // A body without a length is cut off after the pod has got the head.
+    probe: async (cell) => {
+      cell.served(await cell.send({ body: 'x'.repeat(1_000) }));
+      return [413, 429].includes((await cell.send({ body: 'x'.repeat(4_000) })).status);
+    },
+  },
+  responseRate: {
+    value: { maxPerSecond: '1Ki' },
+    edits: [{ maxPerSecond: '2Ki' }, { maxPerSecond: '4Ki' }],
+    parameters: { response_rate_name: 'sample' },
+    except: TUNNELS,
+    isReported: true,
+    probe: throttles,
+    details: {
+      after: {
+        value: '1Mi',
+        probe: (cell) => {
+          const flow = cell.open({ verb: 'big' });
+          return cell.causes(() => flow.isOver && cell.works(flow));
+        },
+      },
+    },
+  },
+  waf: {
+    value: FIREWALL,
+    edits: [FIREWALL, { ...FIREWALL, mode: 'detect' }],
+    parameters: { waf_name: 'sample' },
+    ...NEEDS_HTTP,
+    probe: refuses(BAD),
+    details: {
+      mode: { value: 'detect', probe: admits(BAD) },
+      rulesFrom: {
+        base: { coreRuleSet: false, rules: 'SecAction "id:2,pass,nolog"' },
+        value: { name: 'values', key: 'rules' },
+        probe: refuses(BAD),
+      },
+      exclusions: { value: [{ path: '/app.Service' }], probe: admits(BAD) },
+    },
+  },
+  filters: {
+    value: [{ name: 'guard' }, { name: 'stamp' }],
+    edits: [[{ name: 'guard' }], [{ name: 'stamp' }]],
+    ...NEEDS_HTTP,
+    probe: async (cell) => (await refuses(BAD)(cell)) && clientGets('x-sample', /yes/)(cell),
+  },
+  nginx: {
+    value: { locationSnippet: denyBad(403) },
+    edits: [{ locationSnippet: denyBad(403) }, { locationSnippet: denyBad(404) }],
+    ...NEEDS_HTTP,
+    probe: refuses(BAD),
+    details: {
+      serverSnippets: {
+        base: undefined,
+        value: [{ hostnames: ['*.corp.test'], snippet: denyBad(403) }],
+        probe: refuses(BAD),
+      },
+      dropUnderscoreHeaders: {
+        value: true,
+        kinds: without(HTTP_KINDS, 'fastcgi'),
+        probe: backendSees(({ headers }) => !('x_sample' in headers), { headers: { x_sample: 'yes' } }),
+      },
+    },
+  },
+};
