@@ -66,7 +66,8 @@ export class StreamUpstreams {
   }
 
   readonly #createEndpoint: ConnectorFactory<StreamEndpoint> = (upstream, endpoint, tls, report) => {
-    const [use, address] = [this.#useOf(upstream), addressOf(endpoint)];
+    const use = this.#useOf(upstream);
+    const address = addressOf(endpoint);
     const created = new StreamEndpoint(upstream, { endpoint, tls, report }, () => {
       if (use.endpoints.get(address) === created) use.endpoints.delete(address);
       if (created.hasUsers) this.#retired.set(created, use.upstream);
