@@ -12,10 +12,10 @@ import {
 import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import {
   ANY,
-  type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
 } from '../../../src/engine/pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../../src/engine/pipeline/exchange/backend/upstream-failure.js';
 import type { Http2Connector } from '../../../src/engine/protocols/http2/connector.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 

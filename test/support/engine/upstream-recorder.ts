@@ -9,10 +9,10 @@ import {
   ANY,
   type EndpointConnector,
   type Reuse,
-  type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
 } from '../../../src/engine/pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../../src/engine/pipeline/exchange/backend/upstream-failure.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import { until } from '../until.js';
 

@@ -1,12 +1,6 @@
 import type { HealthCheck, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import { Topic } from '../../base/threads/message-bus.js';
 import { hostDialer } from '../../transport/host-dialer.js';
 import { ProbedState, problemOf } from './probe-loop.js';
-
-/** The `address:port` of each address of a host name that fails its health check, by the key of the upstream. */
-export const UNHEALTHY_ADDRESSES = new Topic<ReadonlyMap<string, readonly string[]>>('unhealthy addresses', {
-  keepsLast: true,
-});
 
 export interface AddressProbes {
   readonly check: HealthCheck;

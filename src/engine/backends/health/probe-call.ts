@@ -7,10 +7,10 @@ import {
   type EndpointConnector,
   FRESH,
   type OutboundRequest,
-  type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
 } from '../../pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 
 /** How much of a response is read. Text that a check expects must be near the start of the body. */

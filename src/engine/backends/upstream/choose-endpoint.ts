@@ -2,9 +2,9 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { hashText } from '../../../shared/util/hash.js';
 import { isIdempotent } from '../../pipeline/exchange/attempts/retry-rules.js';
-import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/backend/upstream.js';
+import type { BalancingSubject, SlotUsage } from '../../pipeline/exchange/backend/upstream.js';
 import { addressOf, isSameEndpoint } from '../../pipeline/exchange/attempts/endpoint-names.js';
-import type { EndpointHealth } from '../../pipeline/exchange/attempts/reachability.js';
+import type { EndpointHealth, Reachable } from '../../pipeline/exchange/attempts/reachability.js';
 import type { ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { Picker } from './endpoint-picker.js';
 import { highestOnes } from './rendezvous.js';

@@ -11,10 +11,10 @@ import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type {
   EndpointConnector,
   OutboundRequest,
-  UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
 } from '../../pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { TunnelEnd } from '../../pipeline/exchange/tunnel.js';

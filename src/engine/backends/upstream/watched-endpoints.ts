@@ -1,5 +1,6 @@
 import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import type { BalancingSubject, Reachable, SlotUsage } from '../../pipeline/exchange/backend/upstream.js';
+import type { BalancingSubject, SlotUsage } from '../../pipeline/exchange/backend/upstream.js';
+import type { Reachable } from '../../pipeline/exchange/attempts/reachability.js';
 import { chooseEndpoint, defaultPickers, type Pickers } from './choose-endpoint.js';
 import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';

@@ -6,7 +6,7 @@ import type { BackendChecks } from './backend/backend-checks.js';
 import type { Caller } from './authentication/caller.js';
 import type { Client } from './client-address/client.js';
 import type { DownstreamContext } from './downstream/downstream.js';
-import type { UpstreamFailure } from './backend/upstream.js';
+import type { UpstreamFailure } from './backend/upstream-failure.js';
 import type { RequestHead } from './message/heads.js';
 import type { BackendInfo, RuleInfo } from './route/rule-info.js';
 import type { TraceContext } from './message/trace-context.js';

@@ -6,11 +6,11 @@ import { BodyStore } from '../exchange/body/body-store.js';
 import {
   CERTAIN,
   type EndpointConnector,
-  type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
   type UpstreamTarget,
 } from '../exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../exchange/backend/upstream-failure.js';
 import type { RequestBodyTap } from '../exchange/exchange.js';
 import type { RequestHead, ResponseHead } from '../exchange/message/heads.js';
 import { Timer, type TimerWheel } from '../../base/time/timer-wheel.js';

@@ -11,10 +11,10 @@ import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import type {
   ConnectLimits,
   OutboundRequest,
-  UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
 } from '../../pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { gatewayResponse } from '../../pipeline/exchange/gateway-responses/gateway-response.js';
 import {

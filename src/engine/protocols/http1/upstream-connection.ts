@@ -10,10 +10,10 @@ import type { TunnelCodec, TunnelEnd } from '../../pipeline/exchange/tunnel.js';
 import {
   ANY,
   type OutboundRequest,
-  type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
 } from '../../pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import {
   PENDING,
   type Connection,

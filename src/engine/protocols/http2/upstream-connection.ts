@@ -7,11 +7,8 @@ import {
   PlainResponseHead,
   type RequestHead,
 } from '../../pipeline/exchange/message/heads.js';
-import type {
-  OutboundRequest,
-  UpstreamFailure,
-  UpstreamHandler,
-} from '../../pipeline/exchange/backend/upstream.js';
+import type { OutboundRequest, UpstreamHandler } from '../../pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import { isMoving } from '../../base/time/idle-connections.js';
 import type { TimerWheel } from '../../base/time/timer-wheel.js';
 import { isExhaustion, isLocalFault } from '../../transport/transport-faults.js';

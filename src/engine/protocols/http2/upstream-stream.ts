@@ -8,10 +8,10 @@ import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
 import { mayBuffer } from '../../pipeline/exchange/body/buffering.js';
 import type {
   OutboundRequest,
-  UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
 } from '../../pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import { isGrpc } from '../../pipeline/exchange/gateway-responses/grpc-response.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { WIDE_READ_BYTES } from '../../transport/buffer-pool.js';

@@ -1,7 +1,6 @@
 import type { CauseId } from '../../../shared/causes/causes.js';
 import { canonicalAddress } from '../../../shared/formats/network/canonical-address.js';
 import type { StreamApplication } from '../../../shared/ir/listener.js';
-import type { ControlSlot } from '../../pipeline/access/control-slot.js';
 
 /** Why a new connection or session is not served. */
 export interface StreamRefusal {
@@ -12,10 +11,16 @@ export interface StreamRefusal {
 /** Returns undefined if the client is allowed. */
 export type AddressCheck = (client: string) => StreamRefusal | undefined;
 
+/** What a stream needs of a `ControlSlot`. */
+interface AddressControlSlot {
+  readonly key: string;
+  readonly control?: { allowsAddress?(address: string): boolean | undefined } | undefined;
+}
+
 /** Applies the access controls of a TCP, TLS or UDP listener. Undefined if it has none. */
 export function addressCheckOf(
   { accessControls, closure }: StreamApplication,
-  slotOf: (key: string) => ControlSlot,
+  slotOf: (key: string) => AddressControlSlot,
 ): AddressCheck | undefined {
   if (closure !== undefined) return () => ({ cause: 'address-list-invalid', detail: closure });
   const slots = accessControls?.map(slotOf);

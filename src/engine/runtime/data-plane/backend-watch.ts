@@ -1,6 +1,6 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 

@@ -23,7 +23,7 @@ import { evictIdle } from '../../base/time/idle-connections.js';
 import { TimerWheel } from '../../base/time/timer-wheel.js';
 import { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import { BufferPool } from '../../transport/buffer-pool.js';
-import { UNHEALTHY_ADDRESSES } from '../../backends/health/address-checks.js';
+import { UNHEALTHY_ADDRESSES } from './unhealthy-addresses.js';
 import { hostDialer } from '../../transport/host-dialer.js';
 import { type MessageBus, Topic } from '../../base/threads/message-bus.js';
 import { GuardedTransport } from '../../transport/guarded-transport.js';

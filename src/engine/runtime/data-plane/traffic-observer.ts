@@ -5,7 +5,7 @@ import { CAUSES, type CauseId, type RefusalId } from '../../../shared/causes/cau
 import type { Failure } from '../../pipeline/exchange/gateway-responses/failure.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import type { DownstreamContext } from '../../pipeline/exchange/downstream/downstream.js';
-import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/backend/upstream-failure.js';
 import type { ExchangeObserver, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
 import type { BackendWatch } from './backend-watch.js';

@@ -7,9 +7,9 @@
  */
 import { isGrpcServerError } from '../../../../shared/formats/http/grpc-status.js';
 import type { TimerWheel } from '../../../base/time/timer-wheel.js';
-import type { Reachable, UpstreamFailure } from '../backend/upstream.js';
+import type { UpstreamFailure } from '../backend/upstream-failure.js';
 import { AttemptClock } from './attempt-clock.js';
-import type { Reachability } from './reachability.js';
+import type { Reachability, Reachable } from './reachability.js';
 import { type AttemptOutcome, isIdempotent, statusOf } from './retry-rules.js';
 
 /** Gets the verdict on an attempt at an endpoint whose state all workers share. */

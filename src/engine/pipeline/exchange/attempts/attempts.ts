@@ -10,13 +10,12 @@ import {
   type EndpointSource,
   FRESH,
   isUnavailable,
-  type Reachable,
   type Reuse,
   type SlotUsage,
   type Unavailable,
 } from '../backend/upstream.js';
 import { addressOf, isSameEndpoint } from './endpoint-names.js';
-import { SLOW_CONNECT_MS } from './reachability.js';
+import { SLOW_CONNECT_MS, type Reachable } from './reachability.js';
 import {
   type AttemptOutcome,
   attemptsOf,

@@ -6,7 +6,7 @@
  * computed only when descriptors run short.
  */
 import { Roster, type RosterMember } from '../../../../shared/util/collections/roster.js';
-import type { UpstreamFailure } from '../backend/upstream.js';
+import type { UpstreamFailure } from '../backend/upstream-failure.js';
 
 export interface BackendConnection extends RosterMember {
   /** The namespace of the request in progress. Undefined while idle, and for the gateway's own requests. */

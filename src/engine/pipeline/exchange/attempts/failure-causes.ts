@@ -2,7 +2,7 @@
 import { CAUSES, type RefusalId } from '../../../../shared/causes/causes.js';
 import type { TransportError } from '../../../transport/transport.js';
 import type { Failure } from '../gateway-responses/failure.js';
-import type { UpstreamFailure } from '../backend/upstream.js';
+import type { UpstreamFailure } from '../backend/upstream-failure.js';
 import { statusOf } from './retry-rules.js';
 
 const BY_KIND: Readonly<Record<UpstreamFailure['kind'], RefusalId>> = {

@@ -1,3 +1,4 @@
+import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { doubledMs } from '../../../../shared/util/async/backoff.js';
 
 /** A connection that takes this long to open has needed a SYN retransmission. */
@@ -268,4 +269,11 @@ export class Reachability {
     if (this.#connecting > 0) this.#waitedMs += now - this.#countedAt;
     this.#countedAt = now;
   }
+}
+
+/** An endpoint and its passive health state, for any protocol. */
+export interface Reachable {
+  readonly endpoint: UpstreamEndpoint;
+  /** If absent, failures never make the load balancer avoid the endpoint. */
+  readonly reachability?: Reachability | undefined;
 }

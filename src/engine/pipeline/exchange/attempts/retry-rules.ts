@@ -1,5 +1,5 @@
 import type { RetryPolicy } from '../../../../shared/ir/upstream.js';
-import type { UpstreamFailure } from '../backend/upstream.js';
+import type { UpstreamFailure } from '../backend/upstream-failure.js';
 import { LOOP_DETECTED } from '../message/cdn-loop.js';
 
 /** The delay before a retry if the policy specifies none. */

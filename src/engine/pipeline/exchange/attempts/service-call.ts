@@ -9,11 +9,11 @@ import {
   type EndpointConnector,
   type OutboundRequest,
   type Unavailable,
-  type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
   type UpstreamTarget,
 } from '../backend/upstream.js';
+import type { UpstreamFailure } from '../backend/upstream-failure.js';
 import { BodyStore } from '../body/body-store.js';
 import { Attempt } from './attempt.js';
 import { Attempts, type Sender } from './attempts.js';

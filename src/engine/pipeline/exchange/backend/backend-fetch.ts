@@ -17,11 +17,11 @@ import {
   type EndpointConnector,
   isUnavailable,
   type Unavailable,
-  type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
   type UpstreamTarget,
 } from './upstream.js';
+import type { UpstreamFailure } from './upstream-failure.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import { QueueEntry } from '../queue/backend-queue.js';

@@ -4,10 +4,10 @@ import { SHED } from '../../../../../src/engine/pipeline/exchange/attempts/backe
 import { Attempt } from '../../../../../src/engine/pipeline/exchange/attempts/attempt.js';
 import type {
   OutboundRequest,
-  UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
 } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../../../../src/engine/pipeline/exchange/backend/upstream-failure.js';
 import { DatagramSession } from '../../../../../src/engine/protocols/l4/datagram-session.js';
 import { Relay } from '../../../../../src/engine/protocols/l4/relay.js';
 import { StreamDestination } from '../../../../../src/engine/protocols/l4/stream-destination.js';

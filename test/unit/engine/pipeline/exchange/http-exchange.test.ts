@@ -10,10 +10,8 @@ import type { HttpExchange } from '../../../../../src/engine/pipeline/exchange/h
 import { HttpExchangeRunner } from '../../../../../src/engine/pipeline/exchange/http-exchange-runner.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { INTERCEPT } from '../../../../../src/engine/pipeline/exchange/steps/step-outcome.js';
-import type {
-  Unavailable,
-  UpstreamFailure,
-} from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
+import type { Unavailable } from '../../../../../src/engine/pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../../../../src/engine/pipeline/exchange/backend/upstream-failure.js';
 import { FAILED, PENDING, WRITTEN } from '../../../../../src/engine/transport/transport.js';
 import { exchangeBetween as setUp, Tap } from '../../../../support/engine/exchange-between.js';
 

@@ -5,7 +5,7 @@ import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.j
 import { Attempt } from '../../../../../../src/engine/pipeline/exchange/attempts/attempt.js';
 import { SHED } from '../../../../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
 import { Reachability } from '../../../../../../src/engine/pipeline/exchange/attempts/reachability.js';
-import type { UpstreamFailure } from '../../../../../../src/engine/pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../../../../../src/engine/pipeline/exchange/backend/upstream-failure.js';
 
 const TICK_MS = 20;
 

@@ -3,9 +3,11 @@ import { mock } from 'node:test';
 import { expect } from 'chai';
 
 import { Attempts } from '../../../../../../src/engine/pipeline/exchange/attempts/attempts.js';
-import type { Reachable } from '../../../../../../src/engine/pipeline/exchange/backend/upstream.js';
 import { TimerWheel } from '../../../../../../src/engine/base/time/timer-wheel.js';
-import { Reachability } from '../../../../../../src/engine/pipeline/exchange/attempts/reachability.js';
+import {
+  Reachability,
+  type Reachable,
+} from '../../../../../../src/engine/pipeline/exchange/attempts/reachability.js';
 import type { RetryPolicy } from '../../../../../../src/shared/ir/upstream.js';
 
 describe('Attempts, when the connection of a request is silent', () => {

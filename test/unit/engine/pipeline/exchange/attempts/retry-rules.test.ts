@@ -7,7 +7,7 @@ import {
   type AttemptOutcome,
 } from '../../../../../../src/engine/pipeline/exchange/attempts/retry-rules.js';
 import { SHED } from '../../../../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
-import type { UpstreamFailure } from '../../../../../../src/engine/pipeline/exchange/backend/upstream.js';
+import type { UpstreamFailure } from '../../../../../../src/engine/pipeline/exchange/backend/upstream-failure.js';
 
 const outcome = (kind: UpstreamFailure['kind'], extra: Partial<AttemptOutcome> = {}): AttemptOutcome => ({
   failure: { kind, detail: '' },
