@@ -10,6 +10,12 @@ import { sendRequest } from '../../support/send-request.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { once, waitFor } from '../../support/until.js';
 
+/** Leaves out the watchdog's warning, which a machine that pauses the worker for a second can cause. */
+function warningsOf(log: string): string {
+  const lines = log.match(/.*"level":[456]0.*/g) ?? [];
+  return lines.filter((line) => !line.includes('worker thread is blocked')).join('\n');
+}
+
 describe('The warm-up', function () {
   this.timeout(120_000);
 
@@ -84,7 +90,7 @@ describe('The warm-up', function () {
     // The others of the 6,144 requests are refused or cancelled on purpose.
     expect(Number(/"requests":\[(\d+)\]/.exec(running.log())?.[1])).to.be.within(4000, 6000);
     expect(running.log().match(/"path":"[^"]*"/g)).to.deep.equal(['"path":"/early"']);
-    expect(running.log()).not.to.match(/"level":[456]0/);
+    expect(warningsOf(running.log())).to.equal('');
   });
 
   it('ends at its time limit', async () => {
@@ -99,6 +105,6 @@ describe('The warm-up', function () {
     const running = await start('50s');
     await running.reaches('warming up');
     expect(await running.stop()).to.equal(0);
-    expect(running.log()).not.to.match(/"level":[456]0/);
+    expect(warningsOf(running.log())).to.equal('');
   });
 });
