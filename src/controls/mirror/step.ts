@@ -1,4 +1,4 @@
-import { escapeHighBytes } from '../../shared/formats/http/paths.js';
+import { withRemainingParameters } from '../../shared/formats/http/remaining-parameters.js';
 import type {
   CompiledControl,
   ControlServices,
@@ -48,18 +48,6 @@ export class RequestMirrorStep implements CompiledControl {
     });
     return CONTINUE;
   }
-}
-
-/** The received URL, without the query parameters that a step has removed or changed. */
-function withRemainingParameters(received: string, sentQuery: string): string {
-  const at = received.indexOf('?');
-  if (at < 0 || received.slice(at) === sentQuery) return received;
-  // A filter that changes one parameter may encode the others differently.
-  const normalize = (parameter: string): string => new URLSearchParams(escapeHighBytes(parameter)).toString();
-  const sent = new Set(sentQuery.slice(1).split('&').map(normalize));
-  const parameters = received.slice(at + 1).split('&');
-  const kept = parameters.filter((parameter) => sent.has(normalize(parameter)));
-  return received.slice(0, at) + (kept.length > 0 ? `?${kept.join('&')}` : '');
 }
 
 function keepOnly(fields: Fields, shared: Fields): void {

@@ -8,7 +8,8 @@ import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { needLoopbackRange } from '../../support/loopback.js';
 import * as k8s from '../../support/manifests.js';
-import type { TestRequest } from '../../support/send-request.js';
+import { sendRequest, type TestRequest } from '../../support/send-request.js';
+import { until } from '../../support/until.js';
 
 describeOverProtocols('FastCGI applications behind Ingresses', function (protocol) {
   this.timeout(60_000);
@@ -22,6 +23,22 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
       },
     );
   const blog = served('blog', 'params');
+  const routed = fixture.ingress(
+    'routed',
+    '{backend-protocol: FCGI, fastcgi-params-configmap: params, rewrite-target: /index.php}',
+    { service: new FixtureService('php') },
+  );
+  const bySnippet = fixture.ingress(
+    'by-snippet',
+    '{backend-protocol: FCGI, fastcgi-params-configmap: params, configuration-snippet: "rewrite ^ /index.php break;"}',
+    { service: new FixtureService('php') },
+  );
+  const cached = fixture.ingress(
+    'cached',
+    '{backend-protocol: FCGI, fastcgi-params-configmap: params, rewrite-target: /index.php}',
+    { service: new FixtureService('php') },
+  );
+  const refreshed: (string | undefined)[] = [];
   const lost = served('lost', 'missing');
   const halfDead = served('half-dead', 'params', 'two-pods');
   let application: Awaited<ReturnType<typeof startApplication>>;
@@ -29,6 +46,10 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
 
   function response({ variables, body }: CgiCall): Buffer {
     latest = variables;
+    if (variables['HTTP_HOST'] === 'cached.test') {
+      refreshed.push(variables['REQUEST_URI']);
+      return output('Cache-Control: max-age=10, stale-while-revalidate=600\r\nAge: 20\r\n\r\npage');
+    }
     if (variables['REQUEST_URI'] === '/http') return Buffer.from('HTTP/1.1 400 Bad Request\r\n\r\n');
     if (variables['REQUEST_URI'] === '/crash') return record(6, 'X-A: 1\r\n\r\nhalf');
     return output(`Status: 201 Created\r\n\r\n${body.toString('latin1')}`);
@@ -50,6 +71,11 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
         [{ port: application.port }],
         [{ addresses: ['127.0.0.1'] }, { addresses: ['127.0.0.2'] }],
       ),
+      k8s.manifest('TricksterCachePolicy', 'shop/cached', {
+        targetRefs: [{ group: 'networking.k8s.io', kind: 'Ingress', name: 'cached' }],
+        handler: 'proxycache',
+        strip: { query: ['utm_*'] },
+      }),
       k8s.configMap('shop/params', { SCRIPT_FILENAME: '/www$fastcgi_script_name' }),
     );
     await fixture.start();
@@ -70,6 +96,25 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
       REMOTE_ADDR: '127.0.0.1',
     });
     expect(blog.problems()).to.deep.equal([]);
+  });
+
+  it('get the requested URI behind a rewrite, and the script that it names', async () => {
+    for (const site of [routed, bySnippet]) {
+      expect((await site.sendRequest('/shop/a%20b?page=2&&x')).status).to.equal(201);
+      expect(latest).to.include({
+        SCRIPT_FILENAME: '/www/index.php',
+        DOCUMENT_URI: '/index.php',
+        REQUEST_URI: '/shop/a%20b?page=2&&x',
+      });
+    }
+  });
+
+  it('get the requested URI also when the cache refreshes a page, without the parameters that it strips', async () => {
+    const request = { host: `${cached.name}.test`, path: '/post?utm_id=1&page=2', protocol };
+    await sendRequest(fixture.ports, request);
+    expect((await sendRequest(fixture.ports, request)).headers.age).to.match(/^[2-9]\d$/);
+    await until(() => refreshed.length === 2);
+    expect(refreshed).to.deep.equal(['/post?page=2', '/post?page=2']);
   });
 
   it('run no script of another folder than the routes saw', async () => {

@@ -152,6 +152,7 @@ export class HttpExchange implements ExchangeState, InboundExchange {
    */
   beginLike(like: Exchange, tap: ResponseTap): void {
     this.client = like.client;
+    this.originalPath = like.originalPath;
     this.route = like.route;
     this.rule = like.rule;
     this.backend = like.backend;

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 
+import { withRemainingParameters } from '../../../shared/formats/http/remaining-parameters.js';
 import type { FastCgi } from '../../../shared/ir/upstream.js';
 import type { RequestSender } from '../../pipeline/exchange/backend/upstream.js';
 import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
@@ -42,10 +43,15 @@ export function cgiVariables(
       }),
     }),
   ]);
+  // A parameter that the cache or a login has removed must stay removed, because it is not in the cache key.
+  const valueOf = (name: string): string =>
+    name === 'ORIGINAL_URI'
+      ? withRemainingParameters(sender?.originalPath ?? head.path, head.path.slice(head.queryStart))
+      : (variables.get(name) ?? '');
   const expand = (text: string): string =>
     Buffer.from(text)
       .toString('latin1')
-      .replace(/\$\{(\w+)\}/g, (_all, name: string) => variables.get(name) ?? '');
+      .replace(/\$\{(\w+)\}/g, (_all, name: string) => valueOf(name));
   return new Map([
     ...variables,
     ...Object.entries(settings.params ?? {}).map(([name, text]) => [name, expand(text)] as const),

@@ -6,6 +6,7 @@ import type { ReadingContext } from '../dialect.js';
 import type { BackendTlsFeatures, IngressFeatures } from '../ingress-features.js';
 import { readTlsOptions } from './handshakes.js';
 import { readConfigMapData, readSecretName } from './references.js';
+import { mayRewrite } from './rewrite.js';
 
 /** `backend-protocol`, with `proxy-ssl-…` and `fastcgi-…` for the protocols that use them. */
 export function readBackendProtocol(
@@ -88,17 +89,21 @@ function readFastCgi(
 ): NonNullable<BackendsSpec['fastCGI']> {
   const index = annotations.matching('fastcgi-index', { form: /^\w[\w.-]*$/, what: 'file name' });
 
-  const params = Object.entries(readConfigMapData(annotations, PARAMS, context) ?? {}).map(
-    ([key, value]) => [key, toTemplate(value.trim(), annotations)] as const,
-  );
+  // nginx's `$request_uri` is the URI before rewrites. Applications behind one script route by it.
+  const isRewritten = mayRewrite(annotations);
+  const params = Object.entries({
+    ...(isRewritten && { REQUEST_URI: '$request_uri' }),
+    ...readConfigMapData(annotations, PARAMS, context),
+  }).map(([key, value]) => [key, toTemplate(value.trim(), annotations, isRewritten)] as const);
   return {
     ...(index !== undefined && { index }),
     ...(params.length > 0 && { params: Object.fromEntries(params) }),
   };
 }
 
-function toTemplate(value: string, annotations: AnnotationReader): string {
+function toTemplate(value: string, annotations: AnnotationReader, isRewritten: boolean): string {
   return value.replace(/\$\{?(\w+)\}?/g, (text, variable: string) => {
+    if (isRewritten && variable === 'request_uri') return '${ORIGINAL_URI}';
     const name = SAME.test(variable) ? variable.toUpperCase() : RENAMED.get(variable);
     if (name !== undefined) return `\${${name}}`;
     annotations.unsupported(PARAMS, `has ${text}, which is not available: write its value instead`, GUARD);

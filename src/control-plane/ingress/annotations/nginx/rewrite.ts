@@ -126,6 +126,15 @@ function isPlainTarget(target: string, prefix = ''): boolean {
 }
 
 /** In nginx the annotation follows the snippet, so a `break` there skips it. A further `if` would undo the settings of one there. */
+/** Whether `rewrite-target` or a snippet may change the path. */
+export function mayRewrite(annotations: AnnotationReader): boolean {
+  return (
+    annotations.own('rewrite-target') !== undefined ||
+    snippetHas(annotations, /\brewrite\b/) ||
+    /\brewrite\b/.test(annotations.own('server-snippet') ?? '')
+  );
+}
+
 function snippetHas(annotations: AnnotationReader, directive: RegExp): boolean {
   return directive.test(
     [annotations.setting('location-snippet'), annotations.own('configuration-snippet')].join('\n'),

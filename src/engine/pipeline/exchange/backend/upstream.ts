@@ -46,6 +46,8 @@ export interface RequestSender {
   readonly backend?: { readonly upstream?: { readonly key: string } | undefined } | undefined;
   readonly client: Client;
   readonly context: DownstreamContext;
+  /** The path and query before rewrites. */
+  readonly originalPath?: string;
   /** A connector sets this if it rejects the request itself with an error response. */
   cause?: CauseId | undefined;
 }
