@@ -138,6 +138,14 @@ rules:
     resources:
       - gcpgatewaypolicies
       - gcpbackendpolicies
+      - gcpauthzpolicies
+    verbs:
+      - list
+      - watch
+  - apiGroups:
+      - cloud.google.com
+    resources:
+      - backendconfigs
     verbs:
       - list
       - watch

@@ -4,7 +4,7 @@
  */
 import { someField } from '../../shared/util/some-field.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import type { ForeignPolicy } from '../apis/foreign-policy.js';
+import { type ForeignPolicy, isBackendConfig } from '../apis/foreign-policy.js';
 import { ancestorsOf } from '../apis/gap-scope.js';
 import { KINDS } from '../apis/kinds.js';
 import type { LabelSelector } from '../apis/label-selector.js';
@@ -99,6 +99,7 @@ function mayRestrict(
   const targetSelectors = policy.targetSelectors.map(({ kind, selector }) => ({ ...selector, kind }));
   return (
     workloadLabels !== undefined ||
+    (isBackendConfig(policy) && outdated.has(metadata.namespace)) ||
     policy.targetSelectors.some(({ namespaces }) => namespaces !== undefined) ||
     (outdated.get(metadata.namespace) ?? []).some((one) => targets({ targetRefs, targetSelectors }, one))
   );

@@ -1,6 +1,7 @@
 /** Reads the policies of other Gateway API implementations, as far as needed to tell what they protect. */
 
 import { isRecord, recordsOf } from '../../shared/util/is-record.js';
+import { BACKEND_CONFIG } from './backend-config.js';
 import { GATEWAY_GROUP } from './groups.js';
 import type { LabelSelector } from './label-selector.js';
 import type { KubernetesObject } from './meta.js';
@@ -29,6 +30,8 @@ interface ForeignTargetRef {
   readonly kind: string;
   readonly name: string;
   readonly sectionName?: string;
+  /** The only rule that it applies to, in a route that an Ingress implies. */
+  readonly ruleIndex?: number;
 }
 
 export interface ForeignTargetSelector {
@@ -53,7 +56,8 @@ export const FOREIGN_POLICY_RESOURCES: readonly string[] = Object.entries({
   'kuadrant.io': ['authpolicies', 'ratelimitpolicies', 'tokenratelimitpolicies'],
   'gateway.nginx.org': ['clientsettingspolicies', 'ratelimitpolicies', 'snippetspolicies'],
   'gateway.kgateway.dev': ['trafficpolicies'],
-  'networking.gke.io': ['gcpgatewaypolicies', 'gcpbackendpolicies'],
+  'networking.gke.io': ['gcpgatewaypolicies', 'gcpbackendpolicies', 'gcpauthzpolicies'],
+  'cloud.google.com': ['backendconfigs'],
   [KONG_GROUP]: KONG_PLURALS,
   'application-networking.k8s.aws': ['iamauthpolicies'],
 }).flatMap(([group, plurals]) => plurals.map((plural) => `${plural}.${group}`));
@@ -72,10 +76,16 @@ export function isOfKong({ apiVersion }: Pick<ForeignPolicy, 'apiVersion'>): boo
   return groupOfVersion(apiVersion) === KONG_GROUP;
 }
 
+/** Only those that restrict access are read. */
+export function isBackendConfig({ apiVersion, kind }: Pick<ForeignPolicy, 'apiVersion' | 'kind'>): boolean {
+  return `${kind}.${groupOfVersion(apiVersion)}` === BACKEND_CONFIG;
+}
+
 /** The fields of a SecurityPolicy that restrict nothing. Any other may, including those of future versions. */
 const UNRESTRICTING = new Set(['targetRef', 'targetRefs', 'targetSelectors', 'mergeType', 'cors']);
 const KGATEWAY_RESTRICTING = ['extAuth', 'jwt', 'jwtAuth', 'basicAuth', 'apiKeyAuth', 'oauth2', 'rbac'];
 const ISTIO_AUTHORIZATION = 'AuthorizationPolicy.security.istio.io';
+const GKE_AUTHORIZATION = 'GCPAuthzPolicy.networking.gke.io';
 
 /** By `Kind.group`. */
 const RESTRICTIONS = new Map<string, Classify>([
@@ -117,13 +127,20 @@ const RESTRICTIONS = new Map<string, Classify>([
     'GCPBackendPolicy.networking.gke.io',
     (spec) => {
       const { iap, securityPolicy } = recordOf(spec['default']);
-      const hasLogin = isRecord(iap) && iap['enabled'] !== false;
-      return hasLogin || (securityPolicy ?? '') !== '' ? 'allow-list' : undefined;
+      return googleRestriction(iap, securityPolicy);
     },
   ],
+  [BACKEND_CONFIG, ({ iap, securityPolicy }) => googleRestriction(iap, recordOf(securityPolicy)['name'])],
+  [GKE_AUTHORIZATION, ({ action }) => (action === 'DENY' ? 'deny-list' : 'allow-list')],
   ['AuthPolicy.kuadrant.io', () => 'allow-list'],
   ['IAMAuthPolicy.application-networking.k8s.aws', () => 'allow-list'],
 ]);
+
+/** Identity-Aware Proxy, or the name of a policy of Cloud Armor. */
+function googleRestriction(iap: unknown, securityPolicy: unknown): ForeignPolicy['restriction'] {
+  const hasLogin = isRecord(iap) && iap['enabled'] !== false;
+  return hasLogin || (securityPolicy ?? '') !== '' ? 'allow-list' : undefined;
+}
 
 const ENVOY_LOGINS = new Set(['apiKeyAuth', 'basicAuth', 'extAuth', 'jwt', 'oidc']);
 
@@ -131,7 +148,9 @@ const ENVOY_LOGINS = new Set(['apiKeyAuth', 'basicAuth', 'extAuth', 'jwt', 'oidc
 function isHttpOnly(type: string, spec: Fields): boolean {
   if (type === 'SecurityPolicy.gateway.envoyproxy.io')
     return Object.keys(spec).every((field) => UNRESTRICTING.has(field) || ENVOY_LOGINS.has(field));
+  if (type === GKE_AUTHORIZATION) return spec['enforcementLevel'] !== 'L4';
   return [
+    BACKEND_CONFIG,
     'GCPBackendPolicy.networking.gke.io',
     'TrafficPolicy.gateway.kgateway.dev',
     'AuthPolicy.kuadrant.io',
@@ -150,7 +169,7 @@ export function hasRestrictingKind(group: string): boolean {
   );
 }
 
-/** Undefined for an object that targets nothing of the Gateway API, unless it is a plugin of Kong. */
+/** Undefined for an object that targets nothing of the Gateway API, unless it is a plugin of Kong or a BackendConfig that restricts access. */
 export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
   const { apiVersion, kind, metadata, spec: given } = recordOf(raw);
   const { name, namespace = 'default' } = recordOf(metadata);
@@ -185,8 +204,9 @@ function withTargets(
   const targetRefs = refs.flatMap((ref) => toTargetRef(ref, metadata.namespace));
   const targetSelectors = recordsOf(spec['targetSelectors']).flatMap(toTargetSelector);
   const selectsPods = type === ISTIO_AUTHORIZATION && refs.length === 0;
-  if (targetRefs.length + targetSelectors.length === 0 && !selectsPods) return undefined;
   const restriction = RESTRICTIONS.get(type)?.(spec);
+  const isNamedByService = type === BACKEND_CONFIG && restriction !== undefined;
+  if (targetRefs.length + targetSelectors.length === 0 && !selectsPods && !isNamedByService) return undefined;
   return {
     apiVersion,
     kind,

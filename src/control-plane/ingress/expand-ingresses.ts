@@ -8,7 +8,7 @@ import { type ClusterSnapshot, withForeignPolicies } from '../apis/cluster-snaps
 import type { ConfigMap } from '../apis/core/config-map.js';
 import type { Secret } from '../apis/core/secret.js';
 import type { Service } from '../apis/core/service.js';
-import type { ForeignPolicy } from '../apis/foreign-policy.js';
+import { type ForeignPolicy, isBackendConfig } from '../apis/foreign-policy.js';
 import { keyOf } from '../apis/meta.js';
 import { GenerationCache, sameItems, StableValues } from '../graph/memory/memo.js';
 import type { PlannedEvent } from '../planning/events.js';
@@ -16,8 +16,13 @@ import type { SnippetSupport } from '../snippets/vocabulary.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { type List, joinLists } from '../../shared/util/collections/list.js';
 import type { KnownNames } from './annotations/dialect.js';
-import { annotationPolicies, withForeignRestrictions } from './annotations/unapplied-annotations.js';
+import {
+  annotationPolicies,
+  isInNginxClass,
+  withForeignRestrictions,
+} from './annotations/unapplied-annotations.js';
 import { withAuthServices } from './auth-services.js';
+import { backendConfigPolicies } from './backend-configs.js';
 import { withCanaries } from './canaries.js';
 import { type ClaimedIngress, ClaimedIngresses } from './claimed-ingresses.js';
 import { withClientCertificates } from './client-certificates.js';
@@ -109,7 +114,14 @@ export class IngressExpander {
     const idle =
       this.#options.ignoresState === true ? [] : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
     const routedPorts = this.#routedPortsOf(claimed, cluster);
-    const inputs = [claimed, cluster.BackendTLSPolicy, cluster.IngressClass, idle.join(), routedPorts.join()];
+    const inputs = [
+      claimed,
+      cluster.BackendTLSPolicy,
+      cluster.IngressClass,
+      idle.join(),
+      routedPorts.join(),
+      ...this.#backendConfigsOf(cluster),
+    ];
     if (!this.#last || !sameItems(this.#last.inputs, inputs) || !isCurrent(this.#last.tracked, cluster)) {
       this.#last = { inputs, ...this.#expand(claimed, new Set(idle), routedPorts, cluster) };
       this.#namespaces.endGeneration();
@@ -121,6 +133,11 @@ export class IngressExpander {
         ? cluster
         : withForeignPolicies(cluster, [...(cluster.foreignPolicies ?? []), ...guards]);
     return { cluster: this.#implied.addTo(guarded, implied), ingresses, implied, events };
+  }
+
+  /** `migrate` closes the rules itself. */
+  #backendConfigsOf({ foreignPolicies = [] }: ClusterSnapshot): readonly ForeignPolicy[] {
+    return this.#options.ignoresState === true ? [] : foreignPolicies.filter(isBackendConfig);
   }
 
   #routedPortsOf(claimed: readonly ClaimedIngress[], cluster: ClusterSnapshot): readonly string[] {
@@ -166,11 +183,15 @@ export class IngressExpander {
         .flatMap(({ listenerSet, route }) => [listenerSet, route]),
     ];
     const implied = this.#imply(ingresses, shared, { services, secrets, configMaps });
+    const outsideNginx = ingresses.flatMap((one) => (isInNginxClass(one) ? [] : one.ingress));
     return {
       tracked: { services, secrets, configMaps },
       ingresses,
       implied,
-      guards: annotationPolicies(ingresses, implied),
+      guards: [
+        ...annotationPolicies(ingresses, implied),
+        ...backendConfigPolicies(this.#backendConfigsOf(cluster), outsideNginx, implied, services),
+      ],
       events: [
         ...ignoredSettingEvents(settings, configMaps),
         ...streams.events,

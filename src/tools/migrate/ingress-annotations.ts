@@ -1,6 +1,7 @@
 /** Decides for each annotation of another controller whether the converted Ingress is served without it. */
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { isBackendConfig } from '../../control-plane/apis/foreign-policy.js';
 import {
   AWS_ALB,
   controllerOfAnnotation,
@@ -19,12 +20,14 @@ import { classNameOf, type Ingress, serviceNamesOf } from '../../control-plane/a
 import {
   IGNORE_POLICIES,
   ignoredPoliciesOf,
+  referenceTo,
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import {
   hasEvent,
   mayBeReadByNginx,
   unappliedAnnotations,
 } from '../../control-plane/ingress/annotations/unapplied-annotations.js';
+import { guardingConfig } from '../../control-plane/ingress/backend-configs.js';
 import {
   isDefaultClass,
   USUAL_CLASS,
@@ -108,8 +111,9 @@ export function assessAnnotations(
   served: MigratedIngress,
   ofClass: IngressSource,
   converted: ReadonlySet<string>,
-  { Service, IngressClass }: ClusterSnapshot,
+  cluster: ClusterSnapshot,
 ): readonly Finding[] {
+  const { Service, IngressClass } = cluster;
   const { ingress, supportsNginx, className } = served;
   // Unless the class is the default, another controller may serve an Ingress that names none.
   const isInClass = classNameOf(ingress) !== undefined || isDefaultClass(IngressClass.get(className));
@@ -135,8 +139,28 @@ export function assessAnnotations(
       })),
     ),
     ...ofServices,
+    ...assessBackendConfigs(served, source, cluster),
     ...assessPrivacy(served, source, IngressClass.get(className)?.spec.controller ?? className),
   ];
+}
+
+/** These close the Ingress while this gateway serves it. In another class, the annotation that names them closes the rules. */
+function assessBackendConfigs(
+  { ingress, isProtected }: MigratedIngress,
+  source: IngressSource,
+  { Service, foreignPolicies = [] }: ClusterSnapshot,
+): readonly Finding[] {
+  if (source !== 'own' || isProtected) return [];
+  const configs = foreignPolicies.filter(isBackendConfig);
+  const guards = serviceNamesOf(ingress).flatMap((name) => {
+    const service = Service.get(`${ingress.metadata.namespace}/${name}`);
+    return (
+      service?.spec.ports.flatMap(({ port }) => guardingConfig(configs, ingress, service, port) ?? []) ?? []
+    );
+  });
+  return [...new Set(guards)].map((config) =>
+    closing(referenceTo(config, ingress.metadata.namespace), 'restricts access and is not converted'),
+  );
 }
 
 /** Some classes are reachable only from a private network, without any annotation. */

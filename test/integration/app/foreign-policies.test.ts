@@ -155,6 +155,8 @@ describe('policies of other implementations in a cluster', () => {
   for (const [group, plural] of [
     [KONG, 'kongplugins'],
     ['networking.gke.io', 'gcpbackendpolicies'],
+    ['networking.gke.io', 'gcpauthzpolicies'],
+    ['cloud.google.com', 'backendconfigs'],
   ] as const)
     it(`are reported if the role omits the installed ${plural}`, async () => {
       const body = JSON.stringify({ versions: [{ groupVersion: `${group}/v1` }] });
@@ -180,6 +182,7 @@ describe('policies of other implementations in a cluster', () => {
         `/apis/${VERSION}/securitypolicies`,
         '/apis/kuadrant.io',
         '/apis/networking.gke.io',
+        '/apis/cloud.google.com',
         `/apis/${KONG}`,
       ]),
     );

@@ -1,5 +1,7 @@
 /** The annotations of other Ingress controllers: whose they are, and whether they restrict access. */
 
+import { BACKEND_CONFIG_ANNOTATIONS } from '../backend-config.js';
+
 export interface IngressController {
   readonly title: string;
   /** Matches `spec.controller` of its IngressClasses, and their usual names. */
@@ -98,8 +100,7 @@ const CONTROLLERS: readonly IngressController[] = [
       'kubernetes.io/ingress.global-static-ip-name',
       'ingress.gcp.kubernetes.io/',
       // A BackendConfig attaches Identity-Aware Proxy and Cloud Armor to a Service.
-      'cloud.google.com/backend-config',
-      'beta.cloud.google.com/backend-config',
+      ...BACKEND_CONFIG_ANNOTATIONS,
     ],
     settings: 'ingress.global-static-ip-name pre-shared-cert',
   },

@@ -97,6 +97,13 @@ function withoutInertGuards({ ingress, features }: ServedIngress): IngressFeatur
   };
 }
 
+export function isInNginxClass({
+  ingressClass,
+  supportsNginx,
+}: IngressClaim & { readonly supportsNginx: boolean }): boolean {
+  return ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : supportsNginx;
+}
+
 /**
  * Decides by the class which access annotations close an Ingress. In a class of ingress-nginx, only those do that it
  * may have read. Elsewhere the former controller is unknown, so those of the Ingress's Services count too.
@@ -105,8 +112,8 @@ export function withForeignRestrictions<
   Member extends IngressClaim & ServedIngress & { readonly supportsNginx: boolean },
 >(members: readonly Member[], services: Services): readonly Member[] {
   return members.map((member) => {
-    const { ingress, ingressClass, className, supportsNginx, features } = member;
-    if (ingressClass ? ingressClass.spec.controller === NGINX_CONTROLLER : supportsNginx) {
+    const { ingress, ingressClass, className, features } = member;
+    if (isInNginxClass(member)) {
       // Without an IngressClass, only the name shows that ingress-nginx has served the class.
       const wasNginx =
         (ingressClass !== undefined && !isAssumed(ingressClass)) || className.includes('nginx');

@@ -75,7 +75,8 @@ const OURS: ReadonlySet<string> = new Set(KINDS.map(({ group }) => group));
  */
 const ALWAYS_REQUESTED = [
   [KONG_GROUP, KONG_PLURALS],
-  ['networking.gke.io', ['gcpbackendpolicies']],
+  ['networking.gke.io', ['gcpbackendpolicies', 'gcpauthzpolicies']],
+  ['cloud.google.com', ['backendconfigs']],
 ] as const;
 
 type Snapshot = ReadonlyMap<string, ForeignPolicy | KubernetesObject>;

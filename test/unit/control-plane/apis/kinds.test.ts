@@ -27,7 +27,7 @@ describe('kinds', () => {
         apiGroups.flatMap((group) => resources.map((resource) => `${group}/${resource}`)),
       );
     const isForeignPolicy = (name: string): boolean =>
-      /(policies|authentications|plugins)$/.test(name) &&
+      /(policies|authentications|plugins|backendconfigs)$/.test(name) &&
       KINDS.every(({ group }) => !name.startsWith(`${group}/`));
     expect(readable.filter((name) => !isForeignPolicy(name)).sort()).to.deep.equal(
       KINDS.map(({ group, plural }) => `${group}/${plural}`).sort(),

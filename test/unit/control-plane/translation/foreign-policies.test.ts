@@ -11,6 +11,7 @@ import {
 
 const ENVOY = 'SecurityPolicy gateway.envoyproxy.io/v1alpha1';
 const ISTIO = 'AuthorizationPolicy security.istio.io/v1';
+const GKE_AUTHZ = 'GCPAuthzPolicy networking.gke.io/v1';
 const DENY = { authorization: { defaultAction: 'Deny' } };
 const ROUTE = { targetRefs: [{ kind: 'HTTPRoute', name: 'admin' }] };
 const GATEWAY = { targetRefs: [{ kind: 'Gateway', name: 'edge' }] };
@@ -53,6 +54,9 @@ describe('an access policy of another implementation', () => {
     ['on the route', ENVOY, 'shop/p', { ...ROUTE, ...DENY }, true],
     ['on the Gateway', ENVOY, 'shop/p', { ...GATEWAY, jwt: {} }, true],
     ['on the other parent', ENVOY, 'shop/p', { ...OLD, ...DENY }, true],
+    ['of GKE on the other parent', GKE_AUTHZ, 'shop/p', { ...OLD, action: 'CUSTOM' }, true],
+    ['of GKE that denies', GKE_AUTHZ, 'shop/p', { ...OLD, action: 'DENY' }, true],
+    ['of GKE on pods', GKE_AUTHZ, 'shop/p', { targetRefs: [{ group: '', kind: 'Pod' }] }, false],
     [
       'on a listener of the other parent',
       ENVOY,
@@ -228,6 +232,12 @@ describe('an access policy of another implementation', () => {
     ["Kong's ip-restriction", kong('ip-restriction'), true],
     ['a custom plugin of Kong', kong('custom'), true],
     ["Envoy Gateway's login", k8s.dated(ENVOY, 'shop/p', { ...GATEWAY, oidc: {} }), false],
+    ["GKE's authorization of requests", k8s.dated(GKE_AUTHZ, 'shop/p', GATEWAY), false],
+    [
+      "GKE's authorization of connections",
+      k8s.dated(GKE_AUTHZ, 'shop/p', { ...GATEWAY, enforcementLevel: 'L4' }),
+      true,
+    ],
     ["Kuadrant's login", k8s.dated('AuthPolicy kuadrant.io/v1', 'shop/p', GATEWAY), false],
     ['Cloud Armor', k8s.dated(GKE, 'shop/p', { ...SERVICE, default: { securityPolicy: 'armor' } }), false],
     ["Kong's key-auth", kong('key-auth'), false],

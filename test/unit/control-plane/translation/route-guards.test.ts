@@ -11,10 +11,14 @@ import {
   routeManifest,
   TranslatedManifests,
 } from '../../../support/translation/manifests.js';
+import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
 import { ChangeGate } from '../../../../src/control-plane/aggregation/change-gate.js';
 
 const PLUGINS = 'konghq.com/plugins';
 const IGNORE = 'trickstercache.org/ignore-policies';
+const CONFIG = 'cloud.google.com/backend-config';
+const NAMES_CONFIG = { [CONFIG]: '{"default":"edge"}' };
+const IAP = { iap: { enabled: true } };
 const PATHS = ['admin', 'public'];
 const plugin = (id: string, type: string): Fields => ({
   ...k8s.dated(
@@ -43,15 +47,17 @@ interface Site {
   readonly route?: Fields;
   readonly service?: Fields;
   readonly gke?: Fields;
+  readonly backendConfig?: Fields;
 }
 
-function backendsOf({ service = {}, gke = {} }: Site): readonly Fields[] {
+function backendsOf({ service = {}, gke = {}, backendConfig = {} }: Site): readonly Fields[] {
   const targetRef = { group: '', kind: 'Service', name: 'admin' };
   return [
     OUR_CLASS,
-    k8s.service('shop/admin', [{ port: 80 }], { annotations: service }),
+    k8s.service('shop/admin', [{ name: 'web', port: 80 }], { annotations: service }),
     k8s.service('shop/public'),
     k8s.dated('GCPBackendPolicy networking.gke.io/v1', 'shop/login', { default: gke, targetRef }),
+    k8s.dated('BackendConfig cloud.google.com/v1', 'shop/edge', backendConfig),
     ...KNOWN,
   ];
 }
@@ -77,6 +83,54 @@ function closedIn(served: TranslatedManifests): readonly string[] {
   return PATHS.filter((_, at) => rules.find(({ index }) => index === at)?.refusal?.status === 500);
 }
 
+const BACKEND_CONFIGS: readonly (readonly [Site, closed: readonly string[]])[] = [
+  [{ service: NAMES_CONFIG, backendConfig: IAP }, ['admin']],
+  [{ service: NAMES_CONFIG, backendConfig: { securityPolicy: { name: 'office' } } }, ['admin']],
+  [{ service: { [`beta.${CONFIG}`]: '{"ports":{"80":"edge"}}' }, backendConfig: IAP }, ['admin']],
+  [{ service: { [CONFIG]: '{"default":"a","ports":{"web":"edge"}}' }, backendConfig: IAP }, ['admin']],
+  [{ service: { [CONFIG]: '{"default":"edge","ports":{"80":"a"}}' }, backendConfig: IAP }, []],
+  [{ service: { [CONFIG]: 'edge' }, backendConfig: IAP }, []],
+  [{ backendConfig: IAP }, []],
+  [{ service: NAMES_CONFIG, backendConfig: { healthCheck: { requestPath: '/' } } }, []],
+  [{ service: NAMES_CONFIG, backendConfig: { iap: { enabled: false }, securityPolicy: { name: '' } } }, []],
+  [{ service: NAMES_CONFIG, backendConfig: IAP, route: { [IGNORE]: 'BackendConfig/edge' } }, []],
+];
+
+describe('an Ingress whose Service names a BackendConfig', () => {
+  const ingressOf = (site: Site, controller = CONTROLLER_NAME): readonly Fields[] => [
+    k8s.ingressClass('edge', controller),
+    k8s.dated(
+      'Ingress',
+      'shop/app',
+      { ingressClassName: 'edge', rules: PATHS.map((name) => k8s.ingressRule('app.test', name, `/${name}`)) },
+      { annotations: site.route ?? {} },
+    ),
+    ...backendsOf(site),
+  ];
+  const closedPaths = (served: TranslatedManifests): readonly string[] =>
+    PATHS.filter((name) => {
+      const server = served.serverOf(`http://app.test/${name}`);
+      expect(server).to.be.oneOf(['closed', 'shop/app']);
+      return server === 'closed';
+    });
+
+  for (const [site, closed] of BACKEND_CONFIGS)
+    it(`closes the paths that it guards, and is not converted to an open route: ${JSON.stringify(site)}`, async () => {
+      const served = new TranslatedManifests(ingressOf(site));
+      expect(closedPaths(served)).to.deep.equal(closed);
+      const events = served.translation.events.filter(({ message }) =>
+        message.includes('BackendConfig/edge'),
+      );
+      expect(events.map(({ object }) => object.kind)).to.deep.equal(closed.map(() => 'Ingress'));
+      expect((await migrate(ingressOf(site))).text.includes('ExtensionRef')).to.equal(closed.length > 0);
+    });
+
+  it('is served in a class of ingress-nginx, which has ignored it too', () => {
+    const site = { service: NAMES_CONFIG, backendConfig: IAP };
+    expect(closedPaths(new TranslatedManifests(ingressOf(site, 'k8s.io/ingress-nginx')))).to.deep.equal([]);
+  });
+});
+
 describe('the guards of Kong and GKE', () => {
   const cases: readonly (readonly [Site, closed: readonly string[]])[] = [
     [{ route: { [PLUGINS]: 'cors, keys' } }, PATHS],
@@ -96,6 +150,7 @@ describe('the guards of Kong and GKE', () => {
     [{ gke: { securityPolicy: 'office' } }, ['admin']],
     [{ gke: { iap: { enabled: false }, securityPolicy: '', timeoutSec: 5 } }, []],
     [{ gke: { securityPolicy: 'office' }, route: { [IGNORE]: 'GCPBackendPolicy/login' } }, []],
+    ...BACKEND_CONFIGS,
   ];
   for (const [site, closed] of cases)
     it(`close the same rules of a route and of its copy: ${JSON.stringify(site)}`, async () => {
@@ -106,7 +161,7 @@ describe('the guards of Kong and GKE', () => {
       });
       const copies = parseAllDocuments(text).map((document) => document.toJS() as Fields);
       expect(closedIn(new TranslatedManifests([...copies, ...backendsOf(site)]))).to.deep.equal(closed);
-      expect(/CLOSED.*(konghq|GCPBackendPolicy)/.test(report)).to.equal(closed.length > 0);
+      expect(/CLOSED.*(konghq|GCPBackendPolicy|BackendConfig)/.test(report)).to.equal(closed.length > 0);
     });
 
   it('stay closed if a plugin turns out harmless while a source is not current', () => {

@@ -98,7 +98,10 @@ function closuresOf({ route, parents }: ResolvedRoute, environment: Environment)
   const { cluster, attachments, guards } = environment;
   const object = cluster[route.kind].get(route.id);
   const ofRoute: readonly Restriction[] = [
-    ...(attachments.get(route.key) ?? []).map(({ policy, sectionName }) => ({ policy, rule: sectionName })),
+    ...(attachments.get(route.key) ?? []).map(({ sectionName, ...guard }) => ({
+      ...guard,
+      rule: sectionName,
+    })),
     ...guards.of(object),
     ...(object ? parentRefsOf(object, cluster.Gateway.values()) : []).flatMap((ref) =>
       ofOtherParent(ref, route, environment),

@@ -18,6 +18,7 @@ import { isPermitted } from '../../references/reference-grant.js';
 export interface ForeignAttachment {
   readonly policy: ForeignPolicy;
   readonly sectionName?: string;
+  readonly ruleIndex?: number;
 }
 
 const SELECTABLE_KINDS = [

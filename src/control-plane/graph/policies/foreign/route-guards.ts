@@ -6,11 +6,13 @@
 import { groupBy, sortedBy } from '../../../../shared/util/collections/collections.js';
 import { changedKeys } from '../../../../shared/util/collections/differences.js';
 import { unobserved } from '../../../../shared/util/collections/versioned-map.js';
+import { backendConfigOf } from '../../../apis/backend-config.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../../apis/cluster-snapshot.js';
 import {
   coversKind,
   describeForeignPolicy,
   type ForeignPolicy,
+  isBackendConfig,
   isOfKong,
   WITHOUT_KONG,
 } from '../../../apis/foreign-policy.js';
@@ -36,6 +38,7 @@ export class RouteGuards {
   /** By `namespace/name`. A KongClusterPlugin has an empty namespace. */
   readonly #plugins: ReadonlyMap<string, ForeignPolicy>;
   readonly #byService: ReadonlyMap<string, readonly RouteGuard[]>;
+  readonly #backendConfigs: readonly ForeignPolicy[];
   readonly #mayHaveKong: boolean;
 
   constructor(cluster: ClusterSnapshot) {
@@ -44,6 +47,7 @@ export class RouteGuards {
       ({ kind, restriction }) => kind === 'GCPBackendPolicy' && restriction,
     );
     this.#cluster = cluster;
+    this.#backendConfigs = foreignPolicies.filter(isBackendConfig);
     this.#mayHaveKong = !foreignPolicies.includes(WITHOUT_KONG);
     this.#plugins = new Map(
       foreignPolicies.filter(isOfKong).map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, one]),
@@ -61,8 +65,8 @@ export class RouteGuards {
     if (!route || isImplied(route.metadata)) return [];
     const guards: RouteGuard[] = this.#ofAnnotations(route, route).map((policy) => ({ policy }));
     for (const [ruleIndex, { backendRefs = [] }] of (route.spec.rules ?? []).entries())
-      for (const { kind, namespace = route.metadata.namespace, name } of backendRefs) {
-        const policies = kind === 'Service' ? this.#ofService(`${namespace}/${name}`, route) : [];
+      for (const { kind, namespace = route.metadata.namespace, name, port } of backendRefs) {
+        const policies = kind === 'Service' ? this.#ofService(`${namespace}/${name}`, port, route) : [];
         guards.push(...policies.map((policy) => ({ policy, ruleIndex })));
       }
     return guards;
@@ -83,9 +87,11 @@ export class RouteGuards {
     );
   }
 
-  #ofService(id: string, route: Route): readonly ForeignPolicy[] {
+  #ofService(id: string, port: number | undefined, route: Route): readonly ForeignPolicy[] {
     const service = this.#cluster.Service.get(id);
+    const config = backendConfigOf(service, port, this.#backendConfigs);
     return [
+      ...(config ? [config] : []),
       ...(service ? this.#ofAnnotations(service, route) : []),
       ...(this.#byService.get(id) ?? []).map(({ policy }) => policy),
     ].filter((policy) => coversKind(policy, route.kind) && !ignoresPolicy(service, policy));
