@@ -130,6 +130,7 @@ describe('what counts against an endpoint [extended]', () => {
       ...['cancelled', 'malformed', 'oversized', 'dropped', 'large'].flatMap((name) => site(name)),
       policyOf('HTTPRoute', 'oversized', { requestBody: { maxSize: '1Ki' } }),
       ...site('stalled', TIMEOUT),
+      ...site('brief', { timeouts: { request: '50ms' } }),
       ...site('slow', {}, { ejection: { ...EJECTION, slowerThan: '3s' } }),
       ...['sockets', 'tiny', 'quiet'].flatMap((name) => site(name, {}, {}, http2)),
       ...site('mixed', {}, {}, [...http2, await http2Pod('c'), await http2Pod('d', true)]),
@@ -213,6 +214,8 @@ describe('what counts against an endpoint [extended]', () => {
     const names = ['stalled', 'slow'];
     const responses = names.map((name) => send(name, { path: '/hold' }));
     for (const name of names) await heldFor(name, 1);
+    // A timer that is set just before a stall starts afterward. A later timeout shows that this moment has passed.
+    expect((await send('brief', { path: '/hold' })).status).to.equal(504);
     const pid = gateway.child!.pid;
     process.kill(pid, 'SIGSTOP');
     await sleep(4_000);
