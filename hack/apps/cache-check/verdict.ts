@@ -12,6 +12,8 @@ export interface Delivery {
   readonly target: string;
   /** Empty for a stranger. */
   readonly identity: string;
+  /** In ms. */
+  readonly time: number;
 }
 
 export interface Evidence {
@@ -23,6 +25,8 @@ export interface Evidence {
   readonly earlier: readonly Sample[];
   /** What this cache has delivered before, for any URL. */
   readonly delivered: readonly Delivery[];
+  /** The promised age. */
+  readonly ageMs: number;
 }
 
 export interface Fault {
@@ -36,8 +40,9 @@ interface Source extends Fault {
   readonly samples: readonly Sample[];
 }
 
-export function faultOf({ sample: seen, target, identity }: Delivery, evidence: Evidence): Fault | undefined {
-  const { own, others, earlier, delivered } = evidence;
+export function faultOf(delivery: Delivery, evidence: Evidence): Fault | undefined {
+  const { sample: seen, identity, time } = delivery;
+  const { own, others, delivered, ageMs } = evidence;
   const cookie = seen.sessionCookies.find(
     (one) =>
       delivered.some(
@@ -49,6 +54,8 @@ export function faultOf({ sample: seen, target, identity }: Delivery, evidence: 
   const isEqual = ({ digest }: Sample): boolean => digest === seen.digest;
   const first = delivered.find(({ sample }) => isEqual(sample));
   if (!first || own.some(isEqual)) return undefined;
+  // A recent response may equal an earlier one by chance, for example in the time that it took to render.
+  const earlier = time - first.time >= ageMs ? evidence.earlier : [];
   const sources = [
     ...Array.from(others, ([name, samples]): Source => ({
       property: 'sharing',
@@ -67,12 +74,12 @@ export function faultOf({ sample: seen, target, identity }: Delivery, evidence: 
     byPhrases(seen, own, sources);
   // The gateway's own responses, such as its 401, differ from the application's too.
   if (fault || !seen.isStored) return fault;
-  return byDelivery({ target, identity }, first, versions, own.length);
+  return byDelivery(delivery, first, versions, own.length);
 }
 
 /** For a cached response that no direct response explains. `first` is its first delivery. */
 function byDelivery(
-  { target, identity }: Omit<Delivery, 'sample'>,
+  { target, identity }: Delivery,
   first: Delivery,
   versions: number,
   samples: number,
