@@ -79,6 +79,10 @@ describeOverProtocols('what authenticators receive', function (protocol) {
     fixture.traffic('snippet', {
       nginx: { locationSnippet: 'proxy_set_header X-Copy $http_proxy_authorization;' },
     });
+    fixture.route('own-id', [{ filters: [GRPC] }]);
+    fixture.traffic('own-id', {
+      requestRewriter: ['X-Request-ID', 'X-Envoy-Retry-On'].map((name) => ['header', 'set', name, 'own']),
+    });
     fixture.listenerSet('team', undefined, { filters: [GRPC] });
     fixture.traffic('team', {
       targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'ListenerSet', name: 'team' }],
@@ -183,6 +187,19 @@ describeOverProtocols('what authenticators receive', function (protocol) {
     expect(http.headers['x-request-id']).to.equal('a');
     expect(http.id).to.match(/^[\da-f]{32}$/);
     expect(time.seconds).to.be.closeTo(Date.now() / 1000, 60);
+  });
+
+  it("replaces a client's request ID and x-envoy headers for a gRPC service and the backend, but keeps a policy's", async () => {
+    for (const [route, expected] of Object.entries({ grpc: /^[\da-f]{32}$/, 'own-id': /^own$/ }))
+      for (const sent of [{}, { 'x-request-id': 'forged', 'x-envoy-retry-on': 'forged' }]) {
+        forwarded.length = 0;
+        await send(route, undefined, { isDirect: true, headers: { [NAME]: KEY, ...sent } });
+        await until(() => forwarded.length === (route === 'grpc' ? 2 : 1));
+        const id = seen.request.http.headers['x-request-id'];
+        expect(id).to.match(expected);
+        expect(forwarded[0]?.includes('x-envoy-retry-on')).to.equal(route === 'own-id');
+        expect(forwarded[0]).to.include(`"x-request-id":"${id}"`);
+      }
   });
 
   it('names the holder of a client certificate only if it is verified', async () => {

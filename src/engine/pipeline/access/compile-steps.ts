@@ -20,6 +20,7 @@ import {
   type FilterServices,
   isStateless,
 } from '../filters/compile-filters.js';
+import { recordClientHeaders } from '../filters/external-auth/grpc-authorization.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
 import { credentialsFor, identityRemoval, removalPosition, sourcesOf } from './identity-headers.js';
 import { continuing } from './interactions/edits.js';
@@ -99,9 +100,10 @@ function compileGuarded(rule: Rule, slots: ControlSlots, services: FilterService
     if (step.type === 'seal') return [];
     return isControl(step) ? slots.responseStepsOf(step.key) : (compiled[step.index]?.responseSteps ?? []);
   });
+  const hasGrpcService = servicesOf([rule, ...backends]).some(({ protocol }) => protocol === 'grpc');
   return {
     claimCredentials: both(
-      identityRemoval(identities),
+      both(hasGrpcService ? recordClientHeaders : undefined, identityRemoval(identities)),
       claimForRule(lowest, { trustLevels, authenticators, skipped }),
     ),
     guards: guardsOf(controls, [...authenticators, ...skipped]),

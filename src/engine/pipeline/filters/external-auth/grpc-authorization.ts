@@ -99,15 +99,27 @@ export class GrpcAuthorization implements Authenticator {
 /** Envoy never takes these from its peer, and a trusted load balancer passes on the values of its clients. */
 const SET_BY_ENVOY = /^x-envoy-(?:internal|external-address|auth-partial-body)$/;
 
+const clientHeaders = new WeakMap<object, Fields>();
+
+/** Runs before the steps of a rule with a gRPC service, so that the headers that they set are not taken for the client's. */
+export function recordClientHeaders(exchange: Pick<AuthExchange, 'request'>): void {
+  if (!clientHeaders.has(exchange)) clientHeaders.set(exchange, exchange.request.fields.toList());
+}
+
 function sanitize(exchange: AuthExchange, fields: Fields): void {
   const { client, context } = exchange;
+  const received = clientHeaders.get(exchange) ?? fields;
+  const isUntrusted = (name: string, value: string): boolean =>
+    !context.trusted &&
+    (name === 'x-request-id' || name.startsWith('x-envoy-')) &&
+    received.getAll(name).includes(value);
   const forged: string[] = [];
-  fields.forEach((name) => {
-    if (context.trusted ? SET_BY_ENVOY.test(name) : name.startsWith('x-envoy-')) forged.push(name);
+  fields.forEach((name, value) => {
+    if (SET_BY_ENVOY.test(name) || isUntrusted(name, value)) forged.push(name);
   });
   for (const name of forged) fields.remove(name);
   fields.set('x-envoy-external-address', client.address);
-  if (!context.trusted || !fields.has('x-request-id')) fields.set('x-request-id', checkIdOf(exchange));
+  if (!fields.has('x-request-id')) fields.set('x-request-id', checkIdOf(exchange));
 }
 
 /** The headers as Envoy would report them, with those that the codecs consume. */
