@@ -279,12 +279,18 @@ function replyTo(url: string, { verb, visit, isFirst }: Call & { readonly isFirs
       body: url.includes('keys') ? KEY_SET : DISCOVERY,
     };
   if (visit.pod === 'authorizer') return decisionOn({ verb, visit });
-  const isSick = visit.pod === 'second' && (url.startsWith('/healthz') || verb === 'sick');
+  const isSick = url.startsWith('/healthz') ? failsCheck(visit) : visit.pod === 'second' && verb === 'sick';
   return {
     status: isSick || verb === 'fail' || (verb === 'flaky' && isFirst) ? 503 : 200,
     headers: { 'content-type': 'text/plain', 'cache-control': 'max-age=3600', ...HEADERS_BY_VERB[verb] },
     body: verb === 'big' ? 'x'.repeat(100_000) : 'pod',
   };
+}
+
+/** Any pod fails a health check that is a POST or has `sick.test` in a header. */
+function failsCheck({ pod, method, headers }: Visit): boolean {
+  const values = [method, ...Object.values(headers)];
+  return pod === 'second' || values.includes('POST') || values.includes('sick.test');
 }
 
 function decisionOn({ verb, visit }: Call): Reply {

@@ -14,22 +14,17 @@ export const UNPROBED_FIELDS: Readonly<Record<string, Fields>> = {
     // They configure the gateway's own calls, which are the same for all traffic.
     'authentication.jwt.keys': 'url caFrom',
     'authentication.jwt.additionalIssuers.keys': 'configMap secret backendRef path url caFrom',
-    'authentication.service': 'url caFrom insecureSkipVerify userHeader',
+    'authentication.service': 'url caFrom insecureSkipVerify',
     mirror: 'url caFrom',
-    errorPages: 'backendRef setHeaders',
-    'backends.healthCheck':
-      'http.method http.host http.headers http.body tcp grpc.service failureThreshold recoveryThreshold',
+    errorPages: 'setHeaders',
+    'backends.healthCheck': 'http.body grpc.service failureThreshold recoveryThreshold',
     // They tune a decision that their row probes.
     'authentication.clientCertificate': 'intermediates',
-    'authentication.jwt': 'userClaim allowIDTokens',
-    'authentication.oidc': `clientAuthMethod logoutPath backChannelLogoutPath logoutURL postLogoutURL sessionLifetime leeway
-      requiredClaims.claim requiredClaims.values userClaim tokenOrigin userInfoOrigin caFrom`,
-    nginx: `httpSnippet serverSnippets.routedPaths authSnippet authRequest.credentialCookies authRequest.credentialHeaders
-      authRequest.userHeader cors matchDecodedPath`,
-    rateLimits: 'count',
-    waf: `paranoiaLevel threshold allowedMethods allowedContentTypes additionalContentTypes applications maxBodySize
-      maxUploadSize partialInspection failOpen inspectCacheHits beforeRewrite`,
-    'waf.exclusions': 'host rules tags arguments cookies headers',
+    'authentication.oidc':
+      'clientAuthMethod backChannelLogoutPath sessionLifetime leeway userClaim tokenOrigin userInfoOrigin caFrom',
+    nginx:
+      'authSnippet authRequest.credentialCookies authRequest.credentialHeaders authRequest.userHeader cors matchDecodedPath',
+    waf: 'applications failOpen',
     telemetry: 'tracing trustIncomingSpan',
     backends: 'ejection.slowerThan retry.within',
   },

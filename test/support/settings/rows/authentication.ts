@@ -9,6 +9,7 @@ import {
   KEY_SET,
   md5,
   OUTSIDER,
+  STRANGER,
   tokenWith,
 } from '../credentials.js';
 import type { Flow, FlowRequest } from '../flow.js';
@@ -25,8 +26,9 @@ import {
 import type { Detail, Rows } from '../row.js';
 import { HTTP_KINDS, listenerOf, SECURE_KINDS, WEBSOCKETS, without } from '../traffic-kinds.js';
 import { requestCertificates } from './gateway-api.js';
-import { NEEDS_HTTP } from './guards.js';
+import { NEEDS_HTTP, policyBeside } from './guards.js';
 
+const BROWSER_KINDS = without(HTTP_KINDS, ...WEBSOCKETS, 'grpc');
 const ANONYMOUS = { headers: {} };
 const service = (name: string) => ({ name, port: 80 });
 const bearer = (claims?: object) => ({ headers: { authorization: `Bearer ${tokenWith(claims)}` } });
@@ -54,8 +56,11 @@ function certificateHeader(value: RegExp): Detail {
 
 /** Where a browser is sent to sign in. */
 function redirect(value: unknown, location: RegExp): Detail {
-  const kinds = without(HTTP_KINDS, ...WEBSOCKETS, 'grpc');
-  return { value, kinds, probe: clientGets('location', location, { headers: { accept: 'text/html' } }) };
+  return {
+    value,
+    kinds: BROWSER_KINDS,
+    probe: clientGets('location', location, { headers: { accept: 'text/html' } }),
+  };
 }
 
 function keySource(keys: object): Detail {
@@ -87,19 +92,39 @@ function cookiesOf({ headers }: Flow): string {
 }
 
 /** Signs in as a browser does. WebSockets, gRPC and Ingresses use the session of a page in the same domain. */
-async function signIn(cell: Cell): Promise<FlowRequest> {
+async function completeLogin(cell: Cell): Promise<Flow> {
   const page = listenerOf(cell.kind) === 'https' ? 'http2' : 'http1';
   const kind = [...WEBSOCKETS, 'grpc'].includes(cell.kind) ? page : cell.kind;
   const start = await cell.send({ headers: { accept: 'text/html' } }, kind);
   const query = new URL(start.headers.location ?? '').searchParams;
   const path = () => `/oauth2/callback?code=${query.get('nonce')}&state=${query.get('state')}`;
-  const end = await cell.send({ path, headers: { cookie: cookiesOf(start) } }, kind);
+  return cell.send({ path, headers: { cookie: cookiesOf(start) } }, kind);
+}
+
+async function signIn(cell: Cell): Promise<FlowRequest> {
+  const end = await completeLogin(cell);
   if (end.status >= 400) throw new Error(`the login ends with ${end.status} ${end.body}`);
   return { headers: { cookie: cookiesOf(end) } };
 }
 
 function signedIn(probe: (request: FlowRequest) => Probe): Probe {
   return async (cell) => probe(await signIn(cell))(cell);
+}
+
+function logoutSets(header: string, value: RegExp, path = '/oauth2/logout'): Probe {
+  return signedIn((user) => clientGets(header, value, { ...user, path: () => path }));
+}
+
+/** Allows each user one request. */
+const limitUsers = policyBeside('TricksterTrafficPolicy', {
+  rateLimits: [{ keys: ['user', 'host'], limit: 1, window: '24h' }],
+});
+
+function limitsUser(first: FlowRequest, second: FlowRequest): Probe {
+  return async (cell) => {
+    cell.served(await cell.send(first));
+    return (await cell.send(second)).status === 429;
+  };
 }
 
 export const AUTHENTICATION: Rows = {
@@ -171,6 +196,12 @@ export const AUTHENTICATION: Rows = {
       },
       requiredScopes: { value: ['read'], probe: refuses(bearer({ scope: 'write' })) },
       claimHeaders: { value: { team: 'X-Sample' }, probe: backendGets('x-sample', /^blue$/) },
+      userClaim: {
+        value: 'team',
+        probe: limitsUser(bearer({ team: 'blue' }), bearer({ team: 'blue', sub: 'bob' })),
+        prepare: limitUsers,
+      },
+      allowIDTokens: { value: true, probe: admits(bearer({ nonce: 'a', at_hash: 'b' })) },
       forwardToken: { value: false, probe: backendGets('authorization', /^$/) },
       realm: REALM,
     },
@@ -189,6 +220,24 @@ export const AUTHENTICATION: Rows = {
         base: { ...OIDC, clientID: 'other' },
         rest: { ...OIDC, clientID: undefined },
         ...redirect({ name: 'values', key: 'id' }, /client_id=shop/),
+      },
+      requiredClaims: {
+        value: [{ claim: 'team', values: ['red'] }],
+        probe: async (cell) => {
+          const end = await completeLogin(cell);
+          return end.status === 403 || !cell.works(await cell.send({ headers: { cookie: cookiesOf(end) } }));
+        },
+      },
+      logoutPath: {
+        value: '/sample',
+        kinds: BROWSER_KINDS,
+        probe: logoutSets('set-cookie', /Max-Age=0/, '/sample'),
+      },
+      logoutURL: { value: 'https://help.test/', kinds: BROWSER_KINDS, probe: logoutSets('location', /help/) },
+      postLogoutURL: {
+        value: 'https://help.test/',
+        kinds: BROWSER_KINDS,
+        probe: logoutSets('location', /help/),
       },
       scopes: redirect(['sample'], /scope=[^&]*sample/),
       authorizationParameters: redirect({ audience: 'sample' }, /audience=sample/),
@@ -235,6 +284,11 @@ export const AUTHENTICATION: Rows = {
       },
       credentialCookies: { value: ['session'], probe: backendSees(({ headers }) => !('cookie' in headers)) },
       responseHeaders: { value: ['X-User'], probe: backendGets('x-user', /^ann$/) },
+      userHeader: {
+        value: 'X-User',
+        prepare: limitUsers,
+        probe: limitsUser({}, { headers: { authorization: 'Bearer other' }, from: STRANGER }),
+      },
       clientHeaders: { value: ['X-User'], probe: clientGets('x-user', /^ann$/) },
       failOpen: { value: true, probe: admits({ verb: 'flaky' }) },
     },

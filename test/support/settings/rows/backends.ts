@@ -113,6 +113,16 @@ export const BACKENDS: Rows = {
     except: ['udp'],
     probe: avoidsSecondPod(),
     details: {
+      'http.method': failedExpectation('POST'),
+      'http.host': failedExpectation('sick.test'),
+      'http.headers': failedExpectation({ 'X-Sample': 'sick.test' }),
+      tcp: {
+        ...failedExpectation({}),
+        base: undefined,
+        rest: { ...CHECK, http: undefined },
+        pods: ['first', 'dead'],
+        kinds: CONNECTIONS,
+      },
       'http.expectedStatuses': failedExpectation(['204']),
       'http.expectedBody': failedExpectation('absent'),
       'http.expectedHeaders': failedExpectation({ 'X-Sample': 'absent' }),

@@ -1,5 +1,6 @@
 /** Access controls and limits. */
 import { ALLOWED, STRANGER } from '../credentials.js';
+import type { FlowRequest } from '../flow.js';
 import {
   admits,
   backendGets,
@@ -9,8 +10,9 @@ import {
   refuses,
   respondsWith,
 } from '../probes.js';
-import type { Rows } from '../row.js';
-import { HTTP_KINDS, STREAM_KINDS, TUNNELS, without } from '../traffic-kinds.js';
+import type { Detail, Rows } from '../row.js';
+import { object, type Site } from '../site.js';
+import { HTTP_KINDS, STREAM_KINDS, TUNNELS, WEBSOCKETS, without } from '../traffic-kinds.js';
 
 export const FIREWALL_RULE = 'SecRule REQUEST_URI "@contains _bad" "id:1,phase:1,deny,status:403"';
 
@@ -26,6 +28,39 @@ const UNRELATED = { deny: ['198.51.100.1'] };
 const LIMIT = { keys: ['host'], limit: 1, window: '24h' };
 const FIREWALL = { coreRuleSet: false, rules: FIREWALL_RULE };
 const denyBad = (status: number): string => `if ($uri ~ _bad) { return ${status}; }`;
+
+const VALUE_FIREWALL = {
+  coreRuleSet: false,
+  rules: `SecRule ARGS|REQUEST_HEADERS:X-Sample|REQUEST_COOKIES "@streq bad" "id:2,phase:1,deny,status:403,tag:'sample'"`,
+};
+const CORE_RULES = { coreRuleSet: true };
+const FORM = 'application/x-www-form-urlencoded';
+const largeBody = (type: string): FlowRequest => ({
+  headers: { 'content-type': type },
+  body: `a=${'x'.repeat(2_000)}`,
+});
+/** The firewall does not inspect gRPC messages. */
+const WITH_BODY = { kinds: without(HTTP_KINDS, ...WEBSOCKETS, 'grpc') };
+const CACHED = { ...WITH_BODY, prepare: policyBeside('TricksterCachePolicy', { handler: 'proxycache' }) };
+
+/** A request that `VALUE_FIREWALL` refuses. */
+function withValue(place: 'query' | 'header' | 'cookie'): FlowRequest {
+  if (place === 'query') return { path: (own) => `${own}?q=bad` };
+  return { headers: place === 'header' ? { 'x-sample': 'bad' } : { cookie: 'c=bad' } };
+}
+
+function exclusion(value: unknown, probe: Probe): Detail {
+  return { base: VALUE_FIREWALL, rest: { ...VALUE_FIREWALL, exclusions: [{ rules: [2] }] }, value, probe };
+}
+
+/** A second policy on the Gateway and the Ingress. */
+export function policyBeside(kind: string, spec: object): (site: Site) => void {
+  return (site) => {
+    site.others['beside'] = [
+      object(kind, `beside-${site.name}`, { ...site.targetsAt('gateway', []), ...spec }),
+    ];
+  };
+}
 
 const refusesStranger = refuses(STRANGE);
 
@@ -106,6 +141,15 @@ export const GUARDS: Rows = {
       connections: { base: [{ ...LIMIT, limit: 100 }], value: 1, probe: refusesWhileBusy },
       exceptAddresses: { value: [ALLOWED], probe: secondRequest((status) => status === 200) },
       status: { value: 418, ...HTTP_STATUS, probe: secondRequest((status) => status === 418) },
+      count: {
+        value: 'Backend',
+        ...CACHED,
+        probe: async (cell) => {
+          const first = await cell.send();
+          cell.served(first);
+          return (await cell.send({ id: first.id })).status === 200 && (await cell.send()).status === 429;
+        },
+      },
     },
   },
   requestBody: {
@@ -150,6 +194,67 @@ export const GUARDS: Rows = {
         probe: refuses(BAD),
       },
       exclusions: { value: [{ path: '/app.Service' }], probe: admits(BAD) },
+      'exclusions.host': {
+        base: { ...FIREWALL, exclusions: [{ path: '/app.Service' }] },
+        value: 'other.test',
+        probe: refuses(BAD),
+      },
+      'exclusions.rules': exclusion([2], admits(withValue('query'))),
+      'exclusions.tags': {
+        ...exclusion(['sample'], admits(withValue('query'))),
+        rest: { ...VALUE_FIREWALL, exclusions: [{}] },
+      },
+      'exclusions.arguments': exclusion(['q'], admits(withValue('query'))),
+      'exclusions.headers': exclusion(['X-Sample'], admits(withValue('header'))),
+      'exclusions.cookies': exclusion(['c'], admits(withValue('cookie'))),
+      maxBodySize: { value: '1Ki', ...WITH_BODY, probe: respondsWith(413, largeBody(FORM)) },
+      maxUploadSize: { value: '1Ki', ...WITH_BODY, probe: respondsWith(413, largeBody('image/png')) },
+      partialInspection: {
+        base: { ...FIREWALL, maxBodySize: '1Ki' },
+        value: 'all',
+        ...WITH_BODY,
+        probe: admits(largeBody(FORM)),
+      },
+      inspectCacheHits: {
+        base: VALUE_FIREWALL,
+        value: true,
+        ...CACHED,
+        probe: async (cell) => {
+          const first = await cell.send();
+          cell.served(first);
+          return (await cell.send({ id: first.id, ...withValue('header') })).status === 403;
+        },
+      },
+      paranoiaLevel: {
+        base: CORE_RULES,
+        value: 4,
+        probe: respondsWith(403, { path: (own) => `${own}?q=a%7Cb%7Cc%7Cd` }),
+      },
+      threshold: {
+        base: CORE_RULES,
+        value: 1_000,
+        probe: admits({ path: (own) => `${own}?q=%3Cscript%3E` }),
+      },
+      allowedMethods: { base: CORE_RULES, value: ['PUT'], probe: respondsWith(403) },
+      allowedContentTypes: {
+        base: CORE_RULES,
+        value: ['text/sample'],
+        ...WITH_BODY,
+        probe: admits(largeBody('text/sample')),
+      },
+      additionalContentTypes: {
+        base: CORE_RULES,
+        value: ['text/sample'],
+        ...WITH_BODY,
+        probe: admits(largeBody('text/sample')),
+      },
+      beforeRewrite: {
+        value: true,
+        prepare: policyBeside('TricksterTrafficPolicy', {
+          requestRewriter: [['path', 'replace', '_bad', '_ok']],
+        }),
+        probe: refuses(BAD),
+      },
     },
   },
   filters: {
@@ -168,6 +273,16 @@ export const GUARDS: Rows = {
         base: undefined,
         value: [{ hostnames: ['*.corp.test'], snippet: denyBad(403) }],
         probe: refuses(BAD),
+      },
+      httpSnippet: {
+        base: { locationSnippet: 'if ($bad) { return 403; }', httpSnippet: 'map $uri $bad { default 0; }' },
+        value: 'map $uri $bad { ~_bad 1; default 0; }',
+        probe: refuses(BAD),
+      },
+      'serverSnippets.routedPaths': {
+        base: { serverSnippets: [{ snippet: 'location / { return 403; }' }] },
+        value: ['/app.Service/'],
+        probe: admits({}),
       },
       dropUnderscoreHeaders: {
         value: true,

@@ -51,6 +51,7 @@ export const MESSAGES: Rows = {
         probe: showsPage,
       },
       contentType: { value: 'text/sample', probe: clientGets('content-type', /sample/, FAILING) },
+      backendRef: { value: MIRROR.backendRef, probe: clientSees(({ body }) => body === 'pod', FAILING) },
     },
   },
   mirror: {
