@@ -39,6 +39,8 @@ describe('sessions of ingress-nginx', function () {
     host: 'plain.test',
     paths: { '/api': 'Prefix' },
   });
+  const released = served('released', 'affinity: cookie');
+  fixture.ingress('candidate', '{canary: true, canary-weight: 0}', { host: 'released.test' });
   const switched = fixture.ingress('switched', 'affinity: cookie', { service: fixture.service('blue') });
   const wide = fixture.ingress('wide', '{affinity: cookie, session-cookie-domain: wide.test}', {
     service: fixture.service('red'),
@@ -98,6 +100,42 @@ describe('sessions of ingress-nginx', function () {
     expect(await podOf(String(headers['set-cookie']).replace(/;.*/, ''), '/')).to.equal(body);
   });
 
+  /** The cookie as a replica with another key sees it. */
+  const unverified = (cookie: unknown): string => String(cookie).replace(/\..*/, '.invalid');
+
+  it('keep their endpoints of both Services across replicas that share no key', async () => {
+    for (let visitor = 0; visitor < 12; visitor++) {
+      const first = await plain.sendRequest();
+      let cookie = unverified(first.headers['set-cookie']);
+      const pods = [];
+      for (const path of ['/shared', '/', '/socket', '/shared', '/']) {
+        const { body, headers } = await plain.sendRequest(path, { headers: { cookie } });
+        cookie = unverified(headers['set-cookie'] ?? cookie);
+        pods.push(body);
+      }
+      expect(pods).to.deep.equal([pods[0], first.body, first.body, pods[0], first.body]);
+    }
+  });
+
+  it('take neither attributes nor unknown endpoints from a forged token', async () => {
+    const [, payload = ''] = /=([^.]*)/.exec(await cookieOf(plain)) ?? [];
+    const members = JSON.parse(Buffer.from(payload, 'base64url').toString()) as unknown[];
+    for (const forged of [members.with(7, '/; Domain=test'), members.with(1, '127.0.0.1:1')]) {
+      const cookie = `INGRESSCOOKIE=${Buffer.from(JSON.stringify(forged)).toString('base64url')}.invalid`;
+      const { body, headers } = await plain.sendRequest('/', { headers: { cookie } });
+      expect(body).to.be.oneOf(['a', 'b', 'c']);
+      expect(String(headers['set-cookie']).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');
+    }
+  });
+
+  it('need a valid signature to stay on a Service whose canary gets all new clients', async () => {
+    const cookie = (await cookieOf(released)).replace(/;.*/, '');
+    await fixture.edit((manifests) => manifests.replace(/(?<=canary-weight: ["']?)0/, '100'));
+    expect((await released.sendRequest('/', { headers: { cookie } })).body).to.be.oneOf(['a', 'b', 'c']);
+    const forged = await released.sendRequest('/', { headers: { cookie: unverified(cookie) } });
+    expect(forged.body).to.equal('candidate');
+  });
+
   it('get a token for the cookie of ingress-nginx, and keep their endpoints of both Services', async () => {
     const hash = '0123456789abcdef'.repeat(2);
     for (const value of [`1767225600.123.41.987654|${hash}`, '1767225600.41.987654', `${hash}|${hash}`]) {
@@ -117,9 +155,11 @@ describe('sessions of ingress-nginx', function () {
   it('get a new token when their Ingress has switched to another Service', async () => {
     const cookie = (await cookieOf(switched)).replace(/;.*/, '');
     await fixture.edit((manifests) => manifests.replace(/(service:\s+name: )blue/, '$1green'));
-    const { body, headers } = await switched.sendRequest('/', { headers: { cookie } });
-    expect(body).to.equal('green');
-    expect(headers['set-cookie']).to.have.length(1);
+    for (const sent of [cookie, unverified(cookie)]) {
+      const { body, headers } = await switched.sendRequest('/', { headers: { cookie: sent } });
+      expect(body).to.equal('green');
+      expect(headers['set-cookie']).to.have.length(1);
+    }
   });
 
   it("keep the token of another Service if the cookie's Domain covers other hosts", async () => {

@@ -48,7 +48,7 @@ export class SessionTokens extends Signer {
     if (typeof created !== 'number' || typeof used !== 'number') return undefined;
     const signed = this.verify(token, givenId === id && typeof givenRule === 'string' ? givenRule : rule);
     const times = { createdAtMs: created * 1000, usedAtMs: used * 1000 };
-    const shared = typeof key === 'number' && typeof path === 'string' && { shared: { key, path } };
+    const shared = sharedOf(key, path);
     return (
       signed && { rule, upstream, endpoint, ...times, ...shared, isAging: signed.isAging || givenId !== id }
     );
@@ -61,11 +61,19 @@ export class SessionTokens extends Signer {
   }
 }
 
-/** Undefined unless the value has the form of a token. Its hash key needs no signature, because any value selects an endpoint. */
-export function unverifiedToken(value: string): { readonly key: number | undefined } | undefined {
-  const [id, rule, key] = membersOf(value).slice(4);
+/** What a token claims. */
+export type Token = Pick<Session, 'rule' | 'upstream' | 'endpoint' | 'shared'>;
+
+/** Reads a token, whoever signed it. Undefined unless the value has the form of one. */
+export function unverifiedToken(value: string): Token | undefined {
+  const [upstream, endpoint, , , id, rule, key, path] = membersOf(value);
+  if (typeof upstream !== 'string' || typeof endpoint !== 'string') return undefined;
   if (typeof id !== 'string' || typeof rule !== 'string') return undefined;
-  return { key: typeof key === 'number' ? key : undefined };
+  return { rule, upstream, endpoint, ...sharedOf(key, path) };
+}
+
+function sharedOf(key: unknown, path: unknown): Pick<Session, 'shared'> {
+  return typeof key === 'number' && typeof path === 'string' ? { shared: { key, path } } : {};
 }
 
 /** The token is not verified yet. */

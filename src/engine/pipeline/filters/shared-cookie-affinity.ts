@@ -9,7 +9,7 @@ import { cookieValuesOf } from '../exchange/message/cookies.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import { cookiePathOf, isOver, needsRenewal, sessionCookie } from './session-affinity.js';
 import type { AffinityOptions } from './session-affinity.js';
-import { type OpenedSession, type Session, unverifiedToken } from './session-token.js';
+import { type OpenedSession, type Session, type Token, unverifiedToken } from './session-token.js';
 
 /** Each value may cost a signature check. */
 const MAX_VALUES = 4;
@@ -25,11 +25,13 @@ type ChooseByKey = (key: number, backend?: BackendEntry) => Choice;
 interface Cookie {
   /** Selects an endpoint of the Services that the cookie does not name. */
   readonly key: number;
-  /** Undefined unless the value is a token of the gateway. */
-  readonly session: OpenedSession | undefined;
-  /** The backend of this rule that the token names. */
-  readonly backend: BackendEntry | undefined;
-  /** A token of ingress-nginx, one whose signature is no longer valid, or one that this route issued for a Service that it no longer has. */
+  /** The backend of this rule that the token names, and its endpoint. */
+  readonly choice?: Choice;
+  /** The session of a token that has a choice and a valid signature. Only such a token is renewed. */
+  readonly session?: OpenedSession | undefined;
+  /** The `Path` of a token. It is only compared, because a client can forge it. */
+  readonly path?: string | undefined;
+  /** A token of ingress-nginx, an unverified one for a Service of this rule, or one that this route issued for a Service that it no longer has. */
   readonly isObsolete: boolean;
 }
 
@@ -37,6 +39,9 @@ interface Cookie {
  * The affinity of ingress-nginx, where several Services and the application itself may use one cookie. A token keeps its
  * endpoint on every rule with that Service. Any other value is hashed to an endpoint, and is overwritten only if it is an
  * obsolete token.
+ *
+ * Replicas may share no signing key. A client can reach every endpoint that takes new clients by trying values, so a token
+ * needs a valid signature only for the others: those that are leaving, and those of a backend with weight 0.
  */
 export class SharedCookieAffinity implements Affinity {
   readonly #options: AffinityOptions;
@@ -60,8 +65,7 @@ export class SharedCookieAffinity implements Affinity {
 
   #choose(exchange: StepExchange, given?: BackendEntry): Choice {
     const cookies = this.#cookiesOf(exchange);
-    for (const { session, backend } of cookies)
-      if (session && backend && (!given || backend === given)) return { backend, endpoint: session.endpoint };
+    for (const { choice } of cookies) if (choice && (!given || choice.backend === given)) return choice;
     return cookies[0] && this.#chooseByKey(cookies[0].key, given);
   }
 
@@ -93,10 +97,10 @@ export class SharedCookieAffinity implements Affinity {
     const { persistence } = this.#options;
     const cookies = this.#cookiesOf(exchange);
     const path = cookiePathOf(persistence, exchange);
-    const own = cookies.find(({ backend }) => backend);
+    const own = cookies.find(({ session }) => session);
     if (!own?.session) {
       const isFree = cookies.every(
-        ({ session, isObsolete }) => isObsolete || (session?.shared && session.shared.path !== path),
+        (cookie) => cookie.isObsolete || (cookie.path !== undefined && cookie.path !== path),
       );
       return isFree ? { ...served, shared: { key: cookies[0]?.key ?? randomInt(2 ** 31), path } } : undefined;
     }
@@ -107,32 +111,37 @@ export class SharedCookieAffinity implements Affinity {
   }
 
   #cookiesOf({ request }: StepExchange): readonly Cookie[] {
-    const { persistence, rule, identity, entries, tokens, now } = this.#options;
+    const { persistence, rule, identity, tokens, now } = this.#options;
     const values = cookieValuesOf(request.fields.getAll('cookie'), persistence.name).slice(0, MAX_VALUES);
-    // Another host may still need a cookie that has a Domain.
-    const isHostOnly = persistence.cookie?.domain === undefined;
     return values.flatMap((value): Cookie | [] => {
       const own = tokens.open(value, rule, identity?.id);
       if (value === '' || (own && isOver(persistence, own, now()))) return [];
       const session = own ?? tokens.openAny(value);
-      if (!session) return unverifiedCookie(value);
-      const port = backendPortOf(session.upstream);
-      const backend = entries.find(({ upstream }) => upstream && backendPortOf(upstream.key) === port);
-      const isObsolete = isHostOnly && own !== undefined && !backend && !hasBackend(this.#route, port);
-      return { key: session.shared?.key ?? hashText(value), session, backend, isObsolete };
+      const token = session ?? unverifiedToken(value);
+      if (!token) return { key: hashText(value), isObsolete: NGINX_COOKIE.test(value) };
+      return { key: token.shared?.key ?? hashText(value), ...this.#meaningOf(token, session) };
     });
+  }
+
+  /** @param session undefined unless the signature is valid. */
+  #meaningOf({ rule, upstream, endpoint, shared }: Token, session?: OpenedSession): Omit<Cookie, 'key'> {
+    const { persistence, entries } = this.#options;
+    const port = backendPortOf(upstream);
+    const backend = entries.find((entry) => entry.upstream && backendPortOf(entry.upstream.key) === port);
+    if (backend) {
+      const choice = session || takesNewClients(backend, endpoint) ? { backend, endpoint } : undefined;
+      return { choice, session, isObsolete: !session };
+    }
+    // Another host may still need a cookie that has a Domain.
+    const isHostOnly = persistence.cookie?.domain === undefined;
+    const isObsolete = isHostOnly && rule === this.#options.rule && !hasBackend(this.#route, port);
+    return { path: shared?.path, isObsolete };
   }
 }
 
-function unverifiedCookie(value: string): Cookie {
-  const token = unverifiedToken(value);
-  const key = token?.key ?? hashText(value);
-  return {
-    key,
-    session: undefined,
-    backend: undefined,
-    isObsolete: token !== undefined || NGINX_COOKIE.test(value),
-  };
+function takesNewClients({ weight, upstream }: BackendEntry, address: string): boolean {
+  const endpoints = upstream?.endpoints ?? [];
+  return weight > 0 && endpoints.some((endpoint) => !endpoint.isLeaving && addressOf(endpoint) === address);
 }
 
 function hasBackend({ rules }: HttpRoute, port: string): boolean {
