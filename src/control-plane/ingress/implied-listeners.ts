@@ -6,7 +6,7 @@ import type { TlsOptions } from '../graph/references/tls-options.js';
 import type { IngressClaim } from './claim-ingress.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
 import { type IngressHost, isSolverHost } from './ingress-hosts.js';
-import type { ServedIngress } from './served-ingress.js';
+import { type ServedIngress, servesUnknownHosts } from './served-ingress.js';
 import type { IngressSettings } from './settings.js';
 
 const API_VERSION = `${GATEWAY_GROUP}/v1`;
@@ -161,7 +161,7 @@ export function hostsWithout(
 ): ReadonlySet<string> {
   const hosts = ingresses.flatMap(({ ingress, hosts: own, features }) => [
     ...(features.passesTls === true ? [] : own.filter((one) => !isSolverHost(one)).map(({ host }) => host)),
-    ...(ingress.spec.defaultBackend ? [''] : []),
+    ...(servesUnknownHosts({ ingress, hosts: own, features }) ? [''] : []),
   ]);
   return new Set(hosts.filter((host) => !hasCertificate(host, certificates)));
 }

@@ -6,7 +6,7 @@ import { toBackendRef } from './backend-reference.js';
 import { type CertificatesByHost, hasCertificate, listenerNameOf, parentOf } from './implied-listeners.js';
 import { impliedRoutes, type RouteParts } from './implied-route.js';
 import { wantsRegex } from './path-match.js';
-import type { ServedIngress } from './served-ingress.js';
+import { type ServedIngress, servesUnknownHosts } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 import { defaultBackendRefs, getsUnmatched } from './unmatched-paths.js';
 import type { PathContext } from './path-match.js';
@@ -83,7 +83,7 @@ interface NamespaceContext {
   /** With `nginx_strict`, the hosts that `ssl-redirect` applies to. */
   readonly tlsHosts: ReadonlySet<string>;
   readonly isBehindProxy: boolean;
-  /** As in ingress-nginx, a default backend beside rules serves only the hosts of those rules. */
+  /** Whether `nginx_strict` applies to the class. */
   readonly isStrict: boolean;
   readonly certificates: CertificatesByHost;
   /** Hosts that `spec.tls` omits, but that are served over TLS too. */
@@ -101,9 +101,8 @@ export function routesOf(
   if (features.canary) return [];
   const { defaultBackend } = ingress.spec;
   const { namespace } = ingress.metadata;
-  // The default backend also serves every host that no Ingress names.
   const all =
-    defaultBackend && !hosts.some(({ host }) => host === '' || isStrict)
+    servesUnknownHosts({ ingress, hosts, features }) && !hosts.some(({ host }) => host === '')
       ? [...hosts, { host: '', paths: [] }]
       : hosts;
   // A rule without a host attaches to the listeners of hosts that no Ingress names.

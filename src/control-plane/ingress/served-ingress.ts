@@ -18,3 +18,12 @@ export interface ServedIngress {
 }
 
 export type CertificateGuard = NonNullable<ClientCertificateFeatures['authentication']>;
+
+/** Whether the default backend gets the hosts that no Ingress names. In ingress-nginx, one beside rules serves only their hosts. */
+export function servesUnknownHosts({
+  ingress,
+  hosts,
+  features,
+}: Pick<ServedIngress, 'ingress' | 'hosts' | 'features'>): boolean {
+  return ingress.spec.defaultBackend !== undefined && (hosts.length === 0 || features.nginxMode !== 'strict');
+}

@@ -7,6 +7,7 @@ import * as k8s from '../../support/manifests.js';
 import { sendRequest } from '../../support/send-request.js';
 import { once } from '../../support/until.js';
 
+const CATCH_ALL = { service: { name: 'parked', port: { number: 80 } } };
 const configMap = (name: string, data: object) => k8s.configMap(`infra/${name}`, data);
 const withoutEndpoints = (fixture: IngressFixture, name: string): FixtureService => {
   fixture.add(
@@ -195,6 +196,33 @@ describe('the fallback certificate', function () {
     expect(own.problems()).to.deep.equal([]);
   });
 });
+
+for (const [title, spec] of [
+  ['only a default backend', { defaultBackend: CATCH_ALL }],
+  [
+    'a rule without a host',
+    { rules: [{ http: { paths: [{ path: '/', pathType: 'Prefix', backend: CATCH_ALL }] } }] },
+  ],
+] as const)
+  describe(`with nginx_strict, an Ingress with ${title}`, function () {
+    this.timeout(60_000);
+    const fixture = new IngressFixture();
+    const older = fixture.ingress('older', '{}', {
+      spec: 'defaultBackend: {service: {name: older, port: {number: 80}}}',
+    });
+    fixture.addService(new FixtureService('parked', [], { namespace: 'zoo' }));
+    fixture.add(k8s.ingress('zoo/parked', spec));
+
+    before(() => fixture.start({ isMigrated: false, ingress: { nginx_strict: true } }));
+    after(() => fixture.stop());
+
+    it('gets unknown hosts, although another namespace has a default backend beside rules', async () => {
+      for (const isSecure of [false, true]) {
+        const { body } = await fixture.sendRequest({ host: 'unknown.test', path: '/' }, { isSecure });
+        expect([body, (await older.sendRequest('/', { isSecure })).body]).to.deep.equal(['parked', 'older']);
+      }
+    });
+  });
 
 describe('nginx_strict', function () {
   this.timeout(60_000);
