@@ -1,4 +1,4 @@
-# For clusters with the Prometheus Operator: add `components: [../components/pod-monitor]` to a kustomization.
+# For clusters with the Prometheus Operator; see docs/guides/monitoring.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

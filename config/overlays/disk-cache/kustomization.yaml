@@ -8,26 +8,5 @@ configMapGenerator:
   - name: trickster-gateway
     behavior: replace
     files: [trickster-gateway.yaml]
-patches:
-  - target: { kind: Deployment, name: trickster-gateway }
-    options: { allowKindChange: true }
-    patch: |
-      - op: replace
-        path: /kind
-        value: StatefulSet
-      - op: remove
-        path: /spec/strategy
-      - op: add
-        path: /spec/serviceName
-        value: trickster-gateway
-      - op: add
-        path: /spec/podManagementPolicy
-        value: Parallel
-      - op: add
-        path: /spec/volumeClaimTemplates
-        value:
-          - metadata: { name: disk-cache }
-            spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
-      - op: add
-        path: /spec/template/spec/containers/0/volumeMounts/-
-        value: { name: disk-cache, mountPath: /var/cache/trickster-gateway }
+components:
+  - ../../components/disk-cache

@@ -6,8 +6,7 @@ resources:
   - ../../default
   - role-binding.yaml
 components:
-  - ../../components/secret-namespaces
-  - ../../components/confine-service-writes
+  - ../../components/narrow-role
 configMapGenerator:
   - name: trickster-gateway
     namespace: trickster-gateway

@@ -1,0 +1,4 @@
+# Your changes to this class, such as spec.parameters or the annotation of the default class.
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: { name: trickster }
