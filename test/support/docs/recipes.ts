@@ -418,7 +418,10 @@ const NETWORKS: readonly Recipe[] = [
 ];
 
 const SERVERS: readonly Recipe[] = [
-  { sections: ['guides/persistent-cache.md#Disk'], visitors: MEMBERS },
+  ...['Disk', 'Mount a volume'].map((heading): Recipe => ({
+    sections: [`guides/persistent-cache.md#${heading}`],
+    visitors: MEMBERS,
+  })),
   ...['Redis', 'Sentinel, failover and TLS'].map((heading): Recipe => ({
     sections: [`guides/persistent-cache.md#${heading}`],
     needs: 'redis',
