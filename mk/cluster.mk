@@ -28,6 +28,10 @@ conformance-doc: install ## write docs/reference/conformance.md from the last ru
 e2e: build cluster helm ## deploy and test the product in a test cluster; CASES=…
 	@$(WITH_WARM_UP) $(TSX) test/e2e/runner/main.ts
 
+.PHONY: procedures
+procedures: build cluster helm ## follow the manual's procedures on installations that are in use; CASES=…
+	@$(TSX) test/e2e/runner/main.ts procedures
+
 ##@ Other programs
 
 .PHONY: test-traefik

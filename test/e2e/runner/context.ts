@@ -31,6 +31,8 @@ export class Context {
       ...process.env,
       ...Object.fromEntries(variables),
       KUBECONFIG: this.kubeconfig,
+      // The manual keeps the reader's files in ~/my-gateway.
+      HOME: state,
       PATH: `${tools}:${process.env['PATH'] ?? ''}`,
       NODE: process.execPath,
     };

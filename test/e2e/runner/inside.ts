@@ -16,8 +16,10 @@ const results = process.env['RESULTS'] ?? join(repository, 'build', 'e2e');
 /** With a broken installation, every remaining case would wait for its timeout. */
 const MAX_CONSECUTIVE_FAILURES = 3;
 
-/** The steps that every other case begins with. */
-const base = await readSteps(join(root, 'base'));
+const cases = await readCases(join(root, suite));
+
+/** The steps that every other case begins with, in a suite whose first case installs the gateway. */
+const base = cases.some(({ name }) => name.startsWith(FOUNDATION)) ? await readSteps(join(root, 'base')) : [];
 
 function contextOf(test: Case): Context {
   const name = test.name.replace(/^\d\d-/, '');
@@ -84,7 +86,6 @@ async function runCase(test: Case): Promise<boolean> {
 async function main(): Promise<number> {
   let passed = 0;
   let consecutiveFailures = 0;
-  const cases = await readCases(join(root, suite));
   for (const test of cases.filter(({ name }) => names.includes(name))) {
     if (consecutiveFailures === MAX_CONSECUTIVE_FAILURES) {
       console.log(`NOT RUN ${test.name}: ${consecutiveFailures} consecutive cases failed`);

@@ -1,4 +1,4 @@
-/** `make e2e`: runs one suite after the other, each in clusters of its own. */
+/** `make e2e` and, with the argument `procedures`, `make procedures`: runs each suite in clusters of its own. */
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -9,8 +9,8 @@ import { assignCases, type Case, readCases } from './steps.js';
 /** A folder of test/e2e. */
 interface Suite {
   readonly name: string;
-  /** How many clusters share its cases. */
-  readonly clusters: number;
+  /** How many clusters share its cases, or `fresh` if each case starts with an empty cluster. */
+  readonly clusters: number | 'fresh';
   /** The script that builds what only this suite needs. */
   readonly build?: string;
 }
@@ -26,12 +26,14 @@ const SUITES: readonly Suite[] = [
   { name: 'upgrade', clusters: 1, build: 'test/e2e/upgrade/prepare.sh' },
   { name: 'addons', clusters: 1, build: 'hack/addons/build.sh' },
 ];
+const PROCEDURES: Suite = { name: 'procedures', clusters: 'fresh', build: 'test/e2e/procedures/prepare.sh' };
 /** The exit code of a build whose sources are not available. */
 const SKIPPED = 77;
 const NOTHING: Counts = { passed: 0, failed: 0 };
 const ONE_FAILURE: Counts = { passed: 0, failed: 1 };
 
-const results = join(repository, 'build', 'e2e');
+const isProcedures = process.argv[2] === PROCEDURES.name;
+const results = join(repository, 'build', isProcedures ? PROCEDURES.name : 'e2e');
 
 function print(text: string): void {
   process.stdout.write(text);
@@ -61,6 +63,15 @@ async function runCases(cluster: Cluster, suite: string, cases: readonly Case[])
   return passed === undefined ? ONE_FAILURE : { passed: Number(passed), failed: Number(failed) };
 }
 
+async function runInFreshClusters(suite: string, cases: readonly Case[]): Promise<Counts> {
+  const counts: Counts[] = [];
+  for (const test of cases) {
+    const cluster = await Cluster.start(join(results, `cluster-${test.name}`), print);
+    counts.push(await runCases(cluster, suite, [test]).finally(() => cluster.stop()));
+  }
+  return sum(counts);
+}
+
 async function runSuite({ name, clusters: count, build }: Suite): Promise<Counts> {
   const cases = await readCases(join(repository, 'test', 'e2e', name), process.env['CASES']);
   if (cases.length === 0) return NOTHING;
@@ -71,6 +82,7 @@ async function runSuite({ name, clusters: count, build }: Suite): Promise<Counts
   }
   if (built && built.code !== 0)
     throw new Error(`${build} ended with ${built.code}\n${built.stdout}${built.stderr}`);
+  if (count === 'fresh') return runInFreshClusters(name, cases);
   const { first, shares, last } = assignCases(cases, count);
   const clusters: Cluster[] = [];
   try {
@@ -103,6 +115,6 @@ async function runSuites(suites: readonly Suite[]): Promise<Counts> {
 
 await rm(results, { recursive: true, force: true });
 await mkdir(results, { recursive: true });
-const { passed, failed } = await runSuites(SUITES);
+const { passed, failed } = await runSuites(isProcedures ? [PROCEDURES] : SUITES);
 console.log(`${passed} passed, ${failed} failed`);
 process.exit(failed === 0 && passed > 0 ? 0 : 1);

@@ -1,7 +1,7 @@
 /**
- * load URL --host H [--rate N] [--max-failures N] [--expect STATUS]: sends N requests a second until SIGTERM, then prints
- * what became of them and exits 1 when more than allowed failed. Half of the requests use
- * kept connections, half use new ones. At most ten minutes.
+ * load URL --host H [--rate N] [--max-failures N] [--expect STATUS] [--minutes N]: sends N requests a second until SIGTERM,
+ * then prints what became of them and exits 1 when more than allowed failed. Half of the requests use
+ * kept connections, half use new ones. By default, it ends after ten minutes.
  */
 import { Agent, request } from 'node:http';
 import { parseArgs } from 'node:util';
@@ -13,10 +13,11 @@ const { values, positionals } = parseArgs({
     rate: { type: 'string', default: '200' },
     'max-failures': { type: 'string', default: '0' },
     expect: { type: 'string', default: '200' },
+    minutes: { type: 'string', default: '10' },
   },
 });
 const url = new URL(positionals[0] ?? '');
-const limit = 600_000;
+const limit = Number(values.minutes) * 60_000;
 const timeout = 10_000;
 const kept = new Agent({ keepAlive: true, maxSockets: 50 });
 const fresh = new Agent({ keepAlive: false });
